@@ -27,5 +27,7 @@ public static class Seeds
         3556306127406228398, 8782685581358530677,
         // The simulated disk gave the files of a directory that had been renamed to another one with its old name.
         4056408687307542155,
+        // A power cut left zeros in the time index of a closed segment, which retention took for 1970: all replicas deleted it.
+        3730739340092893997,
     ];
 }

@@ -27,7 +27,7 @@ internal sealed partial class LogSegment
         var segment = new LogSegment(
             files, directory, baseOffset, default, maxIndexBytes, createdMs, LogFileNames.Cleaned)
         {
-            _maxTimestamp = TimestampOffset.Unknown,
+            MaxTimestamp = TimestampOffset.Unknown,
         };
         foreach (var kind in LogFileNames.SegmentKinds)
             files.DeleteFile(segment.PathOf(kind, LogFileNames.Cleaned));

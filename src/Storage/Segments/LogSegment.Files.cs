@@ -1,5 +1,3 @@
-using Platform.Storage.Indexes;
-
 namespace Platform.Storage.Segments;
 
 /// <content>The files of a segment: closing, flushing, renaming.</content>
@@ -101,15 +99,6 @@ internal sealed partial class LogSegment
         _offsetIndex.File.MovedTo(PathOf(LogFileNames.OffsetIndex, _suffix));
         _timeIndex.File.MovedTo(PathOf(LogFileNames.TimeIndex, _suffix));
         AbortedTransactions.MovedTo(PathOf(LogFileNames.TransactionIndex, _suffix));
-    }
-
-    // Once for each segment after a start, perhaps for thousands in a row.
-    private TimestampOffset ReadMaxTimestamp()
-    {
-        var last = _timeIndex.Last;
-        if (_sealed)
-            _timeIndex.Dispose();
-        return last;
     }
 
     /// <summary>Gives the indexes' descriptors back until the next use. Readers may be at work.</summary>

@@ -23,7 +23,6 @@ internal sealed partial class LogSegment
     private int _bytesSinceIndexEntry;
     private long _reserved;
     private int _writtenOut;
-    private TimestampOffset? _maxTimestamp;
     private long? _firstBatchTimestamp;
     private bool _flushed;
     private bool _changed;
@@ -79,13 +78,6 @@ internal sealed partial class LogSegment
         return scanner.MoveNext() && scanner.Current.LastOffset == entry.Offset ? entry.Offset : null;
     }
 
-    /// <summary>The largest timestamp; unknown when the segment is empty.</summary>
-    internal TimestampOffset MaxTimestamp => _maxTimestamp ??= ReadMaxTimestamp();
-
-    /// <summary>What retention by time compares: the largest timestamp, or the file's own when records have
-    /// none.</summary>
-    internal long LargestTimestamp => MaxTimestamp.Timestamp >= 0 ? MaxTimestamp.Timestamp : CreatedMs;
-
     /// <summary>Makes the file of a new segment.</summary>
     internal static LogSegment Create(
         IFileSystem files, string directory, long baseOffset, int maxIndexBytes, long nowMs)
@@ -102,7 +94,7 @@ internal sealed partial class LogSegment
         files.OpenFile(path, FileOpening.New).Dispose();
         return new LogSegment(files, directory, baseOffset, default, maxIndexBytes, nowMs)
         {
-            _maxTimestamp = TimestampOffset.Unknown,
+            MaxTimestamp = TimestampOffset.Unknown,
             _flushed = true,
         };
     }
@@ -119,7 +111,7 @@ internal sealed partial class LogSegment
     {
         if (_size == 0 && nowMs >= 0)
             CreatedMs = nowMs;
-        var before = (_maxTimestamp, _firstBatchTimestamp, _bytesSinceIndexEntry);
+        var before = (MaxTimestamp, _firstBatchTimestamp, _bytesSinceIndexEntry);
         try
         {
             if (config.Preallocate)
@@ -137,7 +129,7 @@ internal sealed partial class LogSegment
             var firstOffset = BinaryPrimitives.ReadInt64BigEndian(records);
             _offsetIndex.TruncateTo(firstOffset);
             _timeIndex.TruncateTo(firstOffset);
-            (_maxTimestamp, _firstBatchTimestamp, _bytesSinceIndexEntry) = before;
+            (MaxTimestamp, _firstBatchTimestamp, _bytesSinceIndexEntry) = before;
             throw;
         }
         Volatile.Write(ref _size, _size + records.Length);
@@ -222,33 +214,11 @@ internal sealed partial class LogSegment
         while (scanner.MoveNext())
         {
             next = scanner.Current.NextOffset;
-            Observe(scanner.Current);
             _bytesSinceIndexEntry += scanner.Current.SizeInBytes;
         }
         return scanner.NextPosition == _size ? next : throw new CorruptLogException(_file.Name,
             $"the batch at {scanner.NextPosition} of {_size} bytes is damaged, but the log was closed in order; " +
             $"delete {CleanShutdownFile.FileName} in the log directory to cut the log there");
-    }
-
-    /// <summary>The first record with at least this timestamp, from <paramref name="startOffset"/> on and in front of
-    /// <paramref name="limit"/> bytes.</summary>
-    internal TimestampOffset? FindByTimestamp(long timestamp, long startOffset, int limit)
-    {
-        var from = Math.Max(_timeIndex.Lookup(timestamp).Offset, startOffset);
-        if (FindBatch(from, limit) is not { } first)
-            return null;
-        using var scanner = new BatchScanner(_file, first.Position, limit);
-        while (scanner.MoveNext())
-        {
-            if (scanner.Header.MaxTimestamp < timestamp || scanner.Header.LastOffset < startOffset)
-                continue;
-            foreach (var record in RecordBatch.Parse(scanner.Batch).Records(LogValidator.MaxDecompressedBytes))
-            {
-                if (record.Timestamp >= timestamp && record.Offset >= startOffset)
-                    return new TimestampOffset(record.Timestamp, record.Offset);
-            }
-        }
-        return null;
     }
 
     /// <summary>Cuts the segment in front of the batch that holds <paramref name="offset"/>.</summary>
@@ -260,7 +230,7 @@ internal sealed partial class LogSegment
         _timeIndex.TruncateTo(batch.Header.BaseOffset);
         AbortedTransactions.TruncateTo(batch.Header.BaseOffset);
         CutAt(batch.Position);
-        _maxTimestamp = null;
+        ReloadMaxTimestamp(_size);
         _firstBatchTimestamp = batch.Position == 0 ? null : _firstBatchTimestamp;
         ReadNextOffset();
     }
@@ -277,13 +247,13 @@ internal sealed partial class LogSegment
         _changed = true;
     }
 
-    /// <summary>Begins indexing anew from a batch, for recovery. One that is not the first had an entry and gets it
+    /// <summary>Begins indexing again from a batch, for recovery. One that is not the first had an entry and gets it
     /// again, so that the result is the same as before.</summary>
     internal void RestartIndexes(long fromOffset, int position)
     {
         _offsetIndex.TruncateTo(fromOffset);
         _timeIndex.TruncateTo(fromOffset);
-        _maxTimestamp = null;
+        ReloadMaxTimestamp(position);
         _bytesSinceIndexEntry = position > 0 ? int.MaxValue : 0;
         _flushed = false;
         _changed = true;
@@ -315,7 +285,7 @@ internal sealed partial class LogSegment
         var lastOffset = BinaryPrimitives.ReadInt64BigEndian(batch) +
             BinaryPrimitives.ReadInt32BigEndian(batch[RecordBatchHeader.LastOffsetDeltaPosition..]);
         if (maxTimestamp > MaxTimestamp.Timestamp)
-            _maxTimestamp = new TimestampOffset(maxTimestamp, lastOffset);
+            MaxTimestamp = new TimestampOffset(maxTimestamp, lastOffset);
         if (position == 0)
             _firstBatchTimestamp = maxTimestamp;
         if (_bytesSinceIndexEntry > indexIntervalBytes)
@@ -325,12 +295,6 @@ internal sealed partial class LogSegment
             _bytesSinceIndexEntry = 0;
         }
         _bytesSinceIndexEntry += size;
-    }
-
-    private void Observe(in RecordBatchHeader header)
-    {
-        if (header.MaxTimestamp > MaxTimestamp.Timestamp)
-            _maxTimestamp = new TimestampOffset(header.MaxTimestamp, header.LastOffset);
     }
 
     // Time runs by the records' own clock from the first batch on, so that replayed old data does not roll per record.
