@@ -128,7 +128,9 @@ internal sealed class BrokerNode : IAsyncDisposable
     {
         using var giveUp = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var starting = broker.StartAsync(giveUp.Token);
-        if (await Task.WhenAny(starting, Failed) == starting)
+        await Task.WhenAny(starting, Failed);
+        // Not by which of them woke this: the metadata that lets the broker serve may be the very reason to refuse the start.
+        if (!Failed.IsCompleted)
         {
             await starting;
             return;
