@@ -120,6 +120,24 @@ public sealed class UsageComesBack : ICheck
     }
 }
 
+/// <summary>A node that lives through the whole run takes no more memory towards its end than it did earlier.</summary>
+/// <param name="node">Its id.</param>
+public sealed class MemoryStaysFlat(int node) : ICheck
+{
+    private const int MaxGrowthPercent = 20;
+
+    /// <inheritdoc/>
+    public string Rule => $"node {node} takes at most {MaxGrowthPercent} % more memory in the last quarter of the run than in the second";
+
+    /// <inheritdoc/>
+    public IEnumerable<string> Breaches(Evidence evidence)
+    {
+        // The first quarter fills caches. Medians, since garbage comes and goes.
+        if (UsageSeen.MemoryByQuarter(evidence.Events, node) is [_, var second, _, var last] && last > second * (100 + MaxGrowthPercent) / 100)
+            yield return $"{second:0} MB in the second quarter, {last:0} MB in the last";
+    }
+}
+
 /// <summary>I14 and what else was noticed while running.</summary>
 public sealed class NothingStrange : ICheck
 {

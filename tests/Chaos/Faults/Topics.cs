@@ -11,8 +11,10 @@ public static class Topics
     public const string Source = "source";
     /// <summary>Copies of it.</summary>
     public const string Copy = "copy";
-    /// <summary>Partitions of each.</summary>
+    /// <summary>Thousands of partitions, in scenarios that ask for them.</summary>
+    public const string Wide = "wide";
+    /// <summary>Partitions of each of <see cref="All"/>.</summary>
     public const int Partitions = 3;
-    /// <summary>All of them.</summary>
+    /// <summary>Those that are always there.</summary>
     public static readonly IReadOnlyList<string> All = [Plain, Transactional, Source, Copy];
 }

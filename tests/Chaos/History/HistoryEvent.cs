@@ -105,7 +105,18 @@ public sealed record EndSeen(TopicPartition Partition, int Epoch, bool Committed
 public sealed record QuorumSeen(int LeaderId, int Epoch, long HighWatermark) : HistoryEvent;
 
 /// <summary>What a node took of the machine: resident memory and open descriptors.</summary>
-public sealed record UsageSeen(int Node, double MemoryMb, int Descriptors) : HistoryEvent;
+public sealed record UsageSeen(int Node, double MemoryMb, int Descriptors) : HistoryEvent
+{
+    private const int Quarters = 4;
+
+    /// <summary>The median of a node's memory in each quarter of a run, in MB; none when it was measured too seldom.</summary>
+    public static IReadOnlyList<double> MemoryByQuarter(IEnumerable<HistoryEvent> events, int node)
+    {
+        var all = events.OfType<UsageSeen>().Where(seen => seen.Node == node).Select(seen => seen.MemoryMb).ToList();
+        return all.Count < Quarters ? []
+            : [.. all.Chunk(all.Count / Quarters).Take(Quarters).Select(quarter => quarter.Order().ElementAt(quarter.Length / 2))];
+    }
+}
 
 /// <summary>Something was broken, from then to then.</summary>
 /// <param name="What">In words.</param>

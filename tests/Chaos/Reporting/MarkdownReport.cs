@@ -56,6 +56,8 @@ public static class MarkdownReport
             foreach (var breach in verdict.Breaches.Take(MaxBreaches))
                 page.Append(CultureInfo.InvariantCulture, $"  - {breach}\n");
         }
+        page.Append(CultureInfo.InvariantCulture,
+            $"- memory of node 1 by quarter of the run: {string.Join(", ", result.Figures.MemoryMb.Select(mb => Math.Round(mb)))} MB\n");
         if (result.Errors.Count > 0)
             page.Append(CultureInfo.InvariantCulture,
                 $"- errors that clients lived with: {string.Join(", ", result.Errors.Select(e => $"{e.Key} ({e.Value})"))}\n");

@@ -33,6 +33,9 @@ public sealed record Figures(
     int Acknowledged, int Unknown, int Read, int Committed, int Aborted, double P50Ms, double P99Ms, double LongestGapMs,
     int Compared, double RecoverySeconds)
 {
+    /// <summary>Memory of the first node in each quarter of the run, in MB.</summary>
+    public IReadOnlyList<double> MemoryMb { get; init; } = [];
+
     /// <summary>Counts.</summary>
     public static Figures Of(Evidence evidence, int compared, double recoverySeconds)
     {
@@ -42,7 +45,10 @@ public sealed record Figures(
         return new Figures(acknowledged.Count, evidence.Written.Count(w => w.Outcome == Outcome.Unknown), evidence.Consumed.Count,
             evidence.Transactions.Count(t => t.Outcome == Outcome.Ok), evidence.Transactions.Count(t => t.Outcome == Outcome.Failed),
             Percentile(latencies, 0.5), Percentile(latencies, 0.99),
-            ends.Zip(ends.Skip(1), (a, b) => (b - a) / 1e3).DefaultIfEmpty(0).Max(), compared, recoverySeconds);
+            ends.Zip(ends.Skip(1), (a, b) => (b - a) / 1e3).DefaultIfEmpty(0).Max(), compared, recoverySeconds)
+        {
+            MemoryMb = UsageSeen.MemoryByQuarter(evidence.Events, node: 1),
+        };
     }
 
     private static double Percentile(List<double> sorted, double share) =>

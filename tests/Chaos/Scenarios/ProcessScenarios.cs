@@ -7,6 +7,9 @@ namespace Platform.Chaos.Scenarios;
 /// <summary>Processes die, stop and come back.</summary>
 public static class ProcessScenarios
 {
+    /// <summary>The node whose process lives through a whole run, so that a leak would show.</summary>
+    private const int LongLived = 1;
+
     /// <summary>All of them.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
@@ -23,6 +26,12 @@ public static class ProcessScenarios
             Checks = [new NoWriteFails()],
             LeastRounds = 5,
         },
+        new("many-partitions", "10,000 partitions under load; one node only ever stands still, the others are also killed and restarted.", BreakOneAsync)
+        {
+            WidePartitions = 10_000,
+            WarmUp = TimeSpan.FromSeconds(45),
+            Checks = [new MemoryStaysFlat(LongLived)],
+        },
     ];
 
     /// <summary>kill -9 of whoever leads, and a new start.</summary>
@@ -30,10 +39,30 @@ public static class ProcessScenarios
         await KillAsync(nemesis, await nemesis.LeaderOfAsync(Nemesis.Prey), "leader");
 
     /// <summary>SIGSTOP of whoever leads.</summary>
-    public static async Task PauseAsync(Nemesis nemesis)
+    public static async Task PauseAsync(Nemesis nemesis) => await PauseAsync(nemesis, await nemesis.LeaderOfAsync(Nemesis.Prey), "a leader");
+
+    /// <summary>One round of restarts in order.</summary>
+    public static async Task RollAsync(Nemesis nemesis)
     {
-        var node = await nemesis.LeaderOfAsync(Nemesis.Prey);
-        await nemesis.BreakAsync($"SIGSTOP of node {node.Id}, a leader", tolerable: true, () =>
+        foreach (var node in nemesis.Cluster.Nodes)
+            await RestartAsync(nemesis, node);
+    }
+
+    private static async Task BreakOneAsync(Nemesis nemesis)
+    {
+        var node = nemesis.AnyBroker();
+        await ((node.Id == LongLived ? 0 : nemesis.Random.Next(3)) switch
+        {
+            0 => PauseAsync(nemesis, node, "a broker"),
+            1 => KillAsync(nemesis, node, "a broker"),
+            _ => RestartAsync(nemesis, node),
+        });
+        await nemesis.PauseAsync(5);
+    }
+
+    private static async Task PauseAsync(Nemesis nemesis, ChaosNode node, string role)
+    {
+        await nemesis.BreakAsync($"SIGSTOP of node {node.Id}, {role}", tolerable: true, () =>
         {
             node.Pause();
             return Task.CompletedTask;
@@ -45,18 +74,14 @@ public static class ProcessScenarios
         await nemesis.WhenInSyncAsync(TimeSpan.FromSeconds(60));
     }
 
-    /// <summary>One round of restarts in order.</summary>
-    public static async Task RollAsync(Nemesis nemesis)
+    private static async Task RestartAsync(Nemesis nemesis, ChaosNode node)
     {
-        foreach (var node in nemesis.Cluster.Nodes)
+        await nemesis.BreakAsync($"restart of node {node.Id} in order", tolerable: true, () => node.TerminateAsync(), TimeSpan.Zero, () =>
         {
-            await nemesis.BreakAsync($"restart of node {node.Id} in order", tolerable: true, () => node.TerminateAsync(), TimeSpan.Zero, () =>
-            {
-                node.Start();
-                return Task.CompletedTask;
-            });
-            await nemesis.WhenInSyncAsync(TimeSpan.FromSeconds(60));
-        }
+            node.Start();
+            return Task.CompletedTask;
+        });
+        await nemesis.WhenInSyncAsync(TimeSpan.FromSeconds(60));
     }
 
     private static async Task KillAsync(Nemesis nemesis, ChaosNode node, string role)

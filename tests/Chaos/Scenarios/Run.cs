@@ -11,8 +11,8 @@ namespace Platform.Chaos.Scenarios;
 /// <summary>One run of a scenario: a new cluster, load, faults, healing, final reads, checks.</summary>
 public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string folder)
 {
-    private const int MinAcknowledged = 20;
-    private static readonly TimeSpan SteadyTime = TimeSpan.FromSeconds(3), AfterHealing = TimeSpan.FromSeconds(3), EndLimit = TimeSpan.FromSeconds(120);
+    private const int MinAcknowledged = 20, WidePerSecond = 1_000;
+    private static readonly TimeSpan AfterHealing = TimeSpan.FromSeconds(3), EndLimit = TimeSpan.FromSeconds(120);
     /// <summary>The group of <see cref="Scenario.UnrulyMembers"/>.</summary>
     public const string UnrulyGroup = "unruly";
 
@@ -36,7 +36,7 @@ public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string f
             await using var admin = cluster.Admin();
             await CreateTopicsAsync(admin);
             recoverySeconds = await WorkAsync(cluster, admin);
-            await FinalReader.ReadAsync(cluster, _recorder, Topics.All);
+            await FinalReader.ReadAsync(cluster, _recorder, AllTopics);
             await StopAsync(cluster, admin);
             compared = ReplicaComparison.Run(cluster, _recorder);
         }
@@ -71,18 +71,31 @@ public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string f
         new UsageComesBack(), new NothingStrange(),
     ];
 
+    private IReadOnlyList<string> AllTopics => scenario.WidePartitions > 0 ? [.. Topics.All, Topics.Wide] : Topics.All;
+
+    private int PartitionsOf(string topic) => topic switch
+    {
+        Topics.Plain => scenario.PlainPartitions,
+        Topics.Wide => scenario.WidePartitions,
+        _ => Topics.Partitions,
+    };
+
     private async Task CreateTopicsAsync(AdminClient admin)
     {
         var brokers = scenario.Shape.Brokers.Take(3).ToArray();
         Dictionary<int, IReadOnlyList<int>> Assignments(int partitions) => Enumerable.Range(0, partitions).ToDictionary(partition => partition,
             partition => (IReadOnlyList<int>)[.. brokers[(partition % 3)..], .. brokers[..(partition % 3)]]);
-        var created = await admin.CreateTopicsAsync([.. Topics.All.Select(topic => new NewTopic(topic)
+        // One by one: a request may create 10,000 partitions at most.
+        foreach (var topic in AllTopics)
         {
-            ReplicaAssignments = Assignments(topic == Topics.Plain ? scenario.PlainPartitions : Topics.Partitions),
-            Configs = topic == Topics.Plain ? scenario.TopicSettings : new Dictionary<string, string?>(),
-        })]);
-        // On a busy machine the answer may come too late, and the client asks again.
-        created.Where(topic => topic.Error != ErrorCode.TopicAlreadyExists).ToList().ThrowIfAnyFailed();
+            var created = await admin.CreateTopicsAsync([new NewTopic(topic)
+            {
+                ReplicaAssignments = Assignments(PartitionsOf(topic)),
+                Configs = topic == Topics.Plain ? scenario.TopicSettings : new Dictionary<string, string?>(),
+            }]);
+            // On a busy machine the answer may come too late, and the client asks again.
+            created.Where(result => result.Error != ErrorCode.TopicAlreadyExists).ToList().ThrowIfAnyFailed();
+        }
     }
 
     private IEnumerable<Workload> Workloads(ChaosCluster cluster)
@@ -98,6 +111,11 @@ public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string f
         yield return new GroupReader("g2", cluster, _recorder, "readers", Topics.Plain, leaves: true, new Random(seed + 4));
         yield return new StepwiseReader("s1", cluster, _recorder, "stepwise", Topics.Plain, leaves: false, new Random(seed + 5));
         yield return new StepwiseReader("s2", cluster, _recorder, "stepwise", Topics.Plain, leaves: true, new Random(seed + 6));
+        if (scenario.WidePartitions > 0)
+        {
+            yield return new Writer("wide", cluster, _recorder, new(Topics.Wide, scenario.WidePartitions, WidePerSecond, Guarantee.ExactlyOnce));
+            yield return new TailReader("tail-wide", cluster, _recorder, Topics.Wide, scenario.WidePartitions, committed: false);
+        }
         foreach (var member in Enumerable.Range(0, scenario.UnrulyMembers))
             yield return Unruly(cluster, member, new Random(seed + 100 + member));
         foreach (var member in Enumerable.Range(0, scenario.StreamsInstances))
@@ -145,7 +163,7 @@ public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string f
         var start = Recorder.NowUs;
         while (_recorder.WrittenSince(start) == 0 && Recorder.NowUs < start + 30_000_000)
             await Task.Delay(100);
-        await Task.Delay(SteadyTime);
+        await Task.Delay(scenario.WarmUp);
         var nemesis = new Nemesis(cluster, _recorder, _random, admin, Recorder.NowUs + (long)duration.TotalMicroseconds);
         try
         {

@@ -19,6 +19,12 @@ public sealed record Scenario(string Name, string About, Func<Nemesis, Task> Scr
     /// <summary>Partitions of <see cref="Topics.Plain"/>.</summary>
     public int PlainPartitions { get; init; } = Topics.Partitions;
 
+    /// <summary>Partitions of <see cref="Topics.Wide"/>, which are written and read in turn; 0 for no such topic.</summary>
+    public int WidePartitions { get; init; }
+
+    /// <summary>Time under load before the first fault.</summary>
+    public TimeSpan WarmUp { get; init; } = TimeSpan.FromSeconds(3);
+
     /// <summary>Members of a further group, of three kinds, that leave, crash and stand still as they like.</summary>
     public int UnrulyMembers { get; init; }
 

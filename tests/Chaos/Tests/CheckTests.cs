@@ -16,6 +16,12 @@ public sealed class CheckTests
     [Fact]
     public void A_good_history_breaks_no_rule() => Assert.Empty(Broken(Good()));
 
+    [Theory]
+    [InlineData(new[] { 100.0, 300, 290, 320 }, false)]
+    [InlineData(new[] { 100.0, 300, 350, 400 }, true)]
+    public void Memory_that_still_grows_after_the_first_quarter_is_noticed(double[] memoryMb, bool isNoticed) => Assert.Equal(
+        isNoticed, new MemoryStaysFlat(node: 1).Breaches(new Evidence([.. memoryMb.Select(mb => new UsageSeen(1, mb, Descriptors: 300))])).Any());
+
     [Fact]
     public void A_lost_record_is_noticed() => Breaks<NothingLost>(Without(Final(Plain, 3)));
 

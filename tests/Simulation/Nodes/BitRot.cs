@@ -8,11 +8,11 @@ internal static class BitRot
 {
     /// <summary>Flips a bit in about half of the logs of records: in a batch that recovery reads, and there in what the checksum
     /// covers. Of the leader epoch, which lies outside, nobody could tell; as in Kafka.</summary>
-    public static void Strike(MemoryFileSystem disk, string directory, Random random)
+    public static void Strike(MemoryFileSystem disk, string directory, IEnumerable<TopicPartition> partitions, Random random)
     {
         // Without an entry everything is read.
         var flushed = new OffsetCheckpoint(disk, $"{directory}/{OffsetCheckpoint.RecoveryPointFile}").Read();
-        foreach (var partition in NodeCluster.AllPartitions.Where(_ => random.Chance(0.5)))
+        foreach (var partition in partitions.Where(_ => random.Chance(0.5)))
             if (disk.DirectoryExists($"{directory}/{partition}"))
                 Flip(disk, $"{directory}/{partition}", flushed.GetValueOrDefault(partition), random);
     }

@@ -9,7 +9,7 @@ namespace Platform.Simulation.Nodes;
 internal sealed class NodeCluster
 {
     public const string ClusterId = "simulated-cluster-0001";
-    public const string Orders = "orders", Transfers = "transfers", Accounts = "accounts";
+    public const string Orders = "orders", Transfers = "transfers", Accounts = "accounts", Wide = "wide";
     public const int Partitions = 2;
     private const string ShareState = "__share_group_state";
     private static readonly string[] InternalTopics = ["__consumer_offsets", "__transaction_state", ShareState];
@@ -23,9 +23,9 @@ internal sealed class NodeCluster
     private Exception? _failure;
     private int _clients = 100;
 
-    public NodeCluster(ulong seed, NodeBug bug = NodeBug.None)
+    public NodeCluster(ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0)
     {
-        (Seed, Bug) = (seed, bug);
+        (Seed, Bug, WidePartitions) = (seed, bug, widePartitions);
         PowerFails = bug != NodeBug.None || SimRandom.Stream(seed, "power").Chance(0.5);
         Scheduler = new SimScheduler(seed);
         Wire = new SimWire(Scheduler, seed);
@@ -40,6 +40,9 @@ internal sealed class NodeCluster
 
     /// <summary>A mistake made on purpose.</summary>
     public NodeBug Bug { get; }
+
+    /// <summary>Partitions of <see cref="Wide"/>, most of which are quiet at any moment; 0 when there is no such topic.</summary>
+    public int WidePartitions { get; }
 
     /// <summary>True when machines lose their power, too. Then topics have platform.flush.on.ack, since else a power cut may
     /// take what was acknowledged, as in Kafka; and a process that is killed loses nothing in either case.</summary>
@@ -104,11 +107,13 @@ internal sealed class NodeCluster
     private bool IsShortened(string topic) => Bug == NodeBug.OffsetsAreDeleted && InternalTopics.Contains(topic);
 
     /// <summary>Every partition that there is, those of the brokers' own topics included.</summary>
-    public static IEnumerable<TopicPartition> AllPartitions { get; } =
-        [.. Topics.SelectMany(PartitionsOf), .. InternalTopics.Select(static name => new TopicPartition(name, 0))];
+    public IReadOnlyList<TopicPartition> AllPartitions =>
+        [.. Topics.SelectMany(PartitionsOf), .. InternalTopics.SelectMany(static name => Numbered(name, 1)), .. Numbered(Wide, WidePartitions)];
 
-    public static IEnumerable<TopicPartition> PartitionsOf(string topic) =>
-        Enumerable.Range(0, Partitions).Select(partition => new TopicPartition(topic, partition));
+    public static IEnumerable<TopicPartition> PartitionsOf(string topic) => Numbered(topic, Partitions);
+
+    public static IEnumerable<TopicPartition> Numbered(string topic, int count) =>
+        Enumerable.Range(0, count).Select(partition => new TopicPartition(topic, partition));
 
     /// <summary>The newest metadata that a node has.</summary>
     public MetadataImage Image => _machines.Select(static machine => machine.Node?.Image ?? MetadataImage.Empty)
@@ -131,6 +136,8 @@ internal sealed class NodeCluster
         Await(async admin => await admin.CreateTopicsAsync(
             [.. Topics.Select(name => new NewTopic(name, Partitions, 3) { Configs = SettingsOf(name) }),
                 .. InternalTopics.Select(name => new NewTopic(name, 1, 3) { Configs = SettingsOf(name) })]));
+        if (WidePartitions > 0)
+            Await(async admin => await admin.CreateTopicsAsync([new NewTopic(Wide, WidePartitions, 3) { Configs = SettingsOf(Wide) }]));
     }
 
     /// <summary>Settings of a group.</summary>
@@ -142,6 +149,9 @@ internal sealed class NodeCluster
 
     /// <summary>True for topics of which only the newest record of each key stays.</summary>
     public static bool IsCompacted(string topic) => topic == Accounts || (InternalTopics.Contains(topic) && topic != ShareState);
+
+    /// <summary>True for topics of which neither retention nor compaction may take anything.</summary>
+    public static bool IsKeptWhole(string topic) => topic is Orders or Transfers or Wide;
 
     // Segments are so small that many are closed, merged and deleted in a run.
     private Dictionary<string, string?> SettingsOf(string topic) => new()

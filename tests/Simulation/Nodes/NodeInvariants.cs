@@ -9,7 +9,7 @@ namespace Platform.Simulation.Nodes;
 /// epoch of a partition has one leader · below the watermark all logs are the same, byte for byte, and without holes · no
 /// batch of an idempotent producer is there twice or missing · a leader has every record that was acknowledged · the leader
 /// is in the ISR, which is part of the replicas, and committed metadata is the same everywhere · where a partition is
-/// compacted, the newest record of each key stays.
+/// compacted, the newest record of each key stays, and elsewhere every record.
 /// </summary>
 internal sealed class NodeInvariants(NodeCluster cluster)
 {
@@ -45,6 +45,8 @@ internal sealed class NodeInvariants(NodeCluster cluster)
         var (start, stable, watermark, end) = (log.LogStartOffset, log.LastStableOffset, log.HighWatermark, log.LogEndOffset);
         if (start > stable || stable > watermark || watermark > end)
             Fail("offsets are in order", $"node {machine.Id}, {partition.Id}: {start}, {stable}, {watermark}, {end}");
+        if (start > 0 && NodeCluster.IsKeptWhole(log.TopicPartition.Topic))
+            Fail("nothing is deleted before its time", $"node {machine.Id}, {partition.Id} begins at {start}");
         if (partition.IsLeader)
             CheckLeader(machine, partition);
         var from = _checked.GetValueOrDefault(log, start);

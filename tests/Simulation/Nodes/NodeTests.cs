@@ -7,6 +7,7 @@ namespace Platform.Simulation.Nodes;
 public sealed class NodeTests(ITestOutputHelper output)
 {
     private const int HarmMs = 15_000;
+    private const int ManyPartitions = 300;
     private const int MaxSeedsPerBug = 200;
     private const ulong MaxSeedsForAllHarm = 20;
 
@@ -16,6 +17,14 @@ public sealed class NodeTests(ITestOutputHelper output)
         var cluster = Run(seed);
         output.WriteLine($"{cluster.Scheduler.EventCount} events, {cluster.Invariants.Elections} elections, "
             + $"{string.Join(", ", cluster.Harms.Select(harm => $"{harm.Key} {harm.Value}"))}, trace {cluster.Wire.Trace.Value:x}");
+    }
+
+    [Theory, Seeds(Fixed = 2, Random = 1, RunsFailed = false)]
+    public void Hundreds_of_partitions_that_are_mostly_quiet_keep_their_records_and_come_back_in_sync(ulong seed)
+    {
+        var cluster = Run(seed, widePartitions: ManyPartitions);
+
+        Assert.Contains(NodeCluster.Numbered(NodeCluster.Wide, ManyPartitions), partition => cluster.Invariants.Of(partition).End > 0);
     }
 
     [Fact]
@@ -42,11 +51,13 @@ public sealed class NodeTests(ITestOutputHelper output)
     public void A_mistake_with_disks_made_on_purpose_is_noticed(NodeBug bug) =>
         MadeOnPurpose.Notice(bug, MaxSeedsPerBug, seed => Run(seed, bug), output);
 
-    private static NodeCluster Run(ulong seed, NodeBug bug = NodeBug.None)
+    private static NodeCluster Run(ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0)
     {
-        var cluster = new NodeCluster(seed, bug);
+        var cluster = new NodeCluster(seed, bug, widePartitions);
         cluster.Found();
         var writers = new[] { NodeCluster.Orders, NodeCluster.Accounts }.Select(topic => new SimWriter(cluster, topic)).ToList();
+        if (widePartitions > 0)
+            writers.Add(new SimWriter(cluster, NodeCluster.Wide, widePartitions));
         var (transfers, readers) = (new SimTransfers(cluster), new SimReaders(cluster));
         var nemesis = new NodeNemesis(cluster);
         nemesis.Start();

@@ -108,7 +108,7 @@ internal sealed class SimMachine
     public void Rot() => End(NodeHarm.BitRot, () =>
     {
         Disk.Kill();
-        BitRot.Strike(Disk, Directory, _random);
+        BitRot.Strike(Disk, Directory, _cluster.AllPartitions, _random);
     }, isSilent: false);
 
     // As an operator does before the node starts for the first time.

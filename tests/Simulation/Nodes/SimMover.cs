@@ -22,7 +22,7 @@ internal sealed class SimMover
     /// <summary>Asks for one move; whether it is granted, and when it ends, is open.</summary>
     public void Move()
     {
-        var partition = NodeCluster.AllPartitions.ElementAt(_random.Next(NodeCluster.AllPartitions.Count()));
+        var partition = _cluster.AllPartitions[_random.Next(_cluster.AllPartitions.Count)];
         var replicas = NodeCluster.Ids.ToArray();
         _random.Shuffle(replicas);
         var count = _random.Next(MinReplicas, replicas.Length + 1);

@@ -12,14 +12,15 @@ internal sealed class SimWriter
     private readonly SimClient _client;
     private readonly Random _random;
     private readonly string _topic;
+    private readonly int _partitions;
     private readonly List<(TopicPartition Partition, long Offset, long Value)> _acknowledged = [];
     private long _last;
     private int _underWay;
     private bool _isStopping;
 
-    public SimWriter(NodeCluster cluster, string topic)
+    public SimWriter(NodeCluster cluster, string topic, int partitions = NodeCluster.Partitions)
     {
-        (_cluster, _topic, _client) = (cluster, topic, cluster.NewClient());
+        (_cluster, _topic, _partitions, _client) = (cluster, topic, partitions, cluster.NewClient());
         _random = SimRandom.Stream(cluster.Seed, $"writer to {topic}");
         _client.Process.Run(() => _ = RunAsync());
     }
@@ -35,7 +36,7 @@ internal sealed class SimWriter
         var producer = new KafkaProducer(_client.Producer());
         while (!_isStopping)
         {
-            _ = SendAsync(producer, ++_last, _random.Next(NodeCluster.Partitions));
+            _ = SendAsync(producer, ++_last, _random.Next(_partitions));
             await Task.Delay(TimeSpan.FromMilliseconds(1 + _random.Next(40)), _client.Process);
         }
     }
@@ -67,7 +68,7 @@ internal sealed class SimWriter
         foreach (var (partition, offset, value) in _acknowledged)
             if (_cluster.Invariants.Of(partition).Values.GetValueOrDefault(offset, -1) is var found && found != value)
                 _cluster.Fail($"[acknowledged records stay] {partition} has {found} at offset {offset}, where {value} was acknowledged");
-        foreach (var partition in NodeCluster.PartitionsOf(_topic))
+        foreach (var partition in NodeCluster.Numbered(_topic, _partitions))
         {
             var values = _cluster.Invariants.Of(partition).Values.OrderBy(record => record.Key).Select(record => record.Value).ToList();
             for (var i = 1; i < values.Count; i++)
