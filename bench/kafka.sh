@@ -7,29 +7,15 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 source bench/shared/broker.sh rounds=5 seconds=2 data-dir= -- "$@"
-jars=$(ls -d "${KAFKA_HOME:-}"/lib{s,}/kafka-server-4*.jar 2>/dev/null | head -1 || true)
-if [ -z "$jars" ]; then
-    echo "KAFKA_HOME='${KAFKA_HOME:-}' holds no Apache Kafka 4.x; get it from https://kafka.apache.org/downloads and set KAFKA_HOME to its folder" >&2
-    exit 2
-fi
+source bench/shared/kafka.sh
 published=${PUBLISHED:-$published}
 [ -n "${PUBLISHED:-}" ] || publish_broker
 dotnet build bench/load -c Release -v q --nologo
 load=artifacts/bin/Load/release/Platform.Load
-kafka=(java -Xms1g -Xmx1g -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35
-    -Dorg.slf4j.simpleLogger.defaultLogLevel=error -cp "$(dirname "$jars")/*")
 # Both keep the segments that they write to and hardly more.
 settings=(log.segment.bytes=96000000 log.retention.bytes=1 log.retention.ms=-1 log.retention.check.interval.ms=100
     log.segment.delete.delay.ms=0 auto.create.topics.enable=true transaction.state.log.replication.factor=1
     transaction.state.log.min.isr=1 share.coordinator.state.topic.replication.factor=1 share.coordinator.state.topic.min.isr=1)
-
-# format_kafka NAME: as format_broker, by Kafka's own tool.
-format_kafka() {
-    format_broker "$@"
-    rm -rf "${work:?}/$1"
-    "${kafka[@]}" kafka.tools.StorageTool format --config "$work/$1.properties" \
-        --cluster-id "$("$published/platform" storage random-uuid)" >"$work/format.out"
-}
 
 echo "starts" >&2
 for i in $(seq "$rounds"); do
@@ -40,14 +26,9 @@ for i in $(seq "$rounds"); do
     rm -rf "${work:?}/k$i" "${work:?}/p$i"
 done
 
-format_kafka kafka "${settings[@]}"
-"${kafka[@]}" kafka.Kafka "$work/kafka.properties" >"$work/kafka.out" 2>&1 &
-kafka_pid=$!; started+=("$kafka_pid"); kafka_at=$broker
+start_kafka kafka "${settings[@]}"
+kafka_pid=$broker_pid kafka_at=$broker
 start_broker platform "${settings[@]}"
-for _ in $(seq 300); do
-    if (exec 3<>"/dev/tcp/${kafka_at%:*}/${kafka_at#*:}") 2>/dev/null; then break; fi
-    sleep 0.1
-done
 
 compare() {
     "$load" compare "$@" --bare "$kafka_at" --bare-pid "$kafka_pid" --echo "$kafka_at" --echo-pid "$kafka_pid" \

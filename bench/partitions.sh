@@ -15,8 +15,6 @@ published=${PUBLISHED:-$published}
 printf '| what | measured | aim |\n|---|---:|---:|\n'
 row() { echo "| $1 | $2 | $3 |"; }
 wants() { [[ ",$only," == *",$1,"* ]]; }
-# Hundredths of a second that processes have had of the processors.
-used() { local pid sum=0; for pid in "$@"; do sum=$((sum + $(awk '{ print $14 + $15 }' "/proc/$pid/stat"))); done; echo $sum; }
 resident() { awk '/^VmRSS/ { print int($2 / 1000) }' "/proc/$1/status"; }
 now_ms() { echo $(($(date +%s%N) / 1000000)); }
 

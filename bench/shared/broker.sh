@@ -35,6 +35,9 @@ publish_broker() {
     dotnet publish src/Platform -c Release -r linux-x64 -o "$published" -v q --nologo
 }
 
+# Hundredths of a second that processes have had of the processors.
+used() { local pid sum=0; for pid in "$@"; do sum=$((sum + $(awk '{ print $14 + $15 }' "/proc/$pid/stat"))); done; echo $sum; }
+
 free_port() {
     python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'
 }
@@ -89,6 +92,10 @@ restart_broker() {
 run_broker() {
     "$published/platform" broker "$work/$1.properties" >"$work/$1.out" 2>&1 &
     broker_pid=$!; started+=("$broker_pid")
+    await_broker "$1"
+}
+
+await_broker() {
     for _ in $(seq 300); do
         if (exec 3<>"/dev/tcp/${broker%:*}/${broker#*:}") 2>/dev/null; then return; fi
         sleep 0.1

@@ -24,6 +24,17 @@ public sealed class PerfCommandTests(PlatformFixture fixture) : IClassFixture<Pl
         Assert.Contains("--warmup-records must be less than --records", errors);
     }
 
+    [Fact]
+    public async Task Records_have_no_key_unless_keys_are_asked_for()
+    {
+        await RunAsync("topics", "create", "keyless");
+
+        await RunAsync("perf", "produce", "keyless", "-n", "1");
+        var (_, read, _) = await RunAsync("consume", "keyless", "--from-beginning", "--max-messages", "1", "--json");
+
+        Assert.Equal(JsonValueKind.Null, JsonDocument.Parse(read).RootElement.GetProperty("key").ValueKind);
+    }
+
     private static int Records(string output) => JsonDocument.Parse(output).RootElement.GetProperty("records").GetInt32();
 
     private Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments) =>

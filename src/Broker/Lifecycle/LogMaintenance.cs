@@ -21,9 +21,14 @@ internal sealed class LogMaintenance : IDisposable
         Every(config[BrokerConfigs.ReplicaHighWatermarkCheckpointIntervalMs], "high watermark checkpoint", _ => logs.CheckpointHighWatermarks());
         Every(config[BrokerConfigs.LogFlushOffsetCheckpointIntervalMs], "recovery point checkpoint", _ => logs.CheckpointRecoveryPoints());
         Every(config[BrokerConfigs.LogFlushStartOffsetCheckpointIntervalMs], "log start checkpoint", _ => logs.CheckpointLogStartOffsets());
-        Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention", now => logs.CleanupLogs(now, time.SteadyMs()));
         Every(EverySecondMs, "flush", logs.FlushDirtyLogs);
-        Every(EverySecondMs, "deletion", now => logs.DeleteScheduled(now, _stop.Token));
+        var deletion = Every(EverySecondMs, "deletion", now => logs.DeleteScheduled(now, _stop.Token));
+        Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention", now =>
+        {
+            // Without a delay (file.delete.delay.ms) the space comes back at once: a second of writing can be gigabytes.
+            if (logs.CleanupLogs(now, time.SteadyMs()) > 0)
+                deletion.Wake();
+        });
         Every(EveryMinuteMs, "unused files", _ => logs.CloseUnusedFiles());
         foreach (var directory in logs.Directories)
         {
@@ -41,7 +46,7 @@ internal sealed class LogMaintenance : IDisposable
         _stop.Dispose();
     }
 
-    private void Every(long intervalMs, string task, Action<long> run)
+    private WorkLoop Every(long intervalMs, string task, Action<long> run)
     {
         var sleepMs = intervalMs == 0 ? Timeout.Infinite : (int)Math.Min(intervalMs, int.MaxValue);
         var isDue = false;
@@ -55,6 +60,7 @@ internal sealed class LogMaintenance : IDisposable
             isDue = true;
             return sleepMs;
         }));
+        return _loops[^1];
     }
 
     // A thread for each disk: a slow one does not hold up the others.

@@ -81,7 +81,7 @@ internal static class PerfProduce
                 sentAt = Stopwatch.GetTimestamp();
             }
             var key = keys.Length == 0 ? null : keys[i % keys.Length];
-            await producer.PostAsync(new ProducerRecord(topic, value) { Key = key }, callback, sentAt, cancellation);
+            await producer.PostAsync(new ProducerRecord(topic, value, key), callback, sentAt, cancellation);
         }
     }
 }
