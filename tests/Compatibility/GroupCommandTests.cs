@@ -24,6 +24,41 @@ public sealed class GroupCommandTests(PlatformFixture fixture) : IClassFixture<P
         Assert.Matches("HOST *\n", await DescribeAsync());
     }
 
+    [Fact]
+    public async Task A_member_without_partitions_is_counted_and_listed_with_the_epoch_of_its_group()
+    {
+        await ClientScript.KcatAsync("first\n", "-P", "-b", Servers, "-t", "narrow");
+        string[] consume = ["consume", "narrow", "--group", "crowded", "--group-protocol", "consumer", "--from-beginning", "-b", Servers];
+        using var reader = ClientScript.StartPlatform(consume);
+        await reader.StandardOutput.ReadLineAsync().WaitAsync(Limit);
+        using var idle = ClientScript.StartPlatform(consume);
+        try
+        {
+            var members = await WhenMembersAsync("crowded", 2);
+
+            Assert.Equal(["{\"narrow\":[0]}", "{}"], members.Select(static row => row.GetProperty("assignment").GetRawText()).Order(StringComparer.Ordinal));
+            Assert.All(members, static row => Assert.True(row.GetProperty("epoch").GetInt32() > 0));
+            Assert.Matches(@"2 members  uniform  epoch \d+\n(.*\n)+members without partitions: 1;", await DescribeGroupAsync("crowded"));
+            Assert.Matches(@"EPOCH +ASSIGNMENT(.*\n)+.* narrow:0", await DescribeGroupAsync("crowded", "--members"));
+        }
+        finally
+        {
+            reader.Kill();
+            idle.Kill();
+        }
+    }
+
+    private async Task<List<JsonElement>> WhenMembersAsync(string group, int count)
+    {
+        using var limit = new CancellationTokenSource(Limit);
+        while (true)
+        {
+            if (JsonElement.Parse(await DescribeGroupAsync(group, "--members", "--json")) is var rows && rows.GetArrayLength() == count)
+                return [.. rows.EnumerateArray()];
+            limit.Token.ThrowIfCancellationRequested();
+        }
+    }
+
     // A record is committed after it was printed.
     private async Task<JsonElement> WhenCommittedAsync()
     {
@@ -37,9 +72,11 @@ public sealed class GroupCommandTests(PlatformFixture fixture) : IClassFixture<P
         }
     }
 
-    private async Task<string> DescribeAsync(params string[] options)
+    private Task<string> DescribeAsync(params string[] options) => DescribeGroupAsync("billing", options);
+
+    private async Task<string> DescribeGroupAsync(string group, params string[] options)
     {
-        var (exitCode, output, errors) = await ClientScript.PlatformAsync(["groups", "describe", "billing", "-b", Servers, .. options]);
+        var (exitCode, output, errors) = await ClientScript.PlatformAsync(["groups", "describe", group, "-b", Servers, .. options]);
         Assert.True(exitCode == 0, errors);
         return output;
     }

@@ -31,6 +31,9 @@ public sealed record GroupDescription(
 
     /// <summary>True while members of the classic protocol are left in a group of the consumer protocol (KIP-848).</summary>
     public bool IsMixed { get; init; }
+
+    /// <summary>Rises with each change that needs a new assignment; null for a classic group, whose generation brokers do not tell.</summary>
+    public int? Epoch { get; init; }
 }
 
 /// <summary>A member of a group.</summary>
@@ -40,7 +43,11 @@ public sealed record GroupDescription(
 /// <param name="Host">Where it connects from.</param>
 /// <param name="Assignment">Its partitions.</param>
 public sealed record GroupMember(
-    string MemberId, string? InstanceId, string ClientId, string Host, IReadOnlyList<TopicPartition> Assignment);
+    string MemberId, string? InstanceId, string ClientId, string Host, IReadOnlyList<TopicPartition> Assignment)
+{
+    /// <summary>Lower than the group's while the member has not taken the newest assignment; null in a classic group.</summary>
+    public int? Epoch { get; init; }
+}
 
 /// <summary>An offset that a group committed.</summary>
 /// <param name="Offset">Next offset to read.</param>

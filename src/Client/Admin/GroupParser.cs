@@ -23,17 +23,22 @@ internal static class GroupParser
         [.. group.Members.Select(member => new GroupMember(
             member.MemberId, member.InstanceId, member.ClientId, member.ClientHost,
             [.. member.Assignment.TopicPartitions.SelectMany(topic =>
-                topic.Partitions.Select(partition => new TopicPartition(topic.TopicName, partition)))]))],
+                topic.Partitions.Select(partition => new TopicPartition(topic.TopicName, partition)))]) { Epoch = member.MemberEpoch })],
         coordinatorId, group.ErrorCode, group.ErrorMessage)
         {
+            Epoch = group.GroupEpoch,
             IsMixed = group.Members.Any(member => member.MemberType == ClassicMember),
         };
 
     public static GroupDescription Share(ShareGroupDescribeResponse.DescribedGroup group, int coordinatorId) => new(
         group.GroupId, group.GroupState, GroupDescription.Share, group.AssignorName,
         [.. group.Members.Select(static member => new GroupMember(member.MemberId, null, member.ClientId, member.ClientHost,
-            [.. from topic in member.Assignment.TopicPartitions from partition in topic.Partitions select new TopicPartition(topic.TopicName, partition)]))],
-        coordinatorId, group.ErrorCode, group.ErrorMessage);
+            [.. from topic in member.Assignment.TopicPartitions from partition in topic.Partitions select new TopicPartition(topic.TopicName, partition)])
+        { Epoch = member.MemberEpoch })],
+        coordinatorId, group.ErrorCode, group.ErrorMessage)
+    {
+        Epoch = group.GroupEpoch,
+    };
 
     /// <summary>A task reads the partition of its number of each topic that its subtopology reads.</summary>
     public static GroupDescription Streams(
@@ -47,8 +52,12 @@ internal static class GroupParser
             select new TopicPartition(topic, partition);
         return new(group.GroupId, group.GroupState, GroupDescription.Streams, group.AssignorName ?? "",
             [.. group.Members.Select(member => new GroupMember(
-                member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, [.. member.Assignment.ActiveTasks.SelectMany(Read).Distinct()]))],
-            coordinatorId, group.ErrorCode, group.ErrorMessage);
+                member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, [.. member.Assignment.ActiveTasks.SelectMany(Read).Distinct()])
+            { Epoch = member.MemberEpoch })],
+            coordinatorId, group.ErrorCode, group.ErrorMessage)
+        {
+            Epoch = group.GroupEpoch,
+        };
     }
 
     /// <summary>All topics that a subtopology reads.</summary>

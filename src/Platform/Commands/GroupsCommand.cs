@@ -7,13 +7,14 @@ internal static class GroupsCommand
     private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "Only this topic." };
     private static readonly Option<string?> To = new("--to") { Description = "earliest, latest, an offset, or a time such as 2026-11-21T10:00:00Z." };
     private static readonly Option<long?> By = new("--by") { Description = "Move by this many records, forward or (negative) back." };
+    private static readonly Option<bool> Members = new("--members") { Description = "A row for each member, also for those without partitions." };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would be committed." };
 
     /// <summary>The noun with its verbs.</summary>
     public static Command Create() => new("groups", "List, describe, reset and delete consumer groups.")
     {
         ClientCommand.ForAdmin("list", "All groups of all brokers.", ListAsync),
-        ClientCommand.ForAdmin("describe", "Committed offsets, lag and owner of each partition.", DescribeAsync, Group),
+        ClientCommand.ForAdmin("describe", "Committed offsets, lag and owner of each partition.", DescribeAsync, Group, Members),
         ClientCommand.ForAdmin("rebalances", "Why the group was rebalanced, how long that took, and on whom it waited.", RebalancesAsync, Group),
         ClientCommand.ForAdmin("reset-offsets", "Move the committed offsets of a group that has no members.", ResetAsync, Group, Topic, To, By, DryRun),
         ClientCommand.ForAdmin("delete", "Delete a group that has no members.", DeleteAsync, Group),
@@ -23,7 +24,7 @@ internal static class GroupsCommand
     public static Command CreateShared() => new("share-groups", "List, describe, reset and delete share groups.")
     {
         ClientCommand.ForAdmin("list", "All share groups of all brokers.", ListSharedAsync),
-        ClientCommand.ForAdmin("describe", "Offsets, lag and members by partition.", DescribeAsync, Group),
+        ClientCommand.ForAdmin("describe", "Offsets, lag and members by partition.", DescribeAsync, Group, Members),
         ClientCommand.ForAdmin("reset-offsets", "Move the offsets of a share group that has no members.", ResetSharedAsync, Group, Topic, To, By, DryRun),
         ClientCommand.ForAdmin("delete", "Delete a share group that has no members.", DeleteAsync, Group),
     };
@@ -41,18 +42,38 @@ internal static class GroupsCommand
     {
         var group = await admin.DescribeGroupAsync(parsed.GetValue(Group)!, cancellation);
         group.ThrowIfMissing();
+        var activity = await admin.DescribeMemberActivityAsync(group.GroupId, cancellation);
+        if (parsed.GetValue(Members))
+        {
+            var members = group.Members.OrderBy(static member => member.MemberId, StringComparer.Ordinal);
+            Print(group, [.. members.Select(member => new MemberRow(member, activity.GetValueOrDefault(member.MemberId)))],
+                MemberRow.Columns(activity.Count > 0), output);
+            return;
+        }
+        Print(group, await PartitionRowsAsync(admin, group, activity, cancellation), GroupRow.Columns(activity.Count > 0), output);
+        if (!output.IsJson && group.Members.Count(static member => member.Assignment.Count == 0) is > 0 and var idle)
+            Output.Line($"members without partitions: {idle}; --members shows them");
+    }
+
+    private static void Print<T>(GroupDescription group, List<T> rows, (string Title, Func<T, object?> Cell)[] columns, Output output)
+    {
+        if (!output.IsJson)
+            Output.Line($"{group.GroupId}  {group.State}  {group.Members.Count} members  {group.Assignor}"
+                + (group.Epoch is { } epoch ? $"  epoch {epoch}" : ""));
+        output.Rows(rows, columns);
+    }
+
+    private static async Task<List<GroupRow>> PartitionRowsAsync(
+        AdminClient admin, GroupDescription group, IReadOnlyDictionary<string, MemberActivity> activity, CancellationToken cancellation)
+    {
         var owners = group.Members.SelectMany(m => m.Assignment.Select(p => (Partition: p, Member: m))).ToLookup(o => o.Partition, o => o.Member);
         var committed = await OffsetReset.CommittedAsync(admin, group, cancellation);
         var partitions = committed.Keys.Union(owners.Select(owner => owner.Key)).Order().ToList();
-        var activity = await admin.DescribeMemberActivityAsync(group.GroupId, cancellation);
         var ends = await LedPartitions.OffsetsAsync(admin, partitions, OffsetSpec.Latest, cancellation);
         // Members of a share group have partitions together.
-        var rows = partitions.SelectMany(p => owners[p].DefaultIfEmpty(), (p, owner) => new GroupRow(
+        return partitions.SelectMany(p => owners[p].DefaultIfEmpty(), (p, owner) => new GroupRow(
             p, committed.TryGetValue(p, out var commit) ? commit.Offset : null, ends[p], owner,
             owner is null ? null : activity.GetValueOrDefault(owner.MemberId))).ToList();
-        if (!output.IsJson)
-            Output.Line($"{group.GroupId}  {group.State}  {group.Members.Count} members  {group.Assignor}");
-        output.Rows(rows, GroupRow.Columns(activity.Count > 0));
     }
 
     private static async Task RebalancesAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
