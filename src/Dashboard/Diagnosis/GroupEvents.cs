@@ -28,7 +28,7 @@ internal static class GroupEvents
         var told = new List<ClusterEventView>();
         var next = snapshot.Groups.ToDictionary(group => group.GroupId, group => new KnownGroup(group, snapshot.TakenAtMs), StringComparer.Ordinal);
         foreach (var group in snapshot.Groups)
-            if (known.TryGetValue(group.GroupId, out var before))
+            if (known.TryGetValue(group.GroupId, out var before) && !ReferenceEquals(before.State, group))
                 told.AddRange(Between(before.State, group, snapshot));
         foreach (var (id, missing) in known.Where(group => !next.ContainsKey(group.Key)))
             if (!snapshot.Brokers.All(static broker => broker.IsUp))

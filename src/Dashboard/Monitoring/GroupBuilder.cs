@@ -10,7 +10,7 @@ internal static class GroupBuilder
         SampleState state, ClusterFacts facts, long nowMs)
     {
         var found = facts.Groups.ToDictionary(group => group.GroupId, StringComparer.Ordinal);
-        var memory = new Dictionary<string, GroupMemory>(StringComparer.Ordinal);
+        var memory = new Dictionary<string, GroupMemory>(state.GroupList.Count, StringComparer.Ordinal);
         var states = new List<GroupState>(state.GroupList.Count);
         foreach (var listing in state.GroupList.OrderBy(group => group.GroupId, StringComparer.Ordinal))
         {

@@ -24,12 +24,22 @@ internal sealed class GroupLists(KafkaCluster cluster, LimitedQuestions question
     public async Task RefreshAsync(IReadOnlyList<BrokerInfo> brokers, CancellationToken cancellation)
     {
         var answers = await Task.WhenAll(brokers.Select(async broker => (broker.Id, List: await ListAsync(broker.Id, cancellation))));
-        Silent = answers.Where(answer => answer.List is null).Select(answer => answer.Id).ToHashSet();
-        _byBroker = answers.ToDictionary(answer => answer.Id, answer => answer.List is { ErrorCode: ErrorCode.None } list
-            ? [.. list.Groups.Select(group => new GroupListing(group.GroupId, group.ProtocolType, group.GroupState, group.GroupType))]
-            : _byBroker.GetValueOrDefault(answer.Id, []));
+        var silent = answers.Where(answer => answer.List is null).Select(answer => answer.Id).ToHashSet();
+        var byBroker = answers.ToDictionary(answer => answer.Id, answer => Newest(_byBroker.GetValueOrDefault(answer.Id, []), answer.List));
+        if (silent.SetEquals(Silent) && byBroker.SequenceEqual(_byBroker))
+            return;
+        (Silent, _byBroker) = (silent, byBroker);
         All = Ordered(_byBroker.OrderBy(broker => Silent.Contains(broker.Key)));
         Answering = Silent.Count == 0 ? All : Ordered(_byBroker.Where(broker => !Silent.Contains(broker.Key)));
+    }
+
+    // A list that says the same stays the same object: thousands of groups need not be ordered and kept again with every round.
+    private static IReadOnlyList<GroupListing> Newest(IReadOnlyList<GroupListing> known, ListGroupsResponse? answer)
+    {
+        if (answer is not { ErrorCode: ErrorCode.None })
+            return known;
+        var told = answer.Groups.Select(static group => new GroupListing(group.GroupId, group.ProtocolType, group.GroupState, group.GroupType));
+        return told.SequenceEqual(known) ? known : [.. told];
     }
 
     private Task<ListGroupsResponse?> ListAsync(int broker, CancellationToken cancellation) => questions.TryAsync(

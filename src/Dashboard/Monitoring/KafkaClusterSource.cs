@@ -161,22 +161,30 @@ internal sealed class KafkaClusterSource : IClusterSource
         var turn = SamplePlan.Turn(_groups.Answering, _lastGroup, pause);
         _lastGroup = turn.LastOrDefault()?.GroupId;
         var describes = plan.Describes(_groups.Answering.Count);
-        return await Task.WhenAll(turn.Select(group => GroupAsync(group.GroupId, group.Type, describes, cancellation)));
+        return await Task.WhenAll(turn.Select(group => GroupAsync(group, describes, cancellation)));
     }
 
-    private async Task<GroupFacts> GroupAsync(string id, string type, bool describe, CancellationToken cancellation)
+    private async Task<GroupFacts> GroupAsync(GroupListing group, bool describe, CancellationToken cancellation)
     {
+        var id = group.GroupId;
         var found = await _questions.TryAsync(async limited =>
         {
-            if (type == GroupDescription.Share)
+            if (group.Type == GroupDescription.Share)
                 return new GroupFacts(
                     id, describe ? await _admin.DescribeShareGroupAsync(id, limited) : null, await _admin.ListShareGroupOffsetsAsync(id, limited));
             var committed = await _admin.ListGroupOffsetsAsync(id, cancellation: limited);
-            return new GroupFacts(id, describe ? await _admin.DescribeGroupAsync(id, limited) : null, committed);
+            return new GroupFacts(id, describe ? await DescribeAsync(group, limited) : null, committed);
         }, cancellation);
         // Whoever did not answer need not be the coordinator any longer.
         if (found is null)
             _admin.Cluster.ForgetCoordinator(Destination.GroupCoordinator(id));
         return found ?? new GroupFacts(id, null, null);
     }
+
+    // Most groups of a large cluster are only committed offsets. Two more requests would tell nothing that the list has not.
+    private async Task<GroupDescription> DescribeAsync(GroupListing group, CancellationToken cancellation) => group is { State: "Empty", Type: "classic" }
+        ? new(group.GroupId, group.State, group.ProtocolType, Assignor: "", Members: [],
+            await _admin.Cluster.CoordinatorIdAsync(Destination.GroupCoordinator(group.GroupId), cancellation), ErrorCode.None, null)
+        { IsClassic = true }
+        : await _admin.DescribeGroupAsync(group.GroupId, cancellation);
 }

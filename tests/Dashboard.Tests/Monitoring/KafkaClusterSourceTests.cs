@@ -55,6 +55,32 @@ public sealed class KafkaClusterSourceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Groups_that_are_listed_as_before_are_the_same_list()
+    {
+        var before = await SampleAsync();
+
+        Assert.Same(before.GroupList, (await SampleAsync()).GroupList);
+    }
+
+    [Fact]
+    public async Task A_classic_group_without_members_is_known_by_the_list_alone()
+    {
+        _instead = static exchange => exchange.Request switch
+        {
+            ListGroupsRequest => new Reaction.Respond(new ListGroupsResponse
+            {
+                Groups = [new() { GroupId = "idle", GroupState = "Empty", GroupType = "classic" }],
+            }),
+            ConsumerGroupDescribeRequest or DescribeGroupsRequest => new Reaction.Disconnect(),
+            _ => null,
+        };
+
+        var group = Assert.Single((await SampleAsync()).Groups).Description!;
+
+        Assert.Equal(("Empty", 0, 1), (group.State, group.Members.Count, group.CoordinatorId));
+    }
+
+    [Fact]
     public async Task A_share_group_has_members_and_a_place_too()
     {
         _instead = exchange => exchange.Request switch
