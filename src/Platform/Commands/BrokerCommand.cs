@@ -8,6 +8,9 @@ namespace Platform.Commands;
 /// <summary>`platform broker`: one node, with the roles of process.roles.</summary>
 internal static class BrokerCommand
 {
+    /// <summary>The word that people type.</summary>
+    public const string Name = "broker";
+
     private static readonly Argument<string?> Properties = new("server.properties")
     {
         Description = "Kafka's properties file; KAFKA_* environment variables and --override come on top.",
@@ -19,7 +22,7 @@ internal static class BrokerCommand
     /// <summary>The verb.</summary>
     public static Command Create()
     {
-        var command = new Command("broker", "Run one node of a cluster.") { Properties, Override };
+        var command = new Command(Name, "Run one node of a cluster.") { Properties, Override };
         command.SetAction((parsed, cancellation) => RoleCommand.RunAsync(token => ServeAsync(parsed, token), cancellation));
         return command;
     }

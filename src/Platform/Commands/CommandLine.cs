@@ -5,8 +5,14 @@ namespace Platform.Commands;
 /// <summary>All commands of the binary.</summary>
 internal static class CommandLine
 {
-    /// <summary>What the user's words are parsed by.</summary>
-    public static RootCommand Create() => new("Platform: a Kafka-compatible streaming platform in one binary.")
+    private const string Description = "Platform: a Kafka-compatible streaming platform in one binary.";
+
+    /// <summary>What the user's words are parsed by. A node gets its own verb only: the options of the others load the HTTP APIs and the
+    /// console, which would stay in its memory.</summary>
+    public static RootCommand For(string[] words) => words is [BrokerCommand.Name, ..] ? new(Description) { BrokerCommand.Create() } : Create();
+
+    /// <summary>Every command.</summary>
+    public static RootCommand Create() => new(Description)
     {
         DevCommand.Create(),
         BrokerCommand.Create(),

@@ -6,7 +6,7 @@ using Platform.Commands;
 ThreadPool.GetMinThreads(out var threads, out var completionThreads);
 ThreadPool.SetMinThreads(threads + 2, completionThreads);
 
-var root = CommandLine.Create();
+var root = CommandLine.For(args);
 // Ctrl-C and SIGTERM cancel the verb, which then has this long to hand over and flush.
 var configuration = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(30) };
 // An argument such as @acme/orders is a name, and no file with further arguments.
