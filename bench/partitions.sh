@@ -41,17 +41,18 @@ idle() {
 }
 if wants idle; then idle 12 "3 %"; idle 2000 "4 %"; fi
 
-# steady PARTITIONS RECORDS_A_SECOND AIM: the topic's records have as many keys as it has partitions.
+# steady PARTITIONS RECORDS_A_SECOND AIM: the topic's records have as many keys as it has partitions. A batch has room for one record, or few
+# partitions would get several at once, and have less work.
 steady() {
     local before result
     three_nodes "steady$1" min.insync.replicas=2
     # Of many partitions the answer may come later than its client waits.
     platform topics create steady -p "$1" -r 3 -b "$servers" >/dev/null 2>&1 || sleep 20
     sleep 10
-    platform perf produce steady -n $(($2 * 10)) -s 100 --keys "$1" --throughput "$2" --acks all -b "$servers" >/dev/null 2>&1
+    platform perf produce steady -n $(($2 * 10)) -s 100 --batch-size 200 --keys "$1" --throughput "$2" --acks all -b "$servers" >/dev/null 2>&1
     before=$(used "${pids[@]}")
     result=$(platform perf produce steady -n $(($2 * (seconds + 3))) --warmup-records $(($2 * 3)) -s 100 --keys "$1" --throughput "$2" --acks all \
-        --json -b "$servers" 2>/dev/null)
+        --batch-size 200 --json -b "$servers" 2>/dev/null)
     row "$1 partitions with three replicas, $2 single records a second, acks=all: p50, p99; processor time of the nodes" \
         "$(python3 -c 'import json, sys; r = json.loads(sys.argv[1]); print(r["latencyMs"]["p50"], "ms,", r["latencyMs"]["p99"], "ms")' "$result"); $(awk "BEGIN { printf \"%.0f\", ($(used "${pids[@]}") - $before) / ($seconds + 3) }") % of a core" "$3"
     stop_cluster
