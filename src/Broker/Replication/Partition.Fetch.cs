@@ -2,6 +2,7 @@ using Platform.Cluster.FetchSessions;
 using Platform.Cluster.Replication;
 using Platform.Storage;
 using Platform.Storage.Indexes;
+using Platform.Storage.Segments;
 
 namespace Platform.Broker.Replication;
 
@@ -81,7 +82,7 @@ internal sealed partial class Partition
         if (read.Error != ErrorCode.None)
             return FetchErrors.Clear(data, read.Error);
         data.LastStableOffset = read.LastStableOffset;
-        data.Records = read.Records;
+        data.Records = read.Records.Slice is FileRecordsSlice slice ? slice.ForResponse() : read.Records;
         data.AbortedTransactions = read.AbortedTransactions is { } aborted ? InResponse(aborted) : null;
         return data;
     }

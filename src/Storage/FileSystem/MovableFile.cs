@@ -14,6 +14,9 @@ internal abstract class MovableFile(IFileSystem files, string path)
     /// <summary>Its place among the <see cref="OpenFiles"/>, which alone may change it; -1 when it is not open.</summary>
     internal int Place { get; set; } = -1;
 
+    /// <summary>True when as many files are open as may be.</summary>
+    internal bool AreFilesScarce => files.OpenFiles.IsFull;
+
     /// <summary>Opens the file where it is now. Under <see cref="Sync"/>.</summary>
     protected IStorageFile Open(FileOpening opening) => files.OpenFile(Name, opening);
 

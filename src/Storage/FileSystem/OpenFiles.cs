@@ -4,9 +4,13 @@ namespace Platform.Storage.FileSystem;
 /// The files that logs keep open. Each opens itself at its next use, so that any may be closed that nobody is reading or sending: those that were not
 /// used lately go first when there are too many. Thread-safe.
 /// </summary>
-/// <param name="max">How many may stay open. More are open only while all of them are in use.</param>
+/// <param name="max">How many may stay open. More are open only while many of them are in use.</param>
 public sealed class OpenFiles(int max = int.MaxValue)
 {
+    /// <summary>Most files that opening one looks at for one to close. While thousands are in use, looking at all of them would make each
+    /// open cost as much as there are files, under a lock that every log needs.</summary>
+    internal const int MaxLooksPerOpen = 64;
+
     private readonly Lock _lock = new();
     private readonly List<MovableFile> _files = [];
     private int _next;
@@ -23,6 +27,9 @@ public sealed class OpenFiles(int max = int.MaxValue)
                 return _files.Count;
         }
     }
+
+    /// <summary>True when opening a file has to close another. Without the lock: it is only a hint.</summary>
+    internal bool IsFull => _files.Count >= max;
 
     /// <summary>Closes what was not used since the last call. To be called now and then.</summary>
     /// <returns>How many were closed.</returns>
@@ -42,7 +49,7 @@ public sealed class OpenFiles(int max = int.MaxValue)
     internal int MakeRoom()
     {
         lock (_lock)
-            return CloseDownTo(_files.Count - Math.Max(_files.Count / 8, 1), keep: null);
+            return CloseDownTo(_files.Count - Math.Max(_files.Count / 8, 1), keep: null, maxLooks: int.MaxValue);
     }
 
     /// <summary>A file was opened. Closes others when there are too many.</summary>
@@ -52,7 +59,7 @@ public sealed class OpenFiles(int max = int.MaxValue)
         {
             file.Place = _files.Count;
             _files.Add(file);
-            CloseDownTo(max, keep: file);
+            CloseDownTo(max, keep: file, MaxLooksPerOpen);
         }
     }
 
@@ -64,10 +71,10 @@ public sealed class OpenFiles(int max = int.MaxValue)
     }
 
     // Each file gets a second chance: the first look only notes that it was used. Who is in the middle of something keeps its file.
-    private int CloseDownTo(int count, MovableFile? keep)
+    private int CloseDownTo(int count, MovableFile? keep, int maxLooks)
     {
         var before = _files.Count;
-        for (var looks = _files.Count * 2; looks > 0 && _files.Count > count; looks--)
+        for (var looks = Math.Min(_files.Count * 2, maxLooks); looks > 0 && _files.Count > count; looks--)
         {
             _next = _next < _files.Count ? _next : 0;
             if (_files[_next] == keep || !CloseUnlessUsed(_files[_next]))

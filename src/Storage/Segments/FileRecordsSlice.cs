@@ -4,6 +4,9 @@ namespace Platform.Storage.Segments;
 /// disposed, even when retention deletes the segment meanwhile.</summary>
 public sealed class FileRecordsSlice : IRecordsSlice, IDisposable
 {
+    /// <summary>A response has room for few slices that are larger.</summary>
+    private const int MaxCopiedBytes = 16 * 1024;
+
     private readonly SegmentFile _segment;
     private int _disposed;
 
@@ -42,6 +45,27 @@ public sealed class FileRecordsSlice : IRecordsSlice, IDisposable
         if (count < destination.Length)
             throw new CorruptLogException(
                 _segment.Name, $"only {count} of {destination.Length} bytes at {position} are there");
+    }
+
+    /// <summary>The records, for a response that holds them until it is sent. While open files are scarce a small slice is copied and
+    /// disposed: one response may have records of more partitions than the process may have files.</summary>
+    public RecordsData ForResponse()
+    {
+        // Who waits for more bytes has to know of an older segment.
+        if (SizeInBytes > MaxCopiedBytes || IsOfOlderSegment || !_segment.AreFilesScarce)
+            return new RecordsData(this);
+        var copy = GC.AllocateUninitializedArray<byte>(SizeInBytes);
+        try
+        {
+            CopyTo(copy);
+        }
+        catch (IOException)
+        {
+            // Sending meets the same failure, and knows what to do about it.
+            return new RecordsData(this);
+        }
+        Dispose();
+        return new RecordsData(copy);
     }
 
     /// <summary>One more owner, who disposes the result on its own.</summary>

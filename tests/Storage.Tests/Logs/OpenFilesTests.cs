@@ -68,6 +68,43 @@ public sealed class OpenFilesTests : IDisposable
         Assert.False(stream.SafeFileHandle.IsClosed);
     }
 
+    [Fact]
+    public void While_files_are_scarce_a_response_holds_none_for_a_few_records()
+    {
+        ReadAll(from: 0);
+        var expected = LogHarness.Copy(_log.Read(Records - 1, 5_000, FetchIsolation.LogEnd, minOneMessage: true));
+        var slice = Assert.IsType<FileRecordsSlice>(_log.Read(Records - 1, 5_000, FetchIsolation.LogEnd, minOneMessage: true).Records.Slice);
+
+        var records = slice.ForResponse();
+        _files.OpenFiles.CloseUnused();
+        _files.OpenFiles.CloseUnused();
+
+        Assert.Equal(expected, records.Memory.ToArray());
+        Assert.Equal(0, OpenNow());
+    }
+
+    [Fact]
+    public void Opening_a_file_costs_the_same_however_many_others_are_in_use()
+    {
+        var open = new OpenFiles(Max);
+        var busy = Enumerable.Range(0, 2_000).Select(_ => new BusyFile(_files)).ToList();
+
+        busy.ForEach(open.Add);
+
+        Assert.InRange(busy.Sum(static file => file.Asked), 1, busy.Count * OpenFiles.MaxLooksPerOpen);
+    }
+
+    private sealed class BusyFile(IFileSystem files) : MovableFile(files, "busy")
+    {
+        public int Asked { get; private set; }
+
+        protected override bool CloseUntilUse()
+        {
+            Asked++;
+            return false;
+        }
+    }
+
     private int OpenNow() => Directory.GetFiles("/proc/self/fd")
         .Count(file => new FileInfo(file).LinkTarget?.StartsWith(_log.DirectoryPath, StringComparison.Ordinal) == true);
 
