@@ -7,7 +7,6 @@ namespace Platform.Storage.Segments;
 /// only when the log agrees: retention would take a zero for 1970 and delete the segment.</content>
 internal sealed partial class LogSegment
 {
-    private readonly Lock _timestampLock = new();
     private TimestampOffset _maxTimestamp = TimestampOffset.Unknown;
     private volatile bool _hasMaxTimestamp;
 
