@@ -6,7 +6,9 @@ namespace Platform.Groups;
 internal static class Heartbeats
 {
     private const int MembersEach = 10;
-    private const int Connections = 20;
+
+    /// <summary>Real members have one each; so many fit into the usual limit of open files.</summary>
+    private const int Connections = 10_000;
     private const int IntervalMs = 5_000;
     private const int Seconds = 20;
     private const string Topic = "beats";
@@ -14,10 +16,12 @@ internal static class Heartbeats
     public static async Task RunAsync(string broker, int pid, int groups)
     {
         await Cluster.PrepareAsync(broker, Topic, MembersEach);
-        var connections = await Task.WhenAll(Enumerable.Range(0, Connections).Select(_ => Cluster.ConnectAsync(broker)));
+        var connections = new List<BrokerConnection>();
+        while (connections.Count < Math.Min(Connections, groups * MembersEach))
+            connections.Add(await Cluster.ConnectAsync(broker));
         await Cluster.WhenServedAsync(connections[0], Topic);
         var members = Enumerable.Range(0, groups * MembersEach)
-            .Select(place => new Member(connections[place % Connections], $"beats-{place / MembersEach}", Topic)).ToList();
+            .Select(place => new Member(connections[place % connections.Count], $"beats-{place / MembersEach}", Topic)).ToList();
 
         var start = Stopwatch.GetTimestamp();
         await BeatAsync(members, perMs: int.MaxValue);
@@ -30,7 +34,7 @@ internal static class Heartbeats
         for (; Stopwatch.GetElapsedTime(from).TotalSeconds < Seconds; count += members.Count)
             await BeatAsync(members, members.Count / IntervalMs);
         var time = Stopwatch.GetElapsedTime(from).TotalSeconds;
-        Console.WriteLine($"{count / time:N0} heartbeats a second take {(ProcessUsage.CpuSeconds(pid) - cpu) / time:P1} of a core");
+        Console.WriteLine($"{count / time:N0} heartbeats a second over {connections.Count:N0} connections take {(ProcessUsage.CpuSeconds(pid) - cpu) / time:P1} of a core");
         foreach (var connection in connections)
             connection.Dispose();
     }

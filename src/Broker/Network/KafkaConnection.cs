@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Threading.Channels;
+using Platform.Broker.Network.Sockets;
 using Platform.Broker.Network.Transport;
 
 namespace Platform.Broker.Network;
@@ -18,7 +19,7 @@ internal sealed class KafkaConnection : IDisposable
     private const int LengthSize = sizeof(int);
     private const int ApiKeySize = sizeof(short);
 
-    private readonly Socket _socket;
+    private readonly ClientSocket _socket;
     private readonly RequestDispatcher _dispatcher;
     private readonly RequestMemoryBudget _memory;
     private readonly ConnectionLimits _limits;
@@ -32,7 +33,7 @@ internal sealed class KafkaConnection : IDisposable
     private ProtocolWriter? _held;
 
     public KafkaConnection(
-        Socket socket, ConnectionContext context, RequestDispatcher dispatcher, RequestMemoryBudget memory, ConnectionLimits limits,
+        ClientSocket socket, ConnectionContext context, RequestDispatcher dispatcher, RequestMemoryBudget memory, ConnectionLimits limits,
         TimeProvider time)
     {
         _socket = socket;

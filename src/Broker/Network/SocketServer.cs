@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using Platform.Broker.Network.Sockets;
 using Platform.Broker.Network.Transport;
 
 namespace Platform.Broker.Network;
@@ -162,7 +163,6 @@ internal sealed class SocketServer(
             return;
         }
         socket.NoDelay = true;
-        socket.Blocking = false;
         var context = new ConnectionContext
         {
             Id = Interlocked.Increment(ref _nextId),
@@ -172,7 +172,7 @@ internal sealed class SocketServer(
             ClientPort = client?.Port ?? 0,
             Order = new RequestOrder(time),
         };
-        var connection = new KafkaConnection(socket, context, dispatcher, _memory, limits, time);
+        var connection = new KafkaConnection(ClientSocket.Of(socket), context, dispatcher, _memory, limits, time);
         _connections[connection] = Task.CompletedTask;
         var serving = connection.RunAsync(logger, this, _closing, listener.Security);
         _connections.TryUpdate(connection, serving, Task.CompletedTask);

@@ -131,13 +131,13 @@ public static partial class BrokerConfigs
     /// <summary>Network threads.</summary>
     public static readonly ConfigKey<int> NumNetworkThreads = Group.Int("num.network.threads", 3, min: 1,
         importance: Importance.High, update: ConfigUpdateMode.ClusterWide,
-        noEffect: "connections share the thread pool",
+        noEffect: "connections share one thread a processor",
         doc: "Kafka's threads that read requests and send responses.");
 
     /// <summary>Request threads.</summary>
     public static readonly ConfigKey<int> NumIoThreads = Group.Int("num.io.threads", 8, min: 1,
         importance: Importance.High,
-        update: ConfigUpdateMode.ClusterWide, noEffect: "requests share the thread pool",
+        update: ConfigUpdateMode.ClusterWide, noEffect: "the thread that reads a request works on it",
         doc: "Kafka's threads that work on requests.");
 
     /// <summary>Background threads.</summary>

@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using Platform.Broker.Network.Sockets;
 
 namespace Platform.Broker.Network.Transport;
 
@@ -7,5 +7,5 @@ internal interface IListenerSecurity : IDisposable
 {
     /// <summary>Makes a new connection ready for requests, which takes a handshake where it is encrypted. Whoever has to say who they are
     /// first gets a <see cref="ConnectionContext.Login"/>.</summary>
-    ValueTask<IConnectionTransport> OpenAsync(Socket socket, ConnectionContext connection);
+    ValueTask<IConnectionTransport> OpenAsync(ClientSocket socket, ConnectionContext connection);
 }

@@ -1,5 +1,5 @@
-using System.Net.Sockets;
 using Platform.Broker.Network;
+using Platform.Broker.Network.Sockets;
 using Platform.Broker.Network.Transport;
 
 namespace Platform.Broker.Security.Authentication;
@@ -10,7 +10,7 @@ namespace Platform.Broker.Security.Authentication;
 /// <param name="counts">Learns how logins end.</param>
 internal sealed class ListenerProtection(ChangingTls? tls, LoginMechanisms? logins, LoginCounts counts) : IListenerSecurity
 {
-    public async ValueTask<IConnectionTransport> OpenAsync(Socket socket, ConnectionContext connection)
+    public async ValueTask<IConnectionTransport> OpenAsync(ClientSocket socket, ConnectionContext connection)
     {
         var transport = tls is null ? new PlainTransport(socket) : await tls.Current.OpenAsync(socket, connection, counts);
         if (connection.Login is { } shown && (shown.Failure is not null || connection.Principal != ConnectionContext.Anonymous))

@@ -1,8 +1,8 @@
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Platform.Broker.Network;
+using Platform.Broker.Network.Sockets;
 using Platform.Broker.Network.Transport;
 using Platform.Client.Security;
 using Platform.Cluster.Security;
@@ -46,10 +46,8 @@ internal sealed class TlsServer
 
     /// <summary>Shakes hands. Whoever shows a certificate that will not do gets a connection by which to hear of it.</summary>
     /// <exception cref="ProtocolException">There is no way to speak with this client.</exception>
-    public async ValueTask<IConnectionTransport> OpenAsync(Socket socket, ConnectionContext connection, LoginCounts counts)
+    public async ValueTask<IConnectionTransport> OpenAsync(ClientSocket socket, ConnectionContext connection, LoginCounts counts)
     {
-        // Streams take no other sockets; nothing here waits by blocking.
-        socket.Blocking = true;
         var verdict = new CertificateVerdict();
         var wire = new TlsSocketStream(socket, Patience, _time);
         var stream = new SslStream(wire, leaveInnerStreamOpen: false);

@@ -1,5 +1,5 @@
 using System.Buffers;
-using System.Net.Sockets;
+using Platform.Broker.Network.Sockets;
 
 namespace Platform.Broker.Security.Authentication;
 
@@ -11,7 +11,7 @@ namespace Platform.Broker.Security.Authentication;
 /// <param name="socket">The connection.</param>
 /// <param name="patience">Time that the client may take, in all, for its part of the handshake.</param>
 /// <param name="time">The clock.</param>
-internal sealed class TlsSocketStream(Socket socket, TimeSpan patience, TimeProvider time) : Stream
+internal sealed class TlsSocketStream(ClientSocket socket, TimeSpan patience, TimeProvider time) : Stream
 {
     private const int ReceiveBytes = 128 * 1024;
     private const int SendBytes = 256 * 1024;
@@ -20,7 +20,6 @@ internal sealed class TlsSocketStream(Socket socket, TimeSpan patience, TimeProv
     private const int WholeBytes = 17 * 1024;
     private static readonly SemaphoreSlim Turns = new(Math.Max(1, Environment.ProcessorCount / 2));
 
-    private readonly NetworkStream _network = new(socket, ownsSocket: true);
     private byte[]? _received;
     private int _start;
     private int _end;
@@ -55,19 +54,19 @@ internal sealed class TlsSocketStream(Socket socket, TimeSpan patience, TimeProv
         _received is not null ? new(TakeReceived(buffer.Span))
             : _isShaking ? ReadInTurnAsync(buffer, cancellationToken)
             // TLS asks for nothing first, to learn when there is something.
-            : buffer.Length == 0 ? _network.ReadAsync(buffer, cancellationToken) : ReceiveAsync(buffer, cancellationToken);
+            : buffer.Length == 0 ? socket.ReceiveAsync(buffer) : ReceiveAsync(buffer);
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-        buffer.Length <= WholeBytes && _held is null ? _network.WriteAsync(buffer, cancellationToken) : HoldAsync(buffer, cancellationToken);
+        buffer.Length <= WholeBytes && _held is null ? socket.SendAsync(buffer) : HoldAsync(buffer);
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
-    public override void Write(byte[] buffer, int offset, int count) => _network.Write(buffer, offset, count);
+    public override void Write(byte[] buffer, int offset, int count) => socket.SendAsync(buffer.AsMemory(offset, count)).AsTask().GetAwaiter().GetResult();
 
     public override void Flush() => throw new NotSupportedException();
 
     public override Task FlushAsync(CancellationToken cancellationToken) =>
-        _held is null ? Task.CompletedTask : SendHeldAsync(cancellationToken).AsTask();
+        _held is null ? Task.CompletedTask : SendHeldAsync().AsTask();
 
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
@@ -78,16 +77,16 @@ internal sealed class TlsSocketStream(Socket socket, TimeSpan patience, TimeProv
         if (disposing)
         {
             GiveTurn();
-            _network.Dispose();
+            socket.Dispose();
         }
         base.Dispose(disposing);
     }
 
-    private async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken cancellation)
+    private async ValueTask<int> ReceiveAsync(Memory<byte> buffer)
     {
         var received = ArrayPool<byte>.Shared.Rent(ReceiveBytes);
         // A buffer that a failed call may still write to is left to the collector.
-        _end = await _network.ReadAsync(received, cancellation);
+        _end = await socket.ReceiveAsync(received);
         (_received, _start) = (received, 0);
         return TakeReceived(buffer.Span);
     }
@@ -105,39 +104,40 @@ internal sealed class TlsSocketStream(Socket socket, TimeSpan patience, TimeProv
         return count;
     }
 
-    private async ValueTask HoldAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellation)
+    private async ValueTask HoldAsync(ReadOnlyMemory<byte> buffer)
     {
         if (_heldBytes + buffer.Length > SendBytes)
-            await SendHeldAsync(cancellation);
+            await SendHeldAsync();
         _held ??= ArrayPool<byte>.Shared.Rent(SendBytes);
         buffer.CopyTo(_held.AsMemory(_heldBytes));
         _heldBytes += buffer.Length;
     }
 
-    private async ValueTask SendHeldAsync(CancellationToken cancellation)
+    private async ValueTask SendHeldAsync()
     {
         var (held, count) = (_held!, _heldBytes);
         (_held, _heldBytes) = (null, 0);
         // A buffer that a failed call may still read from is left to the collector.
-        await _network.WriteAsync(held.AsMemory(0, count), cancellation);
+        await socket.SendAsync(held.AsMemory(0, count));
         ArrayPool<byte>.Shared.Return(held);
     }
 
     private async ValueTask<int> ReadInTurnAsync(Memory<byte> buffer, CancellationToken cancellation)
     {
         GiveTurn();
-        var count = await ReadPatientlyAsync(buffer, cancellation);
-        await Turns.WaitAsync(cancellation);
+        var count = await ReadPatientlyAsync(buffer);
+        // Keys are worked out by the thread pool, not by a thread that serves requests.
+        await Turns.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         _hasTurn = true;
         return count;
     }
 
-    private async ValueTask<int> ReadPatientlyAsync(Memory<byte> buffer, CancellationToken cancellation)
+    private async ValueTask<int> ReadPatientlyAsync(Memory<byte> buffer)
     {
         var since = time.GetTimestamp();
         using var late = new CancellationTokenSource(_patience, time);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
-        var count = await _network.ReadAsync(buffer, ended.Token);
+        using var closing = late.Token.Register(socket.Dispose);
+        var count = await socket.ReceiveAsync(buffer);
         _patience = TimeSpan.FromTicks(Math.Max(1, (_patience - time.GetElapsedTime(since)).Ticks));
         return count;
     }

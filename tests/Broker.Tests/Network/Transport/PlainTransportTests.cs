@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Platform.Broker.Network.Sockets;
 using Platform.Broker.Network.Transport;
 using Platform.Storage;
 using Platform.Storage.Directories;
@@ -23,7 +24,6 @@ public sealed class PlainTransportTests : IAsyncLifetime
         listener.Listen(1);
         await _client.ConnectAsync(listener.LocalEndPoint!);
         _server = await listener.AcceptAsync();
-        _server.Blocking = false;
     }
 
     public Task DisposeAsync()
@@ -36,7 +36,7 @@ public sealed class PlainTransportTests : IAsyncLifetime
     [Fact]
     public async Task A_small_response_is_with_the_socket_before_the_call_returns()
     {
-        using var writer = new PlainTransport(_server);
+        using var writer = new PlainTransport(ClientSocket.Of(_server));
         using var response = Response(100);
 
         var sending = writer.SendAsync(response);
@@ -49,7 +49,7 @@ public sealed class PlainTransportTests : IAsyncLifetime
     [Fact]
     public async Task A_response_that_the_socket_cannot_take_at_once_waits_for_the_client_and_arrives_whole()
     {
-        using var writer = new PlainTransport(_server);
+        using var writer = new PlainTransport(ClientSocket.Of(_server));
         using var response = Response(MoreThanAnySocketBuffer);
 
         var sending = writer.SendAsync(response);
@@ -63,14 +63,14 @@ public sealed class PlainTransportTests : IAsyncLifetime
     [Fact]
     public async Task A_client_that_has_gone_fails_the_response()
     {
-        using var writer = new PlainTransport(_server);
+        using var writer = new PlainTransport(ClientSocket.Of(_server));
         using var response = Response(MoreThanAnySocketBuffer);
         var sending = writer.SendAsync(response);
 
         _client.Close(timeout: 0);
 
-        await Assert.ThrowsAsync<SocketException>(async () => await sending);
-        await Assert.ThrowsAsync<SocketException>(async () => await writer.SendAsync(response));
+        await Assert.ThrowsAsync<IOException>(async () => await sending);
+        await Assert.ThrowsAsync<IOException>(async () => await writer.SendAsync(response));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class PlainTransportTests : IAsyncLifetime
                 log.AppendAsLeader(TestBatches.OfSize(1_000_000), 0, AppendOrigin.Client, nowMs: 1);
             using var response = new ProtocolWriter();
             response.WriteRecords(log.Read(0, int.MaxValue, FetchIsolation.LogEnd, minOneMessage: true).Records, compact: true);
-            using var writer = new PlainTransport(_server);
+            using var writer = new PlainTransport(ClientSocket.Of(_server));
 
             var sending = writer.SendAsync(response).AsTask();
             using (var file = File.OpenHandle(Path.Combine(directory, "t-0", "00000000000000000000.log"), access: FileAccess.ReadWrite))

@@ -1,0 +1,103 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Platform.Storage.Segments;
+
+namespace Platform.Broker.Network.Sockets;
+
+/// <summary>A socket that our own threads wait for. No asynchronous call of the framework may touch it: from then on the framework's
+/// thread would wake for every packet, too.</summary>
+internal sealed class PolledSocket : ClientSocket
+{
+    /// <summary>A client that always has more goes to the end of the line after so many bytes.</summary>
+    private const int MaxBytesPerTurn = 128 * 1024;
+
+    /// <summary>What a receive counts as at least, so that small requests end a turn too.</summary>
+    private const int MinBytesPerReceive = 4 * 1024;
+
+    private readonly Socket _socket;
+    private readonly SafeHandle _handle;
+    private readonly SocketWatch _watch;
+    private int _bytesLeftInTurn = MaxBytesPerTurn;
+
+    public PolledSocket(Socket socket, SocketPoller poller)
+    {
+        socket.Blocking = false;
+        (_socket, _handle) = (socket, socket.SafeHandle);
+        _watch = new SocketWatch(poller, _handle);
+    }
+
+    /// <inheritdoc/>
+    public override bool CanSendFiles => true;
+
+    /// <inheritdoc/>
+    public override ValueTask<int> ReceiveAsync(Memory<byte> buffer) =>
+        _bytesLeftInTurn > 0 && TryReceive(buffer.Span) is { } count ? new(count) : ReceiveLaterAsync(buffer);
+
+    /// <inheritdoc/>
+    public override ValueTask SendAsync(ReadOnlyMemory<byte> bytes, bool hasMore = false)
+    {
+        var rest = bytes[Send(bytes.Span, hasMore)..];
+        return rest.IsEmpty ? ValueTask.CompletedTask : SendLaterAsync(rest, hasMore);
+    }
+
+    /// <inheritdoc/>
+    public override async ValueTask SendFileAsync(FileRecordsSlice slice)
+    {
+        var (file, position, end) = (slice.Stream!.SafeFileHandle, slice.Position, slice.Position + slice.SizeInBytes);
+        while (position < end)
+        {
+            var sent = Count(Linux.SendFile(_handle, file, ref position, (nint)(end - position)));
+            if (sent == 0)
+                throw new EndOfStreamException($"records were cut while they were sent: {position - slice.Position} of {slice.SizeInBytes} bytes");
+            if (position < end)
+                await _watch.WaitAsync(Readiness.Writable);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void Dispose()
+    {
+        _watch.Dispose();
+        _socket.Dispose();
+    }
+
+    private async ValueTask<int> ReceiveLaterAsync(Memory<byte> buffer)
+    {
+        while (true)
+        {
+            await _watch.WaitAsync(Readiness.Readable);
+            _bytesLeftInTurn = MaxBytesPerTurn;
+            if (buffer.IsEmpty)
+                return 0;
+            if (TryReceive(buffer.Span) is { } count)
+                return count;
+        }
+    }
+
+    // Null when there is nothing yet.
+    private int? TryReceive(Span<byte> buffer)
+    {
+        if (buffer.IsEmpty)
+            return Count(Linux.Receive(_handle, stackalloc byte[1], 1, Linux.Peek)) is null ? null : 0;
+        var count = Count(Linux.Receive(_handle, buffer, buffer.Length, 0));
+        // Less than was asked for: asking again at once would find nothing.
+        _bytesLeftInTurn = count != buffer.Length ? 0 : _bytesLeftInTurn - Math.Max(buffer.Length, MinBytesPerReceive);
+        return count;
+    }
+
+    private async ValueTask SendLaterAsync(ReadOnlyMemory<byte> bytes, bool hasMore)
+    {
+        while (!bytes.IsEmpty)
+        {
+            await _watch.WaitAsync(Readiness.Writable);
+            bytes = bytes[Send(bytes.Span, hasMore)..];
+        }
+    }
+
+    private int Send(ReadOnlySpan<byte> bytes, bool hasMore) =>
+        Count(Linux.Send(_handle, bytes, bytes.Length, Linux.NoSignal | (hasMore ? Linux.More : 0))) ?? 0;
+
+    // The bytes that a call moved; null when it has to be made again later.
+    private static int? Count(nint result) =>
+        result >= 0 ? (int)result : Marshal.GetLastPInvokeError() is Linux.WouldBlock or Linux.Interrupted ? null : throw Linux.LastError();
+}
