@@ -236,17 +236,25 @@ internal readonly record struct TopicSetting(LogConfig Log, int MinInSyncReplica
 internal sealed class TopicSettings(MetadataImage image, BrokerConfig config)
 {
     private readonly Dictionary<string, TopicSetting> _byTopic = new(StringComparer.Ordinal);
+    private TopicSetting? _usual;
 
-    /// <summary>The settings of a topic.</summary>
+    /// <summary>The settings of a topic. Most have none of their own, and share one object.</summary>
     public TopicSetting Of(string topic)
     {
-        if (_byTopic.TryGetValue(topic, out var known))
-            return known;
+        if (!IsOfBrokers(topic) && image.Configurations.OfTopic(topic).Count == 0)
+            return _usual ??= Resolve(topic);
+        return _byTopic.TryGetValue(topic, out var known) ? known : _byTopic[topic] = Resolve(topic);
+    }
+
+    private static bool IsOfBrokers(string topic) => InternalTopics.IsInternal(topic) || topic == RemoteLogMetadataManager.Topic;
+
+    private TopicSetting Resolve(string topic)
+    {
         var settings = new TopicConfig(image.Configurations.OfTopic(topic), config);
-        return _byTopic[topic] = new TopicSetting(
+        return new TopicSetting(
             LogConfigs.From(settings) with
             {
-                MayUseReserve = InternalTopics.IsInternal(topic) || topic == RemoteLogMetadataManager.Topic,
+                MayUseReserve = IsOfBrokers(topic),
                 RemoteStorageEnable = IsTiered(topic, settings),
             },
             settings[TopicConfigs.MinInSyncReplicas],
@@ -257,6 +265,5 @@ internal sealed class TopicSettings(MetadataImage image, BrokerConfig config)
     // Compaction changes segments after they are closed, and brokers need their own topics to reach remote storage. Whether this
     // broker has remote storage does not count: without it, a log must not give up what lies there.
     private static bool IsTiered(string topic, TopicConfig settings) =>
-        settings[TopicConfigs.RemoteStorageEnable] && !settings[TopicConfigs.CleanupPolicy].Contains("compact")
-        && !InternalTopics.IsInternal(topic) && topic != RemoteLogMetadataManager.Topic;
+        settings[TopicConfigs.RemoteStorageEnable] && !settings[TopicConfigs.CleanupPolicy].Contains("compact") && !IsOfBrokers(topic);
 }

@@ -6,22 +6,30 @@ internal static class MetadataParser
     public static BrokerInfo Broker(MetadataResponse.MetadataResponseBroker broker) =>
         new(broker.NodeId, broker.Host, broker.Port, broker.Rack);
 
+    /// <summary>What has not changed stays the same object, so that a client of many topics does not replace them all with each answer.</summary>
     public static TopicMetadata Topic(MetadataResponse.MetadataResponseTopic topic, TopicMetadata? known)
     {
         var sameTopic = known is not null && (known.Id == topic.TopicId || topic.TopicId == Uuid.Zero);
         var partitions = topic.Partitions.OrderBy(partition => partition.PartitionIndex)
             .Select(partition => Partition(partition, sameTopic ? known!.Partition(partition.PartitionIndex) : null))
             .ToArray();
+        if (known is not null && (known.Id, known.IsInternal, known.Error) == (topic.TopicId, topic.IsInternal, topic.ErrorCode)
+            && known.Partitions.SequenceEqual(partitions))
+            return known;
         return new TopicMetadata(topic.Name!, topic.TopicId, topic.IsInternal, topic.ErrorCode, partitions);
     }
 
     private static PartitionMetadata Partition(
         MetadataResponse.MetadataResponsePartition partition, PartitionMetadata? known)
     {
-        if (known is not null && partition.LeaderEpoch >= 0 && partition.LeaderEpoch < known.LeaderEpoch)
+        if (known is not null && ((partition.LeaderEpoch >= 0 && partition.LeaderEpoch < known.LeaderEpoch) || IsSame(partition, known)))
             return known;
         return new PartitionMetadata(
             partition.PartitionIndex, partition.LeaderId, partition.LeaderEpoch, partition.ReplicaNodes,
             partition.IsrNodes, partition.OfflineReplicas, partition.ErrorCode);
     }
+
+    private static bool IsSame(MetadataResponse.MetadataResponsePartition told, PartitionMetadata known) =>
+        (told.LeaderId, told.LeaderEpoch, told.ErrorCode) == (known.LeaderId, known.LeaderEpoch, known.Error) && told.ReplicaNodes.SequenceEqual(known.Replicas)
+        && told.IsrNodes.SequenceEqual(known.InSyncReplicas) && told.OfflineReplicas.SequenceEqual(known.OfflineReplicas);
 }

@@ -87,7 +87,8 @@ internal sealed class KafkaClusterSource : IClusterSource
             if (now.Brokers.SequenceEqual(last.Brokers))
                 return (now, _topics);
         }
-        _topics = await _admin.ListTopicsAsync(includeInternal: true, cancellation);
+        var topics = await _admin.ListTopicsAsync(includeInternal: true, cancellation);
+        _topics = topics.SequenceEqual(_topics) ? _topics : topics;
         _partitions = _topics.Sum(topic => topic.Partitions.Count);
         return (_listedFor = Describe(_admin.Cluster.Metadata), _topics);
     }

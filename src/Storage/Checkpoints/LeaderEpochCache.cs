@@ -19,8 +19,10 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
     private readonly Lock _lock = new();
     private readonly List<EpochEntry> _entries = [];
     private EpochEntry[] _written = [];
-    private string _path = Path.Combine(directory, FileName);
+    private string _directory = directory;
     private bool _dirty;
+
+    private string FilePath => Path.Combine(_directory, FileName);
 
     /// <summary>The newest epoch; -1 when none is known.</summary>
     internal int LatestEpoch
@@ -44,9 +46,9 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
     /// <summary>Reads the file.</summary>
     internal void Load()
     {
-        if (AtomicFile.ReadText(files, _path) is not { Length: > 0 } text)
+        if (AtomicFile.ReadText(files, FilePath) is not { Length: > 0 } text)
             return;
-        foreach (var entry in Parse(_path, text))
+        foreach (var entry in Parse(FilePath, text))
             Assign(entry.Epoch, entry.StartOffset);
         (_written, _dirty) = ([.. _entries], false);
     }
@@ -188,7 +190,7 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
         }
         try
         {
-            AtomicFile.Write(files, _path, Format(entries), flush);
+            AtomicFile.Write(files, FilePath, Format(entries), flush);
             _written = entries;
         }
         catch (IOException)
@@ -201,5 +203,5 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
     }
 
     /// <summary>The directory has been renamed.</summary>
-    internal void MovedTo(string directory) => _path = Path.Combine(directory, FileName);
+    internal void MovedTo(string directory) => _directory = directory;
 }

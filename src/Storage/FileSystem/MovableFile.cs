@@ -1,15 +1,23 @@
 namespace Platform.Storage.FileSystem;
 
 /// <summary>A file of a segment, which may be renamed while others use it: whoever opens it meanwhile finds it.</summary>
-internal abstract class MovableFile(IFileSystem files, string path)
+internal abstract class MovableFile(IFileSystem files, SegmentPath path)
 {
+    private SegmentPath _path = path;
     private volatile bool _isUsed;
 
     /// <summary>Guards the path and what derived classes keep of the file.</summary>
     protected Lock Sync { get; } = new();
 
     /// <summary>Where the file is.</summary>
-    internal string Name { get; private set; } = path;
+    internal string Name
+    {
+        get
+        {
+            lock (Sync)
+                return _path.ToString();
+        }
+    }
 
     /// <summary>Its place among the <see cref="OpenFiles"/>, which alone may change it; -1 when it is not open.</summary>
     internal int Place { get; set; } = -1;
@@ -79,26 +87,27 @@ internal abstract class MovableFile(IFileSystem files, string path)
     protected virtual bool CloseUntilUse() => true;
 
     /// <summary>Makes a new file survive a power cut. Under <see cref="Sync"/>.</summary>
-    protected void SyncDirectory() => files.SyncDirectory(Path.GetDirectoryName(Name)!);
+    protected void SyncDirectory() => files.SyncDirectory(_path.Directory);
 
     /// <summary>Renames the file. Adds the new path to <paramref name="renamed"/> when the file exists.</summary>
-    internal void Rename(string path, List<string> renamed)
+    internal void Rename(SegmentPath path, List<string> renamed)
     {
         lock (Sync)
         {
-            if (files.FileExists(Name))
+            var (from, to) = (Name, path.ToString());
+            if (files.FileExists(from))
             {
-                files.Move(Name, path);
-                renamed.Add(path);
+                files.Move(from, to);
+                renamed.Add(to);
             }
-            Name = path;
+            _path = path;
         }
     }
 
     /// <summary>The directory of the file has been renamed.</summary>
-    internal void MovedTo(string path)
+    internal void MovedTo(SegmentPath path)
     {
         lock (Sync)
-            Name = path;
+            _path = path;
     }
 }

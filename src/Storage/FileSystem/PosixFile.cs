@@ -10,7 +10,7 @@ internal sealed class PosixFile(string path, SafeFileHandle handle) : IStorageFi
 
     public long Length => RandomAccess.GetLength(handle);
 
-    // The handle is opened as asynchronous because SendPacketsAsync accepts no other stream.
+    // The handle is opened as asynchronous because Socket.SendPacketsAsync, which users of the library may call, accepts no other stream.
     public FileStream? SendStream
     {
         get

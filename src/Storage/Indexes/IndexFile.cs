@@ -10,7 +10,7 @@ namespace Platform.Storage.Indexes;
 /// </summary>
 /// <remarks>Entries that were not written when the process dies are rebuilt by recovery, which scans every segment
 /// that was not flushed; <see cref="Flush"/> comes before the recovery point moves.</remarks>
-internal sealed class IndexFile(IFileSystem files, string path, int entrySize, int count)
+internal sealed class IndexFile(IFileSystem files, SegmentPath path, int entrySize, int count)
     : MovableFile(files, path), IDisposable
 {
     internal const int TailEntriesMax = 128;

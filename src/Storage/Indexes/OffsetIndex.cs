@@ -12,7 +12,7 @@ internal readonly record struct OffsetPosition(long Offset, int Position);
 /// <c>.index</c>: for one batch in about every <c>index.interval.bytes</c>, its last offset relative to the segment's
 /// base (int32) and its position in the file (int32).
 /// </summary>
-internal sealed class OffsetIndex(IFileSystem files, string path, long baseOffset, long fileLength, int maxBytes)
+internal sealed class OffsetIndex(IFileSystem files, SegmentPath path, long baseOffset, long fileLength, int maxBytes)
     : IDisposable
 {
     internal const int EntrySize = 8;

@@ -16,7 +16,7 @@ internal readonly record struct TimestampOffset(long Timestamp, long Offset)
 /// <c>.timeindex</c>: the largest timestamp so far (int64) and the offset of its batch relative to the segment's base
 /// (int32); both grow from entry to entry.
 /// </summary>
-internal sealed class TimeIndex(IFileSystem files, string path, long baseOffset, long fileLength, int maxBytes)
+internal sealed class TimeIndex(IFileSystem files, SegmentPath path, long baseOffset, long fileLength, int maxBytes)
     : IDisposable
 {
     internal const int EntrySize = 12;

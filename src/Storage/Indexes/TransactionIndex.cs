@@ -9,7 +9,7 @@ namespace Platform.Storage.Indexes;
 /// no file as long as nothing was aborted. New entries are in memory until the segment is flushed; after a crash they
 /// are found again in the log.
 /// </summary>
-internal sealed class TransactionIndex(IFileSystem files, string path, long fileLength) : MovableFile(files, path)
+internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long fileLength) : MovableFile(files, path)
 {
     internal const int EntrySize = 34;
     private const short Version = 0;

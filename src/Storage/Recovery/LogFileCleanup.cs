@@ -46,7 +46,7 @@ internal static class LogFileCleanup
     {
         var swaps = names.Keys.Where(name => name.EndsWith(LogFileNames.Swap, StringComparison.Ordinal)).ToList();
         const string logSwap = LogFileNames.Log + LogFileNames.Swap;
-        foreach (var swap in swaps.Where(name => name.EndsWith(logSwap, StringComparison.Ordinal)))
+        foreach (var swap in swaps.Where(name => LogFileNames.TryParseOffset(name, logSwap, out _)))
             DeleteCovered(files, directory, names, swap);
         // A log comes last: until it is there, the next start begins here again.
         foreach (var swap in swaps.OrderBy(name => name.EndsWith(logSwap, StringComparison.Ordinal)))
@@ -98,7 +98,7 @@ internal static class LogFileCleanup
         var from = BaseOffsetOf(swap);
         var segment = LogSegment.Open(files, directory, from,
             new SegmentFiles(names[swap].Length, 0, 0, 0, false, false), maxIndexBytes: 0);
-        segment.File.MovedTo(Path.Combine(directory, swap));
+        segment.File.MovedTo(new SegmentPath(directory, from, LogFileNames.Log + LogFileNames.Swap));
         var end = segment.ReadNextOffset();
         segment.Release();
         return end;

@@ -30,8 +30,8 @@ internal sealed partial class LogSegment
             MaxTimestamp = TimestampOffset.Unknown,
         };
         foreach (var kind in LogFileNames.SegmentKinds)
-            files.DeleteFile(segment.PathOf(kind, LogFileNames.Cleaned));
-        files.OpenFile(segment.PathOf(LogFileNames.Log, LogFileNames.Cleaned), FileOpening.New).Dispose();
+            files.DeleteFile(segment.PathOf(kind, LogFileNames.Cleaned).ToString());
+        files.OpenFile(segment.PathOf(LogFileNames.Log, LogFileNames.Cleaned).ToString(), FileOpening.New).Dispose();
         return segment;
     }
 
@@ -95,7 +95,7 @@ internal sealed partial class LogSegment
             return;
         _file.Release();
         foreach (var kind in LogFileNames.SegmentKinds)
-            _files.DeleteFile(PathOf(kind, _suffix));
+            _files.DeleteFile(PathOf(kind, _suffix).ToString());
     }
 
     private CorruptLogException Corrupt(int position, string problem, Exception? cause = null) =>

@@ -1,3 +1,5 @@
+using Platform.Storage.FileSystem;
+
 namespace Platform.Storage.Segments;
 
 /// <content>The files of a segment: closing, flushing, renaming.</content>
@@ -78,7 +80,7 @@ internal sealed partial class LogSegment
         return renamed;
     }
 
-    private string PathOf(string kind, string suffix) => LogFileNames.For(_directory, BaseOffset, kind) + suffix;
+    private SegmentPath PathOf(string kind, string suffix) => new(_directory, BaseOffset, kind + suffix);
 
     /// <summary>Gives descriptors back until the next use. Only while nobody can be reading: at start.</summary>
     internal void CloseUntilUsed()

@@ -4,7 +4,7 @@ namespace Platform.Storage.Segments;
 
 /// <summary>The log file of a segment, counted: it is gone when its segment and all readers in flight have let go, so that retention cannot close a
 /// file that is being sent. Opened at its first use, and again when it was closed to make room for others.</summary>
-internal sealed class SegmentFile(IFileSystem files, string path) : MovableFile(files, path), IStorageFile
+internal sealed class SegmentFile(IFileSystem files, SegmentPath path) : MovableFile(files, path), IStorageFile
 {
     private IStorageFile? _file;
     private int _owners = 1;

@@ -119,5 +119,5 @@ public sealed class OffsetIndexTests
     }
 
     private OffsetIndex Open(int maxBytes = 10 * 1024 * 1024) =>
-        new(_files, Path, 100, _files.FileExists(Path) ? _files.ReadAllBytes(Path).Length : 0, maxBytes);
+        new(_files, new("/log", 100, ".index"), 100, _files.FileExists(Path) ? _files.ReadAllBytes(Path).Length : 0, maxBytes);
 }

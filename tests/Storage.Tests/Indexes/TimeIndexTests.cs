@@ -84,5 +84,5 @@ public sealed class TimeIndexTests
     }
 
     private TimeIndex Open() =>
-        new(_files, Path, 100, _files.FileExists(Path) ? _files.ReadAllBytes(Path).Length : 0, 10 * 1024 * 1024);
+        new(_files, new("/log", 100, ".timeindex"), 100, _files.FileExists(Path) ? _files.ReadAllBytes(Path).Length : 0, 10 * 1024 * 1024);
 }

@@ -94,7 +94,7 @@ public sealed class OpenFilesTests : IDisposable
         Assert.InRange(busy.Sum(static file => file.Asked), 1, busy.Count * OpenFiles.MaxLooksPerOpen);
     }
 
-    private sealed class BusyFile(IFileSystem files) : MovableFile(files, "busy")
+    private sealed class BusyFile(IFileSystem files) : MovableFile(files, new SegmentPath("busy", 0, ".log"))
     {
         public int Asked { get; private set; }
 
