@@ -15,6 +15,9 @@ public sealed record LagDetails(
 {
     /// <summary>What members do, by their ids; null when the coordinator does not tell.</summary>
     public IReadOnlyDictionary<string, MemberActivity>? Activity { get; init; }
+
+    /// <summary>The newest rebalances, the oldest first; null when the coordinator does not tell.</summary>
+    public IReadOnlyList<GroupRebalance>? Rebalances { get; init; }
 }
 
 /// <summary>Puts together what is known of a group's lag, for the rules that explain it.</summary>
@@ -27,7 +30,7 @@ public static class GroupLag
     public static Explanation Explain(ClusterSnapshot snapshot, GroupState group, LagDetails? details = null) =>
         LagExplanation.Of(Facts(snapshot, group, details));
 
-    private static LagFacts Facts(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
+    internal static LagFacts Facts(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
     {
         var states = group.Topics.Select(snapshot.Topic).OfType<TopicState>().SelectMany(topic => topic.Partitions)
             .ToDictionary(state => new TopicPartition(state.Topic, state.Index));
@@ -39,6 +42,8 @@ public static class GroupLag
             Rebalances = group.Story.Rebalances.Length,
             LagGrowth = LagTrend.Slope(group.LagHistory.AsSpan()[^Math.Min(LastMinute, group.LagHistory.Length)..]),
             Watched = TimeSpan.FromMilliseconds(GroupStory.MemoryMs),
+            Timeline = [.. (details?.Rebalances ?? []).SelectMany(rebalance => rebalance.Causes.Select(cause =>
+                new MemberEvent(cause.ClientId, cause.What, Since(rebalance.StartedAt.ToUnixTimeMilliseconds(), snapshot))))],
             Members = [.. group.Members.Select(member => new LagMember(member.MemberId, member.ClientId, member.Host)
             {
                 ThrottleMs = details?.ThrottleMs?.GetValueOrDefault(member.ClientId),

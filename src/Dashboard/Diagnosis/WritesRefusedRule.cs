@@ -21,6 +21,6 @@ internal static class WritesRefusedRule
             + $"min.insync.replicas asks for {first.MinInSync}.",
             $"Check broker {missing}: it should be running, have free disk, and reach the leaders.",
             $"topics/{Uri.EscapeDataString(first.Topic)}/partitions")
-        { Question = Question.Copies };
+        { Question = Question.CopiesOf(first.Topic, first.Index) };
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Client.Network;
 using Platform.Client.Observability;
+using Platform.Cluster.Diagnosis.Lag;
 using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Monitoring;
@@ -22,6 +23,8 @@ public sealed record Examination(string Summary, IReadOnlyList<Complaint> Compla
 public sealed class ClusterDoctor : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan UsualWatch = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestWatch = TimeSpan.FromSeconds(70);
 
     private readonly DashboardOptions _options;
     private readonly KafkaCluster _cluster;
@@ -50,6 +53,24 @@ public sealed class ClusterDoctor : IAsyncDisposable
     public async Task<Examination> ExamineAsync(TimeSpan watch, string? group, CancellationToken cancellation)
     {
         await WatchAsync(watch, cancellation);
+        return await ExamineAsync(group, cancellation);
+    }
+
+    /// <summary>Watches for as long as it takes: ten seconds, or a minute while a partition of the group stands still for no known reason.</summary>
+    /// <param name="group">A group whose lag is explained in any case; null for those that need it.</param>
+    /// <param name="onLongerLook">Told when it will take longer.</param>
+    /// <param name="cancellation">Gives up.</param>
+    /// <exception cref="KafkaException">The cluster does not answer.</exception>
+    public async Task<Examination> ExamineAsync(string? group, Action onLongerLook, CancellationToken cancellation)
+    {
+        var begin = _options.TimeProvider.GetTimestamp();
+        await WatchAsync(UsualWatch, cancellation);
+        for (var round = 0; _options.TimeProvider.GetElapsedTime(begin) < LongestWatch && await NeedsLongerLookAsync(group, cancellation); round++)
+        {
+            if (round == 0)
+                onLongerLook();
+            await WatchAsync(Interval, cancellation);
+        }
         return await ExamineAsync(group, cancellation);
     }
 
@@ -98,12 +119,20 @@ public sealed class ClusterDoctor : IAsyncDisposable
         return new Examination(summary, [new Complaint(new Finding("group-lag", HealthLevel.Degraded, summary, cause.NextStep, ""), explanation)]);
     }
 
-    private async Task<Explanation> ExplainLagAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)
+    private async Task<bool> NeedsLongerLookAsync(string? group, CancellationToken cancellation) =>
+        group is not null && _monitor.Current.Snapshot is { } snapshot
+        && await LagFactsAsync(snapshot, group, cancellation) is { } facts && LagExplanation.NeedsLongerLook(facts);
+
+    private async Task<Explanation> ExplainLagAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation) =>
+        await LagFactsAsync(snapshot, group, cancellation) is { } facts ? LagExplanation.Of(facts) : Explanation.None;
+
+    // Null for a group without lag.
+    private async Task<LagFacts?> LagFactsAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)
     {
         if (snapshot.Group(group) is not { TotalLag: > 0 } state)
-            return Explanation.None;
+            return null;
         var inquiry = new LagInquiry(_admin, new KafkaRecordSource(_cluster, _admin));
-        return GroupLag.Explain(snapshot, state, await inquiry.AskAsync(snapshot, state, cancellation));
+        return GroupLag.Facts(snapshot, state, await inquiry.AskAsync(snapshot, state, cancellation));
     }
 
     private async Task<(BrokerDetails Brokers, Stories Stories)> AskBrokersAsync(ClusterSnapshot snapshot, CancellationToken cancellation)

@@ -33,7 +33,12 @@ internal sealed class LagInquiry(AdminClient admin, IRecordSource records)
         var retention = _questions.TryAsync(limited => RetentionAsync(behind, limited), cancellation);
         var throttles = _questions.TryAsync(limited => ThrottlesAsync(snapshot.Brokers, limited), cancellation);
         var activity = _questions.TryAsync(limited => admin.DescribeMemberActivityAsync(group.GroupId, limited), cancellation);
-        return new LagDetails(await transactions ?? [], await oldest ?? [], await retention ?? [], await throttles) { Activity = await activity };
+        var rebalances = _questions.TryAsync(limited => admin.DescribeRebalancesAsync(group.GroupId, limited), cancellation);
+        return new LagDetails(await transactions ?? [], await oldest ?? [], await retention ?? [], await throttles)
+        {
+            Activity = await activity,
+            Rebalances = await rebalances,
+        };
     }
 
     private async Task<Dictionary<TopicPartition, OpenTransaction>> TransactionsAsync(

@@ -9,10 +9,9 @@ namespace Platform.Commands;
 internal static class DoctorCommand
 {
     private static readonly Option<string?> Group = new("--group", "-g") { Description = "Explain why this group lags." };
-    private static readonly Option<int> Seconds = new("--seconds")
+    private static readonly Option<int?> Seconds = new("--seconds")
     {
-        Description = "How long to watch: speeds are known after some seconds, and what stands still after a minute.",
-        DefaultValueFactory = _ => 10,
+        Description = "How long to watch. Unless given: 10 seconds, or a minute while a partition of the group stands still.",
     };
 
     /// <summary>The verb.</summary>
@@ -22,8 +21,9 @@ internal static class DoctorCommand
     private static async Task RunAsync(ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         await using var doctor = new ClusterDoctor(new DashboardOptions { BootstrapServers = client.BootstrapServers, Security = client.Security });
-        var watch = TimeSpan.FromSeconds(parsed.GetValue(Seconds));
-        var found = await doctor.ExamineAsync(watch, parsed.GetValue(Group), cancellation);
+        var found = await (parsed.GetValue(Seconds) is { } seconds
+            ? doctor.ExamineAsync(TimeSpan.FromSeconds(seconds), parsed.GetValue(Group), cancellation)
+            : doctor.ExamineAsync(parsed.GetValue(Group), SayItTakesLonger, cancellation));
         if (output.IsJson)
         {
             Output.Json(found);
@@ -33,6 +33,8 @@ internal static class DoctorCommand
         foreach (var complaint in found.Complaints)
             Print(complaint, found.Summary);
     }
+
+    private static void SayItTakesLonger() => Console.Error.WriteLine("A partition stands still; watching it for up to a minute.");
 
     private static void Print(Complaint complaint, string summary)
     {

@@ -170,6 +170,32 @@ public sealed class LagExplanationTests
         Assert.Equal("The group rebalanced 7 times in 10 min; each time reading stops.", LagExplanation.Of(facts).Causes[0].Answer);
     }
 
+    [Theory]
+    [InlineData("late-poll", "joined", "left: consumer poll timeout has expired.")]
+    [InlineData("late-poll", "did not join again within 300000 ms", "joined", "did not give up partitions within 300000 ms", "joined")]
+    [InlineData("flapping-member", "left", "joined", "was silent for 45000 ms", "came back", "left: it is closing", "joined")]
+    [InlineData("at-the-ceiling", "left: consumer poll timeout has expired.", "joined")]
+    [InlineData("at-the-ceiling", "joined", "joined", "joined", "left", "left", "left", "joined")]
+    public void What_a_consumer_did_to_its_group_is_the_cause_if_it_goes_on(string rule, params string[] did) =>
+        Assert.Equal(rule, LagExplanation.Of(After(TimeSpan.FromSeconds(30), did)).Causes[0].RuleId);
+
+    [Fact]
+    public void A_consumer_that_has_stayed_in_for_minutes_no_longer_flaps() => Assert.Equal("at-the-ceiling",
+        LagExplanation.Of(After(TimeSpan.FromMinutes(5), "left", "joined", "left", "joined", "left", "joined")).Causes[0].RuleId);
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(10, true)]
+    [InlineData(61, false)]
+    public void A_standstill_needs_a_longer_look_until_it_is_long_enough_to_tell(int seconds, bool isNeeded) => Assert.Equal(isNeeded,
+        LagExplanation.NeedsLongerLook(Group([Ann], Partition(0, lag: 500) with { StandsStill = TimeSpan.FromSeconds(seconds) })));
+
+    private static LagFacts After(TimeSpan age, params string[] did) => Group([Ann], Partition(0, lag: 5_000, written: 100, read: 50)) with
+    {
+        Watched = TimeSpan.FromMinutes(10),
+        Timeline = [.. did.Select(what => new MemberEvent(Ann.ClientId, what, age))],
+    };
+
     private static LagFacts Group(IReadOnlyList<LagMember> members, params LagPartition[] partitions) =>
         new() { GroupId = "billing", State = "Stable", Members = members, Partitions = partitions };
 

@@ -46,6 +46,7 @@ public sealed class LaggingGroups : IAsyncLifetime
         await Task.WhenAll(
             LeaveAsync("nobody"),
             ExpireAsync("expired"),
+            PollLateAsync("late"),
             GoAsync("throttled", new([1], [0]) { Bytes = 1_000 }),
             GoAsync("left-out", new([1, 1], [1, 1]) { Assignor = new OnlyTheFirst() }),
             GoAsync("hot-key", new([20, 1, 1], [2, 1, 1])),
@@ -109,15 +110,46 @@ public sealed class LaggingGroups : IAsyncLifetime
         KafkaConsumer[] both = [Consumer(name), Consumer(name)];
         lock (_going)
             _going.AddRange(both);
-        while (both[0].Assignment.Count == 0)
-            await both[0].PollAsync(TimeSpan.FromMilliseconds(100));
+        await JoinAsync(both[0]);
         while ((await _admin.DescribeGroupAsync(name)).State == "Stable")
             await both[1].PollAsync(TimeSpan.FromMilliseconds(100));
     }
 
-    private KafkaConsumer Consumer(string name)
+    /// <summary>Makes a group whose only consumer restarts again and again. That is forgotten after some minutes, so a test asks for it.</summary>
+    public async Task FlapAsync(string name)
     {
-        var consumer = new KafkaConsumer(new ConsumerOptions { BootstrapServers = _nodes.BootstrapServers, GroupId = name });
+        await LeaveAsync(name);
+        for (var restart = 0; restart < 3; restart++)
+        {
+            await using var consumer = Consumer(name);
+            await JoinAsync(consumer);
+        }
+    }
+
+    private async Task PollLateAsync(string name)
+    {
+        await LeaveAsync(name);
+        var consumer = Consumer(name, maxPollIntervalMs: 1_000);
+        lock (_going)
+            _going.Add(consumer);
+        await JoinAsync(consumer);
+    }
+
+    private static async Task JoinAsync(KafkaConsumer consumer)
+    {
+        while (consumer.Assignment.Count == 0)
+            await consumer.PollAsync(TimeSpan.FromMilliseconds(100));
+    }
+
+    private KafkaConsumer Consumer(string name, int maxPollIntervalMs = 300_000)
+    {
+        var consumer = new KafkaConsumer(new ConsumerOptions
+        {
+            BootstrapServers = _nodes.BootstrapServers,
+            GroupId = name,
+            ClientId = $"{name}-reader",
+            MaxPollIntervalMs = maxPollIntervalMs,
+        });
         consumer.Subscribe([name]);
         return consumer;
     }
@@ -132,14 +164,6 @@ public sealed class LaggingGroups : IAsyncLifetime
                 seen.TrySetResult();
         });
         await seen.Task.WaitAsync(TimeSpan.FromSeconds(60));
-    }
-
-    /// <summary>The time of day, or later.</summary>
-    private sealed class HastyClock : TimeProvider
-    {
-        public TimeSpan Ahead { get; set; }
-
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Ahead;
     }
 
     /// <summary>Gives out the first partition of each topic and forgets the others.</summary>

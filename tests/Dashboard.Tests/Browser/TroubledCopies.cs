@@ -26,6 +26,9 @@ public sealed class TroubledCopies : IAsyncLifetime
     /// <summary>Where the dashboard is.</summary>
     public Uri Address => DashboardHost.AddressOf(_app);
 
+    /// <summary>Where the brokers are.</summary>
+    public string BootstrapServers => _nodes.BootstrapServers;
+
     public async Task InitializeAsync()
     {
         _nodes = await TestCluster.StartAsync(["broker,controller", .. Enumerable.Repeat("broker", Full - 1)], new()
@@ -60,7 +63,7 @@ public sealed class TroubledCopies : IAsyncLifetime
         }).ThrowIfAnyFailed();
         await _nodes.KillAsync(Silent);
         await WriteAsync("silent", new byte[10]);
-        _app = DashboardHost.Build(new DashboardOptions { BootstrapServers = _nodes.BootstrapServers, DashboardPort = 0 });
+        _app = DashboardHost.Build(new DashboardOptions { BootstrapServers = BootstrapServers, DashboardPort = 0 });
         await _app.StartAsync();
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using Platform.Cluster.Diagnosis.Reasons;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
@@ -37,6 +38,18 @@ public sealed class WhyCopiesTests(Chromium chromium, TroubledCopies cluster) : 
         await Ask($"{topic}-0").ClickAsync();
 
         await Expect(_page.Locator($"[data-why={rule}]")).ToContainTextAsync(said, Patient);
+    }
+
+    [Fact]
+    public async Task The_doctor_explains_an_offline_leader_and_too_few_copies_in_sync()
+    {
+        await using var doctor = new ClusterDoctor(new DashboardOptions { BootstrapServers = cluster.BootstrapServers });
+
+        var found = await doctor.ExamineAsync(TimeSpan.FromSeconds(1), group: null, default);
+
+        Cause FirstFor(string finding) => found.Complaints.Single(complaint => complaint.Finding.RuleId == finding).Explanation.Causes[0];
+        Assert.Contains("alone-0 has no leader: broker 3", FirstFor("offline-partitions").Answer, StringComparison.Ordinal);
+        Assert.Contains("Broker 2 runs, and does not keep up with the leader of behind-0", FirstFor("writes-refused").Answer, StringComparison.Ordinal);
     }
 
     [Fact]

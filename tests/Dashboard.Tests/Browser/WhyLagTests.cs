@@ -14,6 +14,7 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
     {
         { "nobody", "no-members", "No consumer is connected, and 10 records wait." },
         { "waiting", "open-transaction", "Transaction payments-7 is open for" },
+        { "late", "late-poll", "late-reader took longer than max.poll.interval.ms between two polls" },
         { "restless", "rebalancing", "The group rebalances for" },
         { "left-out", "unowned", "No consumer of the group reads left-out-1." },
         { "throttled", "throttled", "A quota delays the requests of throttled-reader" },
@@ -44,11 +45,10 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
         Assert.EndsWith($"?why=lag.{group}", _page.Url, StringComparison.Ordinal);
     }
 
-    // What stands still would take the doctor a minute to see.
     [Fact]
     public async Task The_doctor_says_the_same_in_a_terminal()
     {
-        string[] seen = ["nobody", "waiting", "left-out", "throttled", "hot-key", "one-slow", "too-few", "expired"];
+        string[] seen = ["nobody", "waiting", "left-out", "throttled", "hot-key", "one-slow", "too-few", "expired", "late", "stalled", "stuck"];
 
         var found = await Task.WhenAll(seen.Select(ExamineAsync));
 
@@ -60,9 +60,22 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
         Assert.Contains("biling", missing.Message);
     }
 
+    [Fact]
+    public async Task The_doctor_names_a_consumer_that_came_and_went_before_it_looked()
+    {
+        await groups.FlapAsync("flapping");
+
+        var cause = Assert.Single((await ExamineAsync("flapping")).Complaints).Explanation.Causes[0];
+
+        Assert.Equal("flapping-member", cause.RuleId);
+        Assert.StartsWith("flapping-reader dropped out and came back 3 times", cause.Answer, StringComparison.Ordinal);
+    }
+
     private async Task<Examination> ExamineAsync(string? group)
     {
-        await using var doctor = new ClusterDoctor(new DashboardOptions { BootstrapServers = groups.BootstrapServers });
-        return await doctor.ExamineAsync(TimeSpan.FromSeconds(group is null or "biling" ? 1 : 8), group, default);
+        var clock = new HastyClock();
+        await using var doctor = new ClusterDoctor(new DashboardOptions { BootstrapServers = groups.BootstrapServers, TimeProvider = clock });
+        return await (group is null or "biling" or "flapping" ? doctor.ExamineAsync(TimeSpan.FromSeconds(1), group, default)
+            : doctor.ExamineAsync(group, onLongerLook: () => clock.Ahead = TimeSpan.FromMinutes(1), default));
     }
 }

@@ -9,9 +9,11 @@ public static class LagExplanation
     /// <summary>The part of the lag that a cause must explain to be named first.</summary>
     private const double MinShare = 0.5;
 
-    private static readonly Rule<LagFacts>[] Rules =
+    private static readonly Rule<LagFacts>[] Blocking =
     [
         new(SpeedRules.Expiring, "no record expires unread"),
+        new(TimelineRules.LatePoll, ""),
+        new(TimelineRules.Flapping, ""),
         new(BlockedRules.NoMembers, "consumers are connected"),
         new(BlockedRules.NoLeader, "every partition has a leader"),
         new(BlockedRules.OpenTransaction, "no transaction holds readers back"),
@@ -19,6 +21,11 @@ public static class LagExplanation
         new(BlockedRules.Unowned, "every partition has a consumer"),
         new(MemberRules.Throttled, "no quota slows it down"),
         new(StandstillRule.Stuck, "no partition stands still"),
+    ];
+
+    private static readonly Rule<LagFacts>[] Rules =
+    [
+        .. Blocking,
         new(SpeedRules.HotPartition, "the load is spread over the partitions"),
         new(MemberRules.SlowMember, "no consumer is much slower than the others"),
         new(SpeedRules.CatchingUp, ""),
@@ -32,4 +39,7 @@ public static class LagExplanation
             return Explanation.None;
         return SpeedRules.BetweenCommits(facts) is { } usual ? new([usual], []) : Rules.Explain(facts, MinShare);
     }
+
+    /// <summary>True while a partition stands still for no known reason, and too briefly to tell whether it is stuck.</summary>
+    public static bool NeedsLongerLook(LagFacts facts) => StandstillRule.MayBeStuck(facts) && Blocking.All(rule => rule.Explain(facts) is null);
 }

@@ -16,6 +16,9 @@ public sealed record LagFacts
 
     public TimeSpan Watched { get; init; }
 
+    /// <summary>Who came and went, the oldest first; empty where the coordinator does not tell.</summary>
+    public IReadOnlyList<MemberEvent> Timeline { get; init; } = [];
+
     public IReadOnlyList<LagMember> Members { get; init; } = [];
 
     public IReadOnlyList<LagPartition> Partitions { get; init; } = [];

@@ -9,10 +9,14 @@ internal static class StandstillRule
     /// <summary>Consumers commit every few seconds: standing still for less says nothing.</summary>
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(60);
 
+    /// <summary>More than the 5 s between the commits of most clients.</summary>
+    private static readonly TimeSpan Suspicious = TimeSpan.FromSeconds(7);
+
+    public static bool MayBeStuck(LagFacts facts) => StandingStill(facts, Suspicious).Count > 0;
+
     public static Cause? Stuck(LagFacts facts)
     {
-        var stuck = facts.Partitions.Where(static partition =>
-            partition is { Owner: not null, HasLeader: true, Lag: > 0, Transaction: null } && partition.StandsStill > Long).ToList();
+        var stuck = StandingStill(facts, Long);
         if (stuck.Count == 0)
             return null;
         var first = stuck.MaxBy(static partition => partition.StandsStill)!;
@@ -29,6 +33,9 @@ internal static class StandstillRule
             ],
         };
     }
+
+    private static List<LagPartition> StandingStill(LagFacts facts, TimeSpan longerThan) => [.. facts.Partitions.Where(partition =>
+        partition is { Owner: not null, HasLeader: true, Lag: > 0, Transaction: null } && partition.StandsStill > longerThan)];
 
     private static (string Rule, string Answer, string Next) Everybody(LagFacts facts, LagPartition first) => ("stalled",
         $"{Count(facts.Members.Count, "consumer")} {(facts.Members.Count == 1 ? "is connected and has" : "are connected and have")} "
