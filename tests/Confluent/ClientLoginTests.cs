@@ -27,7 +27,7 @@ public sealed class ClientLoginTests(SecuredBroker broker) : IClassFixture<Secur
         // kafkajs hides a refused token unless it is told in the way of RFC 7628.
         Assert.Contains("invalid_token", results["kafkajs"][right.Count + right.FindIndex(way => way.Mechanism == Tokens)], StringComparison.Ordinal);
         var page = Page(right, results);
-        Assert.Equal(page, await Repository.CommittedPageAsync("compatibility.md", page));
+        Assert.Equal(page, Repository.CommittedSection("compatibility.md", page));
     }
 
     [Fact, Against(Attempt.OddNameAndPassword)]
@@ -100,7 +100,7 @@ public sealed class ClientLoginTests(SecuredBroker broker) : IClassFixture<Secur
     private static string Page(List<Way> ways, SortedDictionary<string, string[]> results)
     {
         var page = new StringBuilder("""
-            # Clients that log in
+            ## Logging in
 
             What each client can do to prove who it is. A test tries it on a real node with every build, with and without TLS, and sees to it that
             wrong passwords, tokens of another provider and certificates of another authority are refused. Kerberos works for kcat and kafka-python,

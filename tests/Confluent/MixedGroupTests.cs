@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using Confluent.Kafka.Admin;
 using Platform.Compatibility;
 using Platform.Testing;
+using Verdict = Platform.ConfluentClient.ShareConsumer.Verdict;
 
 namespace Platform.ConfluentClient;
 
@@ -10,10 +12,21 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
 {
     private const int Partitions = 14;
     private const string Modern = "Confluent.Kafka (.NET)";
+    private const string Platformatic = "@platformatic/kafka";
     private readonly ConcurrentDictionary<string, ConcurrentBag<string>> _read = new();
 
     [Fact]
-    public async Task Clients_of_every_age_share_one_group()
+    public async Task Clients_of_every_age_share_one_group_and_librdkafka_works_off_a_queue()
+    {
+        var kinds = await ShareOneGroupAsync();
+        await WorkOffQueueAsync();
+        kinds.Add(("librdkafka (C)", "share"));
+
+        var section = Section(kinds);
+        Assert.Equal(section, Repository.CommittedSection("compatibility.md", section));
+    }
+
+    private async Task<List<(string Client, string Kind)>> ShareOneGroupAsync()
     {
         var topic = await Fixture.NewTopicAsync(Partitions);
         var (group, servers) = (Fixture.NewName("mixed"), Fixture.Process.BootstrapServers);
@@ -23,7 +36,7 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
             Start("kafkajs", ClientScript.StartNode("member.mjs", "kafkajs", servers, topic, group)),
             Start("kafka-python", ClientScript.StartPython("member.py", "kafka-python", servers, topic, group)),
             Start("confluent-kafka (Python)", ClientScript.StartPython("member.py", "confluent", servers, topic, group)),
-            Start("@platformatic/kafka", ClientScript.StartNode("member.mjs", "platformatic", servers, topic, group)),
+            Start(Platformatic, ClientScript.StartNode("member.mjs", "platformatic", servers, topic, group)),
         };
         var modern = NewConsumer(config => (config.GroupId, config.GroupProtocol, config.EnableAutoCommit) = (group, GroupProtocol.Consumer, true));
         modern.Subscribe(topic);
@@ -32,6 +45,7 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
 
         while (members.Any(member => _read[member.Client].IsEmpty) || !_read.ContainsKey(Modern))
         {
+            Assert.Empty(members.Where(static member => member.Process.HasExited).Select(static member => member.Client));
             Assert.True(written.Count < 200_000, $"only {string.Join(", ", _read.Where(client => !client.Value.IsEmpty).Select(client => client.Key))} read");
             for (var partition = 0; partition < Partitions; partition++)
             {
@@ -50,9 +64,45 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
 
         foreach (var (_, process) in members)
             await StopAsync(process);
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "groups.md"));
-        Assert.All(_read.Keys, client => Assert.Contains($"| {client} | ", page, StringComparison.Ordinal));
+        return [.. _read.Keys.Select(static client => (client, client is Modern or Platformatic ? "consumer" : "classic"))];
     }
+
+    private async Task WorkOffQueueAsync()
+    {
+        var (topic, group) = (await Fixture.NewTopicAsync(), Fixture.NewName("workers"));
+        await Fixture.Admin.IncrementalAlterConfigsAsync(new()
+        {
+            [new() { Type = ResourceType.Group, Name = group }] = [new() { Name = "share.auto.offset.reset", Value = "earliest" }],
+        });
+        await Fixture.WriteAsync(topic, "easy", "hard", "broken");
+        var deliveries = new List<(string Value, int Delivery)>();
+
+        using (var worker = new ShareConsumer(Fixture.Process.BootstrapServers, group, topic))
+        {
+            for (var waited = Stopwatch.StartNew(); !deliveries.Contains(("hard", 3)) && waited.Elapsed < PlatformFixture.Limit;)
+                worker.Work((value, delivery) =>
+                {
+                    deliveries.Add((value, delivery));
+                    return (value, delivery) switch { ("broken", _) => Verdict.Reject, ("hard", < 3) => Verdict.Release, _ => Verdict.Accept };
+                });
+        }
+
+        Assert.Equal([("broken", 1), ("easy", 1), ("hard", 1), ("hard", 2), ("hard", 3)], deliveries.Order());
+    }
+
+    private static string Section(List<(string Client, string Kind)> kinds) => $"""
+        ## Groups
+
+        A test has the classic and the consumer members of this table read in one group, which changes its protocol meanwhile. The share consumer
+        accepts, releases and rejects records. [Groups and queues](groups.md) explains the kinds.
+
+        | client | kind of group |
+        |--|--|
+        {string.Join('\n', kinds.OrderBy(static one => one.Client, StringComparer.OrdinalIgnoreCase).Select(static one => $"| {one.Client} | {one.Kind} |"))}
+
+        *Made by `MixedGroupTests`; run it with `REWRITE=1` after a change.*
+
+        """;
 
     private void Take(IConsumer<string, string> consumer)
     {
