@@ -34,7 +34,8 @@ internal static class Heartbeats
         for (; Stopwatch.GetElapsedTime(from).TotalSeconds < Seconds; count += members.Count)
             await BeatAsync(members, members.Count / IntervalMs);
         var time = Stopwatch.GetElapsedTime(from).TotalSeconds;
-        Console.WriteLine($"{count / time:N0} heartbeats a second over {connections.Count:N0} connections take {(ProcessUsage.CpuSeconds(pid) - cpu) / time:P1} of a core");
+        var share = (ProcessUsage.CpuSeconds(pid) - cpu) / time;
+        Console.WriteLine($"{count / time:N0} heartbeats a second over {connections.Count:N0} connections take {share:P1} of a core");
         foreach (var connection in connections)
             connection.Dispose();
     }
