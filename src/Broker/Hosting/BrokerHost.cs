@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Builder;
 using Platform.Broker.Network;
 using Platform.Broker.Security;
 using Platform.Storage;
@@ -10,9 +9,9 @@ namespace Platform.Broker.Hosting;
 public sealed class BrokerHost : IAsyncDisposable
 {
     private readonly BrokerNode _node;
-    private readonly WebApplication? _http;
+    private readonly IAsyncDisposable? _http;
 
-    private BrokerHost(BrokerNode node, WebApplication? http) => (_node, _http) = (node, http);
+    private BrokerHost(BrokerNode node, IAsyncDisposable? http) => (_node, _http) = (node, http);
 
     /// <summary>Id of the cluster.</summary>
     public string ClusterId => _node.ClusterId;
@@ -114,7 +113,7 @@ public sealed class BrokerHost : IAsyncDisposable
         own => config.Node.Listeners.IsController(own.ListenerName) && own.Port > 0
             && own.Host == server.Host && own.Port == server.Port);
 
-    private static async Task<WebApplication?> StartHttpAsync(
+    private static async Task<IAsyncDisposable?> StartHttpAsync(
         string listener, BrokerHostOptions options, Func<string?> whyNotReady) =>
         listener.Length > 0 ? await HttpEndpoint.StartAsync(listener, options.Metrics, options.Events, whyNotReady) : null;
 
@@ -123,7 +122,7 @@ public sealed class BrokerHost : IAsyncDisposable
         : node.IsServing ? null
         : "the broker is starting or fenced";
 
-    private static async ValueTask StopAsync(BrokerNode? node, WebApplication? http)
+    private static async ValueTask StopAsync(BrokerNode? node, IAsyncDisposable? http)
     {
         if (http is not null)
             await http.DisposeAsync();

@@ -11,12 +11,12 @@ namespace Platform.Broker.Hosting;
 /// <summary>/metrics, /events and /health of a broker that runs alone (platform.http.listener).</summary>
 internal static class HttpEndpoint
 {
-    /// <summary>Starts to listen.</summary>
+    /// <summary>Starts to listen. No type of ASP.NET is in the signature, so a node without this listener does not load it.</summary>
     /// <param name="listener">host:port; port 0 takes a free one.</param>
     /// <param name="metrics">What /metrics shows; <c>?name[]=N</c> leaves out all series but those of that name.</param>
     /// <param name="events">What /events shows; <c>?after=N</c> leaves out what the reader has.</param>
     /// <param name="whyNotReady">What /health/ready says: null once the node serves.</param>
-    public static async Task<WebApplication> StartAsync(
+    public static async Task<IAsyncDisposable> StartAsync(
         string listener, PrometheusExporter? metrics, ClusterEventRing events, Func<string?> whyNotReady)
     {
         // By default the host watches its content root, and that is the working directory with all that lies below it:

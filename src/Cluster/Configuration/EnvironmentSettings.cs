@@ -34,7 +34,7 @@ public static partial class EnvironmentSettings
         var settings = new List<KeyValuePair<string, string>>();
         foreach (var (variable, value) in variables.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
-            if (!IsServiceLink(variable, value) && KeyOf(variable) is { } key)
+            if (KeyOf(variable) is { } key && !IsServiceLink(variable, value))
                 settings.Add(new(key, value));
         }
         return settings;

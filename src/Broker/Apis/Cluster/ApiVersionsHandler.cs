@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Platform.Broker.Metadata;
 using Platform.Broker.Network;
 using Platform.Client.Network;
@@ -7,7 +6,7 @@ namespace Platform.Broker.Apis.Cluster;
 
 /// <summary>ApiVersions (key 18): what this listener serves. Clients choose their code paths from these ranges alone.</summary>
 /// <remarks>v3 client software and features (KIP-511, KIP-584) · v4 features from level 0 · v5 expected cluster and node (KIP-1242).</remarks>
-internal sealed partial class ApiVersionsHandler(ApiHandlerTable table, MetadataCache metadata)
+internal sealed class ApiVersionsHandler(ApiHandlerTable table, MetadataCache metadata)
     : IApiHandler<ApiVersionsRequest, ApiVersionsResponse>
 {
     // Made at the first request, when the table is complete; every connection begins with one.
@@ -36,7 +35,7 @@ internal sealed partial class ApiVersionsHandler(ApiHandlerTable table, Metadata
     private ErrorCode Check(ApiVersionsRequest request, RequestContext context)
     {
         if (context.ApiVersion >= 3
-            && !(SoftwareName().IsMatch(request.ClientSoftwareName) && SoftwareName().IsMatch(request.ClientSoftwareVersion)))
+            && !(IsSoftwareName(request.ClientSoftwareName) && IsSoftwareName(request.ClientSoftwareVersion)))
             return ErrorCode.InvalidRequest;
         if (request.ClusterId is null != request.NodeId < 0)
             return ErrorCode.InvalidRequest;
@@ -68,6 +67,6 @@ internal sealed partial class ApiVersionsHandler(ApiHandlerTable table, Metadata
             response.FinalizedFeatures.Add(new() { Name = name, MaxVersionLevel = level, MinVersionLevel = level });
     }
 
-    [GeneratedRegex(@"\A[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?\z")]
-    private static partial Regex SoftwareName();
+    private static bool IsSoftwareName(string name) => name is [var first, ..] and [.., var last]
+        && char.IsAsciiLetterOrDigit(first) && char.IsAsciiLetterOrDigit(last) && name.All(static one => char.IsAsciiLetterOrDigit(one) || one is '-' or '.');
 }
