@@ -8,16 +8,16 @@ namespace Platform.Broker.Network.Sockets;
 /// thread would wake for every packet, too.</summary>
 internal sealed class PolledSocket : ClientSocket
 {
-    /// <summary>A client that always has more goes to the end of the line after so many bytes.</summary>
-    private const int MaxBytesPerTurn = 128 * 1024;
+    /// <summary>A client that always has more goes to the end of the line after so many receives.</summary>
+    private const int MaxReceivesPerTurn = 8;
 
-    /// <summary>What a receive counts as at least, so that small requests end a turn too.</summary>
-    private const int MinBytesPerReceive = 4 * 1024;
+    /// <summary>While so many bytes are copied, more have often come.</summary>
+    private const int LargeReceiveBytes = 16 * 1024;
 
     private readonly Socket _socket;
     private readonly SafeHandle _handle;
     private readonly SocketWatch _watch;
-    private int _bytesLeftInTurn = MaxBytesPerTurn;
+    private int _receivesLeft = MaxReceivesPerTurn;
 
     public PolledSocket(Socket socket, SocketPoller poller)
     {
@@ -31,7 +31,7 @@ internal sealed class PolledSocket : ClientSocket
 
     /// <inheritdoc/>
     public override ValueTask<int> ReceiveAsync(Memory<byte> buffer) =>
-        _bytesLeftInTurn > 0 && TryReceive(buffer.Span) is { } count ? new(count) : ReceiveLaterAsync(buffer);
+        _receivesLeft > 0 && TryReceive(buffer.Span) is { } count ? new(count) : ReceiveLaterAsync(buffer);
 
     /// <inheritdoc/>
     public override ValueTask SendAsync(ReadOnlyMemory<byte> bytes, bool hasMore = false)
@@ -66,7 +66,7 @@ internal sealed class PolledSocket : ClientSocket
         while (true)
         {
             await _watch.WaitAsync(Readiness.Readable);
-            _bytesLeftInTurn = MaxBytesPerTurn;
+            _receivesLeft = MaxReceivesPerTurn;
             if (buffer.IsEmpty)
                 return 0;
             if (TryReceive(buffer.Span) is { } count)
@@ -80,8 +80,8 @@ internal sealed class PolledSocket : ClientSocket
         if (buffer.IsEmpty)
             return Count(Linux.Receive(_handle, stackalloc byte[1], 1, Linux.Peek)) is null ? null : 0;
         var count = Count(Linux.Receive(_handle, buffer, buffer.Length, 0));
-        // Less than was asked for: asking again at once would find nothing.
-        _bytesLeftInTurn = count != buffer.Length ? 0 : _bytesLeftInTurn - Math.Max(buffer.Length, MinBytesPerReceive);
+        var mayHaveMore = count == buffer.Length || count >= LargeReceiveBytes;
+        _receivesLeft = mayHaveMore ? _receivesLeft - 1 : 0;
         return count;
     }
 
