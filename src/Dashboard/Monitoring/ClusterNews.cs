@@ -11,10 +11,12 @@ internal sealed class ClusterNews
     /// <summary>Partitions from which on it is worth it.</summary>
     public const int WorthwhilePartitions = 2_000;
 
-    /// <summary>After as many seconds all is asked again: retention and the ends of transactions are not counted as written.</summary>
+    /// <summary>After as many seconds a question is asked again: retention and the ends of transactions are not counted as written. One such
+    /// question a round, since all at once leave tens of megabytes of garbage.</summary>
     public const int LongestSeconds = 60;
 
     private readonly Dictionary<string, Asked> _asked = [];
+    private long _lastRefreshSecond = -1;
 
     /// <summary>The plan without what has not changed since it was asked last.</summary>
     public SamplePlan Trim(SamplePlan plan, long second, IReadOnlyList<BrokerInfo> brokers, IReadOnlyDictionary<int, BrokerCounters>? told)
@@ -40,8 +42,12 @@ internal sealed class ClusterNews
     {
         var last = _asked.GetValueOrDefault(question);
         var isSame = last?.Told.SequenceEqual(told) == true;
-        if (isSame && last!.IsSettled && second - last.Second < LongestSeconds)
-            return false;
+        if (isSame && last!.IsSettled)
+        {
+            if (second - last.Second < LongestSeconds || second == _lastRefreshSecond)
+                return false;
+            _lastRefreshSecond = second;
+        }
         _asked[question] = new Asked(second, told, IsSettled: isSame);
         return true;
     }

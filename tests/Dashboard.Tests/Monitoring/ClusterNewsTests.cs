@@ -33,11 +33,15 @@ public sealed class ClusterNewsTests
     }
 
     [Fact]
-    public void After_a_minute_all_is_asked_again()
+    public void After_a_minute_all_is_asked_again_one_question_a_round()
     {
         Rest();
+        var none = All with { Topics = false, Offsets = false, StartOffsets = false, LogSizes = false };
 
-        Assert.Equal(All, Ask(10 + ClusterNews.LongestSeconds, written: 7, topicsChangedAt: 3));
+        var rounds = Enumerable.Range(10 + ClusterNews.LongestSeconds, 5).Select(second => Ask(second, written: 7, topicsChangedAt: 3));
+
+        Assert.Equal(
+            [none with { Topics = true }, none with { Offsets = true }, none with { StartOffsets = true }, none with { LogSizes = true }, none], rounds);
     }
 
     [Fact]
