@@ -35,6 +35,7 @@ internal static class BigGroup
             connection.Dispose();
     }
 
+    // The first to join has everything until the next assignment, a second later.
     private static async Task SettleAsync(IReadOnlyList<Member> members, int partitions)
     {
         do
@@ -42,6 +43,6 @@ internal static class BigGroup
             await Task.WhenAll(members.Select(static member => member.BeatAsync()));
             await Task.Delay(100);
         }
-        while (members.Sum(static member => member.Owned.Count) != partitions || members.Any(static member => member.HasChanged));
+        while (members.Sum(static member => member.Owned.Count) != partitions || members.Any(static member => member.HasChanged || member.Owned.Count == 0));
     }
 }
