@@ -13,7 +13,8 @@ internal sealed class SocketTransport(Socket socket) : IBrokerTransport
         try
         {
             await socket.ConnectAsync(endpoint.Host, endpoint.Port, cancellation);
-            return tls is null ? new SocketTransport(socket) : await EncryptAsync(socket, tls, endpoint.Host, cancellation);
+            return tls is null ? new SocketTransport(socket)
+                : new TlsTransport(await tls.ConnectAsync(new NetworkStream(socket, ownsSocket: true), endpoint.Host, cancellation));
         }
         catch
         {
@@ -21,10 +22,6 @@ internal sealed class SocketTransport(Socket socket) : IBrokerTransport
             throw;
         }
     }
-
-    // On its own, so that a process without TLS does not load it.
-    private static async Task<IBrokerTransport> EncryptAsync(Socket socket, TlsClient tls, string host, CancellationToken cancellation) =>
-        new TlsTransport(await tls.ConnectAsync(new NetworkStream(socket, ownsSocket: true), host, cancellation));
 
     public ValueTask<int> ReceiveAsync(Memory<byte> buffer) => socket.ReceiveAsync(buffer, SocketFlags.None);
 

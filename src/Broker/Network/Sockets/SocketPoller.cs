@@ -109,8 +109,12 @@ internal sealed class SocketPoller(int usualThreads)
     {
         lock (_lock)
         {
-            if (_threads < upTo && TryStart("requests", Serve) is not null)
-                _threads++;
+            if (_threads >= upTo)
+                return;
+            // Counted first: the thread may serve a socket before this one goes on.
+            _threads++;
+            if (TryStart("requests", Serve) is null)
+                _threads--;
         }
     }
 
