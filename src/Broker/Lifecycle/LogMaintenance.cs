@@ -5,7 +5,7 @@ namespace Platform.Broker.Lifecycle;
 
 /// <summary>What must be done to logs while requests go on: checkpoints, retention, flushing and deletion now and then, writing out what
 /// was appended all the time. A failure is logged and the next turn tries again. Each task has a thread of its own: a busy disk holds one
-/// of them up for half a second, and the thread pool has as many threads as the machine has processors, which requests need.</summary>
+/// of them up for half a second, and the few threads of the pool are needed by requests that waited for something.</summary>
 internal sealed class LogMaintenance : IDisposable
 {
     private const long EverySecondMs = 1_000;

@@ -21,7 +21,7 @@ public sealed class OutdatedLeaderTests
         await using var admin = cluster.Admin();
         var topic = (await admin.DescribeTopicAsync("orders")).Id;
         await using var client = new KafkaCluster(new ClientOptions { BootstrapServers = cluster.BootstrapServers });
-        Assert.Equal(ErrorCode.None, await ProduceAsync(client, topic, sequence: 0));
+        await WhenAnsweredAsync(client, topic, ErrorCode.None, sequence: 0);
         await WhenAnsweredAsync(client, topic, ErrorCode.OutOfOrderSequenceNumber);
 
         await cluster.KillAsync(Controller);
@@ -39,13 +39,16 @@ public sealed class OutdatedLeaderTests
         await using var admin = cluster.Admin();
         var topic = (await admin.DescribeTopicAsync("orders")).Id;
         await using (var before = new KafkaCluster(new ClientOptions { BootstrapServers = cluster.BootstrapServers }))
-            Assert.Equal(ErrorCode.None, await ProduceAsync(before, topic, sequence: 0));
+            await WhenAnsweredAsync(before, topic, ErrorCode.None, sequence: 0);
 
         await cluster.StopAsync(Broker);
         await cluster.StartAsync(Broker);
         await using var client = new KafkaCluster(new ClientOptions { BootstrapServers = cluster.BootstrapServers });
 
-        await WhenAnsweredAsync(client, topic, ErrorCode.NotLeaderOrFollower);
+        // A broker that does not lead yet gives the same error. A duplicate finds out that it leads, and writes nothing.
+        await WhenAnsweredAsync(client, topic, ErrorCode.None, sequence: 0);
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, await ProduceAsync(client, topic, Gap));
         Assert.Equal(ErrorCode.None, await ProduceAsync(client, topic, sequence: 1));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, await ProduceAsync(client, topic, Gap));
     }
@@ -70,10 +73,10 @@ public sealed class OutdatedLeaderTests
     }
 
     // Each question waits for its answer.
-    private static async Task WhenAnsweredAsync(KafkaCluster client, Uuid topic, ErrorCode expected)
+    private static async Task WhenAnsweredAsync(KafkaCluster client, Uuid topic, ErrorCode expected, int sequence = Gap)
     {
         using var limit = new CancellationTokenSource(Patience);
-        while (await ProduceAsync(client, topic, Gap) != expected)
+        while (await ProduceAsync(client, topic, sequence) != expected)
             limit.Token.ThrowIfCancellationRequested();
     }
 

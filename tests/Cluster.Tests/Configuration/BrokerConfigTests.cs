@@ -132,7 +132,7 @@ public sealed class BrokerConfigTests
         Assert.Equal("zk:2181", config.Properties["zookeeper.connect"]);
         Assert.Equal(
             ["listener.name.internal.ssl.provider has no effect: not supported by this broker",
-             "num.network.threads has no effect: connections share the thread pool",
+             "num.network.threads has no effect: connections share one thread a processor",
              "ssl.provider has no effect: not supported by this broker",
              "zookeeper.connect has no effect: metadata lives in the controller quorum; "
              + "set process.roles and controller.quorum.voters"], warnings);
