@@ -180,6 +180,15 @@ public sealed class LagExplanationTests
         Assert.Equal(rule, LagExplanation.Of(After(TimeSpan.FromSeconds(30), did)).Causes[0].RuleId);
 
     [Fact]
+    public void Rebalances_are_not_ruled_out_beside_a_consumer_that_causes_them()
+    {
+        var flapping = After(TimeSpan.FromSeconds(30), ["left", "joined", "left", "joined", "left", "joined"]);
+
+        Assert.DoesNotContain("the group does not rebalance", LagExplanation.Of(flapping).RuledOut);
+        Assert.Contains("the group does not rebalance", LagExplanation.Of(flapping with { Timeline = [] }).RuledOut);
+    }
+
+    [Fact]
     public void A_consumer_that_has_stayed_in_for_minutes_no_longer_flaps() => Assert.Equal("at-the-ceiling",
         LagExplanation.Of(After(TimeSpan.FromMinutes(5), "left", "joined", "left", "joined", "left", "joined")).Causes[0].RuleId);
 

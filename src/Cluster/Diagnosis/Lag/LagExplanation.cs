@@ -17,7 +17,7 @@ public static class LagExplanation
         new(BlockedRules.NoMembers, "consumers are connected"),
         new(BlockedRules.NoLeader, "every partition has a leader"),
         new(BlockedRules.OpenTransaction, "no transaction holds readers back"),
-        new(MemberRules.Rebalancing, "the group does not rebalance"),
+        new(MemberRules.Rebalancing, "the group does not rebalance") { IsInDoubt = TimelineRules.HasDropouts },
         new(BlockedRules.Unowned, "every partition has a consumer"),
         new(MemberRules.Throttled, "no quota slows it down"),
         new(StandstillRule.Stuck, "no partition stands still"),

@@ -42,6 +42,8 @@ internal static class TimelineRules
         };
     }
 
+    public static bool HasDropouts(LagFacts facts) => (LatePoll(facts) ?? Flapping(facts)) is not null;
+
     private static IEnumerable<List<MemberEvent>> ByClient(LagFacts facts) => facts.Timeline
         .Where(one => one.Age <= facts.Watched && (one.IsArrival || one.IsDeparture))
         .GroupBy(static one => one.ClientId, StringComparer.Ordinal).Select(static events => events.ToList());
