@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Platform.Bench;
 using Platform.Bench.Limit;
+using Platform.Broker.Network.Sockets;
 
 // limit echo [--port 0]                               sends every frame back
 // limit server [--port 0] [--data-dir DIR] [--topic bench] [--partitions 8] [--segment-mb 256]
@@ -23,6 +24,7 @@ var segmentBytes = options.Number("segment-mb", 256) * 1_000_000L;
 options.EnsureAllKnown();
 
 using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+LoopbackPacing.TurnOff(listener, IPAddress.Loopback);
 listener.Bind(new IPEndPoint(IPAddress.Loopback, port));
 listener.Listen(4096);
 var bound = ((IPEndPoint)listener.LocalEndPoint!).Port;

@@ -19,6 +19,9 @@ internal sealed class KafkaConnection : IDisposable
     private const int LengthSize = sizeof(int);
     private const int ApiKeySize = sizeof(short);
 
+    /// <summary>A response is held for later requests of at most so many bytes in all, which take about 0.1 ms.</summary>
+    private const int MaxHeldForBytes = 64 * 1024;
+
     private readonly ClientSocket _socket;
     private readonly RequestDispatcher _dispatcher;
     private readonly RequestMemoryBudget _memory;
@@ -31,6 +34,7 @@ internal sealed class KafkaConnection : IDisposable
     private IConnectionTransport _transport;
     private ResponseQueue? _queue;
     private ProtocolWriter? _held;
+    private int _heldForBytes;
 
     public KafkaConnection(
         ClientSocket socket, ConnectionContext context, RequestDispatcher dispatcher, RequestMemoryBudget memory, ConnectionLimits limits,
@@ -211,14 +215,13 @@ internal sealed class KafkaConnection : IDisposable
         await SendAsync(pending.Result);
     }
 
-    // A client that sends a small request right behind another one reads both answers at once, and a send costs more than
-    // such a request.
+    // A client that sends a request right behind another one reads both answers at once, and a send costs as much as an append of 16 KB.
     private async ValueTask SendAsync(ProtocolWriter? response)
     {
         if (response is { Slices.Count: 0, Position: <= SmallBufferSize })
         {
             Hold(response);
-            if (IsNextRequestHere())
+            if (TryHoldForNextRequest())
                 return;
             response = null;
         }
@@ -242,15 +245,43 @@ internal sealed class KafkaConnection : IDisposable
     private async ValueTask SendHeldAsync()
     {
         using var held = _held;
-        _held = null;
+        (_held, _heldForBytes) = (null, 0);
         if (held is not null)
             await _transport.SendAsync(held);
     }
 
-    private bool IsNextRequestHere()
+    private bool TryHoldForNextRequest()
     {
-        var buffered = _smallEnd - _smallStart - LengthSize;
-        return buffered > 0 && (uint)BinaryPrimitives.ReadInt32BigEndian(_small.AsSpan(_smallStart)) <= buffered;
+        if (_smallEnd - _smallStart < LengthSize + ApiKeySize)
+            return false;
+        var length = BinaryPrimitives.ReadInt32BigEndian(_small.AsSpan(_smallStart));
+        if (length < 0 || length > Math.Min(MaxFrameBytes, MaxHeldForBytes - _heldForBytes))
+            return false;
+        _heldForBytes += length;
+        return true;
+    }
+
+    // No response is held while the connection waits: the client may need it before it sends more.
+    private ValueTask<int> ReceiveAsync(Memory<byte> buffer)
+    {
+        var receiving = _transport.ReceiveAsync(buffer);
+        return _held is null || receiving.IsCompleted ? receiving : SendHeldMeanwhileAsync(receiving);
+    }
+
+    private async ValueTask<int> SendHeldMeanwhileAsync(ValueTask<int> receiving)
+    {
+        try
+        {
+            await SendHeldAsync();
+        }
+        catch
+        {
+            // The receive must end before its buffer goes back to the pool.
+            _socket.Dispose();
+            await ((Task)receiving.AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+        return await receiving;
     }
 
     // Takes the beginning of the next request along, for which the frame has room.
@@ -262,7 +293,7 @@ internal sealed class KafkaConnection : IDisposable
         IsReceiving = filled < length;
         while (filled < length)
         {
-            var received = await _transport.ReceiveAsync(frame.AsMemory(filled, length + SmallBufferSize - filled));
+            var received = await ReceiveAsync(frame.AsMemory(filled, length + SmallBufferSize - filled));
             if (received == 0)
                 throw new EndOfStreamException($"the client closed after {filled} of {length} bytes of a request");
             filled += received;

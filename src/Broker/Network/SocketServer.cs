@@ -48,6 +48,7 @@ internal sealed class SocketServer(
         {
             if (address.Equals(IPAddress.IPv6Any))
                 socket.DualMode = true;
+            LoopbackPacing.TurnOff(socket, address);
             socket.Bind(new IPEndPoint(address, options.Port));
         }
         catch (SocketException error)

@@ -46,13 +46,9 @@ public sealed class WriteBehind(int chunkBytes)
 
     private static void Start(in SegmentChunk chunk)
     {
-        try
-        {
-            chunk.File.StartWriteback(chunk.Position, chunk.Bytes);
-        }
-        catch (ObjectDisposedException)
-        {
+        if (!chunk.File.TryAcquire())
             return;     // the segment was deleted, or the log closed and flushed
-        }
+        using var file = chunk.File;
+        file.StartWriteback(chunk.Position, chunk.Bytes);
     }
 }

@@ -97,11 +97,14 @@ public sealed class KafkaConnectionTests : IAsyncLifetime
         Assert.Equal(new[] { 1, 2 }, answered);
     }
 
-    [Fact]
-    public async Task Small_requests_that_come_together_are_answered_together()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4_000)]
+    public async Task Requests_that_come_together_are_answered_together(int nameLength)
     {
         using var client = await ConnectAsync();
-        await client.SendAsync(Heartbeat(1).Concat(Heartbeat(2)).ToArray());
+        var member = new string('m', nameLength);
+        await client.SendAsync(Heartbeat(1, member).Concat(Heartbeat(2, member)).ToArray());
 
         var received = new byte[1024];
         var count = await client.ReceiveAsync(received);
@@ -120,6 +123,23 @@ public sealed class KafkaConnectionTests : IAsyncLifetime
         Assert.Equal(1, await ReadCorrelationIdAsync(client));
 
         _heartbeats.Release();
+        Assert.Equal(2, await ReadCorrelationIdAsync(client));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    [InlineData(6)]
+    [InlineData(2_000)]
+    public async Task An_answer_does_not_wait_for_the_rest_of_the_next_request(int bytesSent)
+    {
+        using var client = await ConnectAsync();
+        var next = Heartbeat(2, member: new string('m', 4_000));
+        await client.SendAsync(Heartbeat(1).Concat(next[..bytesSent]).ToArray());
+
+        Assert.Equal(1, await ReadCorrelationIdAsync(client));
+
+        await client.SendAsync(next[bytesSent..]);
         Assert.Equal(2, await ReadCorrelationIdAsync(client));
     }
 
