@@ -6,6 +6,9 @@ public interface ICheck
     /// <summary>The rule, as a sentence.</summary>
     string Rule { get; }
 
+    /// <summary>True when it takes for gone what the final read lacks, and so cannot judge a run that ended before that.</summary>
+    bool NeedsFinalRead => false;
+
     /// <summary>Every breach, in words.</summary>
     IEnumerable<string> Breaches(Evidence evidence);
 }

@@ -7,6 +7,9 @@ public sealed class NothingLost : ICheck
     public string Rule => "no acknowledged record is lost";
 
     /// <inheritdoc/>
+    public bool NeedsFinalRead => true;
+
+    /// <inheritdoc/>
     public IEnumerable<string> Breaches(Evidence evidence)
     {
         var there = evidence.Final.Select(record => (record.Partition, record.Value)).ToHashSet();

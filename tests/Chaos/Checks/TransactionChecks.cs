@@ -7,6 +7,9 @@ public sealed class TransactionsAreWhole : ICheck
     public string Rule => "of a transaction committed readers see everything or nothing, as its producer was told";
 
     /// <inheritdoc/>
+    public bool NeedsFinalRead => true;
+
+    /// <inheritdoc/>
     public IEnumerable<string> Breaches(Evidence evidence)
     {
         var visible = evidence.FinalCommitted.Select(record => (record.Partition, record.Value)).ToHashSet();
@@ -50,6 +53,9 @@ public sealed class CopiesAreExact(string from, string to) : ICheck
 {
     /// <inheritdoc/>
     public string Rule => "a transactional copy has every record of its source once";
+
+    /// <inheritdoc/>
+    public bool NeedsFinalRead => true;
 
     /// <inheritdoc/>
     public IEnumerable<string> Breaches(Evidence evidence)

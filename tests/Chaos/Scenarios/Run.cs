@@ -21,6 +21,7 @@ public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string f
 
     private readonly Recorder _recorder = new();
     private readonly Random _random = new(seed);
+    private bool _hasFinalRead;
 
     /// <summary>Runs; the result says what was found.</summary>
     public async Task<RunResult> ExecuteAsync()
@@ -37,6 +38,7 @@ public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string f
             await CreateTopicsAsync(admin);
             recoverySeconds = await WorkAsync(cluster, admin);
             await FinalReader.ReadAsync(cluster, _recorder, AllTopics);
+            _hasFinalRead = true;
             await StopAsync(cluster, admin);
             compared = ReplicaComparison.Run(cluster, _recorder);
         }
@@ -193,7 +195,9 @@ public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string f
         var checks = UsualChecks.Concat(scenario.Checks).ToList();
         if (scenario.MustBreach is { } type && checks.TrueForAll(check => check.GetType() != type))
             checks.Add((ICheck)Activator.CreateInstance(type)!);
-        var verdicts = checks.Select(check => new Verdict(check, [.. check.Breaches(evidence)])).ToList();
+        // A run without a final read has failed already, and says why; a control must not pass for records that were only not read.
+        var verdicts = checks.Where(check => _hasFinalRead || !check.NeedsFinalRead)
+            .Select(check => new Verdict(check, [.. check.Breaches(evidence)])).ToList();
         return new RunResult(scenario, seed, (Recorder.NowUs - beganUs) / 1e6, verdicts, Figures.Of(evidence, compared, recoverySeconds),
             _recorder.Errors, evidence.Faults);
     }
