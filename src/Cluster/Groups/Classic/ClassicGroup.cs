@@ -11,10 +11,12 @@ internal sealed partial class ClassicGroup(string groupId)
 {
     // Insertion order: the first to join is the leader, and answers must not depend on hashes.
     private readonly OrderedDictionary<string, ClassicGroupMember> _members = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string> _staticMembers = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _pendingJoin = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _pendingSync = new(StringComparer.Ordinal);
     private int _awaitingJoin;
+
+    // Made when needed: most groups of a large cluster are only committed offsets.
+    private Dictionary<string, string> StaticMembers => field ??= new(StringComparer.Ordinal);
+    private HashSet<string> PendingJoin => field ??= new(StringComparer.Ordinal);
+    private HashSet<string> PendingSync => field ??= new(StringComparer.Ordinal);
 
     public string GroupId { get; } = groupId;
 
@@ -47,11 +49,11 @@ internal sealed partial class ClassicGroup(string groupId)
 
     public int AwaitingJoinCount => _awaitingJoin;
 
-    public bool HasPendingMembers => _pendingJoin.Count > 0;
+    public bool HasPendingMembers => PendingJoin.Count > 0;
 
-    public IReadOnlyCollection<string> PendingSyncMembers => _pendingSync;
+    public IReadOnlyCollection<string> PendingSyncMembers => PendingSync;
 
-    public bool HasAllMembersJoined => _awaitingJoin == _members.Count && _pendingJoin.Count == 0;
+    public bool HasAllMembersJoined => _awaitingJoin == _members.Count && PendingJoin.Count == 0;
 
     public bool UsesConsumerProtocol => ProtocolType == ConsumerSubscriptions.ProtocolType;
 
@@ -67,11 +69,11 @@ internal sealed partial class ClassicGroup(string groupId)
 
     public ClassicGroupMember? Member(string memberId) => _members.GetValueOrDefault(memberId);
 
-    public string? StaticMemberId(string instanceId) => _staticMembers.GetValueOrDefault(instanceId);
+    public string? StaticMemberId(string instanceId) => StaticMembers.GetValueOrDefault(instanceId);
 
-    public bool IsPendingMember(string memberId) => _pendingJoin.Contains(memberId);
+    public bool IsPendingMember(string memberId) => PendingJoin.Contains(memberId);
 
-    public void AddPendingMember(string memberId) => _pendingJoin.Add(memberId);
+    public void AddPendingMember(string memberId) => PendingJoin.Add(memberId);
 
     public bool IsSubscribedTo(string topic) => SubscribedTopics?.Contains(topic) ?? UsesConsumerProtocol;
 
@@ -96,9 +98,9 @@ internal sealed partial class ClassicGroup(string groupId)
     /// <summary>Says whether a member is who it claims to be; static members are fenced by their newest id.</summary>
     public ErrorCode Validate(string memberId, string? instanceId)
     {
-        if (instanceId is not null && _staticMembers.TryGetValue(instanceId, out var current) && current != memberId)
+        if (instanceId is not null && StaticMembers.TryGetValue(instanceId, out var current) && current != memberId)
             return ErrorCode.FencedInstanceId;
-        if (instanceId is not null && !_staticMembers.ContainsKey(instanceId))
+        if (instanceId is not null && !StaticMembers.ContainsKey(instanceId))
             return ErrorCode.UnknownMemberId;
         return _members.ContainsKey(memberId) ? ErrorCode.None : ErrorCode.UnknownMemberId;
     }
@@ -110,8 +112,8 @@ internal sealed partial class ClassicGroup(string groupId)
         LeaderId ??= member.MemberId;
         _members.Add(member.MemberId, member);
         if (member.GroupInstanceId is { } instanceId)
-            _staticMembers.Add(instanceId, member.MemberId);
-        _pendingJoin.Remove(member.MemberId);
+            StaticMembers.Add(instanceId, member.MemberId);
+        PendingJoin.Remove(member.MemberId);
         if (member.IsAwaitingJoin)
             _awaitingJoin++;
     }
@@ -119,12 +121,12 @@ internal sealed partial class ClassicGroup(string groupId)
     /// <summary>Takes a member out. Requests of it that wait must have been answered before.</summary>
     public void Remove(string memberId)
     {
-        _pendingJoin.Remove(memberId);
-        _pendingSync.Remove(memberId);
+        PendingJoin.Remove(memberId);
+        PendingSync.Remove(memberId);
         if (!_members.Remove(memberId, out var member))
             return;
         if (member.GroupInstanceId is { } instanceId)
-            _staticMembers.Remove(instanceId);
+            StaticMembers.Remove(instanceId);
         if (member.IsAwaitingJoin)
             _awaitingJoin--;
         if (IsLeader(memberId))
@@ -149,9 +151,9 @@ internal sealed partial class ClassicGroup(string groupId)
         var place = _members.IndexOf(old.MemberId);
         _members.RemoveAt(place);
         _members.Insert(place, newMemberId, replacement);
-        _staticMembers[old.GroupInstanceId!] = newMemberId;
-        if (_pendingSync.Remove(old.MemberId))
-            _pendingSync.Add(newMemberId);
+        StaticMembers[old.GroupInstanceId!] = newMemberId;
+        if (PendingSync.Remove(old.MemberId))
+            PendingSync.Add(newMemberId);
         if (IsLeader(old.MemberId))
             LeaderId = newMemberId;
         return replacement;
@@ -186,12 +188,12 @@ internal sealed partial class ClassicGroup(string groupId)
 
     private void UpdateSubscribedTopics() => SubscribedTopics = ConsumerSubscriptions.TopicsOf(this);
 
-    public void AddPendingSync(string memberId) => _pendingSync.Add(memberId);
+    public void AddPendingSync(string memberId) => PendingSync.Add(memberId);
 
     /// <summary>True when everybody has synced now.</summary>
-    public bool RemovePendingSync(string memberId) => _pendingSync.Remove(memberId) && _pendingSync.Count == 0;
+    public bool RemovePendingSync(string memberId) => PendingSync.Remove(memberId) && PendingSync.Count == 0;
 
-    public void ClearPendingSync() => _pendingSync.Clear();
+    public void ClearPendingSync() => PendingSync.Clear();
 
     /// <summary>Lets a JoinGroup wait. An older one of the same member lost its client and is sent away.</summary>
     public void AwaitJoin(ClassicGroupMember member, CoordinatorCall call)
