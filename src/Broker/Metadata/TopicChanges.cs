@@ -1,6 +1,6 @@
 namespace Platform.Broker.Metadata;
 
-/// <summary>Remembers when topics, partitions or brokers changed last, so that consoles need not ask for all of them to find nothing
+/// <summary>Remembers when topics, partitions, brokers or access rules changed last, so that consoles need not ask for all topics to find nothing
 /// new.</summary>
 internal sealed class TopicChanges : IMetadataPublisher
 {
@@ -12,7 +12,8 @@ internal sealed class TopicChanges : IMetadataPublisher
     /// <inheritdoc/>
     public void Publish(MetadataDelta delta, MetadataImage image)
     {
-        if (delta.Topics.HasChanges || delta.Cluster.HasChanges)
+        // Access rules decide which topics a client is told of.
+        if (delta.Topics.HasChanges || delta.Cluster.HasChanges || delta.Acls.HasChanges)
             Interlocked.Exchange(ref _lastOffset, image.Offset);
     }
 }

@@ -24,8 +24,8 @@ internal sealed class BrokerMetrics : NodeMetrics
         AddLogGauges();
         AddThrottleGauges(throttled);
         Gauge("kafka_server_socketservermetrics_connections", "Connections open now.", connections);
-        Gauge("kafka_server_broker_metadata_metrics_last_topic_change_offset", "Metadata offset at which topics, partitions or brokers changed last.",
-            topicsChangedAt);
+        Gauge("kafka_server_broker_metadata_metrics_last_topic_change_offset",
+            "Metadata offset at which topics, partitions, brokers or access rules changed last.", topicsChangedAt);
     }
 
     private void AddTopicCounters()

@@ -6,6 +6,16 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>A group when it was listed last.</summary>
 internal readonly record struct KnownGroup(GroupState State, long SeenMs);
 
+/// <summary>The groups of the last round, and those that it did not list and that may come back.</summary>
+internal sealed record KnownGroups(ClusterSnapshot? Last, IReadOnlyDictionary<string, KnownGroup> Missing)
+{
+    public static KnownGroups None { get; } = new(null, new Dictionary<string, KnownGroup>());
+
+    public IEnumerable<KnownGroup> All => (Last?.Groups ?? []).Select(group => new KnownGroup(group, Last!.TakenAtMs)).Concat(Missing.Values);
+
+    public GroupState? Find(string id) => Last?.Group(id) ?? Missing.GetValueOrDefault(id).State;
+}
+
 /// <summary>What happened to consumer groups between two rounds. No broker keeps that; whoever looks each second sees it. Pure.</summary>
 internal static class GroupEvents
 {
@@ -22,22 +32,21 @@ internal static class GroupEvents
     private const long TogetherMs = 10_000;
 
     /// <summary>What happened, and the groups to be given in the next round.</summary>
-    public static (IReadOnlyList<ClusterEventView> Told, IReadOnlyDictionary<string, KnownGroup> Known) Next(
-        IReadOnlyDictionary<string, KnownGroup> known, ClusterSnapshot snapshot)
+    public static (IReadOnlyList<ClusterEventView> Told, KnownGroups Known) Next(KnownGroups known, ClusterSnapshot snapshot)
     {
         var told = new List<ClusterEventView>();
-        var next = snapshot.Groups.ToDictionary(group => group.GroupId, group => new KnownGroup(group, snapshot.TakenAtMs), StringComparer.Ordinal);
         foreach (var group in snapshot.Groups)
-            if (known.TryGetValue(group.GroupId, out var before) && !ReferenceEquals(before.State, group))
-                told.AddRange(Between(before.State, group, snapshot));
-        foreach (var (id, missing) in known.Where(group => !next.ContainsKey(group.Key)))
+            if (known.Find(group.GroupId) is { } before && !ReferenceEquals(before, group))
+                told.AddRange(Between(before, group, snapshot));
+        var missing = new Dictionary<string, KnownGroup>(StringComparer.Ordinal);
+        foreach (var group in known.All.Where(group => snapshot.Group(group.State.GroupId) is null))
             if (!snapshot.Brokers.All(static broker => broker.IsUp))
-                next[id] = missing with { SeenMs = snapshot.TakenAtMs };
-            else if (snapshot.TakenAtMs - missing.SeenMs < GoneMs)
-                next[id] = missing;
+                missing[group.State.GroupId] = group with { SeenMs = snapshot.TakenAtMs };
+            else if (snapshot.TakenAtMs - group.SeenMs < GoneMs)
+                missing[group.State.GroupId] = group;
             else
-                told.Add(Event(Deleted, missing.State, missing.SeenMs, $"Group {id} is gone: it was deleted, or its offsets have expired."));
-        return (told, next);
+                told.Add(Event(Deleted, group.State, group.SeenMs, $"Group {group.State.GroupId} is gone: it was deleted, or its offsets have expired."));
+        return (told, new KnownGroups(snapshot, missing));
     }
 
     private static IEnumerable<ClusterEventView> Between(GroupState before, GroupState now, ClusterSnapshot snapshot)

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Microsoft.Extensions.Hosting;
 using Platform.Dashboard.Diagnosis;
 
@@ -7,7 +6,7 @@ namespace Platform.Dashboard.Live;
 /// <summary>Adds to the story of the cluster what happens to its consumer groups.</summary>
 internal sealed class GroupWatch(ClusterMonitor monitor, EventMonitor story) : IHostedService
 {
-    private IReadOnlyDictionary<string, KnownGroup> _known = ImmutableDictionary<string, KnownGroup>.Empty;
+    private KnownGroups _known = KnownGroups.None;
     private IDisposable? _rounds;
 
     public Task StartAsync(CancellationToken cancellationToken)

@@ -30,9 +30,9 @@ internal sealed class ChartHistory
             var kept = new Dictionary<string, LiveSeries>(StringComparer.Ordinal);
             foreach (var broker in snapshot.Brokers)
                 Add(kept, ChartSeries.Broker(broker.Id), snapshot.TakenAtMs, ChartSeries.BrokerPoint(broker));
-            foreach (var topic in snapshot.Topics)
+            foreach (var topic in snapshot.Topics.Take(MaxItems - kept.Count))
                 Add(kept, ChartSeries.Topic(topic.Name), snapshot.TakenAtMs, ChartSeries.TopicPoint(topic));
-            foreach (var group in snapshot.Groups)
+            foreach (var group in snapshot.Groups.Take(MaxItems - kept.Count))
                 Add(kept, ChartSeries.Group(group.GroupId), snapshot.TakenAtMs, ChartSeries.GroupPoint(group));
             _items = kept;
             return minute;
@@ -59,8 +59,6 @@ internal sealed class ChartHistory
 
     private void Add(Dictionary<string, LiveSeries> kept, string name, long atMs, double?[] point)
     {
-        if (kept.Count >= MaxItems)
-            return;
         var series = _items.GetValueOrDefault(name) ?? new LiveSeries(ItemSeconds, point.Length);
         series.Add(atMs, point);
         kept[name] = series;

@@ -44,25 +44,22 @@ internal static class GroupBuilder
         if (found.Committed is not { } committed)
             return memory;
         var advanced = committed.Sum(entry =>
-            memory.Committed.TryGetValue(entry.Key, out var before)
-                ? Math.Max(0, entry.Value.Offset - before.Offset) : 0);
+            memory.Paces.TryGetValue(entry.Key, out var before) ? Math.Max(0, entry.Value.Offset - before.Committed) : 0);
         var consumed = memory.Consumed;
         while (consumed.Length > 1 && nowMs - consumed[1].AtMs >= ConsumedWindowMs)
             consumed = consumed.RemoveAt(0);
         consumed = consumed.Add(new ConsumedPoint(nowMs, advanced + (consumed.Length == 0 ? 0 : consumed[^1].Total)));
         return memory with
         {
-            Committed = committed,
             CommittedAtMs = nowMs,
             Consumed = consumed,
             Paces = committed.ToDictionary(entry => entry.Key,
-                entry => Pace(memory, entry.Key, entry.Value.Offset, ends.GetValueOrDefault(entry.Key), nowMs)),
-            Ends = committed.Keys.Where(ends.ContainsKey).ToDictionary(partition => partition, partition => ends[partition]),
+                entry => Pace(memory, entry.Key, entry.Value.Offset, ends.GetValueOrDefault(entry.Key, -1), nowMs)),
         };
     }
 
     private static PartitionPace Pace(GroupMemory memory, TopicPartition partition, long committed, long end, long nowMs) =>
-        memory.Paces.TryGetValue(partition, out var pace) ? pace.Next(committed, end, nowMs) : PartitionPace.First(committed, end, nowMs);
+        (memory.Paces.TryGetValue(partition, out var pace) ? pace.Next(committed, end, nowMs) : PartitionPace.First(committed, end, nowMs)) with { End = end };
 
     private static double ConsumedPerSecond(GroupMemory memory) => memory.Consumed is [var first, .., var last]
         ? SnapshotBuilder.PerSecond(last.Total - first.Total, last.AtMs - first.AtMs) : 0;
@@ -96,32 +93,31 @@ internal static class GroupBuilder
             foreach (var partition in member.Assignment)
                 owners[partition] = Member(member);
         var read = owners.Keys.Select(partition => partition.Topic).ToHashSet(StringComparer.Ordinal);
-        return [.. memory.Committed.Keys.Union(owners.Keys)
+        return [.. memory.Paces.Keys.Union(owners.Keys)
             .OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(partition => partition.Partition)
             .Select(partition => new GroupPartition(
-                partition, memory.Committed.TryGetValue(partition, out var committed) ? committed.Offset : null, End(partition, memory, state),
+                partition, memory.Paces.TryGetValue(partition, out var pace) ? pace.Committed : null, End(partition, memory, state),
                 // A group whose members read other topics by now has left this one; its commits stay for days.
                 read.Count == 0 || read.Contains(partition.Topic) ? Lag(partition, memory, state) : null,
                 owners.GetValueOrDefault(partition))
             {
-                ReadPerSecond = memory.Paces.TryGetValue(partition, out var pace) ? pace.PerSecond : 0,
+                ReadPerSecond = pace.PerSecond,
                 MovedAtMs = memory.Paces.ContainsKey(partition) ? pace.MovedAtMs : null,
                 BehindMs = memory.Paces.ContainsKey(partition) ? pace.Age.Ms(memory.CommittedAtMs) : null,
             })];
     }
 
     private static long End(TopicPartition partition, GroupMemory memory, SampleState state) =>
-        memory.Committed.ContainsKey(partition) ? memory.Ends.GetValueOrDefault(partition, -1)
-            : state.EndOffsets.GetValueOrDefault(partition, -1);
+        memory.Paces.TryGetValue(partition, out var pace) ? pace.End : state.EndOffsets.GetValueOrDefault(partition, -1);
 
     private static long? Lag(TopicPartition partition, GroupMemory memory, SampleState state)
     {
-        if (!memory.Committed.TryGetValue(partition, out var committed) || !memory.Ends.TryGetValue(partition, out var end))
+        if (!memory.Paces.TryGetValue(partition, out var pace) || pace.End < 0)
             return null;
         // Nobody can read what retention has deleted. The end may be a little older than the commit; a group is never ahead
         // of the log.
-        var next = Math.Max(committed.Offset, state.StartOffsets.GetValueOrDefault(partition));
-        return Math.Max(0, end - next);
+        var next = Math.Max(pace.Committed, state.StartOffsets.GetValueOrDefault(partition));
+        return Math.Max(0, pace.End - next);
     }
 
     private static GroupState State(

@@ -18,6 +18,7 @@ internal sealed class KafkaClusterSource : IClusterSource
     private readonly LimitedQuestions _questions;
     private readonly GroupLists _groups;
     private readonly MissingCopies _missing;
+    private readonly LeaderOffsets _offsets;
     private readonly ClusterNews _news = new();
     private string? _lastGroup;
     private long _lastSecond = -1;
@@ -32,6 +33,7 @@ internal sealed class KafkaClusterSource : IClusterSource
         _questions = new LimitedQuestions(admin.Cluster.Options.TimeProvider);
         _groups = new GroupLists(admin.Cluster, _questions);
         _missing = new MissingCopies(admin, _questions);
+        _offsets = new LeaderOffsets(admin, _questions);
     }
 
     public async Task<ClusterFacts> SampleAsync(long second, CancellationToken cancellation)
@@ -42,7 +44,7 @@ internal sealed class KafkaClusterSource : IClusterSource
         var isLarge = _partitions >= ClusterNews.WorthwhilePartitions;
         var counters = isLarge ? CountersAsync(_listedFor!.Brokers, cancellation) : null;
         if (counters is not null)
-            plan = _news.Trim(plan, second, _listedFor!.Brokers, await counters);
+            plan = _news.Trim(plan, second, pause, _listedFor!.Brokers, await counters);
         var (cluster, topics) = await TopicsAsync(plan, cancellation);
         var controller = ActiveControllerAsync(cluster.ControllerId, cancellation);
         var missing = _missing.RefreshAsync(topics, cancellation);
@@ -51,8 +53,8 @@ internal sealed class KafkaClusterSource : IClusterSource
             await _groups.RefreshAsync(cluster.Brokers, cancellation);
 
         int[] asked = [.. cluster.Brokers.Select(broker => broker.Id).Except(_groups.Silent)];
-        var ends = plan.Offsets ? OffsetsAsync(topics, asked, OffsetSpec.Latest, cancellation) : null;
-        var starts = plan.StartOffsets ? OffsetsAsync(topics, asked, OffsetSpec.Earliest, cancellation) : null;
+        var ends = plan.Offsets ? _offsets.AskAsync(topics, asked, OffsetSpec.Latest, cancellation) : null;
+        var starts = plan.StartOffsets ? _offsets.AskAsync(topics, asked, OffsetSpec.Earliest, cancellation) : null;
         var sizes = plan.LogSizes ? LogsAsync(asked, cancellation) : null;
         var groups = await GroupsAsync(plan, pause, cancellation);
         await missing;
@@ -87,10 +89,23 @@ internal sealed class KafkaClusterSource : IClusterSource
             if (now.Brokers.SequenceEqual(last.Brokers))
                 return (now, _topics);
         }
-        var topics = await _admin.ListTopicsAsync(includeInternal: true, cancellation);
+        var topics = await ListTopicsAsync(cancellation);
         _topics = topics.SequenceEqual(_topics) ? _topics : topics;
         _partitions = _topics.Sum(topic => topic.Partitions.Count);
         return (_listedFor = Describe(_admin.Cluster.Metadata), _topics);
+    }
+
+    private async Task<IReadOnlyList<TopicMetadata>> ListTopicsAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await _admin.ListTopicsAsync(includeInternal: true, cancellation);
+        }
+        catch
+        {
+            _news.Forget(nameof(SamplePlan.Topics));
+            throw;
+        }
     }
 
     private static ClusterDescription Describe(ClusterMetadata metadata) => new(
@@ -117,23 +132,6 @@ internal sealed class KafkaClusterSource : IClusterSource
         {
             return NoController;
         }
-    }
-
-    // One question for each leader, so that one that hangs keeps only its own partitions.
-    private async Task<IReadOnlyDictionary<TopicPartition, long>?> OffsetsAsync(
-        IReadOnlyList<TopicMetadata> topics, int[] brokers, OffsetSpec spec, CancellationToken cancellation)
-    {
-        var led = from topic in topics
-                  from partition in topic.Partitions
-                  where brokers.Contains(partition.LeaderId)
-                  group new TopicPartition(topic.Name, partition.Index) by partition.LeaderId;
-        var answers = await Task.WhenAll(led.Select(partitions =>
-            _questions.TryAsync(limited => _admin.ListOffsetsAsync(partitions, spec, limited), cancellation)));
-        if (answers.Length > 0 && answers.All(answer => answer is null))
-            return null;
-        return answers.SelectMany(answer => answer ?? new Dictionary<TopicPartition, ListOffsetsResult>())
-            .Where(entry => entry.Value.Error == ErrorCode.None)
-            .ToDictionary(entry => entry.Key, entry => entry.Value.Offset);
     }
 
     private async Task<IReadOnlyDictionary<int, BrokerLogs>?> LogsAsync(

@@ -10,6 +10,9 @@ internal readonly record struct PartitionPace(long Committed, long MovedAtMs, do
 {
     private const long WindowMs = 10_000;
 
+    /// <summary>The partition's end when the group was asked, or -1: with a later one the lag would grow until the group's next turn.</summary>
+    public long End { get; init; }
+
     /// <summary>How long the group is behind.</summary>
     public LagAge Age { get; init; } = LagAge.None;
 

@@ -35,28 +35,23 @@ internal sealed record SampleState
 
 /// <summary>What is remembered of a group between two rounds.</summary>
 /// <param name="Description">Its members, as described last.</param>
-/// <param name="Committed">What it had committed when it was asked last.</param>
+/// <param name="Paces">Where it was in each partition when it was asked last.</param>
 /// <param name="CommittedAtMs">When that was, in ms since 1970; 0 before.</param>
-/// <param name="Ends">Ends of the same partitions at that time: with later ones the lag would grow until the group's next turn.</param>
 /// <param name="Consumed">How much it had consumed at some moments.</param>
 /// <param name="Window">The least lag since the last point of the history.</param>
 /// <param name="LagHistory">Lag over the last minutes.</param>
 /// <param name="LagSlope">How fast it changes.</param>
 internal sealed record GroupMemory(
-    GroupDescription? Description, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> Committed, long CommittedAtMs,
-    IReadOnlyDictionary<TopicPartition, long> Ends, ImmutableArray<ConsumedPoint> Consumed, LagWindow Window,
-    ImmutableArray<LagPoint> LagHistory, double? LagSlope)
+    GroupDescription? Description, IReadOnlyDictionary<TopicPartition, PartitionPace> Paces, long CommittedAtMs,
+    ImmutableArray<ConsumedPoint> Consumed, LagWindow Window, ImmutableArray<LagPoint> LagHistory, double? LagSlope)
 {
-    public IReadOnlyDictionary<TopicPartition, PartitionPace> Paces { get; init; } = ImmutableDictionary<TopicPartition, PartitionPace>.Empty;
-
     public GroupStory Story { get; init; } = GroupStory.Unknown;
 
     /// <summary>What was shown of it last, and how it was listed then; null before.</summary>
     public (GroupListing Listing, GroupState State)? Shown { get; init; }
 
     public static GroupMemory None { get; } =
-        new(null, ImmutableDictionary<TopicPartition, OffsetAndMetadata>.Empty, 0, ImmutableDictionary<TopicPartition, long>.Empty,
-            [], default, [], null);
+        new(null, ImmutableDictionary<TopicPartition, PartitionPace>.Empty, 0, [], default, [], null);
 }
 
 /// <summary>How much a group had consumed since it is watched.</summary>

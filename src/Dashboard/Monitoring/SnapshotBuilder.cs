@@ -53,20 +53,21 @@ internal static class SnapshotBuilder
         if (facts.EndOffsets is not { } ends)
             return state;
         var rates = new Dictionary<TopicPartition, double>(ends.Count);
-        var all = new Dictionary<TopicPartition, long>(ends);
+        var kept = new Dictionary<TopicPartition, long>();
         foreach (var partition in state.Known ?? state.Fresh)
             if (!ends.TryGetValue(partition, out var end))
-                KeepEnd(partition, state, all);
+                KeepEnd(partition, state, kept);
             else
                 rates[partition] = PerSecond(end - EndBefore(partition, end, state), nowMs - state.EndOffsetsAtMs);
         var fresh = state.Fresh.Where(partition => !ends.ContainsKey(partition)).ToHashSet();
+        var all = kept.Count == 0 ? ends : ends.Concat(kept).ToDictionary();
         return state with { EndOffsets = all, EndOffsetsAtMs = nowMs, Rates = rates, Fresh = fresh };
     }
 
-    private static void KeepEnd(TopicPartition partition, SampleState state, Dictionary<TopicPartition, long> all)
+    private static void KeepEnd(TopicPartition partition, SampleState state, Dictionary<TopicPartition, long> kept)
     {
         if (state.EndOffsets.TryGetValue(partition, out var last))
-            all[partition] = last;
+            kept[partition] = last;
     }
 
     private static long EndBefore(TopicPartition partition, long end, SampleState state)
@@ -80,8 +81,10 @@ internal static class SnapshotBuilder
     private static TopicState Topic(TopicMetadata topic, SampleState state, ClusterFacts facts)
     {
         var partitions = topic.Partitions.Select(partition => Partition(topic.Name, partition, state, facts)).ToList();
-        return new TopicState(topic.Name, topic.Id.ToString(), topic.IsInternal, partitions,
-            partitions.Sum(partition => partition.MessagesPerSecond));
+        var id = topic.Id.ToString();
+        // Most topics of a large cluster have not changed, and stay the same object: a new one would live long enough to cost a full collection.
+        return state.Snapshot?.Topic(topic.Name) is { } before && before.Id == id && before.Partitions.SequenceEqual(partitions) ? before
+            : new TopicState(topic.Name, id, topic.IsInternal, partitions, partitions.Sum(partition => partition.MessagesPerSecond));
     }
 
     private static PartitionState Partition(string topic, PartitionMetadata partition, SampleState state, ClusterFacts facts)

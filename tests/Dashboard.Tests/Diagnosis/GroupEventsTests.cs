@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Platform.Dashboard.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Diagnosis;
@@ -8,7 +7,7 @@ public sealed class GroupEventsTests
 {
     private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1, 2).WithTopic("orders", partitions: 2).At("orders", 0, 0, 100);
     private readonly List<string> _told = [];
-    private IReadOnlyDictionary<string, KnownGroup> _known = ImmutableDictionary<string, KnownGroup>.Empty;
+    private KnownGroups _known = KnownGroups.None;
     private SampleState _state = SampleState.Empty;
     private long _nowMs;
 

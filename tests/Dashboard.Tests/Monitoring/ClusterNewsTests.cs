@@ -5,15 +5,16 @@ namespace Platform.Dashboard.Tests.Monitoring;
 public sealed class ClusterNewsTests
 {
     private static readonly SamplePlan All = SamplePlan.For(0, partitions: 10_000);
+    private static readonly SamplePlan None = All with { Topics = false, Offsets = false, StartOffsets = false, LogSizes = false };
     private readonly ClusterNews _news = new();
 
     [Fact]
     public void Of_a_large_cluster_only_groups_are_asked_once_its_rates_have_come_to_rest()
     {
         Assert.Equal(All, Ask(second: 0, written: 7, topicsChangedAt: 3));
-        Assert.Equal(All, Ask(second: 10, written: 7, topicsChangedAt: 3));
+        Assert.Equal(None with { Topics = true, Offsets = true }, Ask(second: 10, written: 7, topicsChangedAt: 3));
 
-        Assert.Equal(All with { Topics = false, Offsets = false, StartOffsets = false, LogSizes = false }, Ask(second: 20, written: 7, topicsChangedAt: 3));
+        Assert.Equal(None, Ask(second: 20, written: 7, topicsChangedAt: 3));
     }
 
     [Fact]
@@ -33,15 +34,33 @@ public sealed class ClusterNewsTests
     }
 
     [Fact]
-    public void After_a_minute_all_is_asked_again_one_question_a_round()
+    public void After_a_minute_offsets_and_sizes_are_asked_for_again_one_question_a_round()
     {
         Rest();
-        var none = All with { Topics = false, Offsets = false, StartOffsets = false, LogSizes = false };
 
-        var rounds = Enumerable.Range(10 + ClusterNews.LongestSeconds, 5).Select(second => Ask(second, written: 7, topicsChangedAt: 3));
+        var rounds = Enumerable.Range(10 + ClusterNews.LongestSeconds, 4).Select(second => Ask(second, written: 7, topicsChangedAt: 3));
 
-        Assert.Equal(
-            [none with { Topics = true }, none with { Offsets = true }, none with { StartOffsets = true }, none with { LogSizes = true }, none], rounds);
+        Assert.Equal([None with { Offsets = true }, None with { StartOffsets = true }, None with { LogSizes = true }, None], rounds);
+    }
+
+    [Fact]
+    public void Topics_are_asked_for_again_when_the_answer_did_not_come()
+    {
+        Rest();
+
+        _news.Forget(nameof(SamplePlan.Topics));
+
+        Assert.Equal(None with { Topics = true }, Ask(second: 20, written: 7, topicsChangedAt: 3));
+    }
+
+    [Fact]
+    public void Groups_are_listed_less_often_until_somebody_watches_or_a_broker_does_not_tell()
+    {
+        var rounds = new long[] { 0, 10, 20, 30, 40 }.Select(second => Ask(second, written: 7, topicsChangedAt: 3, pause: 10).GroupList);
+
+        Assert.Equal([true, false, false, true, false], rounds.ToList());
+        Assert.True(Ask(second: 50, written: 7, topicsChangedAt: null, pause: 10).GroupList);
+        Assert.True(Ask(second: 51, written: 7, topicsChangedAt: 3, pause: 1).GroupList);
     }
 
     [Fact]
@@ -57,7 +76,7 @@ public sealed class ClusterNewsTests
         Ask(second: 10, written: 7, topicsChangedAt: 3);
     }
 
-    private SamplePlan Ask(long second, double written, double? topicsChangedAt) => _news.Trim(
-        All, second, [new BrokerInfo(1, "localhost", 9092, null)],
+    private SamplePlan Ask(long second, double written, double? topicsChangedAt, long pause = 1) => _news.Trim(
+        All, second, pause, [new BrokerInfo(1, "localhost", 9092, null)],
         new Dictionary<int, BrokerCounters> { [1] = new(written, 0, 0) { TopicsChangedAt = topicsChangedAt } });
 }

@@ -43,6 +43,18 @@ public sealed class KafkaClusterSourceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_offsets_of_many_partitions_are_asked_for_in_pieces()
+    {
+        _brokers.WithTopic("wide", partitions: LeaderOffsets.MaxPartitionsPerRequest + 1);
+
+        var facts = await SampleAsync();
+
+        Assert.Equal(facts.Topics.Sum(topic => topic.Partitions.Count), facts.EndOffsets!.Count);
+        Assert.Equal(LeaderOffsets.MaxPartitionsPerRequest,
+            _brokers.Received<ListOffsetsRequest>().Max(request => request.Topics.Sum(topic => topic.Partitions.Count)));
+    }
+
+    [Fact]
     public async Task A_broker_that_no_longer_answers_keeps_its_groups()
     {
         await SampleAsync();

@@ -24,6 +24,19 @@ public sealed class SnapshotBuilderTests
     }
 
     [Fact]
+    public void A_topic_that_has_not_changed_stays_the_same_object_beside_one_that_has()
+    {
+        _cluster.WithTopic("orders").WithTopic("quiet");
+        var before = After(1_000);
+
+        _cluster.At("orders", 0, 0, 300);
+        var now = After(2_000);
+
+        Assert.Same(before.Topic("quiet"), now.Topic("quiet"));
+        Assert.Equal(300, now.Topic("orders")!.Messages);
+    }
+
+    [Fact]
     public void The_first_snapshot_has_no_rates()
     {
         _cluster.WithTopic("orders").At("orders", 0, 0, 5_000);
