@@ -30,13 +30,15 @@ internal sealed class ClusterNews
             return plan;
         double[] topics = [.. counters.Select(static broker => broker!.TopicsChangedAt!.Value)];
         double[] records = [.. topics, .. counters.Select(static broker => broker!.BytesIn)];
+        var asksTopics = plan.Topics && IsNews(nameof(plan.Topics), second, topics);
         return plan with
         {
-            Topics = plan.Topics && IsNews(nameof(plan.Topics), second, topics),
+            Topics = asksTopics,
             Offsets = plan.Offsets && IsNews(nameof(plan.Offsets), second, records),
             StartOffsets = plan.StartOffsets && IsNews(nameof(plan.StartOffsets), second, records),
             LogSizes = plan.LogSizes && IsNews(nameof(plan.LogSizes), second, records),
-            GroupList = plan.GroupList && IsGroupListDue(second, pause),
+            // A group whose coordinator moves is listed by nobody for a moment: such a list must not be kept until the group counts as gone.
+            GroupList = plan.GroupList && (IsGroupListDue(second, pause) || asksTopics),
         };
     }
 

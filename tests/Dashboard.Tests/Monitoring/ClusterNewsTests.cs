@@ -58,9 +58,18 @@ public sealed class ClusterNewsTests
     {
         var rounds = new long[] { 0, 10, 20, 30, 40 }.Select(second => Ask(second, written: 7, topicsChangedAt: 3, pause: 10).GroupList);
 
-        Assert.Equal([true, false, false, true, false], rounds.ToList());
+        Assert.Equal([true, true, false, true, false], rounds.ToList());
         Assert.True(Ask(second: 50, written: 7, topicsChangedAt: null, pause: 10).GroupList);
         Assert.True(Ask(second: 51, written: 7, topicsChangedAt: 3, pause: 1).GroupList);
+    }
+
+    [Fact]
+    public void Groups_are_listed_twice_after_leaders_changed_though_nobody_watches()
+    {
+        Rest();
+
+        Assert.True(Ask(second: 20, written: 7, topicsChangedAt: 4, pause: 10).GroupList);
+        Assert.True(Ask(second: 30, written: 7, topicsChangedAt: 4, pause: 10).GroupList);
     }
 
     [Fact]
