@@ -31,8 +31,8 @@ internal sealed record LoadPlan
     public double WarmupSeconds { get; init; } = 1;
     public int PreloadMegabytes { get; init; } = 256;
 
-    /// <summary>Ms that each connection waits after an answer, so that many connections make no more requests than few.</summary>
-    public int PauseMs { get; init; }
+    /// <summary>Requests a second of a paced run, from all connections together.</summary>
+    public int Rate { get; init; } = 5000;
 
     public static LoadPlan From(string mode, Arguments options) => new()
     {
@@ -53,7 +53,7 @@ internal sealed record LoadPlan
         Seconds = options.Number("seconds", 5),
         WarmupSeconds = options.Number("warmup", 1),
         PreloadMegabytes = options.Number("preload-mb", 256),
-        PauseMs = options.Number("pause-ms", 0),
+        Rate = options.Number("rate", 5000),
     };
 
     /// <summary>The partition of a connection.</summary>
@@ -66,6 +66,9 @@ internal sealed record LoadPlan
             case "produce":
                 await Topics.EnsureAsync(this);
                 return await new LoadRun(this, _ => new ProduceConnection(this, _)).RunAsync();
+            case "paced":
+                await Topics.EnsureAsync(this);
+                return new PacedRun(this).Run();
             case "fetch":
                 await Topics.EnsureAsync(this);
                 await PreloadAsync();
@@ -77,7 +80,7 @@ internal sealed record LoadPlan
             case "rest":
                 return await new RestRun(this).RunAsync();
             default:
-                throw new ArgumentException($"'{Mode}' is no load; expected produce, fetch, small, idle, rest, start or compare");
+                throw new ArgumentException($"'{Mode}' is no load; expected produce, paced, fetch, small, idle, rest, start or compare");
         }
     }
 

@@ -63,8 +63,6 @@ internal sealed class LoadRun(LoadPlan plan, Func<int, ILoadConnection> newConne
         var receiver = tls is null ? new FrameReceiver(socket) : new FrameReceiver(buffer => tls.ReadAsync(buffer));
         var load = newConnection(number);
         var sentAt = new Queue<long>(plan.InFlight);
-        // Or all would ask in the same moment, again and again.
-        await Task.Delay(plan.PauseMs * number / plan.Connections);
         try
         {
             while (sentAt.Count < plan.InFlight)
@@ -77,8 +75,6 @@ internal sealed class LoadRun(LoadPlan plan, Func<int, ILoadConnection> newConne
                 if (_measuring)
                     tally.Count(bytes, Stopwatch.GetElapsedTime(sentAt.Peek()));
                 sentAt.Dequeue();
-                if (plan.PauseMs > 0)
-                    await Task.Delay(plan.PauseMs).ConfigureAwait(false);
                 if (!_stopping)
                     await SendAsync(socket, tls, load, sentAt).ConfigureAwait(false);
             }

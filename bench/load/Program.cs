@@ -3,14 +3,14 @@ using Platform.Bench;
 using Platform.Bench.Load;
 
 const string usage = """
-    usage: load produce|fetch|small|idle|rest --server HOST:PORT [--pid N] [--json] [options]
+    usage: load produce|paced|fetch|small|idle|rest --server HOST:PORT [--pid N] [--json] [options]
            load compare --bare HOST:PORT --bare-pid N --echo HOST:PORT --echo-pid N --broker HOST:PORT --broker-pid N
                         [--warmup-rounds 0 (not counted)] [--rounds 5] [--markdown FILE] [--results FILE (earlier rounds, which these join)]
            load brokers --server HOST:PORT --cluster-id ID [--first-id 101] [--count 3]
            load start --command "PROGRAM ARGUMENT..." [--server HOST:PORT] [--settle-ms 5000] [--kill]
     options: --topic bench --partitions 4 --first-partition 0 --connections 4 --batch-bytes 131072 --record-bytes 100 --acks 1
              --secured HOST:PORT (the server's encrypted listener) --at-once (idle connections)
-             --in-flight 5 --max-bytes 1048576 --seconds 5 --warmup 1 --preload-mb 256 --pause-ms 0 (between an answer and the next request)
+             --in-flight 5 --max-bytes 1048576 --seconds 5 --warmup 1 --preload-mb 256 --rate 5000 (paced: requests a second)
     """;
 
 try
