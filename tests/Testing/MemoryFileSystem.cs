@@ -297,7 +297,7 @@ public sealed class MemoryFileSystem : IFileSystem
     private static string Normalize(string path) => path.Replace('\\', '/').TrimEnd('/');
 
     private static FileSystemEntry Entry(string name, MemoryNode node) =>
-        new(name, node.IsDirectory, node.Length, node.ModifiedMs);
+        new(name, node.IsDirectory, node.Length, node.IsDirectory ? 0 : node.ModifiedMs);
 
     private void SyncTree(string root)
     {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Platform.Cluster.FetchSessions;
 using Platform.Cluster.Replication;
 using Platform.Storage;
+using Platform.Storage.Logs;
 using Platform.Storage.Manager;
 
 namespace Platform.Broker.Replication;
@@ -197,14 +198,19 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
 
     private Partition Host(TopicIdPartition id, LogConfig config, Uuid? directoryId)
     {
-        var partition = _byId.GetOrAdd(new Key(id.TopicId, id.Partition), _ => new Partition(
-            id, logs.GetOrCreate(id, config, context.WallClockMs, directoryId), context)
+        var partition = Find(id.TopicId, id.Partition) ?? Add(id, logs.GetOrCreate(id, config, context.WallClockMs, directoryId));
+        partition.Log.Config = config;
+        _byName[id.TopicPartition] = partition;
+        return partition;
+    }
+
+    private Partition Add(TopicIdPartition id, UnifiedLog log)
+    {
+        var partition = _byId.GetOrAdd(new Key(id.TopicId, id.Partition), new Partition(id, log, context)
         {
             WatermarkListener = InternalTopics.IsInternal(id.Topic) ? InternalWatermarkListener : null,
         });
-        partition.Log.Config = config;
         partition.ListenToLog();
-        _byName[id.TopicPartition] = partition;
         return partition;
     }
 

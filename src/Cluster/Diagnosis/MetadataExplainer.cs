@@ -27,16 +27,27 @@ public static class MetadataExplainer
                          from told in new PartitionExplainer($"{topic.Name}-{changed.Key}", before, changed.Value, causes, nowMs).Explain()
                          select told;
         var all = TopicExplainer.Explain(delta.Topics, nowMs).Concat(SettingExplainer.Explain(delta, nowMs)).Concat(partitions);
-        return [.. brokers, .. all.GroupBy(told => told.Kind).SelectMany(alike => Summarise([.. alike.Select(told => told.Tell)], after.Offset))];
+        var byKind = all.AggregateBy(told => told.Kind, _ => new AlikeEvents(), (alike, told) => alike.Add(told.Tell));
+        return [.. brokers, .. byKind.SelectMany(alike => alike.Value.Summarise(after.Offset))];
     }
 
     // Ten thousand partitions on one broker must not drive everything else out of the ring.
-    private static IEnumerable<ClusterEvent> Summarise(List<Func<ClusterEvent>> alike, long offset)
+    private sealed class AlikeEvents
     {
-        var first = alike.Take(MaxAlike).Select(tell => tell());
-        if (alike.Count <= MaxAlike)
-            return first;
-        var last = alike[^1]();
-        return first.Append(last with { Count = alike.Count - MaxAlike, Key = $"{last.Kind}:more@{offset}" });
+        private readonly List<ClusterEvent> _first = [];
+        private Func<ClusterEvent>? _last;
+        private int _more;
+
+        public AlikeEvents Add(Func<ClusterEvent> tell)
+        {
+            if (_first.Count < MaxAlike)
+                _first.Add(tell());
+            else
+                (_last, _more) = (tell, _more + 1);
+            return this;
+        }
+
+        public List<ClusterEvent> Summarise(long offset) =>
+            _last?.Invoke() is { } last ? [.. _first, last with { Count = _more, Key = $"{last.Kind}:more@{offset}" }] : _first;
     }
 }

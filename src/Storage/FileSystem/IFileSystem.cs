@@ -18,7 +18,7 @@ public enum FileOpening
 /// <param name="Name">Name without the directory.</param>
 /// <param name="IsDirectory">A directory, not a file.</param>
 /// <param name="Length">Bytes of a file; 0 for a directory.</param>
-/// <param name="LastModifiedMs">Last change, in ms since 1970.</param>
+/// <param name="LastModifiedMs">Last change of a file, in ms since 1970; 0 for a directory.</param>
 public readonly record struct FileSystemEntry(string Name, bool IsDirectory, long Length, long LastModifiedMs);
 
 /// <summary>

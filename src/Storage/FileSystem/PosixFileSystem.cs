@@ -128,9 +128,8 @@ public sealed class PosixFileSystem : IFileSystem
     /// <inheritdoc/>
     public long TotalBytes(string directory) => new DriveInfo(Path.GetFullPath(directory)).TotalSize;
 
-    private static FileSystemEntry ToEntry(ref System.IO.Enumeration.FileSystemEntry entry) => new(
-        entry.FileName.ToString(),
-        entry.IsDirectory,
-        entry.IsDirectory ? 0 : entry.Length,
-        entry.LastWriteTimeUtc.ToUnixTimeMilliseconds());
+    // Size and time take a system call, and a log directory holds a directory for each partition.
+    private static FileSystemEntry ToEntry(ref System.IO.Enumeration.FileSystemEntry entry) => entry.IsDirectory
+        ? new(entry.FileName.ToString(), IsDirectory: true, Length: 0, LastModifiedMs: 0)
+        : new(entry.FileName.ToString(), IsDirectory: false, entry.Length, entry.LastWriteTimeUtc.ToUnixTimeMilliseconds());
 }

@@ -12,8 +12,7 @@ internal sealed class CompactionProgress(LocalLog log, LogOffsets offsets, long?
 {
     private const long Never = -1;
 
-    // Looked for once: a log that is damaged is read again and again.
-    private readonly Lazy<bool> _hasTraces = new(() => CompactionTraces.AreIn(log.Segments.All));
+    private Lazy<bool>? _hasTraces;
     private long _cleanedOffset = cleanedOffset ?? Never;
     private int _cuts;
 
@@ -46,7 +45,7 @@ internal sealed class CompactionProgress(LocalLog log, LogOffsets offsets, long?
     /// </summary>
     internal bool LearnsOfGaps()
     {
-        if (MayHaveGaps || !_hasTraces.Value)
+        if (MayHaveGaps || !HasTraces())
             return false;
         ExpectGaps();
         return true;
@@ -66,4 +65,7 @@ internal sealed class CompactionProgress(LocalLog log, LogOffsets offsets, long?
         if (previous.CleanedOffset is { } cleaned)
             SetCleaned(Math.Clamp(cleaned, offsets.LogStart, log.Segments.Active.BaseOffset));
     }
+
+    // Looked for once: a log that is damaged is read again and again.
+    private bool HasTraces() => LazyInitializer.EnsureInitialized(ref _hasTraces, () => new(() => CompactionTraces.AreIn(log.Segments.All))).Value;
 }

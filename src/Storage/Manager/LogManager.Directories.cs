@@ -93,7 +93,7 @@ public sealed partial class LogManager
         var wanted = Array.Find(allowed, state => state.Directory.Id == directoryId);
         var preferred = directoryId is null ? TakePreferred(partition) : null;
         var lost = wanted ?? Array.Find(allowed, state => state.Directory.Id == LogDirectory.UnknownId);
-        // Made anew elsewhere it would be empty, and be counted among replicas that hold what was acknowledged.
+        // Made again elsewhere it would be empty, and be counted among replicas that hold what was acknowledged.
         if (directoryId is not null && lost is { Directory.Failure: { } failure })
             throw new KafkaStorageException(
                 lost.Directory.Path, $"{partition} lies in a log directory that is offline", failure);
@@ -108,7 +108,7 @@ public sealed partial class LogManager
     {
         if (directory.Forget(partition.TopicPartition))
             CheckpointRecoveryPoints(directory);
-        var log = Open(directory, partition.TopicPartition, config, wasClean: true, nowMs);
+        var log = Open(directory, ContextOf(directory, partition.TopicPartition, config, nowMs));
         try
         {
             if (partition.TopicId != Uuid.Zero && log.TopicId == Uuid.Zero)

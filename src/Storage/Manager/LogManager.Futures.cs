@@ -58,7 +58,7 @@ public sealed partial class LogManager
             if (state.Forget(partition))
                 CheckpointRecoveryPoints(state);
             var name = LogFileNames.Renamed(partition, _options.NewId(), LogFileNames.FutureDirectory);
-            var future = Open(state, partition, current.Config, wasClean: true, nowMs, name);
+            var future = Open(state, ContextOf(state, partition, current.Config, nowMs, name));
             if (current.TopicId != Uuid.Zero)
                 future.AssignTopicId(current.TopicId);
             RegisterFuture(future, nowMs);

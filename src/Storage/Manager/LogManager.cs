@@ -128,7 +128,8 @@ public sealed partial class LogManager : IDisposable
             ForEach(partitions.Count, i =>
             {
                 var (partition, name) = partitions[i];
-                opened[i] = Open(directory, partition, configOf?.Invoke(partition.Topic), wasClean, nowMs, name, recoveries);
+                var context = ContextOf(directory, partition, configOf?.Invoke(partition.Topic), nowMs, name);
+                opened[i] = Open(directory, context with { WasCleanShutdown = wasClean, Recoveries = recoveries, IsListed = true });
                 _options.Progress.OnOpened();
             });
         }
@@ -278,13 +279,14 @@ public sealed partial class LogManager : IDisposable
         }
     }
 
-    private UnifiedLog Open(
-        LogDirectoryState directory, TopicPartition partition, LogConfig? config, bool wasClean, long nowMs,
-        string? name = null, SemaphoreSlim? recoveries = null)
+    private UnifiedLog Open(LogDirectoryState directory, LogLoadContext context) =>
+        UnifiedLog.Open(context, _deletions, directory.HighWatermarks.At(context.Partition));
+
+    private LogLoadContext ContextOf(LogDirectoryState directory, TopicPartition partition, LogConfig? config, long nowMs, string? name = null)
     {
         var path = Path.Combine(directory.Directory.Path, name ?? partition.ToString());
-        var context = new LogLoadContext(_files, directory.Directory, path, partition, config ?? _options.DefaultConfig,
-            directory.RecoveryPoints.At(partition), directory.LogStartOffsets.At(partition), wasClean, nowMs)
+        return new LogLoadContext(_files, directory.Directory, path, partition, config ?? _options.DefaultConfig,
+            directory.RecoveryPoints.At(partition), directory.LogStartOffsets.At(partition), WasCleanShutdown: true, nowMs)
         {
             CleanedOffset = directory.CleanedOffsets.Find(partition),
             BeforeGaps = () => CheckpointCleanedOffsets(directory),
@@ -292,9 +294,7 @@ public sealed partial class LogManager : IDisposable
             // Also without a line in the checkpoint, which may be lost. Tiered logs do not move between directories.
             MayBeTiered = !LogFileNames.IsFuture(path) && _options.MayBeTiered?.Invoke(partition) == true,
             KeepLogStart = () => CheckpointLogStartOffsets(directory),
-            Recoveries = recoveries,
         };
-        return UnifiedLog.Open(context, _deletions, directory.HighWatermarks.At(partition));
     }
 
     private void Register(UnifiedLog log)

@@ -15,10 +15,12 @@ internal static class LogFileCleanup
     internal static Dictionary<string, FileSystemEntry> Run(IFileSystem files, string directory)
     {
         var names = List(files, directory);
-        var changed = DeleteUnfinished(files, directory, names);
-        changed |= FinishSwaps(files, directory, names);
-        if (changed)
+        if (names.Keys.Any(IsLeftOver))
+        {
+            DeleteUnfinished(files, directory, names);
+            FinishSwaps(files, directory, names);
             names = List(files, directory);
+        }
         DeleteOrphans(files, directory, names);
         return names;
     }
@@ -27,7 +29,10 @@ internal static class LogFileCleanup
         files.List(directory).Where(entry => !entry.IsDirectory).ToDictionary(
             entry => entry.Name, StringComparer.Ordinal);
 
-    private static bool DeleteUnfinished(IFileSystem files, string directory, Dictionary<string, FileSystemEntry> names)
+    private static bool IsLeftOver(string name) =>
+        Path.GetExtension(name.AsSpan()) is LogFileNames.Deleted or LogFileNames.Cleaned or LogFileNames.Swap or AtomicFile.TemporarySuffix;
+
+    private static void DeleteUnfinished(IFileSystem files, string directory, Dictionary<string, FileSystemEntry> names)
     {
         var smallestCleaned = names.Keys.Where(name => name.EndsWith(LogFileNames.Cleaned, StringComparison.Ordinal))
             .Select(BaseOffsetOf).DefaultIfEmpty(long.MaxValue).Min();
@@ -39,10 +44,9 @@ internal static class LogFileCleanup
             files.DeleteFile(Path.Combine(directory, name));
             names.Remove(name);
         }
-        return unfinished.Count > 0;
     }
 
-    private static bool FinishSwaps(IFileSystem files, string directory, Dictionary<string, FileSystemEntry> names)
+    private static void FinishSwaps(IFileSystem files, string directory, Dictionary<string, FileSystemEntry> names)
     {
         var swaps = names.Keys.Where(name => name.EndsWith(LogFileNames.Swap, StringComparison.Ordinal)).ToList();
         const string logSwap = LogFileNames.Log + LogFileNames.Swap;
@@ -59,7 +63,6 @@ internal static class LogFileCleanup
         }
         if (swaps.Count > 0)
             files.SyncDirectory(directory);
-        return swaps.Count > 0;
     }
 
     // Without its log, an index is of what is in place already, or of what never came about. The first needs aborted

@@ -21,6 +21,9 @@ internal sealed record LogLoadContext(
     IFileSystem Files, LogDirectory LogDirectory, string Path, TopicPartition Partition,
     LogConfig Config, long RecoveryPoint, long LogStartOffset, bool WasCleanShutdown, long NowMs)
 {
+    /// <summary>Its directory has just been listed, so nobody needs to ask whether it exists.</summary>
+    internal bool IsListed { get; init; }
+
     /// <summary>Offset up to which the log was compacted; null when it never was.</summary>
     internal long? CleanedOffset { get; init; }
 
@@ -84,7 +87,7 @@ internal sealed class LogLoader(LogLoadContext context)
     /// <summary>Opens the log in its directory, which is created when missing.</summary>
     internal static LoadedLog Open(LogLoadContext context)
     {
-        var isNew = !context.Files.DirectoryExists(context.Path);
+        var isNew = !context.IsListed && !context.Files.DirectoryExists(context.Path);
         try
         {
             var loader = new LogLoader(context);
@@ -199,7 +202,7 @@ internal sealed class LogLoader(LogLoadContext context)
         var abortsChanged = false;
         foreach (var segment in segments)
         {
-            // Indexes that were made anew are kept, also when they hold no entry.
+            // Indexes that were rebuilt are kept, also when they hold no entry.
             segment.Seal();
             abortsChanged |= segment.AbortedTransactions.IsUnflushed;
             segment.AbortedTransactions.Flush();

@@ -123,7 +123,20 @@ public sealed class MetadataDeltaTests
     }
 
     [Fact]
-    public void A_topic_created_anew_under_its_name_removes_the_old_incarnation()
+    public void Changes_are_sorted_by_topic_and_partition_whatever_order_their_records_came_in()
+    {
+        var delta = new MetadataDelta(Image);
+        delta.Replay([Topic("b", Id(2)), Topic("a", Id(3)), Partition(Id(2), 2, 1), Partition(Id(3), 0, 1), Partition(Id(2), 0, 1)]);
+        Assert.Equal([0, 2], delta.Topics.Changes[Id(2)].Changes.Keys);
+
+        delta.Replay(Partition(Id(2), 1, 1));
+
+        var leaders = delta.Topics.LocalChanges(brokerId: 1).Leaders;
+        Assert.Equal(["a-0", "b-0", "b-1", "b-2"], leaders.Select(replica => replica.Partition.TopicPartition.ToString()));
+    }
+
+    [Fact]
+    public void A_topic_created_again_under_its_name_removes_the_old_incarnation()
     {
         var delta = new MetadataDelta(Image);
         delta.Replay([new RemoveTopicRecord { TopicId = Orders }, Topic("orders", Id(2)), Partition(Id(2), 0, 1)]);

@@ -42,17 +42,10 @@ internal static class ImageDifference
            select new RemoveDelegationTokenRecord { TokenId = id },
     ];
 
-    /// <summary>What is only in the second image, or may differ there. Partitions are left out whose epochs say that
-    /// they are the same, so that brokers do not take up roles anew.</summary>
+    /// <summary>What is only in the second image, or may differ there, except topics: see <see cref="TopicsDelta.CatchUpWith"/>.</summary>
     internal static IEnumerable<IMetadataRecord> Changes(MetadataImage before, MetadataImage after) =>
-        after.ToRecords().Where(record => record switch
-        {
-            TopicRecord topic => before.Topics.Find(topic.TopicId) is null,
-            PartitionRecord partition => before.Topics.Find(partition.TopicId)?.Partition(partition.PartitionId)
-                ?.PartitionEpoch != partition.PartitionEpoch,
-            AccessControlEntryRecord rule => !before.Acls.ById.ContainsKey(rule.Id),
-            _ => true,
-        });
+        (after with { Topics = TopicsImage.Empty }).ToRecords()
+            .Where(record => record is not AccessControlEntryRecord rule || !before.Acls.ById.ContainsKey(rule.Id));
 
     private static IEnumerable<(sbyte Type, string Resource, string Name)> Settings(MetadataImage image) =>
         from resource in image.Configurations.Resources

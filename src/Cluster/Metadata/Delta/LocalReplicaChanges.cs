@@ -6,19 +6,19 @@ public readonly record struct LocalReplica(TopicIdPartition Partition, Partition
 /// <summary>What a change of topics means for one broker, by name and number of partition.</summary>
 public sealed class LocalReplicaChanges
 {
-    private readonly SortedDictionary<TopicPartition, LocalReplica> _leaders = [];
-    private readonly SortedDictionary<TopicPartition, LocalReplica> _followers = [];
+    private readonly List<LocalReplica> _leaders = [];
+    private readonly List<LocalReplica> _followers = [];
     private readonly SortedDictionary<TopicPartition, TopicIdPartition> _removed = [];
 
     /// <summary>Partitions that this broker leads, when anything about them changed.</summary>
-    public IReadOnlyCollection<LocalReplica> Leaders => _leaders.Values;
+    public IReadOnlyCollection<LocalReplica> Leaders => _leaders;
 
     /// <summary>Partitions that this broker follows, when anything about them changed; some may
     /// have no leader.</summary>
-    public IReadOnlyCollection<LocalReplica> Followers => _followers.Values;
+    public IReadOnlyCollection<LocalReplica> Followers => _followers;
 
     /// <summary>
-    /// Replicas that this broker held and must delete. One whose topic was deleted and created anew comes here with the
+    /// Replicas that this broker held and must delete. One whose topic was deleted and created again comes here with the
     /// old id, and in the other lists with the new one: delete first.
     /// </summary>
     public IReadOnlyCollection<TopicIdPartition> Removed => _removed.Values;
@@ -31,7 +31,7 @@ public sealed class LocalReplicaChanges
         var changes = new LocalReplicaChanges();
         foreach (var topic in topics.Deleted.Values)
             changes.AddDeleted(topic, brokerId);
-        foreach (var topic in topics.Changes.Values)
+        foreach (var topic in topics.Changes.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
         {
             foreach (var (number, partition) in topic.Changes)
                 changes.AddChanged(topic, number, partition, brokerId);
@@ -60,7 +60,7 @@ public sealed class LocalReplicaChanges
         }
         else if (before?.PartitionEpoch != now.PartitionEpoch)
         {
-            (now.Leader == brokerId ? _leaders : _followers)[id.TopicPartition] = new LocalReplica(id, now);
+            (now.Leader == brokerId ? _leaders : _followers).Add(new LocalReplica(id, now));
         }
     }
 }

@@ -107,6 +107,7 @@ public sealed class MetadataDelta(MetadataImage image)
     {
         var delta = new MetadataDelta(before);
         delta.Replay(ImageDifference.Removals(before, after));
+        delta.Topics.CatchUpWith(after.Topics);
         delta.Replay(ImageDifference.Changes(before, after));
         return delta;
     }

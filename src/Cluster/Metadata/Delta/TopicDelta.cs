@@ -3,7 +3,10 @@ namespace Platform.Cluster.Metadata;
 /// <summary>Changes of one topic.</summary>
 public sealed class TopicDelta
 {
-    private readonly SortedDictionary<int, PartitionRegistration> _changes = [];
+    // Sorted only when it is read and has to be: changes nearly always come in order, and a tree costs an object for each.
+    private OrderedDictionary<int, PartitionRegistration> _changes = [];
+    private int _highest = -1;
+    private bool _isSorted = true;
 
     internal TopicDelta(TopicImage image) => Image = image;
 
@@ -17,16 +20,31 @@ public sealed class TopicDelta
     public Uuid Id => Image.Id;
 
     /// <summary>Partitions that are new or changed, by number.</summary>
-    public IReadOnlyDictionary<int, PartitionRegistration> Changes => _changes;
+    public IReadOnlyDictionary<int, PartitionRegistration> Changes
+    {
+        get
+        {
+            if (!_isSorted)
+                (_changes, _isSorted) = (new(_changes.OrderBy(static change => change.Key)), true);
+            return _changes;
+        }
+    }
 
-    internal void Replay(PartitionRecord record) => _changes[record.PartitionId] = PartitionRegistration.From(record);
+    internal void Set(int number, PartitionRegistration partition)
+    {
+        _isSorted &= number > _highest || _changes.ContainsKey(number);
+        _highest = Math.Max(_highest, number);
+        _changes[number] = partition;
+    }
+
+    internal void Replay(PartitionRecord record) => Set(record.PartitionId, PartitionRegistration.From(record));
 
     internal void Replay(PartitionChangeRecord record)
     {
         var before = _changes.GetValueOrDefault(record.PartitionId) ?? Image.Partition(record.PartitionId)
             ?? throw new InvalidMetadataException(
             $"a change is about {Name}-{record.PartitionId}, which does not exist");
-        _changes[record.PartitionId] = before.With(record);
+        Set(record.PartitionId, before.With(record));
     }
 
     internal void ClearElr()
@@ -40,19 +58,14 @@ public sealed class TopicDelta
     private void Clear(int number, PartitionRegistration partition)
     {
         if (partition.EligibleLeaderReplicas.Count > 0 || partition.LastKnownElr.Count > 0)
-            _changes[number] = partition with
-            {
-                EligibleLeaderReplicas = [],
-                LastKnownElr = [],
-                PartitionEpoch = partition.PartitionEpoch + 1,
-            };
+            Set(number, partition with { EligibleLeaderReplicas = [], LastKnownElr = [], PartitionEpoch = partition.PartitionEpoch + 1 });
     }
 
     internal TopicImage Apply()
     {
         if (_changes.Count == 0)
             return Image;
-        var partitions = new PartitionRegistration[Math.Max(Image.Partitions.Count, _changes.Keys.Last() + 1)];
+        var partitions = new PartitionRegistration[Math.Max(Image.Partitions.Count, _highest + 1)];
         for (var number = 0; number < Image.Partitions.Count; number++)
             partitions[number] = Image.Partitions[number];
         foreach (var (number, partition) in _changes)

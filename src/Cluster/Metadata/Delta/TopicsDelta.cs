@@ -46,6 +46,21 @@ public sealed class TopicsDelta
         }
     }
 
+    /// <summary>Takes the topics and partitions that are new or changed in a later image. Partitions with the same epoch are left out, so that
+    /// brokers do not take their roles again.</summary>
+    internal void CatchUpWith(TopicsImage later)
+    {
+        foreach (var topic in later.ByName.Values)
+        {
+            var before = Image.Find(topic.Id);
+            if (before is null)
+                Create(new TopicRecord { Name = topic.Name, TopicId = topic.Id });
+            foreach (var (number, partition) in topic.Partitions.Index())
+                if (before?.Partition(number)?.PartitionEpoch != partition.PartitionEpoch)
+                    Change(topic.Id).Set(number, partition);
+        }
+    }
+
     /// <returns>Name of the topic.</returns>
     internal string Remove(Uuid id)
     {

@@ -44,7 +44,7 @@ public sealed record MetadataImage
 
     /// <summary>Records that make this image out of an empty one, as a snapshot holds them.</summary>
     public IEnumerable<IMetadataRecord> ToRecords() =>
-        [.. Features.ToRecords(), .. Cluster.ToRecords(), .. Topics.ToRecords(), .. Configurations.ToRecords(),
-         .. ClientQuotas.ToRecords(), .. Acls.ToRecords(), .. Scram.ToRecords(), .. DelegationTokens.ToRecords(),
-         .. ProducerIds.ToRecords()];
+        Features.ToRecords().Concat(Cluster.ToRecords()).Concat(Topics.ToRecords()).Concat(Configurations.ToRecords())
+            .Concat(ClientQuotas.ToRecords()).Concat(Acls.ToRecords()).Concat(Scram.ToRecords()).Concat(DelegationTokens.ToRecords())
+            .Concat(ProducerIds.ToRecords());
 }
