@@ -17,7 +17,7 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
     private ITimer? _isrCheck;
 
     /// <summary>Hosts nothing yet.</summary>
-    public BrokerReplication(NodeParts node, TimingWheel timers, Func<long> brokerEpoch)
+    public BrokerReplication(NodeParts node, TimingWheel timers, Func<long> brokerEpoch, Func<bool> isInTouch)
     {
         _node = node;
         var logging = node.Options.LoggerFactory;
@@ -32,6 +32,7 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
         var context = new PartitionContext(node.NodeId, rules, _isrChanges, new ReplicaCounters(), node.Options.Time)
         {
             OnEvent = node.Tell,
+            IsInTouch = isInTouch,
         };
         Replicas = new ReplicaManager(node.Logs, timers, context);
         Fetchers = new ReplicaFetcherManager(ReplicaFetcherOptions.From(node.Config, node.Options.Time,

@@ -30,7 +30,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         _controller = QuorumSetup.Channel(node);
         _timers = new TimingWheel(node.Options.Time);
         _membership = new BrokerMembership(node, () => AdvertisedEndPoints, logger);
-        _replication = new BrokerReplication(node, _timers, () => BrokerEpoch);
+        _replication = new BrokerReplication(node, _timers, () => BrokerEpoch, _membership.IsInTouch);
         var groups = new GroupPart(node, Replicas);
         var producerIds = new ProducerIdManager(AllocateProducerIdsAsync, node.Options.Time);
         var transactions = new TransactionParts(node, Replicas, groups.Coordinator, producerIds);

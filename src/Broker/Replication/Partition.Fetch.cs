@@ -2,6 +2,7 @@ using Platform.Cluster.FetchSessions;
 using Platform.Cluster.Replication;
 using Platform.Storage;
 using Platform.Storage.Indexes;
+using Platform.Storage.Logs;
 using Platform.Storage.Segments;
 
 namespace Platform.Broker.Replication;
@@ -80,11 +81,20 @@ internal sealed partial class Partition
         if (read.Error == ErrorCode.NotLeaderOrFollower && log != Log)
             read = Log.Read(target.FetchOffset, Math.Min(maxBytes, target.MaxBytes), isolation, minOneMessage);
         if (read.Error != ErrorCode.None)
-            return FetchErrors.Clear(data, read.Error);
+            return FetchErrors.Clear(data, MayBeOnNewLeader(read, isolation, clientRack) ? ErrorCode.NotLeaderOrFollower : read.Error);
         data.LastStableOffset = read.LastStableOffset;
         data.Records = read.Records.Slice is FileRecordsSlice slice ? slice.ForResponse() : read.Records;
         data.AbortedTransactions = read.AbortedTransactions is { } aborted ? InResponse(aborted) : null;
         return data;
+    }
+
+    // A consumer that is told "out of range" starts over or skips to the end. One with stale metadata may have come from a new leader
+    // whose log is longer than this one. Consumers with a rack read from followers on purpose, and ask the leader before they reset.
+    private bool MayBeOnNewLeader(in FetchDataInfo read, FetchIsolation isolation, string? clientRack)
+    {
+        if (read.Error != ErrorCode.OffsetOutOfRange || read.FetchOffset <= read.LogEndOffset || isolation == FetchIsolation.LogEnd)
+            return false;
+        return Volatile.Read(ref _leader) is { } leader ? leader.HasFollowers && !context.IsInTouch() : string.IsNullOrEmpty(clientRack);
     }
 
     // The consumer comes back to the leader when the replica does not suit it, and after metadata.max.age.ms.

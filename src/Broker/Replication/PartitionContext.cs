@@ -26,6 +26,9 @@ internal sealed record PartitionContext(
     /// <summary>Told what only a leader knows of its followers.</summary>
     public Action<ClusterEvent> OnEvent { get; init; } = static _ => { };
 
+    /// <summary>False when the controller may have given this broker's partitions to others unheard.</summary>
+    public Func<bool> IsInTouch { get; init; } = static () => true;
+
     /// <summary>The time by which replicas lag and quotas count, in ms; see <see cref="SteadyClock"/>.</summary>
     public long NowMs => Time.SteadyMs();
 

@@ -60,6 +60,9 @@ public sealed class LeaderReplica
     /// <summary>True when fewer replicas are in sync than there are.</summary>
     public bool IsUnderReplicated => Isr.Count <= _followers.Length;
 
+    /// <summary>True when the partition has other replicas, in sync or not.</summary>
+    public bool HasFollowers => _followers.Length > 0;
+
     /// <summary>True when so few replicas are in sync that acks=all is refused.</summary>
     public bool IsUnderMinIsr => Isr.Count < EffectiveMinIsr;
 

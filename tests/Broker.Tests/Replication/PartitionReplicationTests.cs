@@ -18,6 +18,7 @@ public sealed partial class PartitionReplicationTests : IDisposable
     private readonly List<IsrChange> _changes = [];
     private readonly ReplicaManager _one;
     private readonly ReplicaManager _two;
+    private bool _isInTouch = true;
 
     public PartitionReplicationTests()
     {
@@ -208,7 +209,10 @@ public sealed partial class PartitionReplicationTests : IDisposable
         {
             PrefersSameRack = true,
         },
-        new Changes(_changes), new ReplicaCounters(), TimeProvider.System);
+        new Changes(_changes), new ReplicaCounters(), TimeProvider.System)
+    {
+        IsInTouch = () => _isInTouch,
+    };
 
     private static void Lead(ReplicaManager broker, int epoch, int[]? isr = null, int[]? replicas = null) =>
         broker.Lead(Id, LogConfig.Default, epoch, new ReplicaSet(replicas ?? [1, 2], isr ?? [1, 2], 1));
