@@ -1,6 +1,3 @@
-using Platform.Broker.Replication;
-using Platform.Storage;
-
 namespace Platform.Broker.Tests.Replication;
 
 /// <content>A consumer resets its position when it is told "out of range", so only a broker that can know says so.</content>
@@ -14,7 +11,7 @@ public sealed partial class PartitionReplicationTests
         Append("a");
         _isInTouch = isInTouch;
 
-        Assert.Equal(expected, ErrorAt(Leader, offset: 2));
+        Assert.Equal(expected, Consume(_one, offset: 2, rack: "").ErrorCode);
     }
 
     [Fact]
@@ -25,7 +22,8 @@ public sealed partial class PartitionReplicationTests
         Leader.DeleteRecords(offset: 1);
         _isInTouch = false;
 
-        Assert.Equal([ErrorCode.OffsetOutOfRange, ErrorCode.None], [ErrorAt(Leader, offset: 0), ErrorAt(Leader, offset: 2)]);
+        Assert.Equal([ErrorCode.OffsetOutOfRange, ErrorCode.None],
+            [Consume(_one, offset: 0, rack: "").ErrorCode, Consume(_one, offset: 2, rack: "").ErrorCode]);
     }
 
     [Fact]
@@ -34,7 +32,7 @@ public sealed partial class PartitionReplicationTests
         Lead(_one, epoch: 6, isr: [1], replicas: [1]);
         _isInTouch = false;
 
-        Assert.Equal(ErrorCode.OffsetOutOfRange, ErrorAt(Leader, offset: 2));
+        Assert.Equal(ErrorCode.OffsetOutOfRange, Consume(_one, offset: 2, rack: "").ErrorCode);
     }
 
     [Theory]
@@ -44,9 +42,6 @@ public sealed partial class PartitionReplicationTests
     {
         Append("a", "b");
 
-        Assert.Equal(expected, ErrorAt(Follower, offset: 2, rack));
+        Assert.Equal(expected, Consume(_two, offset: 2, rack).ErrorCode);
     }
-
-    private static ErrorCode ErrorAt(Partition partition, long offset, string rack = "") =>
-        partition.Read(Target(offset), FetchIsolation.HighWatermark, maxBytes: 1 << 20, minOneMessage: true, rack).ErrorCode;
 }
