@@ -3,7 +3,6 @@ namespace Platform.Cluster.Replication;
 /// <summary>How far a follower has come, as its fetches tell the leader.</summary>
 internal sealed class FollowerProgress(int brokerId)
 {
-    private long _lastFetchAtMs;
     private long _answeredAtMs = long.MinValue;
     private long _leaderEndAtLastFetch = -1;
     private FollowerContact? _contact;
@@ -22,6 +21,9 @@ internal sealed class FollowerProgress(int brokerId)
     /// <summary>The last moment at which it held everything that the leader had.</summary>
     public long CaughtUpAtMs { get; set; }
 
+    /// <summary>When a fetch of it last named this partition.</summary>
+    public long LastFetchAtMs { get; private set; }
+
     /// <summary>When it asked for what it had been answered when it asked last: the last fetch itself may have lain here
     /// unread for long.</summary>
     public long AnsweredAtMs => Math.Max(_answeredAtMs, _contact?.AnsweredMs ?? long.MinValue);
@@ -34,11 +36,11 @@ internal sealed class FollowerProgress(int brokerId)
         if (fetch.Offset >= leaderEnd)
             CaughtUpAtMs = Math.Max(CaughtUpAtMs, nowMs);
         else if (_leaderEndAtLastFetch >= 0 && fetch.Offset >= _leaderEndAtLastFetch)
-            CaughtUpAtMs = Math.Max(CaughtUpAtMs, _lastFetchAtMs);
+            CaughtUpAtMs = Math.Max(CaughtUpAtMs, LastFetchAtMs);
         LogEndOffset = fetch.Offset;
         LogStartOffset = fetch.LogStartOffset;
         BrokerEpoch = fetch.BrokerEpoch;
-        (_answeredAtMs, _lastFetchAtMs) = (_lastFetchAtMs, nowMs);
+        (_answeredAtMs, LastFetchAtMs) = (LastFetchAtMs, nowMs);
         _leaderEndAtLastFetch = Math.Max(leaderEnd, _leaderEndAtLastFetch);
         _contact = fetch.Contact;
     }

@@ -233,9 +233,11 @@ public sealed class LeaderReplica
     }
 
     // Up to the watermark, so that no committed record can be missing; and up to where this leader began, so that the
-    // epochs before it are settled.
+    // epochs before it are settled. With too few in sync the watermark stands still, so a follower that is stuck reaches it too:
+    // it must also keep up, or it would join on each fetch and be dropped on each check.
     private bool HasCaughtUp(FollowerProgress follower) =>
-        follower.LogEndOffset >= HighWatermark && follower.LogEndOffset >= StartOffset;
+        follower.LogEndOffset >= HighWatermark && follower.LogEndOffset >= StartOffset
+        && (!IsUnderMinIsr || follower.IsCaughtUp(_logEndOffset, follower.LastFetchAtMs, _rules.MaxLagMs));
 
     private IsrChange Change(IReadOnlyList<int> isr) => new(
         _isr, [.. isr.Select(id => new IsrMember(id, EpochOf(id)))], LeaderEpoch, PartitionEpoch);

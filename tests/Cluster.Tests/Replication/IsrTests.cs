@@ -35,6 +35,35 @@ public sealed class IsrTests
         Assert.NotNull(leader.ProposeExpansion(3));
     }
 
+    [Theory]
+    [InlineData(7, false)]
+    [InlineData(9, false)]
+    [InlineData(10, true)]
+    public void With_too_few_in_sync_a_follower_that_was_dropped_joins_only_when_it_has_caught_up(long fetchOffset, bool joins)
+    {
+        var leader = Leader(isr: [1, 2], minInSync: 2);
+        Fetch(leader, 2, 7);
+        leader.ProposeShrink(Brokers.MaxLagMs * 2);
+        leader.OnReplicasChanged(new ReplicaSet([1, 2, 3], [1], MinInSyncReplicas: 2, PartitionEpoch: 1), Brokers.MaxLagMs * 2);
+
+        Fetch(leader, 2, fetchOffset, Brokers.MaxLagMs * 2);
+
+        Assert.Equal(7, leader.HighWatermark);
+        Assert.Equal(joins, leader.ProposeExpansion(2) is not null);
+    }
+
+    [Fact]
+    public void With_too_few_in_sync_a_follower_that_keeps_up_joins_although_the_log_keeps_growing()
+    {
+        var leader = Leader(isr: [1], minInSync: 2);
+        Fetch(leader, 2, 7, Brokers.MaxLagMs * 2);
+        leader.OnLocalAppend(20, Brokers.MaxLagMs * 2);
+
+        Fetch(leader, 2, 10, Brokers.MaxLagMs * 2 + 1);
+
+        Assert.NotNull(leader.ProposeExpansion(2));
+    }
+
     [Fact]
     public void A_fenced_follower_does_not_join()
     {
@@ -177,9 +206,9 @@ public sealed class IsrTests
         Assert.False(leader.IsrState.IsInFlight);
     }
 
-    private LeaderReplica Leader(int[] isr, int partitionEpoch = 0)
+    private LeaderReplica Leader(int[] isr, int partitionEpoch = 0, int minInSync = 1)
     {
-        var leader = new LeaderReplica(1, leaderEpoch: 7, new ReplicaSet([1, 2, 3], isr, 1, partitionEpoch),
+        var leader = new LeaderReplica(1, leaderEpoch: 7, new ReplicaSet([1, 2, 3], isr, minInSync, partitionEpoch),
             logEndOffset: 5, highWatermark: 0, _brokers.Rules, nowMs: 0);
         leader.OnLocalAppend(10, nowMs: 0);
         return leader;

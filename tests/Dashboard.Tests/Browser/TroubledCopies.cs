@@ -63,6 +63,8 @@ public sealed class TroubledCopies : IAsyncLifetime
         }).ThrowIfAnyFailed();
         await _nodes.KillAsync(Silent);
         await WriteAsync("silent", new byte[10]);
+        foreach (var topic in new[] { "behind", "broken", "full", "silent" })
+            await UntilFollowerIsDroppedAsync(topic);
         _app = DashboardHost.Build(new DashboardOptions { BootstrapServers = BootstrapServers, DashboardPort = 0 });
         await _app.StartAsync();
     }
@@ -84,6 +86,13 @@ public sealed class TroubledCopies : IAsyncLifetime
     {
         await using var producer = new KafkaProducer(new ProducerOptions { BootstrapServers = _nodes.BootstrapServers, Acks = Acks.Leader });
         await producer.SendAsync(new ProducerRecord(topic, value) { Partition = 0 });
+    }
+
+    private async Task UntilFollowerIsDroppedAsync(string topic)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while ((await _admin.DescribeTopicAsync(topic)).Partition(0)!.InSyncReplicas is not [Well])
+            await Task.Delay(10, limit.Token);
     }
 
     private Task ThrottleAsync(string topic, long bytesPerSecond) => _admin.IncrementalAlterConfigsAsync(
