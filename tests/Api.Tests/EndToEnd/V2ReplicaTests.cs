@@ -143,13 +143,14 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
     // Asking an instance keeps it alive; asking for its name does not.
     private static async Task<int> RefusalsUntilFreeAsync(HttpClient replica, string name)
     {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         for (var refused = 0; ; refused++)
         {
             var answer = await replica.CallAsync(HttpMethod.Post, "/consumers/" + name, $$"""{"name":"{{name}}"}""", V2);
             if (answer.Status == 200)
                 return refused;
             Assert.Equal(40902, answer.ErrorCode());
-            await Task.Delay(50);
+            await Task.Delay(50, limit.Token);
         }
     }
 
