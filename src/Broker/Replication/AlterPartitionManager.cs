@@ -1,4 +1,5 @@
 using Platform.Broker.Quorum;
+using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Cluster.Replication;
 
 namespace Platform.Broker.Replication;
@@ -23,6 +24,8 @@ internal sealed class AlterPartitionManager(
     private bool _isSending;
 
     private sealed record Item(TopicIdPartition Partition, IsrChange Change, Func<IsrAnswer, IsrOutcome> OnAnswer);
+
+    private sealed record Result(Item Item, IsrOutcome Outcome, ErrorCode Error);
 
     /// <inheritdoc/>
     public void Submit(TopicIdPartition partition, IsrChange change, Func<IsrAnswer, IsrOutcome> onAnswer)
@@ -51,10 +54,9 @@ internal sealed class AlterPartitionManager(
         while (Take() is { Count: > 0 } items)
         {
             var answers = await AskAsync(items);
-            var isRetrying = false;
-            foreach (var item in items)
-                isRetrying |= !Settle(item, answers);
-            if (isRetrying)
+            var results = items.ConvertAll(item => Settle(item, answers));
+            Log(results);
+            if (results.Exists(static result => result.Outcome == IsrOutcome.Retry))
                 await Task.Delay(RetryDelay, time, _stopping.Token);
         }
     }
@@ -89,18 +91,32 @@ internal sealed class AlterPartitionManager(
         return [];
     }
 
-    private bool Settle(Item item, Dictionary<(Uuid, int), IsrAnswer> answers)
+    private Result Settle(Item item, Dictionary<(Uuid, int), IsrAnswer> answers)
     {
         var answer = answers.GetValueOrDefault((item.Partition.TopicId, item.Partition.Partition))
             ?? IsrAnswer.Failed(ErrorCode.RequestTimedOut);
         var outcome = Tell(item, answer);
         logger.IsrChangeAnswered(item.Partition.TopicPartition, item.Change.LeaderEpoch, outcome, answer.Error);
-        if (outcome != IsrOutcome.Retry)
-            return true;
-        lock (_lock)
-            _unsent.Enqueue(item);
-        return false;
+        if (outcome == IsrOutcome.Retry)
+            lock (_lock)
+                _unsent.Enqueue(item);
+        return new Result(item, outcome, answer.Error);
     }
+
+    // A broker that comes back changes thousands of partitions in the same way: they share a line.
+    private void Log(List<Result> results)
+    {
+        foreach (var alike in results.GroupBy(static result => (Isr: BrokerIds(result.Item.Change), result.Error)))
+        {
+            var partitions = Words.Names(alike.Select(static result => result.Item.Partition.TopicPartition.ToString()));
+            if (alike.Key.Error == ErrorCode.None)
+                logger.IsrChanged(partitions, alike.Key.Isr);
+            else
+                logger.IsrNotConfirmed(partitions, alike.Key.Isr, alike.Key.Error);
+        }
+    }
+
+    private static string BrokerIds(IsrChange change) => string.Join(", ", change.NewIsr.Select(static member => member.BrokerId).Order());
 
     // One partition that cannot take its answer must not keep all others from changing.
     private IsrOutcome Tell(Item item, IsrAnswer answer)

@@ -8,7 +8,13 @@ internal static partial class ReplicationLog
     [LoggerMessage(LogLevel.Warning, "{Count} changes of in-sync replicas were not answered, trying again: {Reason}")]
     public static partial void IsrChangesFailed(this ILogger logger, int count, string reason);
 
-    [LoggerMessage(LogLevel.Information,
+    [LoggerMessage(LogLevel.Information, "In-sync replicas of {Partitions} changed to [{Isr}]")]
+    public static partial void IsrChanged(this ILogger logger, string partitions, string isr);
+
+    [LoggerMessage(LogLevel.Information, "The controller did not confirm [{Isr}] as the in-sync replicas of {Partitions}: {Error}")]
+    public static partial void IsrNotConfirmed(this ILogger logger, string partitions, string isr, ErrorCode error);
+
+    [LoggerMessage(LogLevel.Debug,
         "{Partition} in epoch {LeaderEpoch}: the change of in-sync replicas is {Outcome} ({Error})")]
     public static partial void IsrChangeAnswered(
         this ILogger logger, TopicPartition partition, int leaderEpoch, IsrOutcome outcome, ErrorCode error);

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Broker.Network;
 using Platform.Broker.Quorum;
 using Platform.Broker.Replication;
@@ -9,10 +8,11 @@ namespace Platform.Broker.Tests.Replication;
 public sealed class AlterPartitionManagerTests : IAsyncDisposable
 {
     private readonly HeldController _controller = new();
+    private readonly LogLines _log = new();
     private readonly AlterPartitionManager _manager;
 
     public AlterPartitionManagerTests() => _manager = new AlterPartitionManager(
-        1, () => 11, _controller, TimeProvider.System, NullLogger.Instance);
+        1, () => 11, _controller, TimeProvider.System, _log);
 
     public ValueTask DisposeAsync() => _manager.DisposeAsync();
 
@@ -43,6 +43,7 @@ public sealed class AlterPartitionManagerTests : IAsyncDisposable
         (await _controller.NextAsync()).Answer(ErrorCode.None);
 
         Assert.Equal(ErrorCode.None, (await outcome).Error);
+        Assert.Contains("The controller did not confirm [1] as the in-sync replicas of topic-0: RequestTimedOut", _log.Lines);
     }
 
     [Fact]
@@ -59,6 +60,20 @@ public sealed class AlterPartitionManagerTests : IAsyncDisposable
 
         await other;
         Assert.Equal([1], Partitions(last));
+    }
+
+    [Fact]
+    public async Task Partitions_that_change_in_the_same_way_share_a_line_in_the_log()
+    {
+        _ = Submit(0);
+        var first = await _controller.NextAsync();
+        var answered = Enumerable.Range(1, 1_000).Select(Submit).ToList();
+
+        first.Answer(ErrorCode.None);
+        (await _controller.NextAsync()).Answer(ErrorCode.None);
+
+        await Task.WhenAll(answered);
+        await _log.UntilAsync("In-sync replicas of topic-1, topic-2, topic-3 and 997 more changed to [1]");
     }
 
     private Task<IsrAnswer> Submit(int partition)
