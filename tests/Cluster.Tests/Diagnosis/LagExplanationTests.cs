@@ -20,7 +20,8 @@ public sealed class LagExplanationTests
         var cause = Assert.Single(LagExplanation.Of(facts).Causes);
 
         Assert.Equal("no-members", cause.RuleId);
-        Assert.Equal("No consumer is connected, and 500 records wait.", cause.Answer);
+        Assert.Equal("No consumer is connected, so nothing is read.", cause.Answer);
+        Assert.Contains(cause.Evidence, evidence => evidence.Value == "500 records");
         Assert.Contains(cause.Evidence, evidence => evidence.Value == "Empty for 3 h");
     }
 

@@ -12,7 +12,7 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
     /// <summary>Groups, which rule explains each, and a part of what it says.</summary>
     public static TheoryData<string, string, string> Reasons => new()
     {
-        { "nobody", "no-members", "No consumer is connected, and 10 records wait." },
+        { "nobody", "no-members", "No consumer is connected, so nothing is read." },
         { "waiting", "open-transaction", "Transaction payments-7 is open for" },
         { "late", "late-poll", "late-reader took longer than max.poll.interval.ms between two polls" },
         { "restless", "rebalancing", "The group rebalances for" },

@@ -10,10 +10,10 @@ internal static class BlockedRules
     private static readonly TimeSpan LongTransaction = TimeSpan.FromSeconds(10);
 
     public static Cause? NoMembers(LagFacts facts) => facts.Members.Count > 0 ? null : new(
-        "no-members", $"No consumer is connected, and {Count(facts.Lag, "record")} wait.",
+        "no-members", "No consumer is connected, so nothing is read.",
         "Start its consumers, or delete the group if it is no longer used.", Share: 1)
     {
-        Evidence = [new("Consumers", "0"), new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable")],
+        Evidence = [new("Consumers", "0"), new("Waiting", Count(facts.Lag, "record")), new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable")],
     };
 
     public static Cause? NoLeader(LagFacts facts)
