@@ -29,5 +29,7 @@ public static class Seeds
         4056408687307542155,
         // A power cut left zeros in the time index of a closed segment, which retention took for 1970: all replicas deleted it.
         3730739340092893997,
+        // A follower restarted while its last fetch still waited at the leader. That fetch took the news away from the new session.
+        2085443265872981268, 7514220875544399295, 7233730352596649307, 3803238725464134608,
     ];
 }

@@ -2,20 +2,20 @@ using Platform.Cluster.FetchSessions;
 
 namespace Platform.Broker.Replication;
 
-/// <summary>The followers that want to hear when something happens to a partition. There are as many as it has replicas, and a follower reads
-/// it in one session at a time.</summary>
+/// <summary>The followers that want to hear when something happens to a partition. A follower that came back may have two sessions for a while.
+/// Both are told: the leader cannot know which one is dead, since a late fetch of that one looks like any other.</summary>
 internal sealed class FollowerNews
 {
     private Lock? _lock;
     private SessionPartition[] _followers = [];
 
-    /// <summary>Tells a follower from now on, in the place of its session before.</summary>
+    /// <summary>Tells a follower from now on, until it gives the partition up or its session ends.</summary>
     public void Watch(SessionPartition follower)
     {
         if (Volatile.Read(ref _followers).Contains(follower))
             return;
         lock (LazyInitializer.EnsureInitialized(ref _lock))
-            _followers = [.. _followers.Where(one => one.IsAsked && one.BrokerId != follower.BrokerId), follower];
+            _followers = [.. _followers.Where(static one => one.IsAsked), follower];
     }
 
     /// <summary>Something has happened. Called without the partition's lock.</summary>

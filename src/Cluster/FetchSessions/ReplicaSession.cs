@@ -100,6 +100,14 @@ public sealed class ReplicaSession(int id, int brokerId)
 
     internal void AdvanceEpoch() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
 
+    /// <summary>Lets the partitions know that they need not tell this session any more.</summary>
+    internal void Close()
+    {
+        lock (_lock)
+            foreach (var partition in _partitions.Values)
+                partition.Leave();
+    }
+
     internal List<FetchTarget> Targets()
     {
         lock (_lock)

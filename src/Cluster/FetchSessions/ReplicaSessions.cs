@@ -15,7 +15,7 @@ internal sealed class ReplicaSessions(Func<int> nextRandom)
     /// <summary>Opens the session that a follower asks for by naming everything.</summary>
     public FetchContext Open(FetchRequest request, long nowMs)
     {
-        _sessions.Remove(request.SessionId);
+        Close(request.SessionId);
         RemoveIdle(nowMs);
         int id;
         do
@@ -39,13 +39,17 @@ internal sealed class ReplicaSessions(Func<int> nextRandom)
     }
 
     /// <summary>Ends a session.</summary>
-    public void Close(int id) => _sessions.Remove(id);
+    public void Close(int id)
+    {
+        if (_sessions.Remove(id, out var session))
+            session.Close();
+    }
 
     private void RemoveIdle(long nowMs)
     {
         foreach (var session in _sessions.Values.Where(one => nowMs - one.Contact.LastFetchMs > FetchSessionCache.EvictionMs).ToList())
-            _sessions.Remove(session.Id);
+            Close(session.Id);
         if (_sessions.Count >= MaxSessions)
-            _sessions.Remove(_sessions.Values.MinBy(static one => one.Contact.LastFetchMs)!.Id);
+            Close(_sessions.Values.MinBy(static one => one.Contact.LastFetchMs)!.Id);
     }
 }

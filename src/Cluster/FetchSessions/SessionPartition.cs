@@ -24,7 +24,7 @@ public sealed class SessionPartition
     /// <summary>When it was last heard of.</summary>
     public FollowerContact Contact { get; }
 
-    /// <summary>False once the follower has given the partition up.</summary>
+    /// <summary>False once the follower has given the partition up, or the session has ended.</summary>
     public bool IsAsked { get; private set; } = true;
 
     internal bool IsListed { get; set; }

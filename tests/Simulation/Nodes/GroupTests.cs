@@ -13,9 +13,9 @@ public sealed class GroupTests(ITestOutputHelper output)
 
     // The epoch of a leader grew under it, and members of a share group got nothing from there on. The answer that brought a member its
     // partitions was lost, and nobody repeated it. A commit that was sent again counted for a member that had been dropped and let in meanwhile.
-    // A late commit of an instance of a streams group counted for a task that others had by then.
+    // A late commit of an instance of a streams group counted for a task that others had by then. A follower that restarted fast stopped copying.
     [Theory, Seeds(Fixed = 3, Random = 2, RunsFailed = false, Failed =
-        [3601929277730720374, 5958771157536710941, 7943650662614261103, 2901366389755734626, 6319425094159568190])]
+        [3601929277730720374, 5958771157536710941, 7943650662614261103, 2901366389755734626, 6319425094159568190, 2340419690017954002])]
     public void Groups_read_everything_and_keep_what_they_have_done(ulong seed)
     {
         var cluster = Run(seed);

@@ -1,0 +1,50 @@
+using Platform.Broker.Replication;
+using Platform.Cluster.FetchSessions;
+
+namespace Platform.Broker.Tests.Replication;
+
+/// <content>A follower with a session reads only what it was told of, so it must be told of everything.</content>
+public sealed partial class PartitionReplicationTests
+{
+    private const short FetchVersion = 18;
+    private readonly FetchSessionCache _sessions = new(maxSlots: 0, new Random(1).Next);
+
+    [Fact]
+    public async Task A_late_fetch_from_before_a_restart_does_not_stop_the_news_for_the_follower()
+    {
+        var (dead, live) = (OpenSession(), OpenSession());
+        await FetchAsync(live);
+        await FetchAsync(dead);
+
+        Append("a");
+
+        Assert.Equal(["a"], (await FetchAsync(live)).SelectMany(read => Values(read.Data)));
+    }
+
+    [Fact]
+    public async Task A_session_that_its_follower_has_replaced_is_told_nothing()
+    {
+        var replaced = OpenSession();
+        await FetchAsync(replaced);
+        await FetchAsync(OpenSession(replacing: replaced.Id));
+        var wasTold = false;
+        replaced.WakeOnNews(() => wasTold = true);
+
+        Append("a");
+
+        Assert.False(wasTold);
+    }
+
+    private ReplicaSession OpenSession(int replacing = 0)
+    {
+        var follower = new FollowerFetchSession();
+        follower.Ask(TargetOf(Follower));
+        var request = new FetchRequest { ReplicaState = new() { ReplicaId = 2, ReplicaEpoch = 2 } };
+        follower.Fill(request);
+        request.SessionId = replacing;
+        return _sessions.Begin(request, FetchVersion, nowMs: 0).Replica!;
+    }
+
+    private ValueTask<List<FetchedPartition>> FetchAsync(ReplicaSession session) =>
+        new FollowerReads(_one).ReadAsync(session, FollowerParams() with { MaxWaitMs = 0 }, isFull: false);
+}
