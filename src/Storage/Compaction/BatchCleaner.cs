@@ -32,12 +32,13 @@ public readonly record struct CleanerStats
 /// <param name="Offsets">The newest offset of each key.</param>
 /// <param name="Transactions">Which transactions were aborted.</param>
 /// <param name="IsLastOfProducer">True for the batch that says where an active producer is.</param>
+/// <param name="EpochStarts">Offsets at which a leader took over from another.</param>
 /// <param name="UpperBound">Where the pass ends.</param>
 /// <param name="NowMs">The time, in ms since 1970.</param>
 /// <param name="DeleteRetentionMs">How long tombstones and markers stay from now on.</param>
 internal sealed record CleaningRules(
     OffsetMap Offsets, CleanedTransactions Transactions, Func<RecordBatchHeader, bool> IsLastOfProducer,
-    long UpperBound, long NowMs, long DeleteRetentionMs);
+    IReadOnlySet<long> EpochStarts, long UpperBound, long NowMs, long DeleteRetentionMs);
 
 /// <summary>
 /// Decides what compaction keeps of a batch, and writes it. Batches are never merged, and keep their first and last
@@ -67,10 +68,8 @@ internal sealed class BatchCleaner(CleaningRules rules) : IDisposable
         var kept = isDiscarded || header.RecordCount == 0
             ? 0
             : CleanRecords(batch, header, endsEmptyTransaction: isOver && header.IsControl, output);
-        // Producers must be found again after a restart, and the log must not end earlier than it did.
-        if (kept == 0 && (header.HasProducerId && rules.IsLastOfProducer(header) ||
-            header.NextOffset == rules.UpperBound))
-            WriteEmpty(header, output);
+        if (kept == 0)
+            KeepHeaderIfNeeded(header, output);
         Stats += new CleanerStats
         {
             RecordsRead = header.RecordCount,
@@ -195,6 +194,21 @@ internal sealed class BatchCleaner(CleaningRules rules) : IDisposable
         _kept.Write(delta);
         _kept.Write(record.AfterTimestamp);
     }
+
+    private void KeepHeaderIfNeeded(in RecordBatchHeader header, PooledBuffer output)
+    {
+        // Producers must be found again after a restart, and the log must not end earlier than it did.
+        if (header.HasProducerId && rules.IsLastOfProducer(header) || header.NextOffset == rules.UpperBound)
+            WriteEmpty(header, output);
+        // Followers and recovery learn from batches where an epoch begins. If they put that too late, a replica that comes back is
+        // not told to cut off what the leader before never committed.
+        else if (rules.EpochStarts.Contains(header.BaseOffset))
+            WriteEmpty(OffsetsAndEpochOf(header), output);
+    }
+
+    // It stays for ever, so it must not keep a producer or the marker of a transaction alive.
+    private static RecordBatchHeader OffsetsAndEpochOf(in RecordBatchHeader header) =>
+        header with { Attributes = 0, MaxTimestamp = -1, ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 };
 
     private static void WriteEmpty(in RecordBatchHeader header, PooledBuffer output) =>
         Seal(output.Append(RecordBatchHeader.Size), header with

@@ -41,12 +41,16 @@ internal sealed class Cleaner(CleanerResources resources, long nowMs)
             throw new CorruptLogException(log.DirectoryPath, $"the batch at offset {cleanable.FirstDirtyOffset} has " +
                 "more keys than fit into the memory of the cleaner: raise log.cleaner.dedupe.buffer.size");
         var segments = Array.FindAll(view.Segments, segment => segment.BaseOffset < endOffset);
-        var rules = new CleaningRules(map, new CleanedTransactions(), log.Compaction.IsLastOfProducer,
+        var rules = new CleaningRules(map, new CleanedTransactions(), log.Compaction.IsLastOfProducer, EpochStarts(log),
             cleanable.FirstUncleanableOffset, nowMs, log.Config.DeleteRetentionMs);
         foreach (var group in SegmentGroups.Of(segments, log.Config, cleanable.FirstUncleanableOffset))
             CleanGroup(log, view, group, rules);
         return (endOffset, _stats);
     }
+
+    // No leader comes before the one of epoch 0.
+    private static HashSet<long> EpochStarts(UnifiedLog log) =>
+        [.. log.LeaderEpochs.Where(static entry => entry.Epoch > 0).Select(static entry => entry.StartOffset)];
 
     // Small logs need little: there cannot be more keys than offsets.
     private OffsetMap CreateMap(CleanableLog cleanable)

@@ -40,6 +40,7 @@ internal sealed class CleanerHarness
     public LogManager Manager { get; private set; }
     public UnifiedLog Log => Manager.Get(Partition)!;
     public long NowMs { get; set; } = 10_000;
+    public int LeaderEpoch { get; set; }
 
     /// <summary>Appends a batch with a record, or tombstone, for each pair.</summary>
     public long Put(params (string? Key, string? Value)[] records) => Put(CompressionType.None, records);
@@ -70,7 +71,7 @@ internal sealed class CleanerHarness
     public long Append(
         byte[] batch, AppendOrigin origin = AppendOrigin.Client, TransactionAppend transaction = default)
     {
-        var appended = Log.AppendAsLeader(batch, leaderEpoch: 0, origin, NowMs, transaction);
+        var appended = Log.AppendAsLeader(batch, LeaderEpoch, origin, NowMs, transaction);
         Assert.True(appended.Error == ErrorCode.None, appended.ErrorMessage);
         Log.UpdateHighWatermark(Log.LogEndOffset);
         return appended.FirstOffset;
