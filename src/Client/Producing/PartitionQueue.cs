@@ -16,6 +16,7 @@ internal sealed class PartitionQueue(TopicPartition partition, ProducerOptions o
     private readonly LinkedList<ProducerBatch> _batches = new();
     private readonly List<ProducerBatch> _inFlight = [];
     private ProducerIdentity? _identity;
+    private long? _acknowledgedProducerId;
     private int _nextSequence;
     private long _nextOrdinal;
     private long _retryAtMs;
@@ -72,9 +73,13 @@ internal sealed class PartitionQueue(TopicPartition partition, ProducerOptions o
     {
         if (_inFlight.Count == 0)
             return false;
-        return first.Attempts > 0 || NeedsNewIdentity || options.MaxInFlightRequestsPerConnection == 1
+        return first.Attempts > 0 || NeedsNewIdentity || IsUnknownToBroker || options.MaxInFlightRequestsPerConnection == 1
             || first.Ordinal - OldestInFlight() >= options.MaxInFlightRequestsPerConnection;
     }
+
+    // A broker takes any sequence from a producer that it does not know. So the first batch goes alone: if it got lost, the second
+    // would overtake it.
+    private bool IsUnknownToBroker => _identity is not null && _identity.ProducerId != _acknowledgedProducerId;
 
     // Counted from the oldest that has no outcome yet, not by how many are under way: outcomes of later ones may be known
     // first, and a broker recognises a second copy only among the producer's last five batches.
@@ -120,7 +125,9 @@ internal sealed class PartitionQueue(TopicPartition partition, ProducerOptions o
     public void OnDone(ProducerBatch batch, bool failed)
     {
         _inFlight.Remove(batch);
-        if (failed && batch.Identity is not null && batch.Identity == _identity)
+        if (!failed)
+            _acknowledgedProducerId = batch.Identity?.ProducerId;
+        else if (batch.Identity is not null && batch.Identity == _identity)
             NeedsNewIdentity = true;
     }
 

@@ -10,8 +10,33 @@ public sealed class PartitionQueueTests
     private readonly PartitionQueue _queue = new(new TopicPartition("orders", 0), Options);
 
     [Fact]
+    public void The_first_batch_of_a_producer_goes_alone()
+    {
+        Take([Add()]);
+
+        Add();
+
+        Assert.False(_queue.Readiness(nowMs: 0, hurry: true).IsReady);
+    }
+
+    [Theory]
+    [InlineData(1, 1, true)]
+    [InlineData(2, 0, false)]
+    public void A_new_epoch_is_known_to_the_broker_and_a_new_id_is_not(long producerId, short epoch, bool sendsSecond)
+    {
+        DeliverOne();
+        _queue.Restart(new ProducerIdentity(producerId, epoch));
+        Take([Add()]);
+
+        Add();
+
+        Assert.Equal(sendsSecond, _queue.Readiness(nowMs: 0, hurry: true).IsReady);
+    }
+
+    [Fact]
     public void Nothing_overtakes_a_batch_without_outcome_by_more_than_the_broker_remembers()
     {
+        DeliverOne();
         var first = Take(Enumerable.Range(0, MaxInFlight).Select(_ => Add()).ToList());
         Add();
 
@@ -32,6 +57,8 @@ public sealed class PartitionQueueTests
 
         Assert.True(_queue.Readiness(nowMs: 0, hurry: true).IsReady);
     }
+
+    private void DeliverOne() => _queue.OnDone(Take([Add()])[0], failed: false);
 
     private ProducerBatch Add()
     {

@@ -19,7 +19,9 @@ public sealed class NodeTests(ITestOutputHelper output)
             + $"{string.Join(", ", cluster.Harms.Select(harm => $"{harm.Key} {harm.Value}"))}, trace {cluster.Wire.Trace.Value:x}");
     }
 
-    [Theory, Seeds(Fixed = 2, Random = 1, RunsFailed = false)]
+    // The second batch of a new producer overtook the first (two seeds). Compaction dropped the first batch of a leader epoch, and a
+    // replica that came back kept a record that was never committed.
+    [Theory, Seeds(Fixed = 2, Random = 1, RunsFailed = false, Failed = [2266675954209980761, 3969684013367710534, 3347127195923656753])]
     public void Hundreds_of_partitions_that_are_mostly_quiet_keep_their_records_and_come_back_in_sync(ulong seed)
     {
         var cluster = Run(seed, widePartitions: ManyPartitions);
