@@ -20,6 +20,9 @@ public sealed class SimScheduler(ulong seed)
     /// <summary>True when so much has happened in one ms that somebody must be going round in circles.</summary>
     public bool StandsStill => _eventsOfThisMs > 100_000;
 
+    /// <summary>True once the run is over: no event will run any more.</summary>
+    public bool HasEnded { get; set; }
+
     /// <summary>Runs <paramref name="action"/> after a delay.</summary>
     public void After(long delayMs, Action action) => At(NowMs + delayMs, action);
 

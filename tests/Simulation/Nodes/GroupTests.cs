@@ -31,7 +31,7 @@ public sealed class GroupTests(ITestOutputHelper output)
 
     private static NodeCluster Run(ulong seed, NodeBug bug = NodeBug.None)
     {
-        var cluster = new NodeCluster(seed, bug);
+        using var cluster = new NodeCluster(seed, bug);
         cluster.Found();
         cluster.Configure(SimWorkers.Group, "share.auto.offset.reset", "earliest");
         var writer = new SimWriter(cluster, NodeCluster.Orders);

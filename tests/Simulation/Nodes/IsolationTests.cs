@@ -8,7 +8,7 @@ public sealed class IsolationTests
     [Fact]
     public void A_controller_that_is_cut_off_does_not_get_the_others_fenced()
     {
-        var cluster = new NodeCluster(seed: 1);
+        using var cluster = new NodeCluster(seed: 1);
         cluster.Found();
         var cutOff = cluster.Machines.Single(machine => machine.Node!.IsActiveController);
         var others = cluster.Machines.Where(machine => machine != cutOff).ToList();

@@ -6,7 +6,7 @@ namespace Platform.Simulation.Nodes;
 
 /// <summary>Three real nodes, from the disk to the frames, on simulated machines, with real clients; all from one
 /// seed.</summary>
-internal sealed class NodeCluster
+internal sealed class NodeCluster : IDisposable
 {
     public const string ClusterId = "simulated-cluster-0001";
     public const string Orders = "orders", Transfers = "transfers", Accounts = "accounts", Wide = "wide";
@@ -125,6 +125,13 @@ internal sealed class NodeCluster
         .MaxBy(machine => machine.Node!.Replicas!.Find(partition)!.LeaderEpoch);
 
     public void Count(NodeHarm harm) => Harms[harm] = Harms.GetValueOrDefault(harm) + 1;
+
+    /// <summary>Ends the nodes' meters, which would keep the whole run in memory. What the nodes hold can still be looked at.</summary>
+    public void Dispose()
+    {
+        Scheduler.HasEnded = true;
+        _machines.ForEach(static machine => machine.Node?.Forget());
+    }
 
     public SimClient NewClient() => new(this, ++_clients);
 

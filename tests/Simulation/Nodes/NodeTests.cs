@@ -55,7 +55,7 @@ public sealed class NodeTests(ITestOutputHelper output)
 
     private static NodeCluster Run(ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0)
     {
-        var cluster = new NodeCluster(seed, bug, widePartitions);
+        using var cluster = new NodeCluster(seed, bug, widePartitions);
         cluster.Found();
         var writers = new[] { NodeCluster.Orders, NodeCluster.Accounts }.Select(topic => new SimWriter(cluster, topic)).ToList();
         if (widePartitions > 0)

@@ -68,6 +68,9 @@ internal sealed class SimProcess(SimScheduler scheduler, SimClock clock, ulong s
     /// <summary>Runs code of this process after a delay.</summary>
     public void After(long delayMs, Action work)
     {
+        // When the run is collected, the finalizer of a PeriodicTimer wakes whoever waited for it.
+        if (scheduler.HasEnded)
+            return;
         if (Environment.CurrentManagedThreadId != _thread)
             Strays.Enqueue($"{Name}: {Environment.StackTrace}");
         else if (IsAlive)
