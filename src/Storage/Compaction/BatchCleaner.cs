@@ -200,15 +200,9 @@ internal sealed class BatchCleaner(CleaningRules rules) : IDisposable
         // Producers must be found again after a restart, and the log must not end earlier than it did.
         if (header.HasProducerId && rules.IsLastOfProducer(header) || header.NextOffset == rules.UpperBound)
             WriteEmpty(header, output);
-        // Followers and recovery learn from batches where an epoch begins. If they put that too late, a replica that comes back is
-        // not told to cut off what the leader before never committed.
         else if (rules.EpochStarts.Contains(header.BaseOffset))
-            WriteEmpty(OffsetsAndEpochOf(header), output);
+            WriteEmpty(EpochStartBatch.From(header), output);
     }
-
-    // It stays for ever, so it must not keep a producer or the marker of a transaction alive.
-    private static RecordBatchHeader OffsetsAndEpochOf(in RecordBatchHeader header) =>
-        header with { Attributes = 0, MaxTimestamp = -1, ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 };
 
     private static void WriteEmpty(in RecordBatchHeader header, PooledBuffer output) =>
         Seal(output.Append(RecordBatchHeader.Size), header with

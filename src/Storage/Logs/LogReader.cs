@@ -1,3 +1,5 @@
+using Platform.Storage.Batches;
+using Platform.Storage.Compaction;
 using Platform.Storage.Segments;
 
 namespace Platform.Storage.Logs;
@@ -45,7 +47,7 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
             return found;
         try
         {
-            return ReadUpTo(limit, found, maxBytes, minOneMessage);
+            return ReadUpTo(limit, found, new ReadRequest(maxBytes, minOneMessage, IsForConsumer: isolation != FetchIsolation.LogEnd));
         }
         catch (CorruptLogException)
         {
@@ -65,7 +67,7 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
         }
     }
 
-    private FetchDataInfo ReadUpTo(LogOffsetMetadata limit, FetchDataInfo found, int maxBytes, bool minOneMessage)
+    private FetchDataInfo ReadUpTo(LogOffsetMetadata limit, FetchDataInfo found, ReadRequest request)
     {
         limit = Locate(limit);
         var segments = log.Segments.All;
@@ -81,8 +83,8 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
             if (bytes == 0)
                 continue;
             if (!segment.File.TryAcquire())
-                return ReadAgain(limit, found, maxBytes, minOneMessage);
-            var isRead = Slice(segment, bytes, segment.BaseOffset < limit.SegmentBaseOffset, ref found, maxBytes, minOneMessage);
+                return ReadAgain(limit, found, request);
+            var isRead = Slice(segment, bytes, segment.BaseOffset < limit.SegmentBaseOffset, ref found, request);
             if (segment != segments[^1])
                 openIndexes.OnRead(segment);
             if (isRead)
@@ -93,7 +95,7 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
 
     // The segment went since we looked: retention took it and what was asked for is gone, or compaction put another in
     // its place.
-    private FetchDataInfo ReadAgain(LogOffsetMetadata limit, FetchDataInfo found, int maxBytes, bool minOneMessage)
+    private FetchDataInfo ReadAgain(LogOffsetMetadata limit, FetchDataInfo found, ReadRequest request)
     {
         if (log.IsClosed)
             return found with { Error = ErrorCode.NotLeaderOrFollower };
@@ -101,7 +103,7 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
             return found with { Error = ErrorCode.OffsetOutOfRange, LogStartOffset = offsets.LogStart };
         return found.FetchOffset < log.FirstOffset
             ? found with { Error = BelowLocalStart }
-            : ReadUpTo(limit, found, maxBytes, minOneMessage);
+            : ReadUpTo(limit, found, request);
     }
 
     private static FetchDataInfo WithAborted(FetchDataInfo found, LogSegment[] segments, int segment, long limit)
@@ -129,8 +131,7 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
     }
 
     // Owns the segment's file; the slice takes it over.
-    private bool Slice(
-        LogSegment segment, int limit, bool isOlder, ref FetchDataInfo found, int maxBytes, bool minOneMessage)
+    private bool Slice(LogSegment segment, int limit, bool isOlder, ref FetchDataInfo found, ReadRequest request)
     {
         var taken = false;
         try
@@ -140,11 +141,13 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
                 return isDense && limit == segment.Size ? throw Missing(segment, found.FetchOffset) : false;
             if (isDense && first.Header.BaseOffset > found.FetchOffset)
                 throw Missing(segment, found.FetchOffset);
-            var count = Math.Min(Math.Max(maxBytes, 0), limit - first.Position);
+            if (request.IsForConsumer && !SkipEpochStarts(segment, limit, ref first, ref found))
+                return false;
+            var count = Math.Min(Math.Max(request.MaxBytes, 0), limit - first.Position);
             var isIncomplete = count < first.Header.SizeInBytes;
             if (isIncomplete)
-                count = minOneMessage ? first.Header.SizeInBytes : 0;
-            found = found with { FirstEntryIncomplete = isIncomplete && !minOneMessage };
+                count = request.MinOneMessage ? first.Header.SizeInBytes : 0;
+            found = found with { FirstEntryIncomplete = isIncomplete && !request.MinOneMessage };
             if (count > 0)
             {
                 segment.CheckOrder(first, count, isDense);
@@ -159,6 +162,20 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
             if (!taken)
                 segment.File.Release();
         }
+    }
+
+    // Only replicas need to know where epochs begin. On an answer without any record kafkajs hangs, and kafka-python fails.
+    // False when the segment has nothing else.
+    private static bool SkipEpochStarts(LogSegment segment, int limit, ref BatchPosition first, ref FetchDataInfo found)
+    {
+        while (EpochStartBatch.Is(first.Header))
+        {
+            found = found with { FetchOffset = first.Header.NextOffset };
+            if (segment.FindBatch(found.FetchOffset, limit) is not { } next)
+                return false;
+            first = next;
+        }
+        return true;
     }
 
     private static CorruptLogException Missing(LogSegment segment, long offset) =>
@@ -178,4 +195,6 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
         offsets.SetPlace(offset, located);
         return located;
     }
+
+    private readonly record struct ReadRequest(int MaxBytes, bool MinOneMessage, bool IsForConsumer);
 }

@@ -11,10 +11,8 @@ public sealed class EpochStartTests
     {
         WriteOneKeyInThreeEpochs();
         _harness.CleanAll();
-        var follower = new CleanerHarness().Log;
 
-        foreach (var batch in _harness.Batches())
-            Assert.Equal(ErrorCode.None, follower.AppendAsFollower(batch.Bytes, leaderEpoch: 5).Error);
+        var follower = CopyByFollower();
 
         Assert.Equal([(1, 0), (3, 2), (5, 4)], follower.LeaderEpochs);
     }
@@ -41,6 +39,42 @@ public sealed class EpochStartTests
         Assert.Equal(5, _harness.Log.OffsetForTimestamp(0)?.Offset);
     }
 
+    [Theory]
+    [InlineData(FetchIsolation.HighWatermark)]
+    [InlineData(FetchIsolation.TxnCommitted)]
+    public void A_consumer_never_gets_an_answer_with_nothing_but_the_start_of_an_epoch(FetchIsolation isolation)
+    {
+        WriteOneKeyInThreeEpochs();
+        _harness.CleanAll();
+
+        var read = _harness.Log.Read(0, maxBytes: 1, isolation, minOneMessage: true);
+
+        var bytes = new byte[read.Records.SizeInBytes];
+        read.Records.Slice!.CopyTo(bytes);
+        read.Release();
+        Assert.Equal([(5, "5")], TestBatches.Values(bytes));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_consumer_reads_on_past_a_segment_that_holds_only_the_start_of_an_epoch(bool isCopy)
+    {
+        var large = new string('x', _harness.Config.SegmentBytes * 2 / 3);
+        _harness.LeaderEpoch = 1;
+        _harness.Put(("a", large));
+        _harness.Put(("a", large));
+        _harness.CleanAll();
+        var log = isCopy ? CopyByFollower() : _harness.Log;
+
+        var read = log.Read(0, 1 << 20, FetchIsolation.HighWatermark, minOneMessage: true);
+        var bytes = read.Records.SizeInBytes;
+        read.Release();
+
+        Assert.Equal(0, Assert.Single(_harness.Batches()).Header.RecordCount);
+        Assert.Equal(_harness.Batches(from: 1)[0].Bytes.Length, bytes);
+    }
+
     [Fact]
     public void The_first_batch_of_an_epoch_does_not_keep_its_transaction_in_the_log()
     {
@@ -59,6 +93,18 @@ public sealed class EpochStartTests
         }
 
         Assert.Equal([(0, -1), (2, Producer), (3, Producer), (6, -1)], _harness.Headers().Select(header => (header.BaseOffset, header.ProducerId)));
+    }
+
+    private UnifiedLog CopyByFollower()
+    {
+        var follower = new CleanerHarness().Log;
+        while (follower.LogEndOffset < _harness.Log.LogEndOffset)
+        {
+            var next = _harness.Batches(follower.LogEndOffset)[0];
+            Assert.Equal(ErrorCode.None, follower.AppendAsFollower(next.Bytes, _harness.LeaderEpoch).Error);
+        }
+        follower.UpdateHighWatermark(follower.LogEndOffset);
+        return follower;
     }
 
     private void WriteOneKeyInThreeEpochs()
