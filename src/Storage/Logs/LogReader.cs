@@ -1,5 +1,4 @@
 using Platform.Storage.Batches;
-using Platform.Storage.Compaction;
 using Platform.Storage.Segments;
 
 namespace Platform.Storage.Logs;

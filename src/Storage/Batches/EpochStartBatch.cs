@@ -1,4 +1,4 @@
-namespace Platform.Storage.Compaction;
+namespace Platform.Storage.Batches;
 
 /// <summary>
 /// What compaction leaves of the first batch of a leader epoch when none of its records stay. Followers and recovery learn from batches
