@@ -199,6 +199,7 @@ public static class DashboardHost
         if (options.SignIn is { } signIn)
             services.AddSignIn(signIn);
         services.AddScoped<Pins>();
+        services.AddScoped<PageAddress>();
     }
 
     private static void MapPages(WebApplication app, DashboardOptions options)

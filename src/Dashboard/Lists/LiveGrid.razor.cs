@@ -112,12 +112,9 @@ public partial class LiveGrid<TItem>
     private string ArrowOf(LiveColumn<TItem> column) => _order.Column != column.Name ? Icons.Material.Filled.UnfoldMore
         : _order.IsDescending ? Icons.Material.Filled.ArrowDownward : Icons.Material.Filled.ArrowUpward;
 
-    private void SortBy(LiveColumn<TItem> column) => Navigate("sort", _order.Next(column.Name, column.IsNumber).ToString());
+    private void SortBy(LiveColumn<TItem> column) => Address.Set("sort", _order.Next(column.Name, column.IsNumber).ToString());
 
-    private void OpenPage(int number) => Navigate("page", number > 1 ? $"{number}" : "");
-
-    private void Navigate(string name, string value) => Navigation.NavigateTo(
-        Navigation.GetUriWithQueryParameter(name, value.Length == 0 ? null : value), replace: true);
+    private void OpenPage(int number) => Address.Set("page", number > 1 ? $"{number}" : "");
 
     private async Task SaveAsync()
     {

@@ -8,6 +8,9 @@ public abstract class LivePage : LiveComponent
     [Inject]
     private protected NavigationManager Navigation { get; set; } = default!;
 
+    [Inject]
+    private PageAddress Address { get; set; } = default!;
+
     /// <summary>Puts a choice into the address, or takes it out when it is empty. A list begins at its first page again.</summary>
     protected void Choose(string name, string? value) => Choose((name, value));
 
@@ -19,7 +22,7 @@ public abstract class LivePage : LiveComponent
     {
         var query = new Dictionary<string, object?> { ["page"] = null };
         foreach (var (name, value) in choices)
-            query[name] = string.IsNullOrEmpty(value) ? null : value;
-        Navigation.NavigateTo(Navigation.GetUriWithQueryParameters(query), replace: true);
+            query[name] = value;
+        Address.Set(query);
     }
 }

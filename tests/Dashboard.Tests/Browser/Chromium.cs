@@ -44,6 +44,8 @@ public sealed class Chromium : IAsyncLifetime
         });
         var page = await context.NewPageAsync();
         page.SetDefaultTimeout(30_000);
+        if (SlowNetwork.DelayMsOfRun is { } delayMs)
+            await page.DelayAnswersAsync(delayMs);
         return page;
     }
 }

@@ -22,6 +22,22 @@ public sealed class QuotaPageTests(Chromium chromium) : PlatformPage(chromium)
     }
 
     [Fact]
+    public async Task A_limit_keeps_every_digit_on_a_slow_network()
+    {
+        await Page.DelayAnswersAsync(SlowNetwork.AcrossAnOceanMs);
+        await Page.OpenAsync("/c/local/quotas");
+        await Button("Add limit").ClickAsync();
+
+        await Page.Locator("#limit-amount").ClickAsync();
+        await Page.Keyboard.PressAsync("Control+a");
+        await Page.Keyboard.TypeAsync("120.0625", new() { Delay = 70 });
+        await InDialog("Set limit").ClickAsync();
+
+        await Expect(Page.Locator("tbody")).ToContainTextAsync("120 MiB/s", Patient);
+        Assert.Equal(120.0625 * 1024 * 1024, Assert.Single(await Admin.DescribeClientQuotasAsync()).Values["producer_byte_rate"]);
+    }
+
+    [Fact]
     public async Task A_limit_is_changed_and_removed()
     {
         var limits = new Dictionary<string, double?> { ["consumer_byte_rate"] = 1024 * 1024, ["request_percentage"] = 50 };

@@ -55,7 +55,7 @@
       return next;
     },
 
-    /** Switches between UTC and the browser's own zone; the server asks for it and writes all times anew. */
+    /** Switches between UTC and the browser's own zone; the server asks for it and writes all times again. */
     switchZone() {
       const zone = root.dataset.zone ? { name: "", minutes: 0 } : localZone();
       root.dataset.zone = zone.name && `${zone.name}|${zone.minutes}`;
@@ -63,6 +63,21 @@
       dispatchEvent(new CustomEvent("themechange"));
       showClocks();
       return zone;
+    },
+
+    /** Sets or removes parameters in the address, unless the browser has left the page that asks for it. */
+    setQuery(page, changes, addsToHistory) {
+      const address = new URL(location.href);
+      address.hash = "";
+      if (address.pathname !== new URL(page).pathname)
+        return;
+      for (const [name, value] of Object.entries(changes)) {
+        if (value === null || value === "")
+          address.searchParams.delete(name);
+        else
+          address.searchParams.set(name, value);
+      }
+      Blazor.navigateTo(address.href, { replaceHistoryEntry: !addsToHistory });
     },
 
     /** Moves a list so that one of its entries can be seen. */

@@ -2,8 +2,10 @@
 const root = document.documentElement;
 const fields = "input, textarea, select, [contenteditable]";
 const chordMs = 1500;
+const searchOpensInMs = 5000;
 let goSince = -Infinity;
 let searchSince = -Infinity;
+let typedAhead = { text: "", enter: false };
 
 const actions = {
   "/": () => {
@@ -17,11 +19,36 @@ const actions = {
   g: () => goSince = performance.now(),
 };
 
-// What is typed before the search is open is meant for it.
 function search() {
   searchSince = performance.now();
+  typedAhead = { text: "", enter: false };
   click("[data-palette]");
 }
+
+// The server opens the search a few round trips later. What is typed until then is meant for it.
+function typeAhead(event) {
+  if (performance.now() - searchSince > searchOpensInMs || event.ctrlKey || event.metaKey || event.target.closest?.(fields))
+    return false;
+  if (event.key === "Enter")
+    typedAhead.enter = true;
+  else if (event.key === "Backspace")
+    typedAhead.text = typedAhead.text.slice(0, -1);
+  else if (event.key.length === 1)
+    typedAhead.text += event.key;
+  else
+    return false;
+  return true;
+}
+
+document.addEventListener("focusin", ({ target }) => {
+  if (target.id !== "palette" || searchSince === -Infinity)
+    return;
+  searchSince = -Infinity;
+  target.value += typedAhead.text;
+  target.dispatchEvent(new Event("input", { bubbles: true }));
+  if (typedAhead.enter)
+    target.dispatchEvent(new KeyboardEvent("keydown", { key: "Enter", bubbles: true }));
+});
 
 function click(selector) {
   document.querySelector(selector)?.click();
@@ -37,7 +64,7 @@ function actionOf(event) {
     return document.querySelector("[data-close]") && (() => click("[data-close]"));
   if (event.ctrlKey || event.metaKey)
     return event.key.toLowerCase() === "k" && !event.shiftKey ? search : null;
-  if (root.dataset.keys === "off" || performance.now() - searchSince < chordMs)
+  if (root.dataset.keys === "off")
     return null;
   const page = performance.now() - goSince < chordMs && document.querySelector(`[data-go="${CSS.escape(event.key)}"]`);
   goSince = -Infinity;
@@ -45,6 +72,8 @@ function actionOf(event) {
 }
 
 document.addEventListener("keydown", event => {
+  if (typeAhead(event))
+    return event.preventDefault();
   const action = isBusy(event) ? null : actionOf(event);
   if (!action)
     return;
