@@ -13,9 +13,13 @@ public partial class LiveGrid<TItem>
     private const int RoundsPerOrder = 5;
 
     private readonly List<LiveColumn<TItem>> _columns = [];
+    private readonly Echoes _orderEchoes = new();
+    private readonly Echoes _numberEchoes = new();
     private LiveRows<TItem> _rows = default!;
     private List<LiveRow<TItem>> _page = [];
     private ListOrder _order;
+    private string? _askedOrder;
+    private int _askedNumber = 1;
     private int _number = 1;
     private int _rounds;
     private bool _isHeld;
@@ -77,9 +81,18 @@ public partial class LiveGrid<TItem>
     /// <inheritdoc/>
     protected override void OnParametersSet()
     {
-        var isOther = _rows.Update(Rows);
-        var order = ListOrder.Parse(OrderText ?? DefaultOrder);
-        var number = Math.Clamp(Number ?? 1, 1, Pages);
+        if (_orderEchoes.IsChange(OrderText))
+            _askedOrder = OrderText;
+        if (_numberEchoes.IsChange($"{Number}"))
+            _askedNumber = Number ?? 1;
+        Follow(isOther: _rows.Update(Rows));
+    }
+
+    /// <summary>Shows the order and the page that were asked for.</summary>
+    private void Follow(bool isOther)
+    {
+        var order = ListOrder.Parse(string.IsNullOrEmpty(_askedOrder) ? DefaultOrder : _askedOrder);
+        var number = Math.Clamp(_askedNumber, 1, Pages);
         var isAsked = order != _order || number != _number;
         (_order, _number) = (order, number);
         if (isOther || isAsked || (++_rounds % RoundsPerOrder == 0 && !_isHeld))
@@ -112,9 +125,25 @@ public partial class LiveGrid<TItem>
     private string ArrowOf(LiveColumn<TItem> column) => _order.Column != column.Name ? Icons.Material.Filled.UnfoldMore
         : _order.IsDescending ? Icons.Material.Filled.ArrowDownward : Icons.Material.Filled.ArrowUpward;
 
-    private void SortBy(LiveColumn<TItem> column) => Address.Set("sort", _order.Next(column.Name, column.IsNumber).ToString());
+    // Both act before the address has changed, so that a second click goes on from the first.
+    private void SortBy(LiveColumn<TItem> column)
+    {
+        _askedOrder = _order.Next(column.Name, column.IsNumber).ToString();
+        Choose("sort", _askedOrder, _orderEchoes);
+    }
 
-    private void OpenPage(int number) => Address.Set("page", number > 1 ? $"{number}" : "");
+    private void OpenPage(int number)
+    {
+        _askedNumber = number;
+        Choose("page", number > 1 ? $"{number}" : "", _numberEchoes);
+    }
+
+    private void Choose(string name, string value, Echoes echoes)
+    {
+        echoes.Expect(value);
+        Address.Set(name, value);
+        Follow(isOther: false);
+    }
 
     private async Task SaveAsync()
     {

@@ -1,18 +1,18 @@
 namespace Platform.Dashboard.Shared;
 
 /// <summary>
-/// What is typed into a field comes back to it through the address, a round trip later. Writing such an echo into the field would erase the
-/// keys pressed since. This tells echoes from real changes, such as those of the back button.
+/// What is typed into a field, or chosen in a list, comes back through the address a round trip later. Following such an echo would undo
+/// the keys and clicks since. This tells echoes from real changes, such as those of the back button.
 /// </summary>
 internal sealed class Echoes
 {
     private readonly Queue<string> _expected = [];
     private string _last = "";
 
-    /// <summary>Notes a text that was typed.</summary>
+    /// <summary>Notes a value that was typed or chosen.</summary>
     public void Expect(string text) => _expected.Enqueue(text);
 
-    /// <summary>Takes the value that the page gives the field. True when the field has to show it.</summary>
+    /// <summary>Takes the value that the address has now. True when it has to be followed.</summary>
     public bool IsChange(string? value)
     {
         if (_last == (value ??= ""))

@@ -7,6 +7,8 @@ namespace Platform.Dashboard.Tests.Browser;
 /// </summary>
 public sealed class Chromium : IAsyncLifetime
 {
+    private const int PatienceMs = 30_000;
+
     private static readonly string[] Arguments =
     [
         "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking",
@@ -21,6 +23,8 @@ public sealed class Chromium : IAsyncLifetime
         var path = Environment.GetEnvironmentVariable("CHROMIUM_PATH") ?? "/usr/bin/chromium-headless-shell";
         Assert.True(File.Exists(path),
             $"There is no browser at {path}: apt-get install chromium-headless-shell, or set CHROMIUM_PATH.");
+        // As long as for clicks. Playwright's 5 seconds are over too soon on a busy machine.
+        Assertions.SetDefaultExpectTimeout(PatienceMs);
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = path, Args = Arguments });
     }
@@ -43,7 +47,7 @@ public sealed class Chromium : IAsyncLifetime
             ViewportSize = new() { Width = 1440, Height = 900 },
         });
         var page = await context.NewPageAsync();
-        page.SetDefaultTimeout(30_000);
+        page.SetDefaultTimeout(PatienceMs);
         if (SlowNetwork.DelayMsOfRun is { } delayMs)
             await page.DelayAnswersAsync(delayMs);
         return page;
@@ -65,13 +69,11 @@ public sealed class PlatformCollection : ICollectionFixture<Chromium>
 
 internal static class Pages
 {
-    private static readonly LocatorAssertionsToHaveAttributeOptions Patient = new() { Timeout = 30_000 };
-
     /// <summary>Opens a page and waits until it answers to clicks.</summary>
     public static async Task OpenAsync(this IPage page, string path)
     {
         await page.GotoAsync(path);
-        await Assertions.Expect(page.Locator(".shell")).ToHaveAttributeAsync("data-live", "true", Patient);
+        await Assertions.Expect(page.Locator(".shell")).ToHaveAttributeAsync("data-live", "true");
     }
 
     /// <summary>Filters what the page lists, as people do who know the keys.</summary>

@@ -8,7 +8,6 @@ namespace Platform.Dashboard.Tests.Browser;
 public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
 {
     private static readonly LocatorPressSequentiallyOptions Typist = new() { Delay = 70 };
-    private static readonly PageAssertionsToHaveURLOptions InTime = new() { Timeout = 30_000 };
 
     private protected override IClusterSource Cluster { get; } = new FakeCluster().WithBrokers(1, 2, 3).WithTopic("orders").WithTopic("payments");
 
@@ -29,8 +28,8 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
 
         await Filter.PressSequentiallyAsync(text, new() { Delay = msPerKey });
 
-        await Expect(Page).ToHaveURLAsync($"/c/test/topics?q={text}", InTime);
-        await Expect(Page.Locator(".live-grid")).Not.ToContainTextAsync("orders", Patient);
+        await Expect(Page).ToHaveURLAsync($"/c/test/topics?q={text}");
+        await Expect(Page.Locator(".live-grid")).Not.ToContainTextAsync("orders");
         await Expect(Filter).ToHaveValueAsync(text);
     }
 
@@ -44,7 +43,7 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
         await Page.WaitForFunctionAsync("() => document.querySelector('.filter-box input')");
         await Page.Keyboard.TypeAsync("/payments", new() { Delay = Typist.Delay });
 
-        await Expect(Page).ToHaveURLAsync("/c/test/topics?q=payments", InTime);
+        await Expect(Page).ToHaveURLAsync("/c/test/topics?q=payments");
         await Expect(Filter).ToBeFocusedAsync();
     }
 
@@ -53,11 +52,11 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
     {
         await Page.OpenAsync("/c/test/topics");
         await Filter.PressSequentiallyAsync("pay", Typist);
-        await Expect(Page).ToHaveURLAsync("/c/test/topics?q=pay", InTime);
+        await Expect(Page).ToHaveURLAsync("/c/test/topics?q=pay");
 
         await Page.ClickAsync("[data-go=t]");
 
-        await Expect(Page.Locator(".live-grid")).ToContainTextAsync("orders", Patient);
+        await Expect(Page.Locator(".live-grid")).ToContainTextAsync("orders");
         await Expect(Filter).ToHaveValueAsync("");
     }
 
@@ -69,7 +68,7 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
 
         await Page.Locator("#topic-name").PressSequentiallyAsync("shipments-of-today", Typist);
 
-        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("shipments-of-today", Patient);
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("shipments-of-today");
         await Expect(Page.Locator("#topic-name")).ToHaveValueAsync("shipments-of-today");
     }
 
@@ -80,7 +79,7 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
 
         await Page.Locator("#messages-time").PressSequentiallyAsync("12242026", Typist);
 
-        await Expect(Page).ToHaveURLAsync(new Regex("at=2026-12-24T10"), InTime);
+        await Expect(Page).ToHaveURLAsync(new Regex("at=2026-12-24T10"));
         await Expect(Page.Locator("#messages-time")).ToHaveValueAsync(new Regex("^2026-12-24T10:00"));
     }
 
@@ -90,11 +89,11 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
         await Page.OpenAsync("/c/test/topics/orders/messages?from=offset&at=5");
         await Page.FillAsync("#messages-offset", "7");
         await Page.Keyboard.PressAsync("Tab");
-        await Expect(Page).ToHaveURLAsync(new Regex("at=7$"), InTime);
+        await Expect(Page).ToHaveURLAsync(new Regex("at=7$"));
 
         await Page.GoBackAsync();
 
-        await Expect(Page.Locator("#messages-offset")).ToHaveValueAsync("5", new() { Timeout = InTime.Timeout });
+        await Expect(Page.Locator("#messages-offset")).ToHaveValueAsync("5");
     }
 
     [Fact]
@@ -105,7 +104,18 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
         await Page.GetByLabel("Internal topics").ClickAsync();
         await Page.GetByLabel("Only with missing copies").ClickAsync();
 
-        await Expect(Page).ToHaveURLAsync("/c/test/topics?internal=1&urp=1", InTime);
+        await Expect(Page).ToHaveURLAsync("/c/test/topics?internal=1&urp=1");
+    }
+
+    [Fact]
+    public async Task A_second_click_on_a_column_turns_the_order_around()
+    {
+        await Page.OpenAsync("/c/test/topics");
+
+        await Page.Locator("th button").Filter(new() { HasText = "Topic" }).DblClickAsync();
+
+        await Expect(Page).ToHaveURLAsync("/c/test/topics?sort=-Name");
+        await Expect(Page.Locator(".live-grid tbody tr").First).ToContainTextAsync("payments");
     }
 
     [Fact]
@@ -117,7 +127,7 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
         await Page.ClickAsync("[data-go=b]");
 
         // Answers arrive in order: with the heading, the one to the choice is there too.
-        await Expect(Page.Locator("h1")).ToContainTextAsync("Brokers", Patient);
+        await Expect(Page.Locator("h1")).ToContainTextAsync("Brokers");
         await Expect(Page).ToHaveURLAsync("/c/test/brokers");
     }
 
@@ -129,7 +139,7 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
         await Page.Keyboard.PressAsync("Control+k");
         await Page.Keyboard.TypeAsync("pay\n");
 
-        await Expect(Page.Locator("h1")).ToContainTextAsync("payments", Patient);
+        await Expect(Page.Locator("h1")).ToContainTextAsync("payments");
     }
 
     [Fact]
@@ -137,13 +147,13 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
     {
         await Page.OpenAsync("/c/test/topics");
         await Page.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).ClickAsync();
-        await Expect(Page.Locator("#topic-name")).ToBeFocusedAsync(new() { Timeout = InTime.Timeout });
+        await Expect(Page.Locator("#topic-name")).ToBeFocusedAsync();
 
         await Page.Locator("#setting-name").PressSequentiallyAsync("min.insync.replicas", new() { Delay = 130 });
         await Page.Locator("#setting-value").PressSequentiallyAsync("2", Typist);
         await Page.GetByRole(AriaRole.Button, new() { Name = "Add", Exact = true }).ClickAsync();
 
-        await Expect(Page.Locator(".chosen-setting")).ToHaveTextAsync("min.insync.replicas 2", new() { Timeout = InTime.Timeout });
+        await Expect(Page.Locator(".chosen-setting")).ToHaveTextAsync("min.insync.replicas 2");
     }
 
     [Fact]
@@ -155,10 +165,10 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
         await Page.ClickAsync("#copies");
         await Page.Keyboard.PressAsync("End");
         await Page.Keyboard.PressAsync("Backspace");
-        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("Nothing changes", Patient);
+        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("Nothing changes");
         await Page.Keyboard.PressAsync("2");
 
-        await Expect(Page.Locator("[data-plan]")).Not.ToContainTextAsync("Nothing changes", Patient);
+        await Expect(Page.Locator("[data-plan]")).Not.ToContainTextAsync("Nothing changes");
         await Expect(Page.Locator("#copies")).ToHaveValueAsync("2");
     }
 }

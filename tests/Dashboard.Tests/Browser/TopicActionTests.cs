@@ -24,6 +24,20 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
     }
 
     [Fact]
+    public async Task Enter_creates_a_topic_before_the_button_is_on()
+    {
+        await Page.DelayAnswersAsync(SlowNetwork.AcrossAnOceanMs);
+        await Page.OpenAsync("/c/local/topics");
+        await Button("Create topic").ClickAsync();
+
+        await Page.Locator("#topic-name").PressAsync("Enter");
+        await Page.Keyboard.InsertTextAsync("orders");
+        await Page.Keyboard.PressAsync("Enter");
+
+        await Expect(Page.Locator("h1")).ToHaveTextAsync("orders");
+    }
+
+    [Fact]
     public async Task Records_are_deleted_and_the_topic_stays()
     {
         await WithTopicAsync("orders", messages: 4, partitions: 2);

@@ -17,7 +17,7 @@ public abstract class ComponentTest : BunitContext, IAsyncLifetime
     {
         _monitor = new ClusterMonitor(Cluster, _options, NullLogger<ClusterMonitor>.Instance);
         JSInterop.Mode = JSRuntimeMode.Loose;
-        Services.AddSingleton(_options).AddSingleton(_monitor).AddScoped<Viewer>().AddScoped<LiveParts>();
+        Services.AddSingleton(_options).AddSingleton(_monitor).AddScoped<Viewer>().AddScoped<LiveParts>().AddScoped<PageAddress>();
         Services.AddMudServices();
         Services.AddSupplyValueFromQueryProvider();
     }

@@ -81,6 +81,13 @@ document.addEventListener("keydown", event => {
   action();
 });
 
+// Browsers ignore Enter while a form's button is off, and the server turns it on a round trip after the last key. So the server decides.
+document.addEventListener("keydown", ({ key, isComposing, target }) => {
+  const form = key === "Enter" && !isComposing && target.matches?.(".mud-dialog input") ? target.form : null;
+  if (form && [...form.elements].find(element => element.type === "submit")?.disabled)
+    form.requestSubmit();
+});
+
 // Who speaks to the computer, or types with few fingers, can turn the single keys off.
 root.dataset.keys = localStorage.getItem("platform-keys") ?? "on";
 document.addEventListener("click", event => {
