@@ -89,6 +89,7 @@ internal static class ListenerSetup
         MaxRequestBytes = node.Config[BrokerConfigs.SocketRequestMaxBytes],
         MaxConnections = () => node.EffectiveConfig()[BrokerConfigs.MaxConnections],
         MaxConnectionsPerIp = () => node.EffectiveConfig()[BrokerConfigs.MaxConnectionsPerIp],
+        MaxConnectionsPerIpOverrides = () => node.EffectiveConfig()[BrokerConfigs.MaxConnectionsPerIpOverrides],
         MaxIdleMs = node.Config[BrokerConfigs.ConnectionsMaxIdleMs],
         MaxStallMs = node.Config[BrokerConfigs.RequestReceiveTimeoutMs],
         MaxInFlightPerConnection = node.Config[BrokerConfigs.ConnectionMaxInFlightRequests],

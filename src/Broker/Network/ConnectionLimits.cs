@@ -18,6 +18,9 @@ internal sealed record ConnectionLimits
     /// <summary>Connections from one address (max.connections.per.ip); asked for each, too.</summary>
     public Func<int> MaxConnectionsPerIp { get; init; } = static () => int.MaxValue;
 
+    /// <summary>Limits of some hosts in its place (max.connections.per.ip.overrides), as the setting is written.</summary>
+    public Func<string> MaxConnectionsPerIpOverrides { get; init; } = static () => "";
+
     /// <summary>Descriptors that connections may take.</summary>
     public int MaxDescriptors { get; init; } = DescriptorLimit.ForConnections;
 

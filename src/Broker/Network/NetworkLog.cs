@@ -15,6 +15,9 @@ internal static partial class NetworkLog
     [LoggerMessage(LogLevel.Warning, "Refusing a connection from {Client} on {Listener}: {Reason}")]
     public static partial void RefusingConnection(this ILogger logger, string client, string listener, string reason);
 
+    [LoggerMessage(LogLevel.Warning, "The host {Host} in max.connections.per.ip.overrides cannot be resolved, so its limit does not apply: {Reason}")]
+    public static partial void HostOfLimitUnknown(this ILogger logger, string host, string reason);
+
     [LoggerMessage(LogLevel.Error, "Accepting connections on {Listener} failed, trying again: {Reason}")]
     public static partial void AcceptFailed(this ILogger logger, string listener, string reason);
 

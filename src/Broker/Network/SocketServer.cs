@@ -21,6 +21,7 @@ internal sealed class SocketServer(
     private readonly RequestMemoryBudget _memory = new(limits.MaxQueuedBytes);
     private readonly ConcurrentDictionary<KafkaConnection, Task> _connections = new();
     private readonly ConcurrentDictionary<string, int> _perIp = new();
+    private readonly AddressLimits _addressLimits = new(limits, logger);
     private readonly List<(Socket Socket, Task Accepting)> _listeners = [];
     private readonly List<IListenerSecurity> _securities = [];
     private readonly ClosingLog _closing = new(logger, time);
@@ -147,11 +148,9 @@ internal sealed class SocketServer(
     private void Admit(Socket socket, ListenerOptions listener)
     {
         var client = socket.RemoteEndPoint as IPEndPoint;
-        var address = client?.Address;
-        // As people write it in access rules, also where the listener takes both kinds of addresses.
-        var host = (address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString() ?? "unknown";
+        var host = client is null ? "unknown" : AddressLimits.TextOf(client.Address);
         var fromIp = _perIp.AddOrUpdate(host, 1, static (_, count) => count + 1);
-        if (Refusal(socket, fromIp, listener) is var (reason, refusal))
+        if (Refusal(socket, host, fromIp, listener) is var (reason, refusal))
         {
             Refuse(host, listener, reason, refusal);
             socket.Dispose();
@@ -186,13 +185,14 @@ internal sealed class SocketServer(
         Forget(host);
     }
 
-    private (RefusalReason Reason, string Text)? Refusal(Socket socket, int fromIp, ListenerOptions listener)
+    private (RefusalReason Reason, string Text)? Refusal(Socket socket, string host, int fromIp, ListenerOptions listener)
     {
-        var (most, mostFromIp) = (limits.MaxConnections(), limits.MaxConnectionsPerIp());
+        var most = limits.MaxConnections();
+        var (mostFromIp, setting) = _addressLimits.Of(host);
         return _connections.Count >= most && !listener.IsForNodes
                 ? (RefusalReason.MaxConnections, $"{most} connections are open (max.connections)")
             : fromIp > mostFromIp
-                ? (RefusalReason.MaxConnectionsPerIp, $"{mostFromIp} connections from it are open (max.connections.per.ip)")
+                ? (RefusalReason.MaxConnectionsPerIp, $"{mostFromIp} connections from it are open ({setting})")
             : socket.Handle >= limits.MaxDescriptors && !listener.IsForNodes
                 ? (RefusalReason.OpenFiles, TooManyFiles(limits.MaxDescriptors))
             : null;

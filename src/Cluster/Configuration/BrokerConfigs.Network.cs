@@ -104,10 +104,11 @@ public static partial class BrokerConfigs
         update: ConfigUpdateMode.ClusterWide, doc: "Connections at the same time from one address.");
 
     /// <summary>Exceptions from the limit per address.</summary>
-    public static readonly ConfigKey<string> MaxConnectionsPerIpOverrides = Group.String(
-        "max.connections.per.ip.overrides", "",
+    public static readonly ConfigKey<string> MaxConnectionsPerIpOverrides = Group.Custom("max.connections.per.ip.overrides",
+        ConfigValueTypes.Text<string>("a list of host:count, such as 10.0.0.7:200,app-1:50", text => HostLimits.Problem(text) is null,
+            text => HostLimits.Problem(text)!), "",
         update: ConfigUpdateMode.ClusterWide,
-        doc: "Other limits for some addresses, as address:count separated by commas.", noEffect: NotBuilt);
+        doc: "Limits for some hosts in place of max.connections.per.ip. Names are looked up when the setting changes.");
 
     /// <summary>New connections a second.</summary>
     public static readonly ConfigKey<int> MaxConnectionCreationRate = Group.Int("max.connection.creation.rate",

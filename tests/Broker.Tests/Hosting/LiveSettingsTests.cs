@@ -155,6 +155,14 @@ public sealed class LiveSettingsTests : IAsyncLifetime
         await UntilAsync(IsTurnedAway, "max.connections.per.ip");
     }
 
+    [Fact]
+    public async Task A_host_gets_a_limit_of_its_own_at_once()
+    {
+        await AlterAsync("max.connections.per.ip.overrides", "127.0.0.1:1", ConfigResource.BrokerDefaults);
+
+        await UntilAsync(IsTurnedAway, "max.connections.per.ip.overrides");
+    }
+
     private bool IsTurnedAway()
     {
         using var socket = new TcpClient("127.0.0.1", int.Parse(_cluster.BootstrapServers.Split(':')[1], CultureInfo.InvariantCulture));
