@@ -192,7 +192,7 @@ internal sealed class SocketServer(
         return _connections.Count >= most && !listener.IsForNodes
                 ? (RefusalReason.MaxConnections, $"{most} connections are open (max.connections)")
             : fromIp > mostFromIp
-                ? (RefusalReason.MaxConnectionsPerIp, $"{mostFromIp} connections from it are open ({setting})")
+                ? (RefusalReason.MaxConnectionsPerIp, $"its address has reached its limit of {mostFromIp} ({setting})")
             : socket.Handle >= limits.MaxDescriptors && !listener.IsForNodes
                 ? (RefusalReason.OpenFiles, TooManyFiles(limits.MaxDescriptors))
             : null;
