@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Platform.Testing;
 
 namespace Platform.Compatibility;
 
@@ -10,7 +11,7 @@ public sealed partial class BrokerProcess(params string[] settings) : IAsyncDisp
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
     private readonly List<string> _lines = [];
     private Process? _process;
-    private int _kafkaPort;
+    private int _kafkaPort = Ports.Free();
 
     /// <summary>host:port of the broker, the same after a restart.</summary>
     public string BootstrapServers => $"127.0.0.1:{_kafkaPort}";

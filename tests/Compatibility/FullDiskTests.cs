@@ -1,5 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
+using Platform.Testing;
 
 namespace Platform.Compatibility;
 
@@ -65,7 +64,7 @@ public sealed class FullDiskTests : IDisposable
     [RootFact]
     public async Task A_full_disk_may_take_its_directory_offline_while_others_serve_until_the_node_starts_on_a_repaired_one()
     {
-        var http = FreeAddress();
+        var http = $"127.0.0.1:{Ports.Free()}";
         await using var broker = await StartAsync(
             $"platform.http.listener={http}", $"log.dirs={_elsewhere.Path},{_disk.Path}/data", $"metadata.log.dir={_elsewhere.Path}",
             "platform.log.dir.when.full=offline");
@@ -131,13 +130,6 @@ public sealed class FullDiskTests : IDisposable
             (0, 0, true),
             (read.GetProperty("missing").GetInt32(), read.GetProperty("repeated").GetInt32(),
             read.GetProperty("committed").GetBoolean()));
-    }
-
-    private static string FreeAddress()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return listener.LocalEndpoint.ToString()!;
     }
 
     private string Notes(string topic) => Path.Combine(_elsewhere.Path, $"acknowledged-{topic}");

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Platform.Testing;
 
 namespace Platform.Compatibility;
 
@@ -9,7 +10,7 @@ public sealed class KerberosRealm(string name) : IAsyncDisposable
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RunLimit = TimeSpan.FromSeconds(60);
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("kerberos-");
-    private readonly int _port = Ports.Free(1)[0];
+    private readonly int _port = Ports.Free();
     private Process? _kdc;
 
     /// <summary>What has a program belong to this realm.</summary>

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Platform.Testing;
 
 namespace Platform.Compatibility;
 
@@ -17,6 +18,8 @@ public sealed partial class PlatformProcess : IAsyncDisposable
     private PlatformProcess(string[] command, int brokers, string[] options)
     {
         (_command, _brokers, _options) = (command, brokers, options);
+        // Several brokers would take the ports after it, which may be those of other tests.
+        KafkaPort = brokers == 1 ? Ports.Free() : 0;
         _dataDir = Directory.CreateTempSubdirectory("platform-compat-").FullName;
     }
 

@@ -1,5 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
+using Platform.Testing;
 
 namespace Platform.Compatibility;
 
@@ -17,7 +16,7 @@ public sealed class TieredDirectoryTests : IDisposable
     [Fact]
     public async Task Kcat_reads_from_the_beginning_what_is_remote_also_after_a_kill()
     {
-        var http = FreeAddress();
+        var http = $"127.0.0.1:{Ports.Free()}";
         await using var broker = new BrokerProcess(
             $"log.dirs={_directory.FullName}/data", $"platform.http.listener={http}",
             "remote.log.storage.system.enable=true", "remote.log.storage.manager.class.name=directory",
@@ -59,12 +58,5 @@ public sealed class TieredDirectoryTests : IDisposable
         using var limit = new CancellationTokenSource(Patience);
         while (!condition())
             await Task.Delay(50, limit.Token);
-    }
-
-    private static string FreeAddress()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return listener.LocalEndpoint.ToString()!;
     }
 }

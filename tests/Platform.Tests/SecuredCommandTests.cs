@@ -5,7 +5,6 @@ using Platform.Broker.Hosting;
 using Platform.Client.Observability;
 using Platform.Cluster.Configuration;
 using Platform.Commands;
-using Platform.Compatibility;
 using Platform.Protocol;
 using Platform.Testing;
 
@@ -113,7 +112,7 @@ public sealed class SecuredCommandTests : IAsyncLifetime
         ["controller.listener.names"] = "CONTROLLER",
         ["controller.quorum.voters"] = "7@127.0.0.1:9093",
         ["platform.cluster.id"] = Uuid.Random().ToString(),
-        ["platform.http.listener"] = $"127.0.0.1:{Ports.Free(1)[0]}",
+        ["platform.http.listener"] = $"127.0.0.1:{Ports.Free()}",
         ["ssl.keystore.location"] = $"{_folder}/own.pem",
         ["sasl.enabled.mechanisms"] = "PLAIN",
         ["listener.name.client.plain.sasl.jaas.config"] =

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Platform.Broker.Hosting;
 using Platform.Broker.Quorum;
 using Platform.Client.Observability;
@@ -18,7 +17,7 @@ public sealed class RecoveryProgressTests
     [Fact]
     public async Task The_health_check_tells_how_many_logs_are_open_while_recovery_runs()
     {
-        var address = FreeAddress();
+        var address = $"127.0.0.1:{Ports.Free()}";
         var config = Config(address);
         StorageFormatter.Format(_disk, config.Node, Uuid.Random().ToString());
         WriteUnflushed(partitions: 3);
@@ -75,11 +74,4 @@ public sealed class RecoveryProgressTests
         ["num.recovery.threads.per.data.dir"] = "1",
         ["platform.http.listener"] = address,
     });
-
-    private static string FreeAddress()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return listener.LocalEndpoint.ToString()!;
-    }
 }

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Platform.Cluster.Configuration;
 
 namespace Platform.Broker.Tests.Quorum;
@@ -51,7 +49,7 @@ public sealed class DynamicVoterTests
     public async Task Controllers_join_by_themselves_also_with_a_new_disk()
     {
         // Each node has an address of its own, so that one free port will do for all.
-        var port = FreePort();
+        var port = Ports.Free();
         await using var cluster = await TestCluster.StartStandaloneAsync(nodes: 3, new()
         {
             ["controller.quorum.auto.join.enable"] = "true",
@@ -114,7 +112,7 @@ public sealed class DynamicVoterTests
         await WhenAsync(admin, quorum => quorum.Observers.Any(observer => observer is { Id: 2, LastCaughtUpMs: >= 0 }));
         Assert.True(HostAndPort.TryParse(cluster.Running[2].BootstrapServers, out var broker));
 
-        var nobody = await RefusedAsync(new HostAndPort("127.0.0.1", FreePort()));
+        var nobody = await RefusedAsync(new HostAndPort("127.0.0.1", Ports.Free()));
         var another = await RefusedAsync(cluster.Controllers.Find(1)!.Value);
         var noController = await RefusedAsync(broker);
 
@@ -234,13 +232,6 @@ public sealed class DynamicVoterTests
                 await Task.Delay(20, limit.Token);
             }
         }
-    }
-
-    private static int FreePort()
-    {
-        using var free = new TcpListener(IPAddress.Loopback, 0);
-        free.Start();
-        return ((IPEndPoint)free.LocalEndpoint).Port;
     }
 
     // Refused until it has caught up.

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using Platform.Client.Balancing;
 using Platform.Client.Observability;
 using Platform.Client.Producing;
@@ -32,7 +30,7 @@ public sealed class RebalanceThrottleTests
         using var metrics = new PrometheusExporter();
         await using var cluster = await TestCluster.StartAsync(["broker,controller", "broker"], new()
         {
-            ["platform.http.listener"] = $"127.0.0.{{id}}:{FreePort()}",
+            ["platform.http.listener"] = $"127.0.0.{{id}}:{Ports.Free()}",
             ["replica.fetch.min.bytes"] = "1000000",
             ["replica.fetch.max.bytes"] = "4096",
         }, metrics: metrics);
@@ -71,13 +69,6 @@ public sealed class RebalanceThrottleTests
             ReplicaAssignments = new Dictionary<int, IReadOnlyList<int>> { [0] = replicas },
         };
         return admin.CreateTopicsAsync([On(Quick, 1), On(Slow, 1, 2), On("moved", 1)]).ThrowIfAnyFailed();
-    }
-
-    private static int FreePort()
-    {
-        using var probe = new TcpListener(IPAddress.Any, 0);
-        probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
     }
 
     // More than the requests that a figure needs, each of which is a request of its own.

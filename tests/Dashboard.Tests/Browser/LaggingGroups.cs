@@ -7,6 +7,7 @@ using Platform.Client.Metadata;
 using Platform.Client.Observability;
 using Platform.Client.Producing;
 using Platform.Dashboard.Hosting;
+using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.Browser;
 

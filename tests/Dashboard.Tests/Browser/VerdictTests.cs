@@ -1,4 +1,5 @@
 using Platform.Client.Producing;
+using Platform.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;

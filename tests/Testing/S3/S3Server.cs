@@ -1,7 +1,5 @@
 using System.Diagnostics;
-using System.Net;
 using System.Net.Http.Headers;
-using System.Net.Sockets;
 using System.Text.Json;
 
 namespace Platform.Testing.S3;
@@ -35,7 +33,7 @@ public sealed class S3Server : IAsyncDisposable
     /// <summary>Starts a service with empty disks.</summary>
     public static async Task<S3Server> StartAsync()
     {
-        var server = new S3Server(Directory.CreateTempSubdirectory("s3-").FullName) { _port = FreePort() };
+        var server = new S3Server(Directory.CreateTempSubdirectory("s3-").FullName) { _port = Ports.Free() };
         await server.StartAgainAsync();
         return server;
     }
@@ -118,24 +116,6 @@ public sealed class S3Server : IAsyncDisposable
         request.Headers.Add("X-Auth-Token", answer.Headers.GetValues("X-Auth-Token").Single());
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/plain"));
         return request;
-    }
-
-    // Below the ports that the system gives away: it must still be free when the service is started again.
-    private static int FreePort()
-    {
-        while (true)
-        {
-            using var listener = new TcpListener(IPAddress.Loopback, Random.Shared.Next(20_000, 32_000));
-            try
-            {
-                listener.Start();
-                return ((IPEndPoint)listener.LocalEndpoint).Port;
-            }
-            catch (SocketException)
-            {
-                continue;       // taken
-            }
-        }
     }
 
     private static string Script()
