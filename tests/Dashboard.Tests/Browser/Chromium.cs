@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Playwright;
 
 namespace Platform.Dashboard.Tests.Browser;
@@ -75,6 +76,10 @@ internal static class Pages
         await page.GotoAsync(path);
         await Assertions.Expect(page.Locator(".shell")).ToHaveAttributeAsync("data-live", "true");
     }
+
+    /// <summary>Fills a field of date and time. It takes only the browser's own spelling, which has no seconds when they are 0.</summary>
+    public static Task FillTimeAsync(this IPage page, string selector, DateTimeOffset time) =>
+        page.FillAsync(selector, time.ToString(time.Second == 0 ? "yyyy-MM-ddTHH:mm" : "yyyy-MM-ddTHH:mm:ss", CultureInfo.InvariantCulture));
 
     /// <summary>Filters what the page lists, as people do who know the keys.</summary>
     public static async Task FilterAsync(this IPage page, string text)

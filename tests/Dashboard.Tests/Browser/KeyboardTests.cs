@@ -60,6 +60,8 @@ public sealed class KeyboardTests(Chromium chromium) : ConsolePage(chromium)
     public async Task Single_keys_can_be_turned_off()
     {
         await Page.Keyboard.PressAsync("?");
+        // A dialog listens for Escape from when it has the focus.
+        await Expect(Page.GetByRole(AriaRole.Button, new() { Name = "Close", Exact = true })).ToBeFocusedAsync();
         await Page.ClickAsync("[data-keys-toggle]");
         await Page.Keyboard.PressAsync("Escape");
         await Expect(Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);

@@ -44,7 +44,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
     {
         await OpenTopicAsync("Messages");
         await _page.SelectOptionAsync("#messages-from", "time");
-        await _page.FillAsync("#messages-time", $"{Shop.TimeOf(7):yyyy-MM-ddTHH:mm:ss}");
+        await _page.FillTimeAsync("#messages-time", Shop.TimeOf(7));
         await _page.Keyboard.PressAsync("Enter");
 
         await Expect(Messages.First).ToContainTextAsync("order-07", Patient);

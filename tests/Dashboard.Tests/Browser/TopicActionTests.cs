@@ -67,7 +67,7 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
 
         await Button("Delete records").ClickAsync();
         await Page.SelectOptionAsync("#purge-what", "older");
-        await Page.FillAsync("#purge-time", $"{DateTime.UtcNow.AddDays(-1):yyyy-MM-ddTHH:mm:ss}");
+        await Page.FillTimeAsync("#purge-time", DateTimeOffset.UtcNow.AddDays(-1));
         await InDialog("Preview").ClickAsync();
         await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("2 records of 1 partition", Patient);
         await Page.FillAsync("#confirm-name", "orders");
