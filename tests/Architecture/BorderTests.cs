@@ -1,11 +1,10 @@
-using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Platform.Architecture;
 
 /// <summary>Who may import whom, and what the pure core may not touch; see ARCHITECTURE.md.</summary>
-public sealed partial class BorderTests
+public sealed class BorderTests
 {
     private static readonly string[] ImpureNamespaces =
         ["System.IO", "System.Net", "System.Net.Sockets", "System.Threading.Tasks", "System.Threading.Channels", "Microsoft.Extensions.Logging"];
@@ -17,11 +16,6 @@ public sealed partial class BorderTests
         "File.ReadAllText", "File.WriteAllText", "Parallel.ForEach", "Uuid.Random", "RandomNumberGenerator.GetBytes",
     ];
 
-    private static readonly string[] SchemaLanguages =
-    [
-        "Serialization", "SchemaRegistry.Schemas", "SchemaRegistry.Languages", "SchemaRegistry.Avro", "SchemaRegistry.Json", "SchemaRegistry.Protobuf",
-    ];
-
     [Theory]
     [InlineData("Protocol.Generator")]
     [InlineData("Protocol", "Protocol.Generator")]
@@ -29,9 +23,10 @@ public sealed partial class BorderTests
     [InlineData("Cluster", "Protocol")]
     [InlineData("Client", "Protocol")]
     [InlineData("Broker", "Protocol", "Storage", "Cluster", "Client")]
-    [InlineData("Api", "Client")]
-    [InlineData("Dashboard", "Client", "Cluster", "Api")]
-    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client")]
+    [InlineData("Serialization", "Client")]
+    [InlineData("Api", "Client", "Serialization")]
+    [InlineData("Dashboard", "Client", "Cluster", "Serialization")]
+    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization")]
     public void A_project_references_only_what_the_design_allows(string project, params string[] allowed)
     {
         var file = XDocument.Load(Path.Combine(SourceTree.Root, "src", project, project + ".csproj"));
@@ -40,14 +35,6 @@ public sealed partial class BorderTests
 
         Assert.Subset(allowed.ToHashSet(), referenced.ToHashSet());
     }
-
-    [Fact]
-    public void The_dashboard_takes_only_the_schema_languages_of_the_api() => Assert.Empty(
-        from file in SourceTree.Below("src/Dashboard").Concat(SourceTree.PagesBelow("src/Dashboard"))
-        from line in file.Lines.Index()
-        from name in ApiName().Matches(line.Item.Split("//")[0])
-        where !SchemaLanguages.Contains(name.Groups["folder"].Value)
-        select $"{file.Path}:{line.Index + 1} uses {name.Value}");
 
     [Fact]
     public void The_pure_core_imports_no_input_or_output() => Assert.Empty(
@@ -99,7 +86,4 @@ public sealed partial class BorderTests
 
         Assert.Empty(missing);
     }
-
-    [GeneratedRegex(@"\bPlatform\.Api\.(?<folder>SchemaRegistry\.\w+|\w+)")]
-    private static partial Regex ApiName();
 }

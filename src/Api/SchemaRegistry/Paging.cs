@@ -1,3 +1,5 @@
+using Platform.Serialization.Schemas;
+
 namespace Platform.Api.SchemaRegistry;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using Platform.Api.Http;
+using Platform.Serialization.Schemas;
 using static System.FormattableString;
 
 namespace Platform.Api.SchemaRegistry;

@@ -2,16 +2,17 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using Platform.Api.Http;
 using Platform.Api.SchemaRegistry;
-using Platform.Api.SchemaRegistry.Avro;
-using Platform.Api.SchemaRegistry.Json;
-using Platform.Api.SchemaRegistry.Languages;
 using Platform.Api.SchemaRegistry.Leadership;
-using Platform.Api.SchemaRegistry.Protobuf;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Client.Consuming;
 using Platform.Protocol.Records;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Codecs;
+using Platform.Serialization.Json;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Protobuf;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.Serialization;
 

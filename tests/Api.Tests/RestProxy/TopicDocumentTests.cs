@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Platform.Api.RestProxy.TopicSchemas;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.Tests.SchemaRegistry.Storage;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.Tests.RestProxy;
 

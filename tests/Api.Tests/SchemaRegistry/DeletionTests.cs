@@ -1,7 +1,7 @@
 using Platform.Api.SchemaRegistry;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Api.Tests.SchemaRegistry.Storage;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.Tests.SchemaRegistry;
 

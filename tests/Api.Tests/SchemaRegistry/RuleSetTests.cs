@@ -1,4 +1,4 @@
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.Tests.SchemaRegistry;
 
@@ -21,7 +21,7 @@ public sealed class RuleSetTests
     [InlineData("encoding", "WRITE READ WRITEREAD")]
     public void A_phase_has_its_own_modes(string phase, string allowed)
     {
-        foreach (var mode in Api.SchemaRegistry.Schemas.Rule.MigrationModes.Concat(Api.SchemaRegistry.Schemas.Rule.DataModes))
+        foreach (var mode in Platform.Serialization.Schemas.Rule.MigrationModes.Concat(Platform.Serialization.Schemas.Rule.DataModes))
             Assert.Equal(allowed.Split(' ').Contains(mode), Set(phase, Rule(mode)).Problem() is null);
     }
 

@@ -1,7 +1,7 @@
 using System.Net;
 using Platform.Api.Http;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Subjects;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.Tests.SchemaRegistry;
 

@@ -1,6 +1,6 @@
 using Platform.Api.Http;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.Tests.SchemaRegistry;
 

@@ -1,9 +1,9 @@
 using Platform.Api.Http;
 using Platform.Api.SchemaRegistry.Compatibility;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Api.Tests.SchemaRegistry.Storage;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.Tests.SchemaRegistry;
 

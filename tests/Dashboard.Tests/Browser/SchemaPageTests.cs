@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Playwright;
 using Platform.Api;
 using Platform.Api.Hosting;
-using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Registry;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;

@@ -6,7 +6,7 @@ using Platform.Broker.Tests.Hosting;
 using Platform.Client.Metadata;
 using Platform.Client.Producing;
 using Platform.Dashboard.Hosting;
-using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Registry;
 using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.Browser;

@@ -1,5 +1,5 @@
 using Platform.Dashboard.Features.Schemas;
-using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Tests.Features;
 

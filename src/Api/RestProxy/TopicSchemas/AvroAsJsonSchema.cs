@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Platform.Api.SchemaRegistry.Avro;
+using Platform.Serialization.Avro;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Platform.Api.SchemaRegistry.Json;
+using Platform.Serialization.Json;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Platform.Api.SchemaRegistry.Protobuf;
-using Platform.Api.Serialization;
+using Platform.Serialization.Codecs;
+using Platform.Serialization.Protobuf;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
 

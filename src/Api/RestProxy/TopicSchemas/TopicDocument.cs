@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
 using Platform.Api.Http;
-using Platform.Api.SchemaRegistry.Avro;
-using Platform.Api.SchemaRegistry.Json;
-using Platform.Api.SchemaRegistry.Protobuf;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Json;
+using Platform.Serialization.Protobuf;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
 

@@ -2,7 +2,7 @@ using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.SchemaRegistry.Leadership;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
 

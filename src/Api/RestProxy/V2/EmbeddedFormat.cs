@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using Platform.Api.Http;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Client;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.RestProxy.V2;
 

@@ -1,7 +1,7 @@
 using Platform.Api.Kafka;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Associations;
 

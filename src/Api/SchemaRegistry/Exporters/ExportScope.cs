@@ -1,5 +1,5 @@
 using System.IO.Enumeration;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Exporters;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Platform.Api.Http;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Api.SchemaRegistry.Subjects;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Feeds;
 

@@ -1,9 +1,9 @@
 using Platform.Api.Http;
 using Platform.Api.SchemaRegistry.Access;
-using Platform.Api.SchemaRegistry.Avro;
 using Platform.Api.SchemaRegistry.Leadership;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Registration;
 

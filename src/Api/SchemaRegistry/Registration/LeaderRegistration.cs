@@ -1,8 +1,8 @@
 using Platform.Api.Http;
 using Platform.Api.SchemaRegistry.Access;
 using Platform.Api.SchemaRegistry.Leadership;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.Security;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Registration;
 

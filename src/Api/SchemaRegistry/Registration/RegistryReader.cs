@@ -1,8 +1,8 @@
 using Platform.Api.SchemaRegistry.Compatibility;
-using Platform.Api.SchemaRegistry.Languages;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Api.SchemaRegistry.Tables;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Registration;
 

@@ -1,9 +1,9 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
-using Platform.Api.SchemaRegistry.Languages;
 using Platform.Api.SchemaRegistry.Leadership;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Registration;
 
@@ -248,9 +248,16 @@ internal sealed class RegistryWriter(RegistryReader registry, ISchemaLog log, Ap
         var schema = registry.Parser.OpenTags(request.SchemaType, parsed.Text);
         if (request.PropagateSchemaTags == true && _store.Versions(subject, Visibility.Live).LastOrDefault() is { } latest)
             schema.Inherit(registry.Parser.OpenTags(latest.SchemaType, latest.Text));
-        schema.Add(request.SchemaTagsToAdd);
-        schema.Remove(request.SchemaTagsToRemove);
-        return request with { Schema = schema.Print() };
+        try
+        {
+            schema.Add(request.SchemaTagsToAdd);
+            schema.Remove(request.SchemaTagsToRemove);
+            return request with { Schema = schema.Print() };
+        }
+        catch (SchemaParseException error)
+        {
+            throw RegistryProblems.InvalidSchema(error.Message);
+        }
     }
 
     private StoredSchema Next(string subject, ParsedSchema schema, RegisterSchemaRequest request)

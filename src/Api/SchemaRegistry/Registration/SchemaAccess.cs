@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Platform.Api.Http;
 using Platform.Api.SchemaRegistry.Access;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Client;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Registration;
 

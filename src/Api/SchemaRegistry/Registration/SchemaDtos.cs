@@ -1,5 +1,5 @@
-using Platform.Api.SchemaRegistry.Languages;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Registration;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Platform.Api.SchemaRegistry.Languages;
+using Platform.Serialization.Languages;
 
 namespace Platform.Api.SchemaRegistry.Registration;
 

@@ -1,10 +1,10 @@
 using Platform.Api.Http;
-using Platform.Api.SchemaRegistry.Avro;
-using Platform.Api.SchemaRegistry.Json;
-using Platform.Api.SchemaRegistry.Languages;
-using Platform.Api.SchemaRegistry.Protobuf;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Json;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Protobuf;
+using Platform.Serialization.Schemas;
 using static System.FormattableString;
 
 namespace Platform.Api.SchemaRegistry.Registration;

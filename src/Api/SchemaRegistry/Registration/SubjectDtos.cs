@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using Platform.Api.SchemaRegistry.Languages;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Registration;
 

@@ -1,4 +1,4 @@
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Storage;
 

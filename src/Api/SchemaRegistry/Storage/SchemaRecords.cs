@@ -1,5 +1,5 @@
 using Platform.Api.Kafka;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Storage;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Storage;
 

@@ -1,6 +1,6 @@
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Subjects;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Mvc;
-using Platform.Api.SchemaRegistry.Languages;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Subjects;
 

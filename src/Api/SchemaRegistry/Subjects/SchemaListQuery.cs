@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Mvc;
 using Platform.Api.SchemaRegistry.Associations;
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Storage;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Subjects;
 

@@ -1,5 +1,5 @@
 using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Subjects;
 

@@ -1,4 +1,4 @@
-using Platform.Api.SchemaRegistry.Languages;
+using Platform.Serialization.Languages;
 
 namespace Platform.Api.SchemaRegistry.Tables;
 

@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
-using Platform.Api.SchemaRegistry.Avro;
-using Platform.Api.SchemaRegistry.Json;
-using Platform.Api.SchemaRegistry.Languages;
-using Platform.Api.SchemaRegistry.Protobuf;
-using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Json;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Protobuf;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Features.Schemas;
 

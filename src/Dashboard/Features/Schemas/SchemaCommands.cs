@@ -2,6 +2,7 @@ using Platform.Dashboard.Actions;
 using Platform.Dashboard.Auditing;
 using Platform.Dashboard.Records.Decoding;
 using Platform.Dashboard.Shared;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Features.Schemas;
 

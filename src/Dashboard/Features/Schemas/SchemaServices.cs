@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Features.Schemas;
 

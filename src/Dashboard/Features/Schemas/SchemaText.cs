@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Platform.Api.SchemaRegistry.Schemas;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Dashboard.Features.Schemas;
 

@@ -1,4 +1,4 @@
-using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Features.Schemas;
 

@@ -1,9 +1,10 @@
 using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Platform.Api.Serialization;
 using Platform.Cluster.Inspection;
 using Platform.Protocol.Records;
+using Platform.Serialization.Codecs;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Records.Decoding;
 

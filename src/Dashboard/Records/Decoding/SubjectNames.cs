@@ -1,3 +1,5 @@
+using Platform.Serialization.Registry;
+
 namespace Platform.Dashboard.Records.Decoding;
 
 /// <summary>Names of all subjects as they were a moment ago: asked for once for all who look.</summary>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
-using Platform.Api.Serialization;
-using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Codecs;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Records.Writing;
 

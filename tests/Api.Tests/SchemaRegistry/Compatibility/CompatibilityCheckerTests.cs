@@ -1,6 +1,6 @@
-using Platform.Api.SchemaRegistry.Avro;
 using Platform.Api.SchemaRegistry.Compatibility;
-using Platform.Api.SchemaRegistry.Languages;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Languages;
 
 namespace Platform.Api.Tests.SchemaRegistry.Compatibility;
 

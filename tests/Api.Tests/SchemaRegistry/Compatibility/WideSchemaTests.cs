@@ -1,8 +1,8 @@
 using System.Globalization;
-using Platform.Api.SchemaRegistry.Avro;
-using Platform.Api.SchemaRegistry.Json;
-using Platform.Api.SchemaRegistry.Languages;
-using Platform.Api.SchemaRegistry.Protobuf;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Json;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Protobuf;
 
 namespace Platform.Api.Tests.SchemaRegistry.Compatibility;
 

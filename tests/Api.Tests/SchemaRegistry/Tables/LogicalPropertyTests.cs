@@ -1,7 +1,7 @@
 using System.Globalization;
-using Platform.Api.SchemaRegistry.Languages;
 using Platform.Api.SchemaRegistry.Tables;
-using Platform.Api.Tests.SchemaRegistry.Avro;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Tests;
 
 namespace Platform.Api.Tests.SchemaRegistry.Tables;
 

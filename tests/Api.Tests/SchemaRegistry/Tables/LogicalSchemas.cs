@@ -1,9 +1,9 @@
-using Platform.Api.SchemaRegistry.Avro;
-using Platform.Api.SchemaRegistry.Json;
-using Platform.Api.SchemaRegistry.Languages;
-using Platform.Api.SchemaRegistry.Protobuf;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.SchemaRegistry.Tables;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Json;
+using Platform.Serialization.Languages;
+using Platform.Serialization.Protobuf;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.Tests.SchemaRegistry.Tables;
 

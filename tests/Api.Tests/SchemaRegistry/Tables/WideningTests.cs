@@ -1,5 +1,5 @@
-using Platform.Api.SchemaRegistry.Languages;
 using Platform.Api.SchemaRegistry.Tables;
+using Platform.Serialization.Languages;
 
 namespace Platform.Api.Tests.SchemaRegistry.Tables;
 

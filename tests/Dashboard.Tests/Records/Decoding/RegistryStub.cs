@@ -2,7 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Tests.Records.Decoding;
 

@@ -3,6 +3,7 @@ using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Records.Views;
 using Platform.Dashboard.Records.Writing;
 using Platform.Protocol.Records;
+using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Tests.Records.Decoding;
 

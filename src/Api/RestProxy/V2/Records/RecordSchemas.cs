@@ -1,6 +1,6 @@
 using Platform.Api.Http;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.Serialization;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.RestProxy.V2.Records;
 

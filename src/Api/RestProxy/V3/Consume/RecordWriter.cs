@@ -1,11 +1,12 @@
 using System.Buffers;
 using System.Text.Encodings.Web;
 using Platform.Api.Http;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.Serialization;
 using Platform.Client;
 using Platform.Client.Consuming;
 using Platform.Protocol.Records;
+using Platform.Serialization.Codecs;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.RestProxy.V3.Consume;
 

@@ -1,7 +1,7 @@
 using Platform.Api.Http;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Protocol.Compression;
 using Platform.Protocol.Records;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.RestProxy.V3.Records;
 

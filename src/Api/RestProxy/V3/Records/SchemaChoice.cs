@@ -1,8 +1,8 @@
 using Platform.Api.Http;
-using Platform.Api.SchemaRegistry.Avro;
-using Platform.Api.SchemaRegistry.Protobuf;
-using Platform.Api.SchemaRegistry.Schemas;
 using Platform.Api.Serialization;
+using Platform.Serialization.Avro;
+using Platform.Serialization.Protobuf;
+using Platform.Serialization.Schemas;
 
 namespace Platform.Api.RestProxy.V3.Records;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Platform.Api.SchemaRegistry.Json;
 using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Json;
 
 namespace Platform.Dashboard.Records.Filters.Expressions;
 
