@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using Platform.Api.Http;
 using Platform.Api.SchemaRegistry;
@@ -7,12 +6,11 @@ using Platform.Api.SchemaRegistry.Registration;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Client.Consuming;
 using Platform.Protocol.Records;
-using Platform.Serialization.Avro;
 using Platform.Serialization.Codecs;
-using Platform.Serialization.Json;
 using Platform.Serialization.Languages;
-using Platform.Serialization.Protobuf;
+using Platform.Serialization.Mapping;
 using Platform.Serialization.Schemas;
+using Platform.Serialization.Values;
 
 namespace Platform.Api.Serialization;
 
@@ -26,10 +24,9 @@ internal sealed class SchemaSerializer(
     /// <summary>Schemas that are kept ready; a schema never changes, so none is ever stale.</summary>
     public const int MaxCodecs = 1_000;
 
-    private const byte Magic = 0;
-    private const int HeadBytes = 1 + sizeof(int);
+    private static readonly JsonStyle ProtobufFieldNames = JsonStyle.Protobuf with { UsesJsonNames = false };
 
-    private readonly ConcurrentDictionary<(string Context, int Id), (StoredSchema Schema, ISchemaCodec Codec)>
+    private readonly ConcurrentDictionary<(string Context, int Id), (StoredSchema Schema, SchemaCodec Codec)>
         _codecs = new();
 
     /// <summary>The schema with an id, as a version of <paramref name="subject"/> if that holds it.</summary>
@@ -91,12 +88,8 @@ internal sealed class SchemaSerializer(
     {
         try
         {
-            var encoded = CodecOf(schema).Encode(data);
-            var bytes = new byte[HeadBytes + encoded.Length];
-            bytes[0] = Magic;
-            BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(1), schema.Id);
-            encoded.CopyTo(bytes, HeadBytes);
-            return bytes;
+            var codec = CodecOf(schema);
+            return SchemaCodec.WithSchemaId(schema.Id, codec.FromJson(data, StyleOf(codec)));
         }
         catch (DataMismatchException error)
         {
@@ -116,7 +109,14 @@ internal sealed class SchemaSerializer(
 
     /// <summary>Writes data as JSON.</summary>
     /// <exception cref="DataMismatchException">It does not fit the schema.</exception>
-    public void Deserialize(WrittenData written, Utf8JsonWriter to) => CodecOf(written.Schema).Decode(written.Data, to);
+    public void Deserialize(WrittenData written, Utf8JsonWriter to)
+    {
+        var codec = CodecOf(written.Schema);
+        codec.ToJson(written.Data, to, StyleOf(codec));
+    }
+
+    private JsonStyle StyleOf(SchemaCodec codec) =>
+        options.PreserveProtoFieldNames && codec.NativeStyle.UsesJsonNames ? ProtobufFieldNames : codec.NativeStyle;
 
     private async ValueTask AuthorizeKeyAndValueAsync(ConsumeResult record, CancellationToken cancellation)
     {
@@ -134,20 +134,14 @@ internal sealed class SchemaSerializer(
         return schema is null ? null : new WrittenData(schema, data[headBytes..]);
     }
 
-    private ISchemaCodec CodecOf(StoredSchema schema)
+    private SchemaCodec CodecOf(StoredSchema schema)
     {
         var key = (SubjectNames.ContextOf(schema.Subject), schema.Id);
         if (_codecs.TryGetValue(key, out var known) && known.Schema.Guid == schema.Guid)
             return known.Codec;
         if (_codecs.Count >= MaxCodecs)
             _codecs.Clear();
-        ISchemaCodec codec = registry.Parser.ParseStored(schema).Model switch
-        {
-            AvroModel avro => new AvroCodec(avro.Root),
-            ProtoSchema proto => new ProtobufCodec(proto, options.PreserveProtoFieldNames),
-            JsonSchema json => new JsonSchemaCodec(json),
-            var other => throw new DataMismatchException($"schemas of the type {other.SchemaType} are not served"),
-        };
+        var codec = SchemaCodec.For(registry.Parser.ParseStored(schema).Model);
         _codecs[key] = (schema, codec);
         return codec;
     }

@@ -1,4 +1,5 @@
 using Platform.Dashboard.Diagnosis;
+using Platform.Serialization.Text;
 
 namespace Platform.Dashboard.Shared;
 
@@ -80,9 +81,13 @@ internal static class Fmt
     public static string Timestamp(long ms, TimeZoneInfo zone) => At(ms, zone, "yyyy-MM-dd HH:mm:ss.fff");
 
     /// <summary>The time that a person chose in a field of the browser, in ms since 1970; 0 when there is none.</summary>
-    public static long ParseTime(string? text, TimeZoneInfo zone) =>
-        DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
-            ? new DateTimeOffset(time, zone.GetUtcOffset(time)).ToUnixTimeMilliseconds() : 0;
+    public static long ParseTime(string? text, TimeZoneInfo zone)
+    {
+        if (!TimeText.TryParseTimestamp(text ?? "", out var time, out var hasZone))
+            return 0;
+        var offset = hasZone ? TimeSpan.Zero : zone.GetUtcOffset(DateTimeOffset.FromUnixTimeSeconds(time.Seconds).DateTime);
+        return time.ToUnixTimeMilliseconds() - (long)offset.TotalMilliseconds;
+    }
 
     private static string At(long ms, TimeZoneInfo zone, string format) => ms < 0 || ms > MaxTimestampMs ? Unknown
         : TimeZoneInfo.ConvertTime(DateTimeOffset.FromUnixTimeMilliseconds(ms), zone).ToString(format, CultureInfo.InvariantCulture);

@@ -14,6 +14,7 @@ internal sealed class AvroSchemaParser
     {
         MaxDepth = MaxJsonDepth,
         AllowDuplicateProperties = false,
+        CommentHandling = JsonCommentHandling.Skip,
     };
 
     private readonly Dictionary<string, NamedSchema> _names = new(StringComparer.Ordinal);
@@ -30,6 +31,7 @@ internal sealed class AvroSchemaParser
     /// <summary>Reads one schema. Throws <see cref="AvroParseException"/> when it is not one.</summary>
     public AvroSchema Parse(string text)
     {
+        text = text.TrimStart('\ufeff');
         // A bare name such as  string  is what some clients send for "string"; Avro's own parser takes it too.
         if (AvroTypes.Primitives.TryGetValue(text.Trim(), out var primitive))
             return new PrimitiveSchema(primitive, []);
@@ -135,7 +137,7 @@ internal sealed class AvroSchemaParser
         if (order is not (AvroField.Ascending or "descending" or "ignore"))
             throw Fail($"field '{name}' has order '{order}'; allowed are ascending, descending, ignore");
         return new AvroField(name, schema, OptionalText(json, "doc"), fallback, order,
-            AvroAttributes.Texts(json, "aliases"), AvroAttributes.Custom(json, AvroTypes.ReservedInFields));
+            Texts(json, "aliases"), AvroAttributes.Custom(json, AvroTypes.ReservedInFields));
     }
 
     private EnumSchema ReadEnum(JsonElement json, string space)
@@ -143,7 +145,7 @@ internal sealed class AvroSchemaParser
         var head = ReadHead(json, space, AvroTypes.ReservedInEnums);
         if (!json.TryGetProperty("symbols", out var list) || list.ValueKind != JsonValueKind.Array)
             throw Fail($"enum '{head.Name.FullName}' has no array \"symbols\"");
-        var symbols = AvroAttributes.Texts(json, "symbols");
+        var symbols = Texts(json, "symbols");
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var symbol in symbols)
         {
@@ -174,7 +176,7 @@ internal sealed class AvroSchemaParser
             throw Fail($"'{name.Namespace}' is not a legal namespace");
         if (AvroTypes.Primitives.ContainsKey(name.FullName))
             throw Fail($"'{name.FullName}' is a primitive type and cannot be defined again");
-        var aliases = AvroAttributes.Texts(json, "aliases").Select(alias => AvroName.Resolve(alias, name.Namespace));
+        var aliases = Texts(json, "aliases").Select(alias => AvroName.Resolve(alias, name.Namespace));
         return new NamedSchemaHead(name, OptionalText(json, "doc"), [.. aliases], AvroAttributes.Custom(json,
             reserved));
     }
@@ -191,6 +193,17 @@ internal sealed class AvroSchemaParser
             throw Fail($"\"{member}\" is missing");
         using var _ = _path.Enter(member);
         return Read(value, space);
+    }
+
+    // Stored schemas are read as they always were. In a new one, a misspelled list would be dropped without notice.
+    private IReadOnlyList<string> Texts(JsonElement json, string member)
+    {
+        var texts = AvroAttributes.Texts(json, member);
+        if (!_validateDefaults || !json.TryGetProperty(member, out var list) || list.ValueKind == JsonValueKind.Null)
+            return texts;
+        if (list.ValueKind != JsonValueKind.Array || list.GetArrayLength() != texts.Count)
+            throw Fail($"\"{member}\" must be an array of strings, such as [\"name\"]");
+        return texts;
     }
 
     private string RequiredText(JsonElement json, string member) =>

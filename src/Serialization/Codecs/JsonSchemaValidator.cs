@@ -1,313 +1,175 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Platform.Serialization.Json;
+using Platform.Serialization.Mapping;
+using Platform.Serialization.Schemas;
+using Platform.Serialization.Values;
 
 namespace Platform.Serialization.Codecs;
 
-/// <summary>
-/// Says whether data fits a JSON schema, by the drafts' rules. The keywords format, contentEncoding and
-/// unevaluatedItems are not asserted.
-/// </summary>
-internal sealed class JsonSchemaValidator(JsonSchemaResources resources)
+/// <summary>Validates JSON against a schema. The keywords format, contentEncoding and unevaluatedItems are not checked.</summary>
+/// <remarks>The checks return a mismatch instead of throwing it, because <c>anyOf</c>, <c>not</c> and <c>if</c> expect failures.</remarks>
+internal sealed partial class JsonSchemaValidator
 {
-    /// <summary>Schemas that one check may apply; alternatives of alternatives multiply.</summary>
-    public const int MaxSteps = 1_000_000;
+    /// <summary>Subschemas that may still be applied. Nested alternatives multiply.</summary>
+    private long _budget;
 
-    private int _steps;
-
-    /// <summary>The first thing that is wrong, with a JSON pointer, or null.</summary>
-    public string? Problem(JsonElement data) => Check(resources.Root, data, "", null);
-
-    private string? Check(JsonPlace place, JsonElement data, string path, HashSet<string>? seen)
+    /// <exception cref="DataMismatchException">The data does not fit. The path is a JSON pointer.</exception>
+    public static void Validate(JsonRule rule, JsonElement data)
     {
-        if (++_steps > MaxSteps || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
-            return "the schema and the data are too complex to be checked";
-        if (place.Element.ValueKind == JsonValueKind.False)
-            return At(path, "nothing is allowed here");
-        if (place.Element.ValueKind != JsonValueKind.Object)
-            return null;
-        place = JsonSchemaResources.Rebased(place);
-        foreach (var keyword in (string[])["$ref", "$dynamicRef", "$recursiveRef"])
+        var validator = new JsonSchemaValidator { _budget = ValueLimits.ValuesFor(JsonMarshal.GetRawUtf8Value(data).Length) };
+        try
         {
-            if (!place.Element.TryGetProperty(keyword, out var reference))
-                continue;
-            var problem = JsonDialects.IsMetaSchema(reference.GetString()!) ? null
-                : Check(resources.Resolve(place, reference.GetString()!).Place, data, path, seen);
-            if (problem is not null || !place.Dialect.ReferencesHaveSiblings())
+            if (validator.Check(rule, data, evaluated: null) is not { } mismatch)
+                return;
+            mismatch.Path = "#" + mismatch.Path;
+            throw mismatch;
+        }
+        catch (RegexMatchTimeoutException error)
+        {
+            throw new DataMismatchException(
+                $"the pattern {DataMismatchException.Excerpt(error.Pattern)} took longer than the limit of {EcmaPattern.Timeout.TotalMilliseconds} ms");
+        }
+        catch (SchemaParseException error)
+        {
+            throw new DataMismatchException($"the schema is invalid: {error.Message}");
+        }
+    }
+
+    /// <param name="rule">The subschema.</param>
+    /// <param name="data">The value.</param>
+    /// <param name="evaluated">Collects the properties that were checked, if an enclosing schema has unevaluatedProperties.</param>
+    private DataMismatchException? Check(JsonRule rule, JsonElement data, HashSet<string>? evaluated)
+    {
+        if (--_budget < 0 || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+            throw new DataMismatchException(
+                $"the schema is too complex to check within the limit of {ValueLimits.BaseValues} steps plus {ValueLimits.ValuesPerByte} for each byte");
+        if (rule.AllowsNothing)
+            return new("the schema allows no value here");
+        var own = rule.UnevaluatedProperties is null || rule.IsOnlyReference ? evaluated : [];
+        foreach (var reference in rule.References)
+        {
+            if (reference.Value is { } target && Check(target, data, own) is { } problem)
                 return problem;
         }
-        return Values(place.Element, data, path) ?? Alternatives(place, data, path, seen) ?? data.ValueKind switch
+        if (rule.IsOnlyReference)
+            return null;
+        var mismatch = CheckValue(rule, data) ?? CheckAlternatives(rule, data, own) ?? data.ValueKind switch
         {
-            JsonValueKind.String => Strings(place.Element, data.GetString()!, path),
-            JsonValueKind.Number => Numbers(place.Element, data, path),
-            JsonValueKind.Array => Arrays(place, data, path),
-            JsonValueKind.Object => Objects(place, data, path, seen),
+            JsonValueKind.String => CheckString(rule, data),
+            JsonValueKind.Number => CheckNumber(rule, data),
+            JsonValueKind.Array => CheckArray(rule, data),
+            JsonValueKind.Object => CheckObject(rule, data, own),
             _ => null,
         };
+        if (own != evaluated)
+            evaluated?.UnionWith(own!);
+        return mismatch;
     }
 
-    private static string? Values(JsonElement schema, JsonElement data, string path)
+    private static DataMismatchException? CheckValue(JsonRule rule, JsonElement data)
     {
-        if (schema.TryGetProperty("type", out var type) && !(type.ValueKind == JsonValueKind.Array
-            ? type.EnumerateArray().Any(one => IsType(one.GetString(), data)) : IsType(type.GetString(), data)))
-            return At(path, $"{type.GetRawText()} is expected, not {Shown(data)}");
-        if (schema.TryGetProperty("enum", out var values) && !values.EnumerateArray()
-            .Select(JsonSchemaLoader.Canonical).Contains(JsonSchemaLoader.Canonical(data), StringComparer.Ordinal))
-            return At(path, $"{Shown(data)} is none of the allowed values");
-        return schema.TryGetProperty("const", out var value)
-            && JsonSchemaLoader.Canonical(value) != JsonSchemaLoader.Canonical(data)
-            ? At(path, $"{Shown(value)} is expected, not {Shown(data)}") : null;
+        if (rule.Types is { } types && !HasAnyType(types, data))
+            return new($"{rule.Find("type")?.GetRawText()} is expected, not {JsonScalarReader.Show(data)}");
+        if (rule.Enum is { } allowed && !allowed.Contains(JsonSchemaLoader.Canonical(data)))
+            return new($"{JsonScalarReader.Show(data)} is none of the allowed values");
+        if (rule.Const is { } constant && constant != JsonSchemaLoader.Canonical(data))
+            return new($"{DataMismatchException.Excerpt(constant)} is expected, not {JsonScalarReader.Show(data)}");
+        return null;
     }
 
-    private string? Alternatives(JsonPlace place, JsonElement data, string path, HashSet<string>? seen)
+    private DataMismatchException? CheckAlternatives(JsonRule rule, JsonElement data, HashSet<string>? evaluated)
     {
-        if (place.Element.TryGetProperty("allOf", out var all))
+        foreach (var branch in rule.AllOf ?? [])
         {
-            foreach (var branch in all.EnumerateArray())
-            {
-                if (Check(place with { Element = branch }, data, path, seen) is { } problem)
-                    return problem;
-            }
+            if (Check(branch, data, evaluated) is { } mismatch)
+                return mismatch;
         }
-        if (place.Element.TryGetProperty("anyOf", out var any) && Fitting(place, any, data, path, seen) == 0)
-            return At(path, "none of the alternatives of anyOf fits");
-        if (place.Element.TryGetProperty("oneOf", out var one)
-            && Fitting(place, one, data, path, seen) is var fitting and not 1)
-            return At(path, $"{fitting} of the alternatives of oneOf fit, but exactly one must");
-        if (place.Element.TryGetProperty("not", out var not)
-            && Check(place with { Element = not }, data, path, null) is null)
-            return At(path, "what not forbids is there");
-        if (!place.Element.TryGetProperty("if", out var condition))
+        if (rule.AnyOf is { } anyOf && CountFitting(anyOf, data, evaluated, stopAt: evaluated is null ? 1 : int.MaxValue) == 0)
+            return new("none of the alternatives of anyOf fits");
+        if (rule.OneOf is { } oneOf && CountFitting(oneOf, data, evaluated, stopAt: int.MaxValue) is var fitting and not 1)
+            return new($"{fitting} of the alternatives of oneOf fit, but exactly one must");
+        if (rule.Not is { } forbidden && Check(forbidden, data, evaluated: null) is null)
+            return new("the value fits the schema that \"not\" forbids");
+        if (rule.If is not { } condition)
             return null;
-        var then = Check(place with { Element = condition }, data, path, seen) is null ? "then" : "else";
-        return place.Element.TryGetProperty(then, out var chosen)
-            ? Check(place with { Element = chosen }, data, path, seen) : null;
+        var consequence = Fits(condition, data, evaluated) ? rule.Then : rule.Else;
+        return consequence is null ? null : Check(consequence, data, evaluated);
     }
 
-    private int Fitting(JsonPlace place, JsonElement branches, JsonElement data, string path, HashSet<string>? seen)
+    private int CountFitting(JsonRule[] branches, JsonElement data, HashSet<string>? evaluated, int stopAt)
     {
         var count = 0;
-        foreach (var branch in branches.EnumerateArray())
+        foreach (var branch in branches)
         {
-            // What a branch that does not fit has looked at does not count as evaluated.
-            var own = seen is null ? null : new HashSet<string>(StringComparer.Ordinal);
-            if (Check(place with { Element = branch }, data, path, own) is not null)
-                continue;
-            count++;
-            seen?.UnionWith(own!);
+            if (Fits(branch, data, evaluated) && ++count == stopAt)
+                break;
         }
         return count;
     }
 
-    private static string? Strings(JsonElement schema, string text, string path)
+    // Properties count as evaluated only if the subschema fits.
+    private bool Fits(JsonRule rule, JsonElement data, HashSet<string>? evaluated)
     {
-        var length = text.EnumerateRunes().Count();
-        if (Bound(schema, "minLength") is { } min && length < min)
-            return At(path, $"at least {min} characters are expected, not {length}");
-        if (Bound(schema, "maxLength") is { } max && length > max)
-            return At(path, $"at most {max} characters are expected, not {length}");
-        return schema.TryGetProperty("pattern", out var pattern) && !Matches(pattern.GetString()!, text)
-            ? At(path, $"the text does not match {pattern.GetRawText()}") : null;
-    }
-
-    private static string? Numbers(JsonElement schema, JsonElement data, string path)
-    {
-        var number = JsonNumber.Of(data);
-        if (Bound(schema, "minimum") is { } min && (number < min || (number == min && Flag(schema, "exclusiveMinimum"))))
-            return At(path, Compared(data, "at least", schema.GetProperty("minimum")));
-        if (Bound(schema, "maximum") is { } max && (number > max || (number == max && Flag(schema, "exclusiveMaximum"))))
-            return At(path, Compared(data, "at most", schema.GetProperty("maximum")));
-        if (Bound(schema, "exclusiveMinimum") is { } above && number <= above)
-            return At(path, Compared(data, "more than", schema.GetProperty("exclusiveMinimum")));
-        if (Bound(schema, "exclusiveMaximum") is { } below && number >= below)
-            return At(path, Compared(data, "less than", schema.GetProperty("exclusiveMaximum")));
-        return Bound(schema, "multipleOf") is { } step && !number.IsMultipleOf(step)
-            ? At(path, $"{Shown(data)} is no multiple of {Shown(schema.GetProperty("multipleOf"))}") : null;
-    }
-
-    private string? Arrays(JsonPlace place, JsonElement data, string path)
-    {
-        var schema = place.Element;
-        var count = data.GetArrayLength();
-        if (Bound(schema, "minItems") is { } min && count < min)
-            return At(path, $"at least {min} items are expected, not {count}");
-        if (Bound(schema, "maxItems") is { } max && count > max)
-            return At(path, $"at most {max} items are expected, not {count}");
-        if (Flag(schema, "uniqueItems") && data.EnumerateArray().Select(JsonSchemaLoader.Canonical).Distinct().Count() < count)
-            return At(path, "the items must differ");
-        return Items(place, data, path) ?? Contained(place, data, path);
-    }
-
-    private string? Items(JsonPlace place, JsonElement data, string path)
-    {
-        var hasPrefix = place.Element.TryGetProperty("prefixItems", out var tuple);
-        var hasItems = place.Element.TryGetProperty("items", out var items);
-        if (!hasPrefix && hasItems && items.ValueKind == JsonValueKind.Array)
-        {
-            tuple = items;
-            hasItems = place.Element.TryGetProperty("additionalItems", out items);
-        }
-        var fixedCount = tuple.ValueKind == JsonValueKind.Array ? tuple.GetArrayLength() : 0;
-        for (var i = 0; i < data.GetArrayLength(); i++)
-        {
-            if (i >= fixedCount && !hasItems)
-                return null;
-            var schema = place with { Element = i < fixedCount ? tuple[i] : items };
-            if (Check(schema, data[i], $"{path}/{i.ToString(CultureInfo.InvariantCulture)}", null) is { } problem)
-                return problem;
-        }
-        return null;
-    }
-
-    private string? Contained(JsonPlace place, JsonElement data, string path)
-    {
-        if (!place.Element.TryGetProperty("contains", out var wanted))
-            return null;
-        var found = data.EnumerateArray().Count(
-            item => Check(place with { Element = wanted }, item, path, null) is null);
-        return found < (Bound(place.Element, "minContains") ?? 1) || found > (Bound(place.Element, "maxContains") ?? int.MaxValue)
-            ? At(path, $"{found} of the items fit contains, which is too few or too many") : null;
-    }
-
-    private string? Objects(JsonPlace place, JsonElement data, string path, HashSet<string>? seen)
-    {
-        var schema = place.Element;
-        var count = data.EnumerateObject().Count();
-        if (Bound(schema, "minProperties") is { } min && count < min)
-            return At(path, $"at least {min} properties are expected, not {count}");
-        if (Bound(schema, "maxProperties") is { } max && count > max)
-            return At(path, $"at most {max} properties are expected, not {count}");
-        if (schema.TryGetProperty("required", out var required) && required.ValueKind == JsonValueKind.Array
-            && required.EnumerateArray().FirstOrDefault(one => !data.TryGetProperty(one.GetString()!, out _))
-                is { ValueKind: JsonValueKind.String } missing)
-            return At(path, $"the property {missing.GetRawText()} is missing");
-        return Dependencies(place, data, path, seen) ?? Properties(place, data, path, seen);
-    }
-
-    private string? Properties(JsonPlace place, JsonElement data, string path, HashSet<string>? seen)
-    {
-        var schema = place.Element;
-        var own = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var member in data.EnumerateObject())
-        {
-            var here = $"{path}/{member.Name}";
-            if (schema.TryGetProperty("propertyNames", out var names) && Check(place with { Element = names },
-                JsonSerializer.SerializeToElement(member.Name, NameJson.Default.String), here, null) is { } bad)
-                return bad;
-            foreach (var part in SchemasOf(schema, member.Name))
-            {
-                own.Add(member.Name);
-                if (Check(place with { Element = part }, member.Value, here, null) is { } problem)
-                    return problem;
-            }
-            if (!own.Contains(member.Name) && schema.TryGetProperty("additionalProperties", out var additional))
-            {
-                own.Add(member.Name);
-                if (Check(place with { Element = additional }, member.Value, here, null) is { } problem)
-                    return problem;
-            }
-        }
-        seen?.UnionWith(own);
-        return Unevaluated(place, data, path, own);
-    }
-
-    // Properties that neither this schema nor one that applies beside it has looked at.
-    private string? Unevaluated(JsonPlace place, JsonElement data, string path, HashSet<string> own)
-    {
-        if (!place.Element.TryGetProperty("unevaluatedProperties", out var rest))
-            return null;
-        var known = new HashSet<string>(own, StringComparer.Ordinal);
-        if (place.Element.TryGetProperty("$ref", out var reference))
-            Check(resources.Resolve(place, reference.GetString()!).Place, data, path, known);
-        Alternatives(place, data, path, known);
-        foreach (var member in data.EnumerateObject())
-        {
-            if (!known.Contains(member.Name)
-                && Check(place with { Element = rest }, member.Value, $"{path}/{member.Name}", null) is { } problem)
-                return problem;
-        }
-        return null;
-    }
-
-    private static IEnumerable<JsonElement> SchemasOf(JsonElement schema, string name)
-    {
-        if (schema.TryGetProperty("properties", out var properties) && properties.TryGetProperty(name, out var own))
-            yield return own;
-        if (!schema.TryGetProperty("patternProperties", out var patterns))
-            yield break;
-        foreach (var pattern in patterns.EnumerateObject())
-        {
-            if (Matches(pattern.Name, name))
-                yield return pattern.Value;
-        }
-    }
-
-    private string? Dependencies(JsonPlace place, JsonElement data, string path, HashSet<string>? seen)
-    {
-        foreach (var keyword in (string[])["dependencies", "dependentRequired", "dependentSchemas"])
-        {
-            if (!place.Element.TryGetProperty(keyword, out var members))
-                continue;
-            foreach (var member in members.EnumerateObject().Where(one => data.TryGetProperty(one.Name, out _)))
-            {
-                if (member.Value.ValueKind != JsonValueKind.Array)
-                {
-                    if (Check(place with { Element = member.Value }, data, path, seen) is { } problem)
-                        return problem;
-                }
-                else if (member.Value.EnumerateArray().Any(one => !data.TryGetProperty(one.GetString()!, out _)))
-                {
-                    return At(path, $"the property '{member.Name}' asks for {member.Value.GetRawText()}");
-                }
-            }
-        }
-        return null;
-    }
-
-    private static bool IsType(string? type, JsonElement data) => type switch
-    {
-        "string" => data.ValueKind == JsonValueKind.String,
-        "number" => data.ValueKind == JsonValueKind.Number,
-        "integer" => data.ValueKind == JsonValueKind.Number
-            && (data.TryGetInt64(out _) || JsonNumber.Of(data).IsInteger),
-        "boolean" => data.ValueKind is JsonValueKind.True or JsonValueKind.False,
-        "null" => data.ValueKind == JsonValueKind.Null,
-        "object" => data.ValueKind == JsonValueKind.Object,
-        "array" => data.ValueKind == JsonValueKind.Array,
-        _ => false,
-    };
-
-    private static JsonNumber? Bound(JsonElement schema, string keyword) =>
-        schema.TryGetProperty(keyword, out var bound) && bound.ValueKind == JsonValueKind.Number
-            ? JsonNumber.Of(bound) : null;
-
-    private static bool Flag(JsonElement schema, string keyword) =>
-        schema.TryGetProperty(keyword, out var flag) && flag.ValueKind == JsonValueKind.True;
-
-    // A pattern that takes too long is not matched: an evil one must not hold up the service.
-    private static bool Matches(string pattern, string text)
-    {
-        try
-        {
-            return Regex.IsMatch(text, pattern, RegexOptions.None, JsonKeywords.PatternTimeout);
-        }
-        catch (RegexMatchTimeoutException)
-        {
+        HashSet<string>? own = evaluated is null ? null : [];
+        if (Check(rule, data, own) is not null)
             return false;
-        }
+        evaluated?.UnionWith(own!);
+        return true;
     }
 
-    private static string Compared(JsonElement data, string how, JsonElement bound) =>
-        $"{how} {Shown(bound)} is expected, not {Shown(data)}";
-
-    private static string Shown(JsonElement data)
+    private static DataMismatchException? CheckString(JsonRule rule, JsonElement data)
     {
-        var text = data.GetRawText();
-        return text.Length <= 80 ? text : text[..80] + "…";
+        if (!rule.Length.IsUnbounded && CheckCount(rule.Length, data.GetString()!.EnumerateRunes().Count(), "characters") is { } mismatch)
+            return mismatch;
+        if (rule.Pattern is { } pattern && !pattern.Value.IsMatch(data.GetString()!))
+            return new($"the text does not match {rule.Find("pattern")?.GetRawText()}");
+        return null;
     }
 
-    private static string At(string path, string reason) => $"{reason} (at #{path})";
-}
+    private static DataMismatchException? CheckNumber(JsonRule rule, JsonElement data)
+    {
+        if (rule.Range.IsUnbounded && rule.ExclusiveRange.IsUnbounded && rule.MultipleOf is null)
+            return null;
+        var number = JsonNumber.Of(data);
+        if (number <= rule.ExclusiveRange.Min)
+            return Expected($"more than {rule.ExclusiveRange.Min}", data);
+        if (number >= rule.ExclusiveRange.Max)
+            return Expected($"less than {rule.ExclusiveRange.Max}", data);
+        if (number < rule.Range.Min)
+            return Expected($"at least {rule.Range.Min}", data);
+        if (number > rule.Range.Max)
+            return Expected($"at most {rule.Range.Max}", data);
+        return rule.MultipleOf is { } step && !number.IsMultipleOf(step) ? Expected($"a multiple of {step}", data) : null;
+    }
 
-[System.Text.Json.Serialization.JsonSerializable(typeof(string))]
-internal sealed partial class NameJson : System.Text.Json.Serialization.JsonSerializerContext;
+    private static DataMismatchException Expected(string expected, JsonElement data) => new($"{expected} is expected, not {JsonScalarReader.Show(data)}");
+
+    private static DataMismatchException? CheckCount(JsonRule.Bounds bounds, int count, string unit)
+    {
+        if (bounds.Min is { } min && count < min)
+            return new($"at least {min} {unit} are expected, not {count}");
+        return bounds.Max is { } max && count > max ? new($"at most {max} {unit} are expected, not {count}") : null;
+    }
+
+    private static bool HasAnyType(string[] types, JsonElement data)
+    {
+        foreach (var type in types)
+        {
+            if (HasType(type, data))
+                return true;
+        }
+        return false;
+    }
+
+    private static bool HasType(string type, JsonElement data) => data.ValueKind switch
+    {
+        JsonValueKind.String => type == "string",
+        JsonValueKind.Number => type == "number" || (type == "integer" && (data.TryGetInt64(out _) || JsonNumber.Of(data).IsInteger)),
+        JsonValueKind.True or JsonValueKind.False => type == "boolean",
+        JsonValueKind.Object => type == "object",
+        JsonValueKind.Array => type == "array",
+        _ => type == "null",
+    };
+}

@@ -1,68 +1,100 @@
+using Platform.Serialization.Mapping;
 using Platform.Serialization.Protobuf;
 using Platform.Serialization.Schemas;
+using Platform.Serialization.Values;
 
 namespace Platform.Serialization.Codecs;
 
-/// <summary>
-/// Protobuf's encoding from and to its JSON form, after the indexes that say which message of the schema it is. Writes
-/// the first message of the schema; reads any.
-/// </summary>
-/// <param name="schema">The schema.</param>
-/// <param name="preservesNames">Name fields in JSON as the schema does; both names are taken.</param>
-internal sealed class ProtobufCodec(ProtoSchema schema, bool preservesNames = false) : ISchemaCodec
+/// <summary>Protobuf's encoding, preceded by Confluent's message indexes, which name one message of the schema.</summary>
+internal sealed class ProtobufCodec : SchemaCodec
 {
-    /// <summary>How deep messages may nest.</summary>
-    public const int MaxDepth = 64;
+    private readonly ProtoSchema _schema;
+    private readonly ProtobufLayouts _layouts;
+    private readonly ProtoTypeLayout? _first;
 
-    public byte[] Encode(JsonElement data)
+    /// <summary>The position of each message in the file, and in the messages around it.</summary>
+    private readonly Dictionary<string, int[]> _indexes = new(StringComparer.Ordinal);
+
+    public ProtobufCodec(ProtoSchema schema)
     {
-        var type = schema.FirstMessage
-            ?? throw new DataMismatchException("the schema defines no message that data could be of");
+        _schema = schema;
+        _layouts = new ProtobufLayouts(schema);
+        _first = schema.FirstMessage is { } first ? _layouts.FindMessage(first.FullName) : null;
+        AddIndexes(schema.File.Messages, schema.File.Package, []);
+    }
+
+    public override DataType Type => First.Type;
+
+    public override JsonStyle NativeStyle => JsonStyle.Protobuf;
+
+    private ProtoTypeLayout First => _first ?? throw new DataMismatchException("the schema defines no message");
+
+    public override DataType? FindMessage(string fullName) => _indexes.ContainsKey(fullName) ? _layouts.FindMessage(fullName)?.Type : null;
+
+    public override byte[] Write(Value value)
+    {
         var to = new WireWriter();
-        // The path [0] of the first message has a short form.
-        to.Varint(0);
-        new ProtobufJsonEncoder(schema).Message(type, data, to, "", 0);
+        var message = First;
+        if (value.Kind == ValueKind.Struct && value.AsStruct().Type.Name is { } name && name != message.RawType.Name
+            && _indexes.TryGetValue(name, out var indexes))
+        {
+            message = _layouts.FindMessage(name)!;
+            to.ZigZag(indexes.Length);
+            foreach (var index in indexes)
+                to.ZigZag(index);
+        }
+        else
+        {
+            // A count of zero is short for the indexes [0].
+            to.ZigZag(0);
+        }
+        ProtobufWriter.WriteMessage(message, value, to, depth: 0);
         return to.ToArray();
     }
 
-    public void Decode(ReadOnlyMemory<byte> data, Utf8JsonWriter to)
+    private protected override Value Read(ReadOnlyMemory<byte> data, out DataType type)
     {
+        var from = new WireReader(data.Span);
+        ProtoTypeLayout message;
         try
         {
-            var reader = new WireReader(data.Span);
-            var type = ReadType(ref reader);
-            new ProtobufJsonDecoder(schema, preservesNames).Message(type, reader.Rest, to, 0);
+            message = ReadIndexes(ref from);
         }
         catch (SchemaParseException error)
         {
             throw new DataMismatchException(error.Message);
         }
+        type = message.Type;
+        return ProtobufReader.Read(message, from.Rest);
     }
 
-    // A count, then the place among the messages of the file and of each message in it; a count of 0 means [0].
-    private ProtoType ReadType(ref WireReader reader)
+    private ProtoTypeLayout ReadIndexes(ref WireReader from)
     {
-        var count = ZigZag(reader.Varint());
-        if (count is < 0 or > MaxDepth)
+        var count = from.ZigZag();
+        if (count == 0)
+            return First;
+        if (count is < 0 or > ValueLimits.MaxDepth)
             throw new DataMismatchException($"the data has {count} message indexes");
-        var (messages, name) = (schema.File.Messages, schema.File.Package);
-        ProtoMessage? message = null;
-        for (var i = 0; i < Math.Max(count, 1); i++)
+        var messages = _schema.File.Messages;
+        var name = _schema.File.Package;
+        for (var level = 0; level < count; level++)
         {
-            var index = count == 0 ? 0 : ZigZag(reader.Varint());
-            message = index >= 0 && index < messages.Count ? messages[(int)index]
-                : throw new DataMismatchException("the data is of a message that the schema does not define");
-            (messages, name) = (message.Messages, ProtoNames.Join(name, message.Name));
+            var index = from.ZigZag();
+            if (index < 0 || index >= messages.Count)
+                throw new DataMismatchException("the data names a message that the schema does not define");
+            name = ProtoNames.Join(name, messages[(int)index].Name);
+            messages = messages[(int)index].Messages;
         }
-        return schema.Types[name];
+        return _layouts.FindMessage(name)!;
     }
 
-    public static long ZigZag(ulong value) => (long)(value >> 1) ^ -(long)(value & 1);
-
-    /// <summary>The message of a well-known type that has a JSON form of its own, or null.</summary>
-    public static string? WellKnown(ProtoType type) => type.FullName.StartsWith(
-        "google.protobuf.", StringComparison.Ordinal) ? type.FullName["google.protobuf.".Length..] : null;
-
-    public static bool IsWrapper(string? wellKnown) => wellKnown is "DoubleValue" or "FloatValue" or "Int64Value"
-        or "UInt64Value" or "Int32Value" or "UInt32Value" or "BoolValue" or "StringValue" or "BytesValue";
+    private void AddIndexes(List<ProtoMessage> messages, string scope, int[] outer)
+    {
+        foreach (var (index, message) in messages.Index())
+        {
+            var name = ProtoNames.Join(scope, message.Name);
+            _indexes[name] = [.. outer, index];
+            AddIndexes(message.Messages, name, _indexes[name]);
+        }
+    }
 }

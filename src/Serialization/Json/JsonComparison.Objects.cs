@@ -117,7 +117,7 @@ internal sealed partial class JsonComparison
     {
         try
         {
-            return Regex.IsMatch(name, pattern, RegexOptions.None, JsonKeywords.PatternTimeout);
+            return EcmaPattern.Compile(pattern).IsMatch(name);
         }
         catch (RegexMatchTimeoutException)
         {

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.Text.RegularExpressions;
 using Platform.Serialization.Schemas;
 
 namespace Platform.Serialization.Json;
@@ -20,9 +19,6 @@ internal static class JsonKeywords
     public static readonly FrozenSet<string> OfObjects = FrozenSet.Create(StringComparer.Ordinal,
         "properties", "required", "additionalProperties", "patternProperties", "unevaluatedProperties",
         "minProperties", "maxProperties", "dependencies", "dependentRequired", "dependentSchemas", "propertyNames");
-
-    /// <summary>How long one pattern may work on one text.</summary>
-    public static readonly TimeSpan PatternTimeout = TimeSpan.FromMilliseconds(100);
 
     public static JsonNumber? Number(JsonElement schema, string keyword, string path)
     {
@@ -57,21 +53,9 @@ internal static class JsonKeywords
     {
         try
         {
-            _ = new Regex(pattern, RegexOptions.ECMAScript, PatternTimeout);
+            EcmaPattern.Compile(pattern);
         }
-        catch (ArgumentException)
-        {
-            CheckUnicodePattern(pattern, path);
-        }
-    }
-
-    private static void CheckUnicodePattern(string pattern, string path)
-    {
-        try
-        {
-            _ = new Regex(pattern, RegexOptions.None, PatternTimeout);
-        }
-        catch (ArgumentException error)
+        catch (SchemaParseException error)
         {
             throw new SchemaParseException($"'{pattern}' at '{path}' is no regular expression: {error.Message}");
         }

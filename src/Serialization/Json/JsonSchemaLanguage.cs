@@ -16,7 +16,7 @@ internal sealed class JsonSchemaLanguage : ISchemaLanguage
     {
         try
         {
-            var root = JsonElement.Parse(text, options.IsNew ? Strict : Tolerant);
+            var root = JsonElement.Parse(text.TrimStart('\ufeff'), options.IsNew ? Strict : Tolerant);
             var resources = new JsonSchemaResources(root, references.Select(
                 reference => (reference.Name, JsonElement.Parse(reference.Schema.Text, Tolerant))));
             var schema = new JsonSchema(JsonSchemaLoader.Load(resources), resources);

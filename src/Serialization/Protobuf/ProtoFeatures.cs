@@ -22,6 +22,10 @@ internal static class ProtoFeatures
     public static bool IsRequired(ProtoFile file, ProtoField field) =>
         field.IsRequired || Of(file, field, "field_presence") == "LEGACY_REQUIRED";
 
+    /// <summary>Whether a scalar field that is not set differs from one that is set to zero.</summary>
+    public static bool HasPresence(ProtoFile file, ProtoField field) =>
+        file.IsProto3 ? field.Label == "optional" : Of(file, field, "field_presence") != "IMPLICIT";
+
     private static string? Of(ProtoFile file, ProtoField field, string feature) =>
         file.Edition is null ? null : Value(field.Options, feature) ?? Value(file.Options, feature);
 

@@ -80,7 +80,7 @@ internal sealed class ProtoLexer(string text)
 
     private void SkipLine()
     {
-        while (_position < text.Length && Current != '\n')
+        while (_position < text.Length && Current is not ('\n' or '\r'))
             _position++;
     }
 
@@ -95,7 +95,8 @@ internal sealed class ProtoLexer(string text)
 
     private void Step()
     {
-        if (text[_position++] != '\n')
+        var character = text[_position++];
+        if (character != '\n' && (character != '\r' || Current == '\n'))
             return;
         _line++;
         _lineStart = _position;
@@ -107,7 +108,7 @@ internal sealed class ProtoLexer(string text)
         var value = new StringBuilder();
         while (Current != quote)
         {
-            if (_position >= text.Length || Current == '\n')
+            if (_position >= text.Length || Current is '\n' or '\r')
                 throw Fail("the string does not end on its line");
             _ = Current == '\\' ? value.Append(ReadEscape()) : value.Append(text[_position++]);
         }

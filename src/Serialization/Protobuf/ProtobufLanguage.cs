@@ -61,7 +61,7 @@ internal sealed class ProtobufLanguage : ISchemaLanguage
     private static ProtoFile ReadFile(string text)
     {
         var buffer = new byte[text.Length];
-        return Convert.TryFromBase64String(text, buffer, out var length)
+        return Convert.TryFromBase64String(text.TrimStart('\ufeff'), buffer, out var length)
             ? DescriptorReader.Read(buffer[..length]) : ProtoParser.Parse(text);
     }
 }

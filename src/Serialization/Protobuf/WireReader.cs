@@ -48,6 +48,12 @@ internal ref struct WireReader(ReadOnlySpan<byte> data)
 
     public int Int32() => (int)Varint();
 
+    public long ZigZag()
+    {
+        var value = Varint();
+        return (long)(value >> 1) ^ -(long)(value & 1);
+    }
+
     public uint Fixed32() => BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint)));
 
     public ulong Fixed64() => BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong)));

@@ -1,47 +1,67 @@
 using System.Buffers.Binary;
 using System.Text;
+using Platform.Serialization.Text;
 
 namespace Platform.Serialization.Protobuf;
 
 /// <summary>Writes the encoding of Protobuf.</summary>
 internal sealed class WireWriter
 {
-    private readonly MemoryStream _bytes = new();
+    private const int MaxVarintBytes = 10;
 
-    public long Length => _bytes.Length;
+    private byte[] _bytes = new byte[256];
 
-    public byte[] ToArray() => _bytes.ToArray();
+    public int Length { get; private set; }
+
+    public byte[] ToArray() => _bytes[..Length];
 
     public void Tag(int number, WireType type) => Varint(((ulong)(uint)number << 3) | (uint)type);
 
-    public void Varint(ulong value)
-    {
-        for (; value >= 0x80; value >>= 7)
-            _bytes.WriteByte((byte)(value | 0x80));
-        _bytes.WriteByte((byte)value);
-    }
+    public void Varint(ulong value) => Length += WriteVarint(value, Reserve(MaxVarintBytes));
 
-    public void Fixed32(uint value)
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes, value);
-        _bytes.Write(bytes);
-    }
+    public void ZigZag(long value) => Varint((ulong)((value << 1) ^ (value >> 63)));
 
-    public void Fixed64(ulong value)
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(bytes, value);
-        _bytes.Write(bytes);
-    }
+    public void Fixed32(uint value) => BinaryPrimitives.WriteUInt32LittleEndian(Append(sizeof(uint)), value);
+
+    public void Fixed64(ulong value) => BinaryPrimitives.WriteUInt64LittleEndian(Append(sizeof(ulong)), value);
 
     public void Bytes(ReadOnlySpan<byte> value)
     {
         Varint((ulong)value.Length);
-        _bytes.Write(value);
+        Raw(value);
     }
 
-    public void Raw(ReadOnlySpan<byte> value) => _bytes.Write(value);
+    public void Raw(ReadOnlySpan<byte> value) => value.CopyTo(Append(value.Length));
+
+    /// <summary>Writes a string after its length. Avro writes the length as a signed number.</summary>
+    public void Utf8(string value, bool hasZigZagLength)
+    {
+        var length = StrictUtf8.ByteCount(value);
+        Varint(hasZigZagLength ? (ulong)length << 1 : (ulong)length);
+        Encoding.UTF8.GetBytes(value, Append(length));
+    }
+
+    /// <summary>Starts a field whose length is not known yet. Pass the result to <see cref="EndBytes"/>.</summary>
+    public int BeginBytes(int number)
+    {
+        Tag(number, WireType.Bytes);
+        Append(1);
+        return Length;
+    }
+
+    /// <summary>Writes the length of a field. Content of 128 bytes or more is moved to make room for it.</summary>
+    public void EndBytes(int start)
+    {
+        var length = Length - start;
+        Span<byte> prefix = stackalloc byte[MaxVarintBytes];
+        prefix = prefix[..WriteVarint((ulong)length, prefix)];
+        if (prefix.Length > 1)
+        {
+            Append(prefix.Length - 1);
+            _bytes.AsSpan(start, length).CopyTo(_bytes.AsSpan(start + prefix.Length - 1));
+        }
+        prefix.CopyTo(_bytes.AsSpan(start - 1));
+    }
 
     /// <summary>A whole field: nothing is written for null.</summary>
     public void Text(int number, string? value)
@@ -76,5 +96,28 @@ internal sealed class WireWriter
             return;
         Tag(number, WireType.Bytes);
         Bytes(inner.ToArray());
+    }
+
+    private static int WriteVarint(ulong value, Span<byte> to)
+    {
+        var length = 0;
+        for (; value >= 0x80; value >>= 7)
+            to[length++] = (byte)(value | 0x80);
+        to[length] = (byte)value;
+        return length + 1;
+    }
+
+    private Span<byte> Append(int length)
+    {
+        var space = Reserve(length);
+        Length += length;
+        return space;
+    }
+
+    private Span<byte> Reserve(int length)
+    {
+        if (_bytes.Length - Length < length)
+            Array.Resize(ref _bytes, Math.Max(2 * _bytes.Length, Length + length));
+        return _bytes.AsSpan(Length, length);
     }
 }

@@ -1,8 +1,5 @@
-using Platform.Serialization.Avro;
 using Platform.Serialization.Codecs;
-using Platform.Serialization.Json;
 using Platform.Serialization.Languages;
-using Platform.Serialization.Protobuf;
 using Platform.Serialization.Schemas;
 
 namespace Platform.Serialization.Registry;
@@ -11,7 +8,7 @@ namespace Platform.Serialization.Registry;
 /// <param name="Type">One of <see cref="SchemaTypes"/>.</param>
 /// <param name="Text">The schema itself.</param>
 /// <param name="Codec">Turns its data into JSON and back.</param>
-internal sealed record ReadySchema(string Type, string Text, ISchemaCodec Codec)
+internal sealed record ReadySchema(string Type, string Text, SchemaCodec Codec)
 {
     /// <summary>The type as people write it.</summary>
     public string Name => Type switch { SchemaTypes.Avro => "Avro", SchemaTypes.Protobuf => "Protobuf", _ => "JSON Schema" };
@@ -32,8 +29,7 @@ internal sealed class SchemaLoader(RegistryClient registry)
         await CollectAsync(schema.References ?? [], references, [], depth: 1, cancellation);
         try
         {
-            var model = LanguageOf(type).Read(schema.Schema, references, new ParseOptions(IsNew: false, Normalize: false)).Model;
-            return new ReadySchema(type, schema.Schema, CodecOf(model));
+            return new ReadySchema(type, schema.Schema, SchemaCodec.Parse(type, schema.Schema, references, isNew: false));
         }
         catch (SchemaParseException error)
         {
@@ -62,20 +58,4 @@ internal sealed class SchemaLoader(RegistryClient registry)
     private static StoredSchema Stored(RegistryReference reference, RegistrySchema found) => new(
         reference.Subject, found.Version ?? reference.Version, found.Id ?? 0, Guid.Empty, SchemaTypes.OrDefault(found.SchemaType),
         found.Schema, [], Deleted: false, TimestampMs: 0);
-
-    private static ISchemaLanguage LanguageOf(string type) => type switch
-    {
-        SchemaTypes.Avro => new AvroLanguage(),
-        SchemaTypes.Json => new JsonSchemaLanguage(),
-        SchemaTypes.Protobuf => new ProtobufLanguage(),
-        _ => throw new RegistryException($"schemas of the type {type} are not known here") { IsNotFound = true },
-    };
-
-    private static ISchemaCodec CodecOf(ISchemaModel model) => model switch
-    {
-        AvroModel avro => new AvroCodec(avro.Root, hasPlainUnions: true),
-        ProtoSchema proto => new ProtobufCodec(proto, preservesNames: true),
-        JsonSchema json => new JsonSchemaCodec(json),
-        _ => throw new RegistryException($"schemas of the type {model.SchemaType} are not known here") { IsNotFound = true },
-    };
 }

@@ -1,4 +1,5 @@
 namespace Platform.Serialization.Schemas;
 
 /// <summary>The text is not a schema of its type; the message says where and why.</summary>
-internal class SchemaParseException(string message) : Exception(message);
+/// <param name="message">The cause and the location.</param>
+public class SchemaParseException(string message) : Exception(message);

@@ -1,6 +1,4 @@
-using Platform.Serialization.Avro;
-using Platform.Serialization.Codecs;
-using Platform.Serialization.Languages;
+using Platform.Serialization.Values;
 
 namespace Platform.Serialization.Tests.Codecs;
 
@@ -11,8 +9,7 @@ public sealed class AvroLogicalTextTests
         + """{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}}]}""";
     private const string Fixed = """{"type":"fixed","name":"F","size":4,"logicalType":"decimal","precision":6,"scale":2}""";
 
-    private static string Encode(string schema, string json) => Convert.ToHexString(new AvroCodec(((AvroModel)new AvroLanguage()
-        .Read(schema, [], new ParseOptions(IsNew: true, Normalize: false)).Model).Root).Encode(JsonElement.Parse(json)));
+    private static string Encode(string schema, string json) => Convert.ToHexString(CodecText.AvroSchema(schema).Encode(json));
 
     [Theory]
     [InlineData(Money, """{"v":"12.34"}""", "0404D2")]

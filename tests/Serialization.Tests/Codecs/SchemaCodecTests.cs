@@ -1,35 +1,11 @@
-using System.Buffers;
-using Platform.Serialization.Avro;
-using Platform.Serialization.Codecs;
-using Platform.Serialization.Json;
-using Platform.Serialization.Languages;
-using Platform.Serialization.Protobuf;
+using Platform.Serialization.Mapping;
+using Platform.Serialization.Values;
+using static Platform.Serialization.Tests.Codecs.CodecText;
 
 namespace Platform.Serialization.Tests.Codecs;
 
 public sealed class SchemaCodecTests
 {
-    private static readonly ParseOptions New = new(IsNew: true, Normalize: false);
-
-    private static ISchemaCodec Avro(string schema) =>
-        new AvroCodec(((AvroModel)new AvroLanguage().Read(schema, [], New).Model).Root);
-
-    private static ISchemaCodec Protobuf(string schema, bool preservesNames = false) =>
-        new ProtobufCodec((ProtoSchema)new ProtobufLanguage().Read(schema, [], New).Model, preservesNames);
-
-    private static ISchemaCodec Json(string schema) =>
-        new JsonSchemaCodec((JsonSchema)new JsonSchemaLanguage().Read(schema, [], New).Model);
-
-    private static string RoundTrip(ISchemaCodec codec, string json) => Decode(codec, codec.Encode(JsonElement.Parse(json)));
-
-    private static string Decode(ISchemaCodec codec, byte[] bytes)
-    {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(buffer))
-            codec.Decode(bytes, writer);
-        return Encoding.UTF8.GetString(buffer.WrittenSpan);
-    }
-
     [Theory]
     [InlineData("\"null\"", "null")]
     [InlineData("\"boolean\"", "true")]
@@ -49,30 +25,31 @@ public sealed class SchemaCodecTests
     [InlineData("""{"type":"record","name":"a.R","fields":[{"name":"next","type":["null","R"]},{"name":"v","type":"int"}]}""",
         """{"next":{"a.R":{"next":null,"v":2}},"v":1}""")]
     public void Avro_data_comes_back_in_the_JSON_encoding(string schema, string json) =>
-        Assert.Equal(json, RoundTrip(Avro(schema), json));
+        Assert.Equal(json, AvroSchema(schema).RoundTrip(json));
 
     [Theory]
     [InlineData(false, """{"orderId":7}""")]
     [InlineData(true, """{"order_id":7}""")]
     public void Fields_of_Protobuf_keep_their_names_where_that_is_wanted(bool preservesNames, string expected) =>
-        Assert.Equal(expected, RoundTrip(
-            Protobuf("""syntax = "proto3"; message Order { int32 order_id = 1; }""", preservesNames), """{"order_id":7}"""));
+        Assert.Equal(expected, CodecText.RoundTrip(
+            ProtobufSchema("""syntax = "proto3"; message Order { int32 order_id = 1; }"""), """{"order_id":7}""",
+            JsonStyle.Protobuf with { UsesJsonNames = !preservesNames }));
 
     [Fact]
     public void Avro_is_encoded_as_its_specification_shows()
     {
-        var codec = Avro("""{"type":"record","name":"test","fields":[{"name":"a","type":"long"},{"name":"b","type":"string"}]}""");
+        var codec = AvroSchema("""{"type":"record","name":"test","fields":[{"name":"a","type":"long"},{"name":"b","type":"string"}]}""");
 
-        Assert.Equal("3606666F6F", Convert.ToHexString(codec.Encode(JsonElement.Parse("""{"a":27,"b":"foo"}"""))));
+        Assert.Equal("3606666F6F", Convert.ToHexString(codec.Encode("""{"a":27,"b":"foo"}""")));
     }
 
     [Fact]
     public void A_schema_that_is_only_bytes_is_written_without_a_length_as_Confluents_serializers_do()
     {
-        var codec = Avro("\"bytes\"");
+        var codec = AvroSchema("\"bytes\"");
 
-        Assert.Equal("616263", Convert.ToHexString(codec.Encode(JsonElement.Parse("\"abc\""))));
-        Assert.Equal("\"xyz\"", Decode(codec, "xyz"u8.ToArray()));
+        Assert.Equal("616263", Convert.ToHexString(codec.Encode("\"abc\"")));
+        Assert.Equal("\"xyz\"", codec.Decode("xyz"u8.ToArray()));
     }
 
     [Theory]
@@ -83,7 +60,7 @@ public sealed class SchemaCodecTests
     [InlineData("""{"type":"record","name":"R","fields":[]}""", """{"b":1}""")]
     [InlineData("""{"type":"enum","name":"E","symbols":["A"]}""", "\"Z\"")]
     public void Data_that_does_not_fit_an_Avro_schema_is_refused(string schema, string json) =>
-        Assert.Throws<DataMismatchException>(() => Avro(schema).Encode(JsonElement.Parse(json)));
+        Assert.Throws<DataMismatchException>(() => AvroSchema(schema).Encode(json));
 
     [Theory]
     [InlineData("\"string\"", "08")]
@@ -92,7 +69,7 @@ public sealed class SchemaCodecTests
     [InlineData("""{"type":"record","name":"R","fields":[{"name":"r","type":"R"}]}""", "")]
     [InlineData("\"long\"", "FFFFFFFFFFFFFFFFFFFFFF")]
     public void Bytes_that_are_not_of_an_Avro_schema_are_refused_in_bounded_time(string schema, string hex) =>
-        Assert.Throws<DataMismatchException>(() => Decode(Avro(schema), Convert.FromHexString(hex)));
+        Assert.Throws<DataMismatchException>(() => AvroSchema(schema).Decode(Convert.FromHexString(hex)));
 
     // A tag that begins a group is the number times 8 plus 3, one that ends it plus 4.
     [Theory]
@@ -102,12 +79,12 @@ public sealed class SchemaCodecTests
     [InlineData("edition = \"2023\"; message M { N n = 1; } message N { int32 a = 1; }", "000A020805")]
     public void A_message_of_Protobuf_travels_as_its_field_says(string schema, string hex)
     {
-        var codec = Protobuf(schema);
+        var codec = ProtobufSchema(schema);
 
-        var bytes = codec.Encode(JsonElement.Parse("""{"n":{"a":5}}"""));
+        var bytes = codec.Encode("""{"n":{"a":5}}""");
 
         Assert.Equal(hex, Convert.ToHexString(bytes));
-        Assert.Equal("""{"n":{"a":5}}""", Decode(codec, bytes));
+        Assert.Equal("""{"n":{"a":5}}""", codec.Decode(bytes));
     }
 
     [Theory]
@@ -121,35 +98,35 @@ public sealed class SchemaCodecTests
     [InlineData("N n = 1; E e = 2;", """{"n":{"v":"x"},"e":"ONE"}""")]
     [InlineData("oneof o { string a = 1; int32 b = 2; }", """{"b":0}""")]
     [InlineData("google.protobuf.Timestamp t = 1; google.protobuf.Duration d = 2;",
-        """{"t":"2026-01-02T03:04:05.5Z","d":"1.25s"}""")]
+        """{"t":"2026-01-02T03:04:05.500Z","d":"1.250s"}""")]
     [InlineData("google.protobuf.Struct s = 1; google.protobuf.StringValue w = 2;",
         """{"s":{"a":[1,null,true,"x",{"b":2}]},"w":"x"}""")]
     public void Protobuf_data_comes_back_in_its_JSON_form(string members, string json)
     {
-        var codec = Protobuf($$"""
+        var codec = ProtobufSchema($$"""
             syntax = "proto3"; import "google/protobuf/timestamp.proto"; import "google/protobuf/duration.proto";
             import "google/protobuf/struct.proto"; import "google/protobuf/wrappers.proto";
             message M { {{members}} } message N { string v = 1; } enum E { ZERO = 0; ONE = 1; }
             """);
 
-        Assert.Equal(json, RoundTrip(codec, json));
+        Assert.Equal(json, codec.RoundTrip(json));
     }
 
     [Fact]
     public void Protobuf_is_encoded_as_its_documentation_shows_after_the_index_of_the_message()
     {
-        var codec = Protobuf("""syntax = "proto3"; message Test1 { int32 a = 1; }""");
+        var codec = ProtobufSchema("""syntax = "proto3"; message Test1 { int32 a = 1; }""");
 
-        Assert.Equal("00089601", Convert.ToHexString(codec.Encode(JsonElement.Parse("""{"a":150}"""))));
-        Assert.Equal("""{"a":150}""", Decode(codec, Convert.FromHexString("0200089601")));
+        Assert.Equal("00089601", Convert.ToHexString(codec.Encode("""{"a":150}""")));
+        Assert.Equal("""{"a":150}""", codec.Decode(Convert.FromHexString("0200089601")));
     }
 
     [Fact]
     public void Packed_numbers_and_unknown_fields_are_read()
     {
-        var codec = Protobuf("""syntax = "proto3"; message M { repeated int32 a = 4; }""");
+        var codec = ProtobufSchema("""syntax = "proto3"; message M { repeated int32 a = 4; }""");
 
-        Assert.Equal("""{"a":[3,270,86942]}""", Decode(codec, Convert.FromHexString("002206038E029EA7050A0161")));
+        Assert.Equal("""{"a":[3,270,86942]}""", codec.Decode(Convert.FromHexString("002206038E029EA7050A0161")));
     }
 
     [Theory]
@@ -158,7 +135,7 @@ public sealed class SchemaCodecTests
     [InlineData("""{"a":3000000000}""")]
     [InlineData("7")]
     public void Data_that_does_not_fit_a_Protobuf_schema_is_refused(string json) => Assert.Throws<DataMismatchException>(
-        () => Protobuf("""syntax = "proto3"; message M { int32 a = 1; }""").Encode(JsonElement.Parse(json)));
+        () => ProtobufSchema("""syntax = "proto3"; message M { int32 a = 1; }""").Encode(json));
 
     [Theory]
     [InlineData("0008")]
@@ -166,7 +143,7 @@ public sealed class SchemaCodecTests
     [InlineData("000AFF")]
     [InlineData("000B")]
     public void Bytes_that_are_not_Protobuf_are_refused(string hex) => Assert.Throws<DataMismatchException>(
-        () => Decode(Protobuf("""syntax = "proto3"; message M { int32 a = 1; }"""), Convert.FromHexString(hex)));
+        () => ProtobufSchema("""syntax = "proto3"; message M { int32 a = 1; }""").Decode(Convert.FromHexString(hex)));
 
     [Theory]
     [InlineData("""{"type":"integer","minimum":1}""", "1", "0")]
@@ -191,11 +168,11 @@ public sealed class SchemaCodecTests
     [InlineData("""{"multipleOf":0.1}""", "0.3", "0.35")]
     public void JSON_is_checked_against_its_schema(string schema, string good, string bad)
     {
-        Assert.NotEmpty(Json(schema).Encode(JsonElement.Parse(good)));
-        Assert.Throws<DataMismatchException>(() => Json(schema).Encode(JsonElement.Parse(bad)));
+        Assert.NotEmpty(JsonSchema(schema).Encode(good));
+        Assert.Throws<DataMismatchException>(() => JsonSchema(schema).Encode(bad));
     }
 
     [Fact]
     public void An_evil_pattern_does_not_hold_up_the_service() => Assert.Throws<DataMismatchException>(
-        () => Json("""{"pattern":"^(a+)+$"}""").Encode(JsonElement.Parse($"\"{new string('a', 40)}!\"")));
+        () => JsonSchema("""{"pattern":"^(a+)+$"}""").Encode($"\"{new string('a', 40)}!\""));
 }

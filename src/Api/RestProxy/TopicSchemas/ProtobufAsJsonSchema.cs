@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Platform.Serialization.Codecs;
 using Platform.Serialization.Protobuf;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
@@ -21,7 +20,7 @@ internal sealed class ProtobufAsJsonSchema(ProtoSchema schema, SchemaComponents 
     {
         var properties = new JsonObject();
         foreach (var field in type.Message!.AllFields)
-            properties[preservesNames ? field.Name : ProtobufJsonDecoder.JsonName(field)] = Field(type, field);
+            properties[preservesNames ? field.Name : ProtoJsonNames.Of(field)] = Field(type, field);
         return new JsonObject { ["type"] = "object", ["properties"] = properties };
     }
 

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Platform.Api.Http;
 using Platform.Client;
 using Platform.Serialization.Schemas;
+using Platform.Serialization.Text;
 
 namespace Platform.Api.RestProxy.V2;
 

@@ -4,6 +4,7 @@ using Platform.Dashboard.Records.Decoding;
 using Platform.Dashboard.Records.Filters;
 using Platform.Dashboard.Records.Filters.Expressions;
 using Platform.Dashboard.Records.Reading;
+using Platform.Serialization.Text;
 
 namespace Platform.Dashboard.Features.Messages;
 
@@ -89,8 +90,7 @@ public sealed record MessageQuery
     {
         "oldest" => ScanStart.Oldest,
         "offset" => ScanStart.At(long.TryParse(At, CultureInfo.InvariantCulture, out var offset) ? offset : 0),
-        "time" => ScanStart.Since(DateTimeOffset.TryParse(At, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? time.ToUnixTimeMilliseconds() : 0),
+        "time" => ScanStart.Since(TimeText.TryParseTimestamp(At, out var time) ? time.ToUnixTimeMilliseconds() : 0),
         _ => ScanStart.Newest,
     };
 

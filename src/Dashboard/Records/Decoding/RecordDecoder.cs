@@ -3,8 +3,8 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Platform.Cluster.Inspection;
 using Platform.Protocol.Records;
-using Platform.Serialization.Codecs;
 using Platform.Serialization.Registry;
+using Platform.Serialization.Values;
 
 namespace Platform.Dashboard.Records.Decoding;
 
@@ -61,7 +61,7 @@ internal sealed class RecordDecoder(SchemaCache? schemas)
         try
         {
             using (var writer = new Utf8JsonWriter(to, Json))
-                schema.Codec.Decode(bytes[headBytes..], writer);
+                schema.Codec.ToJson(bytes[headBytes..], writer, RecordStyles.Of(schema.Codec));
             return new Decoded(ContentKind.Json, to.WrittenMemory, $"{schema.Name}, schema {tag}");
         }
         // The writer refuses text that is no UTF-8.

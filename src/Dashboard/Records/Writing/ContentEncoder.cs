@@ -1,7 +1,8 @@
-using System.Buffers.Binary;
 using System.Text.Json;
+using Platform.Dashboard.Records.Decoding;
 using Platform.Serialization.Codecs;
 using Platform.Serialization.Registry;
+using Platform.Serialization.Values;
 
 namespace Platform.Dashboard.Records.Writing;
 
@@ -9,8 +10,6 @@ namespace Platform.Dashboard.Records.Writing;
 /// <param name="schemas">Where schemas come from; null without a registry.</param>
 internal sealed class ContentEncoder(SchemaCache? schemas)
 {
-    private const int HeadBytes = 1 + sizeof(int);
-
     /// <summary>The bytes; null for no text.</summary>
     /// <param name="what">Begins each message: key or value.</param>
     /// <param name="content">What was typed.</param>
@@ -28,20 +27,11 @@ internal sealed class ContentEncoder(SchemaCache? schemas)
         {
             var (id, schema) = await schemas.ChooseAsync(content.Subject, content.SchemaId, cancellation);
             using var document = JsonDocument.Parse(PlainEncoder.Encode(what, text, WriteAs.Json));
-            return WithHead(id, schema.Codec.Encode(document.RootElement));
+            return SchemaCodec.WithSchemaId(id, schema.Codec.FromJson(document.RootElement, RecordStyles.Of(schema.Codec)));
         }
         catch (Exception error) when (error is RegistryException or DataMismatchException)
         {
             throw new DraftException($"{what}: {error.Message}", error);
         }
-    }
-
-    // The form that serializers of all languages use.
-    private static byte[] WithHead(int id, byte[] data)
-    {
-        var bytes = new byte[HeadBytes + data.Length];
-        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(1), id);
-        data.CopyTo(bytes, HeadBytes);
-        return bytes;
     }
 }

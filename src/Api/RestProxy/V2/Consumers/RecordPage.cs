@@ -5,7 +5,7 @@ using Platform.Api.Http;
 using Platform.Api.Serialization;
 using Platform.Client.Consuming;
 using Platform.Protocol.Records;
-using Platform.Serialization.Codecs;
+using Platform.Serialization.Values;
 
 namespace Platform.Api.RestProxy.V2.Consumers;
 

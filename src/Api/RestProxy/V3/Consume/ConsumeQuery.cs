@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Mvc;
 using Platform.Api.Http;
 using Platform.Api.RestProxy.Reading;
 using Platform.Client.Admin;
+using Platform.Serialization.Text;
 
 namespace Platform.Api.RestProxy.V3.Consume;
 
@@ -98,8 +99,7 @@ internal sealed record ConsumeQuery(
 
     private static long Timestamp(string text) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var ms) ? ms
-            : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            : TimeText.TryParseTimestamp(text, out var time)
                 ? time.ToUnixTimeMilliseconds()
-                : throw ProblemException.Invalid($"timestamp '{text}': milliseconds since 1970 or a time such as "
-                    + "2026-01-01T00:00:00Z is expected.");
+                : throw ProblemException.Invalid($"timestamp '{text}': milliseconds since 1970 or {TimeText.TimestampFormats} is expected.");
 }

@@ -5,8 +5,8 @@ using Platform.Api.Serialization;
 using Platform.Client;
 using Platform.Client.Consuming;
 using Platform.Protocol.Records;
-using Platform.Serialization.Codecs;
 using Platform.Serialization.Schemas;
+using Platform.Serialization.Values;
 
 namespace Platform.Api.RestProxy.V3.Consume;
 

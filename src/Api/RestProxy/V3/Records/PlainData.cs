@@ -4,6 +4,7 @@ using System.Text.Unicode;
 using Platform.Api.Http;
 using Platform.Client;
 using Platform.Protocol.Compression;
+using Platform.Serialization.Text;
 
 namespace Platform.Api.RestProxy.V3.Records;
 

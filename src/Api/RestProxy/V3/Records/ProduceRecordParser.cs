@@ -2,6 +2,7 @@ using Platform.Api.Http;
 using Platform.Protocol.Compression;
 using Platform.Protocol.Records;
 using Platform.Serialization.Schemas;
+using Platform.Serialization.Text;
 
 namespace Platform.Api.RestProxy.V3.Records;
 
@@ -106,12 +107,12 @@ internal static class ProduceRecordParser
         value.TryGetNumber(out var partition) && partition >= 0 ? partition
             : throw ProblemException.Invalid($"partition_id: {value.GetRawText()} is not a partition number.");
 
-    private static long Timestamp(JsonElement value) =>
-        value.ValueKind == JsonValueKind.String && DateTimeOffset.TryParse(
-            value.GetString(), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-            ? time.ToUnixTimeMilliseconds()
-            : throw ProblemException.Invalid(
-                $"timestamp: {value.GetRawText()} is not a time such as \"2026-01-01T00:00:00Z\".");
+    private static long Timestamp(JsonElement value)
+    {
+        if (value.ValueKind == JsonValueKind.String && TimeText.TryParseTimestamp(value.GetString()!, out var time))
+            return time.ToUnixTimeMilliseconds();
+        throw ProblemException.Invalid($"timestamp: {value.GetRawText()} is not {TimeText.TimestampFormats}.");
+    }
 
     private static RecordHeader[] Headers(JsonElement value)
     {

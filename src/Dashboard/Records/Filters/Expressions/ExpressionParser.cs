@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Platform.Serialization.Text;
 
 namespace Platform.Dashboard.Records.Filters.Expressions;
 
@@ -127,7 +128,7 @@ internal sealed class ExpressionParser
     private static bool IsNumber(Literal literal) => literal.Value.CompareTo(FieldValue.Of(0)) is not null;
 
     private static FieldValue ReadTime(string text, int start) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        TimeText.TryParseTimestamp(text, out var time)
             ? FieldValue.Of(time.ToUnixTimeMilliseconds())
             : throw new InputException("expected a time such as \"2026-01-31T08:00:00Z\", or milliseconds since 1970", start);
 

@@ -4,7 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Text.Json.Serialization;
 
-namespace Platform.Api.Http;
+namespace Platform.Serialization.Text;
 
 /// <summary>
 /// Base64 in every form in which tools write it: with the letters of plain base64 or those for addresses, with padding or without,
@@ -22,6 +22,8 @@ internal static class Base64Text
         // Escaped line breaks, and slashes that some write as \/.
         return TryDecode(raw.Contains((byte)'\\') ? System.Text.Encoding.UTF8.GetBytes(data.GetString()!) : raw, out bytes);
     }
+
+    public static bool TryDecode(string text, [NotNullWhen(true)] out byte[]? bytes) => TryDecode(System.Text.Encoding.UTF8.GetBytes(text), out bytes);
 
     private static bool TryDecode(ReadOnlySpan<byte> text, [NotNullWhen(true)] out byte[]? bytes)
     {
