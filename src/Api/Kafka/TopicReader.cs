@@ -15,10 +15,11 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PollTime = TimeSpan.FromSeconds(1);
 
-    private readonly AppliedOffset _applied = new();
+    private readonly AppliedOffset _applied = new(options.Time);
     private readonly Lock _applying = new();
     private volatile TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile int _reading;
+    private string? _lastFailure;
 
     protected ApiOptions Options => options;
 
@@ -99,73 +100,47 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
         return offsets[Partition].Offset;
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        string? told = null;
-        while (!stoppingToken.IsCancellationRequested)
-        {
-            try
-            {
-                await StateTopic.EnsureAsync(gateway.Admin, topic, TopicSettings, stoppingToken);
-                OnOpened(await EndAsync(stoppingToken));
-                told = null;
-                await ReadAsync(stoppingToken);
-            }
-            catch (KafkaException error)
-            {
-                // The same error can come back several times a second until somebody fixes it.
-                if (told != error.Message)
-                    logger.SchemasTopicUnavailable(error, topic);
-                told = error.Message;
-                await Task.Delay(RetryPause, options.Time, stoppingToken);
-            }
-            catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception error)
-            {
-                // Nobody observes this task: whoever waits for the topic would wait forever.
-                logger.ReaderFailed(error, topic);
-                await Task.Delay(RetryPause, options.Time, stoppingToken);
-            }
-        }
+        var reader = new StateTopicReader(topic, () => ConsumerOptions.From(options.Client) with { ClientId = "platform-api-schemas" }, options.Time);
+        return reader.RunAsync(stopping => ReadAsync(reader, stopping), Report, RetryPause, stoppingToken);
     }
 
-    // Returns when the topic must be read anew.
-    private async Task ReadAsync(CancellationToken stopping)
+    private void Report(Exception error)
     {
+        if (error is not KafkaException)
+            logger.ReaderFailed(error, topic);
+        else if (_lastFailure != error.Message) // The same error recurs several times a second until its cause is fixed.
+            logger.SchemasTopicUnavailable(error, topic);
+        _lastFailure = error.Message;
+    }
+
+    // Returns when the topic must be read again from its start.
+    private async Task ReadAsync(StateTopicReader reader, CancellationToken stopping)
+    {
+        await StateTopic.EnsureAsync(gateway.Admin, topic, TopicSettings, stopping);
         var (reading, next) = Position();
         var end = await EndAsync(stopping);
+        OnOpened(end);
+        _lastFailure = null;
         if (end < next)
         {
             StartOver();
             return;
         }
-        await using var consumer = new KafkaConsumer(ConsumerOptions.From(options.Client) with
+        // The topic may have been recreated, and the old connections would still know its old id.
+        await reader.DisposeAsync();
+        reader.Follow(Partition.Partition, next);
+        for (var lowEnds = 0; Advance(reading, next, end); next = reader.Position(Partition.Partition))
         {
-            ClientId = "platform-api-schemas",
-            AutoOffsetReset = AutoOffsetReset.Earliest,
-            AllowAutoCreateTopics = false,
-        });
-        consumer.Assign([Partition]);
-        // A reader that starts again goes on where the last one stopped: nothing is applied twice.
-        consumer.Seek(Partition, next);
-        for (var lowEnds = 0; Advance(reading, next, end);)
-        {
-            var records = await consumer.PollAsync(PollTime, stopping);
-            // A consumer whose offset is gone begins at the first one. One that finds nothing may follow a topic that is gone; once
-            // alone, a broker that leads no longer may have said so.
-            lowEnds = records.Count == 0 && await EndAsync(stopping) < next ? lowEnds + 1 : 0;
-            if (lowEnds > 1 || (records.Count > 0 && records[0].Offset < next))
+            var outcome = await reader.PollAsync(record => Apply(reading, record), PollTime, stopping);
+            // A deleted topic also yields no records. One low end offset is no proof, because a former leader may have sent it.
+            lowEnds = outcome == StatePoll.Idle && await EndAsync(stopping) < next ? lowEnds + 1 : 0;
+            if (lowEnds > 1 || outcome == StatePoll.Rewound)
             {
                 StartOver();
                 return;
             }
-            foreach (var record in records)
-                Apply(reading, record);
-            // Compaction leaves holes; the position passes them where there is no record to apply.
-            next = consumer.Position(Partition) ?? next;
         }
     }
 

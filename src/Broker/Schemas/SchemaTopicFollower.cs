@@ -15,11 +15,10 @@ internal sealed class SchemaTopicFollower(
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopped = new();
-    private readonly List<(long EndOffset, TaskCompletionSource Reached)> _waiting = [];
+    private readonly AppliedOffset _applied = new(time);
     private readonly TopicPartition _partition = new(topic, 0);
     private AdminClient? _admin;
     private Task? _loop;
-    private long _position;
 
     /// <summary>Name of the topic.</summary>
     public string Topic => topic;
@@ -47,14 +46,7 @@ internal sealed class SchemaTopicFollower(
         if (end.Error == ErrorCode.UnknownTopicOrPartition)
             return;
         KafkaException.ThrowIfError(end.Error, $"reading {topic}");
-        var reached = Client.Background.NewCompletion(time);
-        lock (_lock)
-        {
-            if (_position >= end.Offset)
-                return;
-            _waiting.Add((end.Offset, reached));
-        }
-        await reached.Task.WaitAsync(cancellation);
+        await _applied.WhenAsync(end.Offset - 1).WaitAsync(cancellation);
     }
 
     /// <inheritdoc/>
@@ -73,47 +65,20 @@ internal sealed class SchemaTopicFollower(
             return _admin ??= new AdminClient(options());
     }
 
-    private async Task ReadAsync()
+    private Task ReadAsync()
     {
-        while (!_stopped.IsCancellationRequested)
-        {
-            try
-            {
-                await using var consumer = new KafkaConsumer(options());
-                consumer.Assign([_partition]);
-                consumer.SeekToBeginning([_partition]);
-                await ReadAsync(consumer);
-            }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
-            catch (KafkaException error)
-            {
-                logger.SchemaTopicUnreadable(error, topic);
-                await Task.Delay(RetryBackoff, time, _stopped.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
+        var reader = new StateTopicReader(topic, options, time);
+        reader.Follow(_partition.Partition);
+        return reader.RunAsync(stopping => PollAsync(reader, stopping), error => logger.SchemaTopicUnreadable(error, topic), RetryBackoff, _stopped.Token);
     }
 
-    private async Task ReadAsync(KafkaConsumer consumer)
+    private async Task PollAsync(StateTopicReader reader, CancellationToken stopping)
     {
-        while (true)
-        {
-            foreach (var record in await consumer.PollAsync(PollTime, _stopped.Token))
-                schemas.Apply(record.Key is { } key ? key.Span : default, record.Value is { } value ? value.Span : default);
-            OnRead(consumer.Position(_partition) ?? 0);
-        }
+        if (await reader.PollAsync(Apply, PollTime, stopping) == StatePoll.Rewound)
+            _applied.StartOver();
+        _applied.Advance(reader.Position(_partition.Partition));
     }
 
-    private void OnRead(long position)
-    {
-        lock (_lock)
-        {
-            _position = position;
-            foreach (var (_, reached) in _waiting.Where(waiting => waiting.EndOffset <= position))
-                reached.TrySetResult();
-            _waiting.RemoveAll(waiting => waiting.EndOffset <= position);
-        }
-    }
+    private void Apply(ConsumeResult record) =>
+        schemas.Apply(record.Key is { } key ? key.Span : default, record.Value is { } value ? value.Span : default);
 }

@@ -21,12 +21,12 @@ internal sealed class RemoteLogMetadataReader : IAsyncDisposable
     private readonly SemaphoreSlim _wakeUp = new(0);
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _running;
-    private KafkaConsumer? _consumer;
-    private AdminClient? _admin;
+    private readonly StateTopicReader _reader;
 
     public RemoteLogMetadataReader(RemoteLogMetadataOptions options)
     {
         _options = options;
+        _reader = new StateTopicReader(RemoteLogMetadataManager.Topic, options.Consumer, options.Time);
         _running = RunAsync();
     }
 
@@ -63,7 +63,6 @@ internal sealed class RemoteLogMetadataReader : IAsyncDisposable
     {
         await _stopping.CancelAsync();
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await CloseAsync();
         _stopping.Dispose();
         _wakeUp.Dispose();
     }
@@ -71,45 +70,7 @@ internal sealed class RemoteLogMetadataReader : IAsyncDisposable
     private async Task RunAsync()
     {
         await Task.Yield();
-        while (!_stopping.IsCancellationRequested)
-        {
-            try
-            {
-                await StepAsync(_stopping.Token);
-            }
-            catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception error)
-            {
-                _options.Logger.MetadataNotRead(error.Message);
-                await StartOverAsync();
-                await Task.Delay(RetryBackoff, _options.Time, _stopping.Token)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-    }
-
-    // With new connections and from the begin; what was taken is skipped.
-    private async Task StartOverAsync()
-    {
-        lock (_lock)
-        {
-            _new.Clear();
-            _new.AddRange(_known.Values);
-            _assigned.Clear();
-        }
-        await CloseAsync();
-    }
-
-    private async Task CloseAsync()
-    {
-        if (_consumer is not null)
-            await _consumer.DisposeAsync();
-        if (_admin is not null)
-            await _admin.DisposeAsync();
-        (_consumer, _admin) = (null, null);
+        await _reader.RunAsync(StepAsync, error => _options.Logger.MetadataNotRead(error.Message), RetryBackoff, _stopping.Token);
     }
 
     private async Task StepAsync(CancellationToken cancellation)
@@ -120,11 +81,12 @@ internal sealed class RemoteLogMetadataReader : IAsyncDisposable
             await _wakeUp.WaitAsync(cancellation);
             return;
         }
-        foreach (var record in await _consumer!.PollAsync(PollTimeout, cancellation))
-            Take(record);
+        await _reader.PollAsync(Take, PollTimeout, cancellation);
         foreach (var (number, partitions) in _assigned)
-            if (_consumer.Position(new TopicPartition(RemoteLogMetadataManager.Topic, number)) is { } position)
-                partitions.ForEach(partition => partition.Advance(position));
+        {
+            var position = _reader.Position(number);
+            partitions.ForEach(partition => partition.Advance(position));
+        }
     }
 
     private void Take(ConsumeResult record)
@@ -160,29 +122,30 @@ internal sealed class RemoteLogMetadataReader : IAsyncDisposable
             numbers[partition] = await _options.PartitionForAsync(partition.Id, cancellation);
         var affected = numbers.Values.Distinct().Select(
             number => new TopicPartition(RemoteLogMetadataManager.Topic, number)).ToList();
-        _admin ??= new AdminClient(_options.Admin());
-        var ends = await _admin.ListOffsetsAsync(affected, OffsetSpec.Latest, cancellation);
+        await using var admin = new AdminClient(_options.Admin());
+        var ends = await admin.ListOffsetsAsync(affected, OffsetSpec.Latest, cancellation);
         foreach (var (partition, end) in ends)
             KafkaException.ThrowIfError(end.Error, $"asking for the end of {partition}");
-        Assign(numbers, affected);
+        Assign(numbers);
         foreach (var (partition, number) in numbers)
             partition.BeginsAt(ends[new TopicPartition(RemoteLogMetadataManager.Topic, number)].Offset);
         lock (_lock)
             _new.RemoveAll(numbers.ContainsKey);
     }
 
-    private void Assign(Dictionary<RemotePartitionMetadata, int> numbers, List<TopicPartition> affected)
+    private void Assign(Dictionary<RemotePartitionMetadata, int> numbers)
     {
         foreach (var empty in _assigned.Where(entry => entry.Value.Count == 0).Select(entry => entry.Key).ToList())
+        {
             _assigned.Remove(empty);
+            _reader.Unfollow(empty);
+        }
         foreach (var (partition, number) in numbers)
         {
             if (!_assigned.TryGetValue(number, out var partitions))
                 _assigned[number] = partitions = [];
             partitions.Add(partition);
+            _reader.Follow(number);
         }
-        _consumer ??= new KafkaConsumer(_options.Consumer());
-        _consumer.Assign(_assigned.Keys.Select(number => new TopicPartition(RemoteLogMetadataManager.Topic, number)));
-        _consumer.SeekToBeginning(affected);
     }
 }

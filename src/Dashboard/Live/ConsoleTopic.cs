@@ -88,12 +88,16 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
 
     private async Task FollowAsync(string topic, CancellationToken stopping)
     {
-        await using var consumer = new KafkaConsumer(ConsumerOptions.From(options.Client) with { AutoOffsetReset = AutoOffsetReset.Earliest });
-        consumer.Assign([new TopicPartition(topic, 0)]);
+        await using var reader = new StateTopicReader(topic, () => ConsumerOptions.From(options.Client), options.TimeProvider);
+        reader.Follow(partition: 0);
         while (!stopping.IsCancellationRequested)
-            foreach (var record in await consumer.PollAsync(Poll, stopping))
-                if (record.Key is { } key)
-                    Take(Encoding.UTF8.GetString(key.Span), record.Value?.ToArray());
+            await reader.PollAsync(Take, Poll, stopping);
+    }
+
+    private void Take(ConsumeResult record)
+    {
+        if (record.Key is { } key)
+            Take(Encoding.UTF8.GetString(key.Span), record.Value?.ToArray());
     }
 
     private void Take(string key, byte[]? value)

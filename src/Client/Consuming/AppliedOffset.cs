@@ -1,7 +1,7 @@
-namespace Platform.Api.Kafka;
+namespace Platform.Client.Consuming;
 
 /// <summary>The next offset to apply, and who waits for later ones.</summary>
-internal sealed class AppliedOffset
+internal sealed class AppliedOffset(TimeProvider time)
 {
     private readonly Lock _lock = new();
     private readonly List<(long Offset, TaskCompletionSource Done)> _waiting = [];
@@ -49,7 +49,7 @@ internal sealed class AppliedOffset
         {
             if (offset < _next)
                 return Task.CompletedTask;
-            var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var done = Background.NewCompletion(time);
             _waiting.Add((offset, done));
             return done.Task;
         }
