@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 source bench/shared/broker.sh seconds=5 markdown= data-dir= \
-    runs="single stream batch v2 lookups known compatibility gigabyte events load" -- "$@"
+    runs="single stream batch v2 avro lookups known compatibility gigabyte events load" -- "$@"
 # PUBLISHED names a folder with a platform that was built before.
 published=${PUBLISHED:-$published}
 [ -n "${PUBLISHED:-}" ] || { publish_broker; dotnet build bench/http -c Release -v q --nologo; }

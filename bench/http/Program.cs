@@ -4,7 +4,7 @@ using Platform.Bench.Http;
 if (args.Length < 5)
 {
     Console.Error.WriteLine("usage: http REST-HOST:PORT REGISTRY-HOST:PORT PID SECONDS RUN..., where RUN is one of single, batch, "
-        + "stream, gigabyte, v2, events, lookups, known, compatibility");
+        + "stream, gigabyte, v2, avro, events, lookups, known, compatibility");
     return 2;
 }
 using var setting = new Setting(args[0], args[1], int.Parse(args[2]), double.Parse(args[3]));
@@ -17,6 +17,7 @@ foreach (var run in args[4..])
         "stream" => ProduceRuns.StreamAsync(setting),
         "gigabyte" => ProduceRuns.GigabyteAsync(setting),
         "v2" => ConsumeRuns.V2Async(setting),
+        "avro" => AvroRuns.RunAsync(setting),
         "events" => ConsumeRuns.EventsAsync(setting),
         "lookups" => RegistryRuns.LookUpsAsync(setting),
         "known" => RegistryRuns.KnownAsync(setting),

@@ -119,8 +119,12 @@ internal sealed class JsonSchemaLoader
                 continue;
             if (branches.ValueKind != JsonValueKind.Array || branches.GetArrayLength() == 0)
                 throw JsonKeywords.Fail(path, keyword, "an array of at least one schema", branches);
-            parts.Add(new CombinedNode(criterion, [.. branches.EnumerateArray().Select(
-                (branch, i) => Read(place with { Element = branch }, $"{path}/{keyword}/{Text(i)}"))]));
+            var distinct = branches.EnumerateArray().Index();
+            // Repeating a branch of allOf or anyOf changes nothing. In oneOf it excludes the values of that branch.
+            if (criterion != CombinedCriterion.OneOf)
+                distinct = distinct.DistinctBy(branch => Canonical(branch.Item));
+            parts.Add(new CombinedNode(criterion, [.. distinct.Select(
+                branch => Read(place with { Element = branch.Item }, $"{path}/{keyword}/{Text(branch.Index)}"))]));
         }
         if (place.Element.TryGetProperty("not", out var inner))
             parts.Add(new NotNode(Read(place with { Element = inner }, $"{path}/not")));

@@ -94,6 +94,8 @@ internal static class JsonScalarReader
             return null;
         if (value.Kind == ValueKind.Integer && type.IsCounted)
             value = TimeFromNumber(type, integer);
+        else if (type.Kind is >= DataKind.Date and <= DataKind.Duration)
+            return Mismatch(type, json);
         return ScalarConversion.TryConvert(type, ref value);
     }
 

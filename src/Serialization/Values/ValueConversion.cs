@@ -17,6 +17,8 @@ internal static class ValueConversion
                 throw UnknownField(type, key.ToString());
             fields[index] = item;
         }
+        if (value.Kind == ValueKind.Struct)
+            CopyDefaults(value.AsStruct(), type, fields);
         return fields.Build();
     }
 
@@ -56,6 +58,16 @@ internal static class ValueConversion
 
     public static DataMismatchException OneofConflict(Field first, Field second) =>
         new($"'{first.Name}' and '{second.Name}' belong to the oneof '{first.Oneof}', so only one of them may be set") { Path = "/" + second.Name };
+
+    // A Protobuf field that is not on the wire is zero, whatever default the other schema has.
+    private static void CopyDefaults(StructValue source, DataType type, StructBuilder target)
+    {
+        foreach (var (position, field) in source.Type.FieldArray.Index())
+        {
+            if (field.Default.Kind != ValueKind.Absent && !source.IsSet(position) && type.IndexOf(field.Name) is var index and >= 0)
+                target[index] = field.Default;
+        }
+    }
 
     private static bool IsOfKind(DataType type, Value value) => value.Kind switch
     {

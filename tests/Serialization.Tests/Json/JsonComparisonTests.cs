@@ -19,6 +19,8 @@ public sealed class JsonComparisonTests
     [InlineData("""{"type":"number"}""", """{"type":"integer"}""", "TYPE_NARROWED #/ no")]
     [InlineData("""{"type":"string"}""", """{"type":"number"}""", "TYPE_CHANGED #/ no")]
     [InlineData("""{"type":"string"}""", "true", null)]
+    [InlineData("""{"allOf":[{"type":"number"}]}""", """{"allOf":[{"type":"number"},{"type":"number"}]}""", null)]
+    [InlineData("""{"type":"number","minimum":1}""", """{"anyOf":[{"type":"number","minimum":1},{"minimum":1.0,"type":"number"}]}""", null)]
     [InlineData("false", """{"type":"string"}""", null)]
     [InlineData("""{"type":"string"}""", """{"type":"string","title":"t"}""", "TITLE_CHANGED #/title ok")]
     [InlineData("""{"maxLength":3}""", """{"maxLength":4}""", "MAX_LENGTH_INCREASED #/maxLength ok")]
