@@ -85,6 +85,7 @@ internal static class ApiDocumentation
     private static void Describe(
         OpenApiOptions openApi, Surface? surface, string title, OpenApiSpecVersion version)
     {
+        openApi.AddSchemaTransformer(SchemaTypeDescriptions.AddAsync);
         openApi.OpenApiVersion = version;
         openApi.ShouldInclude = endpoint => surface is null || SurfaceOf(endpoint) == surface;
         openApi.AddDocumentTransformer((document, context, cancellation) =>

@@ -14,7 +14,10 @@ public sealed class SchemaFileTests
     };
 
     public static IEnumerable<object[]> Variants() =>
-        from type in Files.Keys from lineEnding in (string[])["\n", "\r\n", "\r"] from mark in (bool[])[false, true] select new object[] { type, lineEnding, mark };
+        from type in Files.Keys
+        from lineEnding in (string[])["\n", "\r\n", "\r"]
+        from mark in (bool[])[false, true]
+        select new object[] { type, lineEnding, mark };
 
     [Theory]
     [MemberData(nameof(Variants))]
@@ -30,5 +33,6 @@ public sealed class SchemaFileTests
     [InlineData("""{"type":"record","name":"R","aliases":[1],"fields":[]}""", "aliases")]
     [InlineData("""{"type":"enum","name":"E","symbols":["A",1,"B"]}""", "symbols")]
     public void A_list_that_would_be_dropped_is_rejected(string schema, string member) => Assert.Contains(
-        $"\"{member}\" must be an array of strings", Assert.ThrowsAny<SchemaParseException>(() => SchemaCodec.Parse("AVRO", schema)).Message, StringComparison.Ordinal);
+        $"\"{member}\" must be an array of strings",
+        Assert.ThrowsAny<SchemaParseException>(() => SchemaCodec.Parse("AVRO", schema)).Message, StringComparison.Ordinal);
 }

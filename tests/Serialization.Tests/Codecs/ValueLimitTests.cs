@@ -35,7 +35,8 @@ public sealed class ValueLimitTests
         for (var level = 1; level <= 40; level++)
         {
             schema = $$$"""
-                {"type":"record","name":"R{{{level}}}","fields":[{"name":"a","type":{{{schema}}},"default":{}},{"name":"b","type":"R{{{level - 1}}}","default":{}}]}
+                {"type":"record","name":"R{{{level}}}","fields":[{"name":"a","type":{{{schema}}},"default":{}},
+                  {"name":"b","type":"R{{{level - 1}}}","default":{}}]}
                 """;
         }
 

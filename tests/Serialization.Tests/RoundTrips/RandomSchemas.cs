@@ -55,9 +55,15 @@ internal sealed class RandomSchemas(Random random)
     private string AvroField(string record, int depth) => random.Next(10) switch
     {
         0 => $"""["null","{record}"]""",
-        < 4 => $"[{string.Join(',', Enumerable.Range(0, random.Next(1, 5)).Select(_ => AvroType(depth + 1)).DistinctBy(type => type.Branch).Select(type => type.Text))}]",
+        < 4 => AvroUnion(depth),
         _ => AvroType(depth + 1).Text,
     };
+
+    private string AvroUnion(int depth)
+    {
+        var branches = Enumerable.Range(0, random.Next(1, 5)).Select(_ => AvroType(depth + 1)).DistinctBy(type => type.Branch);
+        return $"[{string.Join(',', branches.Select(type => type.Text))}]";
+    }
 
     /// <summary>Returns a type other than a union, with a name that a union may contain only once.</summary>
     private (string Branch, string Text) AvroType(int depth)

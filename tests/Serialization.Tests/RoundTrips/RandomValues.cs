@@ -11,7 +11,8 @@ internal sealed class RandomValues(Random random)
     /// <summary>Strings that could be taken for another branch of a union, and some that need escaping.</summary>
     private static readonly string[] Strings = ["", "a", "A", "100", "1.5", "NaN", "null", "string", "map", "2026-01-31", "AQI=", "é\"\\\n\0", "日本語 😀"];
 
-    private static readonly double[] Doubles = [0, 1, -1.5, 0.1, 1e-300, 16_777_217, double.MaxValue, double.Epsilon, double.NaN, double.NegativeInfinity];
+    private static readonly double[] Doubles =
+        [0, 1, -1.5, 0.1, 1e-300, 16_777_217, double.MaxValue, double.Epsilon, double.NaN, double.NegativeInfinity];
 
     public Value Next(DataType type, int depth = 0) => type.Kind switch
     {
