@@ -6,6 +6,4 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # The configuration that test.sh builds: without the built generator no message class is found.
 export Configuration=Release Analyze=true
 dotnet build Platform.sln --nologo -v q
-# The build has run the analyzers of the third subcommand, `dotnet format analyzers`, with warnings as errors.
-dotnet format whitespace --folder --verify-no-changes --include src/ tests/ bench/
-exec dotnet format style Platform.sln --verify-no-changes --no-restore
+exec dotnet format Platform.sln --verify-no-changes --no-restore
