@@ -1,3 +1,5 @@
+using Platform.Serialization.Mapping;
+
 namespace Platform.Api.Http;
 
 /// <summary>
@@ -10,8 +12,7 @@ internal static class InvalidText
 
     /// <summary>True when an exception says that text could not be taken out of JSON, or be written into it.</summary>
     public static bool IsIn(Exception error) =>
-        (error is InvalidOperationException && error.Source?.StartsWith("System.Text.Json", StringComparison.Ordinal) == true
-            && error.Message.Contains("UTF-16", StringComparison.Ordinal))
+        (error is InvalidOperationException invalid && JsonMapping.IsInvalidText(invalid))
         || (error.InnerException is { } inner && IsIn(inner));
 
     /// <summary>The answer to it.</summary>

@@ -129,12 +129,12 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
             return;
         }
         // The topic may have been recreated, and the old connections would still know its old id.
-        await reader.DisposeAsync();
+        await reader.DisconnectAsync();
         reader.Follow(Partition.Partition, next);
         for (var lowEnds = 0; Advance(reading, next, end); next = reader.Position(Partition.Partition))
         {
             var outcome = await reader.PollAsync(record => Apply(reading, record), PollTime, stopping);
-            // A deleted topic also yields no records. One low end offset is no proof, because a former leader may have sent it.
+            // A deleted topic also yields no records. One low end offset is not conclusive, because a former leader may have sent it.
             lowEnds = outcome == StatePoll.Idle && await EndAsync(stopping) < next ? lowEnds + 1 : 0;
             if (lowEnds > 1 || outcome == StatePoll.Rewound)
             {

@@ -63,11 +63,11 @@ internal sealed class StateTopicReader(string topic, Func<ConsumerOptions> optio
             {
                 // No caller observes this task, so an exception that ended it would leave the state stale forever.
                 onFailure(error);
-                await DisposeAsync();
+                await DisconnectAsync();
                 await Background.WhenEnded(Task.Delay(backoff, time, stopping));
             }
         }
-        await DisposeAsync();
+        await DisconnectAsync();
     }
 
     /// <summary>Waits for records and passes each to <paramref name="apply"/>.</summary>
@@ -97,8 +97,10 @@ internal sealed class StateTopicReader(string topic, Func<ConsumerOptions> optio
         return records.Count == 0 ? StatePoll.Idle : StatePoll.Applied;
     }
 
+    public ValueTask DisposeAsync() => DisconnectAsync();
+
     /// <summary>Closes the connections. The next poll opens new ones.</summary>
-    public async ValueTask DisposeAsync()
+    public async ValueTask DisconnectAsync()
     {
         var consumer = _consumer;
         _consumer = null;

@@ -96,7 +96,7 @@ internal ref struct ProtobufReader
             _items[index] = items = [];
         if (field.Item.Encoding == ProtoEncoding.Message)
         {
-            // The entry of a map is no level of nesting.
+            // A map entry does not count as a level of nesting.
             var isMap = _message.RawType.FieldArray[index].Type.Kind == DataKind.Map;
             items.Add(ReadMessage(field.Item, ReadMessageBytes(field, wireType), isMap ? _depth : _depth + 1));
         }

@@ -5,6 +5,8 @@ namespace Platform.Serialization.Json;
 /// <summary>Objects: whether a property may come or go depends on what the other side allows in its place.</summary>
 internal sealed partial class JsonComparison
 {
+    private readonly Dictionary<string, Regex> _patterns = new(StringComparer.Ordinal);
+
     private void Objects(ObjectNode original, ObjectNode update)
     {
         Limit("MAX_PROPERTIES", "maxProperties", original.MaxProperties, update.MaxProperties);
@@ -100,7 +102,7 @@ internal sealed partial class JsonComparison
     private static bool AllowsAll(JsonSchemaNode? rest) => rest is null || Unwrap(rest) is EmptyNode;
 
     /// <summary>The schema that a property without one of its own falls under, or null when it is forbidden.</summary>
-    private static JsonSchemaNode? Covering(string name, ObjectNode node)
+    private JsonSchemaNode? Covering(string name, ObjectNode node)
     {
         foreach (var (pattern, schema) in node.Patterns)
         {
@@ -113,11 +115,13 @@ internal sealed partial class JsonComparison
             : node.Unevaluated is null ? new EmptyNode() : null;
     }
 
-    private static bool Matches(string pattern, string name)
+    private bool Matches(string pattern, string name)
     {
+        if (!_patterns.TryGetValue(pattern, out var regex))
+            _patterns[pattern] = regex = EcmaPattern.Compile(pattern);
         try
         {
-            return EcmaPattern.Compile(pattern).IsMatch(name);
+            return regex.IsMatch(name);
         }
         catch (RegexMatchTimeoutException)
         {

@@ -30,5 +30,5 @@ public static class JsonMapping
 
     /// <summary>JSON may contain an escape such as \ud800. System.Text.Json parses it, and throws when the string is accessed.</summary>
     internal static bool IsInvalidText(InvalidOperationException error) =>
-        error.Source?.StartsWith("System.Text.Json", StringComparison.Ordinal) == true;
+        error.Source?.StartsWith("System.Text.Json", StringComparison.Ordinal) == true && error.Message.Contains("UTF-16", StringComparison.Ordinal);
 }

@@ -6,7 +6,7 @@ internal static class ValueLimits
     /// <summary>Levels of nested structs, arrays and maps. A recursive schema has no limit of its own.</summary>
     public const int MaxDepth = 128;
 
-    /// <summary>Values that any record may expand to. Avro's null and empty record take no bytes, so the size alone is no limit.</summary>
+    /// <summary>Values that any record may expand to. Avro's null and empty record take no bytes, so size alone does not bound them.</summary>
     public const long BaseValues = 1_000_000;
 
     /// <summary>Further values allowed for each byte of the record.</summary>
