@@ -7,5 +7,8 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 export Configuration=Release Analyze=true
 dotnet build Platform.sln --nologo -v q
 # The build has run the analyzers, with warnings as errors, so the third pass of `dotnet format` would only repeat them.
-dotnet format whitespace Platform.sln --verify-no-changes --no-restore
+# Each of the other two uses one core, so they run side by side.
+dotnet format whitespace Platform.sln --verify-no-changes --no-restore &
+whitespace=$!
 dotnet format style Platform.sln --verify-no-changes --no-restore
+wait "$whitespace"

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Installs the client tools that the tests use, builds everything and runs the tests.
-#   ./test.sh          every part of the product, end to end, without the tests that have the trait Suite=Slow
-#   ./test.sh --all    also the slow tests, the installation tests, and the portable I/O code that Windows and macOS use
+#   ./test.sh          every part of the product, end to end
+#   ./test.sh --all    also the tests with the trait Suite=Slow, the installation tests, and the portable I/O code that Windows and macOS use
+#   ./test.sh --long   only the campaigns with the trait Suite=Long, which take minutes each; run them before a release
 # Set KAFKA_HOME to an Apache Kafka 4.x directory to include the tests that need its Java clients and tools.
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
@@ -15,10 +16,12 @@ export DOTNET_TC_CallCountThreshold=3E8
 
 fail() { echo "$1" >&2; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 
-case "$*" in
-  "") filter='Suite!=Slow' ;;
-  --all) filter='' ;;
-  *) fail "usage: ./test.sh [--all]" ;;
+mode=$*
+case $mode in
+  "") filter='Suite!=Slow&Suite!=Long' ;;
+  --all) filter='Suite!=Long' ;;
+  --long) filter='Suite=Long' hang_timeout=40m ;;
+  *) fail "usage: ./test.sh [--all | --long]" ;;
 esac
 
 # Debian packages: foreign Kafka clients, a browser, promtool, docker-compose, object storage and a KDC, to check against the
@@ -41,7 +44,7 @@ fi
 
 install_node_clients() {
   local clients=(node encryption)
-  [ -n "$filter" ] || clients+=(generated)
+  [ "$mode" != --all ] || clients+=(generated)
   for client in "${clients[@]}"; do
     (cd "tests/Compatibility/clients/$client" && npm ci --no-audit --no-fund --loglevel=error) || return
   done
@@ -66,7 +69,7 @@ run() {
   flock "$results" cat "$output"
 }
 export -f run
-export results filter
+export results filter hang_timeout
 
 run_portable() {
   local portable=(--environment PLATFORM_PORTABLE_IO=1)
@@ -76,14 +79,14 @@ run_portable() {
   run PortableClients tests/Compatibility 'FullyQualifiedName~KcatTests|FullyQualifiedName~RestartTests|FullyQualifiedName~DevCommandTests' "${portable[@]}"
 }
 
-# The installation tests build the product twice. They do so at the lowest priority, in the CPU time that the other tests leave idle.
+# The installation tests build the product. They do so at the lowest priority, in the CPU time that the other tests leave idle.
 install=tests/Install/Install.csproj
-[ -n "$filter" ] || hang_timeout=40m run Install "$install" '' &
+[ -z "$mode" ] || hang_timeout=40m run Install "$install" "$filter" &
 # Two projects at a time, because the longest mostly wait for brokers and browsers. Those start first.
 longest=(tests/Compatibility/*.csproj tests/Dashboard.Tests/*.csproj tests/Broker.Tests/*.csproj)
 { printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | grep -vxFf <(printf '%s\n' "${longest[@]}" "$install"); } \
   | xargs -P 2 -I '{}' bash -c 'run "$(basename {})" {} "$filter"'
-[ -n "$filter" ] || run_portable
+[ "$mode" != --all ] || run_portable
 wait
 failed_projects=$(find "$results" -name '*.failed' | wc -l)
 

@@ -20,14 +20,19 @@ public sealed class BrokenDiskTests : IDisposable
     [Theory]
     [InlineData("append", "write .log")]
     [InlineData("flush", "flush .log")]
+    [InlineData("EACCES at a segment roll", "open .log 13")]
+    public Task A_failed_write_takes_only_its_log_directory_offline(string when, string rule) => AssertOnlyOneDirectoryFailsAsync(when, rule);
+
+    [Theory, Trait("Suite", "Long")]
     [InlineData("index of a full segment", "write .index")]
     [InlineData("producer snapshot of a new segment", "write .snapshot")]
     [InlineData("checkpoint", "rename replication-offset-checkpoint")]
     [InlineData("compaction", "write .cleaned")]
-    [InlineData("EACCES at a segment roll", "open .log 13")]
     [InlineData("EROFS at a checkpoint", "open replication-offset-checkpoint 30")]
     [InlineData("EPERM at a compaction swap", "rename .cleaned 1")]
-    public async Task A_log_directory_that_answers_EIO_is_offline_and_the_other_serves(string when, string rule)
+    public Task A_failure_on_any_other_file_does_the_same(string when, string rule) => AssertOnlyOneDirectoryFailsAsync(when, rule);
+
+    private async Task AssertOnlyOneDirectoryFailsAsync(string when, string rule)
     {
         await using var broker = await StartAsync();
         await CreateAsync(broker, "lost", "flush.messages=100");

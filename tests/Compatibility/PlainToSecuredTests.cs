@@ -4,7 +4,7 @@ using Platform.Testing;
 namespace Platform.Compatibility;
 
 /// <summary>docs/security.md, "Secure a running cluster": every step on three nodes, one node after another, while clients write.</summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Long")]
 public sealed class PlainToSecuredTests : IAsyncLifetime
 {
     private const int Plain = 0, Client = 3, Internal = 6, Controller = 9, ControllerTls = 12;

@@ -70,6 +70,7 @@ public sealed class TransactionRestartTests
     private const string Topic = "whole";
 
     [Fact]
+    [Trait("Suite", "Long")]
     public async Task After_kill_9_in_the_middle_of_transactions_only_whole_ones_are_seen()
     {
         await using var platform = await PlatformProcess.StartAsync();

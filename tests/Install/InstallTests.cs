@@ -22,6 +22,7 @@ public sealed class InstallTests : IDisposable
     }
 
     [Fact]
+    [Trait("Suite", "Long")]
     public async Task The_script_builds_what_git_has_and_upgrades_it_by_a_package()
     {
         var prefix = Path.Combine(_folder, "with blank");
