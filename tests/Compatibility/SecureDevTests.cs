@@ -5,6 +5,7 @@ using System.Text;
 namespace Platform.Compatibility;
 
 /// <summary>`platform dev --secure`: one command, and nobody gets in who does not belong.</summary>
+[Trait("Suite", "Slow")]
 public sealed class SecureDevTests
 {
     [Fact]
