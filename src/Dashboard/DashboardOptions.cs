@@ -72,6 +72,12 @@ public sealed record DashboardOptions
     /// <summary>The path of the cluster's overview page. All of its other pages are below it.</summary>
     internal string BasePath => PathPrefix + ClusterPath.Of(ClusterName);
 
+    /// <summary>Starts the demo that the overview of an empty cluster offers; null to offer none.</summary>
+    public Func<CancellationToken, Task>? StartDemo { get; init; }
+
+    /// <summary>Returns the Markdown of a page of the manual by its name, or null for an unknown page.</summary>
+    public Func<string, string?>? Manual { get; init; }
+
     /// <summary>What becomes an alert.</summary>
     public AlertLimits Alerts { get; init; } = new();
 

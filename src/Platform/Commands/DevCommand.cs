@@ -8,29 +8,33 @@ internal static class DevCommand
 {
     private const int MaxBrokers = 9;
 
-    private static readonly Option<string> DataDir = new("--data-dir") { Description = "Where the data lives.", DefaultValueFactory = _ => "./data" };
+    private static readonly Option<string> DataDir = new("--data-dir") { Description = "The data directory.", DefaultValueFactory = _ => "./data" };
     private static readonly Option<int> Brokers = new("--brokers")
     {
-        Description = "Number of brokers; the others take the ports after the first one's.",
+        Description = "Number of brokers. They listen on consecutive ports.",
         DefaultValueFactory = _ => 1,
     };
 
     private static readonly Option<int> KafkaPort = new("--kafka-port")
     {
-        Description = "Port of the first broker; 0 takes a free one.",
+        Description = "Port of the first broker. 0 selects a free port.",
         DefaultValueFactory = _ => 9092,
     };
 
     private static readonly Option<bool> Secure = new("--secure")
     {
-        Description = "Encrypt Kafka's ports and ask everybody who they are: makes certificates and the user admin, and leaves the settings of clients in the "
-            + "data directory.",
+        Description = "Require TLS and authentication. Creates certificates and the user admin, and writes client configs to the data directory.",
+    };
+
+    private static readonly Option<bool> Demo = new("--demo")
+    {
+        Description = "Run a demo shop: Avro, Protobuf and JSON topics with steady traffic, a healthy group, a lagging group and a queue.",
     };
 
     /// <summary>The verb.</summary>
     public static Command Create()
     {
-        var command = new Command("dev", "Run broker, HTTP APIs and dashboard in one process.") { DataDir, Brokers, KafkaPort, Secure };
+        var command = new Command("dev", "Run a broker, the HTTP APIs and the dashboard in one process.") { DataDir, Brokers, KafkaPort, Secure, Demo };
         var settings = command.AddSettings(HttpConfigs.RegistryPort, HttpConfigs.RestPort, HttpConfigs.DashboardPort, HttpConfigs.Host,
             HttpConfigs.AdvertisedHost, HttpConfigs.AllowHost, HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes,
             HttpConfigs.ClusterName, HttpConfigs.Masking, HttpConfigs.AlertWebhook, HttpConfigs.ConsoleTopic);
@@ -47,6 +51,8 @@ internal static class DevCommand
         if (parsed.GetValue(Secure))
             options = options with { Security = DevSecurity.Open(options.DataDir, DevConfig.Advertised(options)) };
         await using var host = await DevHost.StartAsync(options, cancellation);
+        if (parsed.GetValue(Demo))
+            await host.StartDemoAsync(cancellation);
         await Console.Out.WriteLineAsync(Greeting(host, options.Security));
         await Task.WhenAny(RoleCommand.UntilStopped(cancellation), host.Failed);
         if (host.Failed.IsFaulted)
@@ -75,7 +81,7 @@ internal static class DevCommand
 
     private static string Settings(DevSecurity? security) => security is null ? "" : $"""
 
-        Clients log in with these settings, which are also in {security.ClientProperties}; the same user opens the dashboard:
+        Clients authenticate with this config, which is saved in {security.ClientProperties}. The same user signs in to the dashboard:
 
         {File.ReadAllText(security.ClientProperties)}
         """;

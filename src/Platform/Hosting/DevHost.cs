@@ -9,6 +9,7 @@ using Platform.Client.Observability;
 using Platform.Cluster.Configuration;
 using Platform.Dashboard;
 using Platform.Dashboard.Hosting;
+using Platform.Demo;
 using Platform.Storage.FileSystem;
 
 namespace Platform.Hosting;
@@ -37,6 +38,7 @@ internal sealed class DevHost : IAsyncDisposable
     private readonly PosixFileSystem _files = new();
     private readonly BoundControllers _controllers = new();
     private readonly List<BrokerHost> _brokers = [];
+    private readonly TaskCompletionSource<DemoShop> _demo = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private WebApplication? _api;
     private WebApplication? _dashboard;
     private Uri? _registry;
@@ -83,10 +85,19 @@ internal sealed class DevHost : IAsyncDisposable
         }
     }
 
+    /// <summary>Starts the demo shop, as soon as the schema registry is available.</summary>
+    public async Task StartDemoAsync(CancellationToken cancellation)
+    {
+        var demo = await _demo.Task.WaitAsync(cancellation);
+        await demo.StartAsync(cancellation);
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await StopAsync(_dashboard);
+        if (_demo.Task.IsCompleted)
+            await (await _demo.Task).DisposeAsync();
         await StopAsync(_api);
         foreach (var broker in Enumerable.Reverse(_brokers))
             await broker.DisposeAsync();
@@ -152,6 +163,7 @@ internal sealed class DevHost : IAsyncDisposable
         await ApiHost.WhenReadyAsync(_api, cancellation);
         _registry = options.Security is { Login: var login } ? new UriBuilder(Api.Registry) { UserName = DevSecurity.User, Password = login.Split(':')[1] }.Uri
             : Api.Registry;
+        _demo.SetResult(new DemoShop(new ShopClients(InnerServers, options.Security?.ForClients, _registry), _logging.CreateLogger<DemoShop>()));
     }
 
     // People log in where clients do, with the files that were made for them.
@@ -182,6 +194,7 @@ internal sealed class DevHost : IAsyncDisposable
             Metrics = _metrics,
             SchemaRegistry = () => _registry,
             Terminal = Terminal(options),
+            StartDemo = StartDemoAsync,
         });
         await _dashboard.StartAsync(cancellation);
         await DashboardHost.WhenReadyAsync(_dashboard, cancellation);

@@ -106,6 +106,7 @@ internal static class HttpOptions
         Alerts = config.ForAlerts(),
         IsReadOnly = config[HttpConfigs.ReadOnly],
         SignIn = config.ForSignIn(),
+        Manual = EmbeddedManual.Read,
     };
 
     private static SignInOptions? ForSignIn(this ProcessConfig config)
