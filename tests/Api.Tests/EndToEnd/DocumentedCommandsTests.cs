@@ -20,7 +20,7 @@ public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IC
         var answers = Statuses().Matches((await RunAsync(script)).Errors).Select(answer => answer.Value).ToList();
 
         // One line shows what an error looks like.
-        Assert.EndsWith("/subjects/nobody/versions", Assert.Single(answers, one => one[7] != '2'), StringComparison.Ordinal);
+        Assert.EndsWith("/subjects/missing/versions", Assert.Single(answers, one => one[7] != '2'), StringComparison.Ordinal);
         Assert.True(answers.Count > lines.Count, $"{answers.Count} answers to {lines.Count} lines and those before them");
     }
 
