@@ -64,7 +64,7 @@ export KRB5_CONFIG=$results/krb5.conf
 run() {
   local output=$results/$1.txt
   # A test that hangs fails, by name, instead of holding up all others.
-  dotnet test "$2" ${3:+--filter "$3"} "${@:4}" -c Release --no-build --nologo --blame-hang --blame-hang-timeout "${hang_timeout:-10m}" \
+  nice -n "${niceness:-0}" dotnet test "$2" ${3:+--filter "$3"} "${@:4}" -c Release --no-build --nologo --blame-hang --blame-hang-timeout "${hang_timeout:-10m}" \
     --blame-hang-dump-type none --logger "trx;LogFileName=$1.trx" --results-directory "$results/$1" >"$output" 2>&1 || touch "$output.failed"
   flock "$results" cat "$output"
 }
@@ -82,9 +82,12 @@ run_portable() {
 # The installation tests build the product. They do so at the lowest priority, in the CPU time that the other tests leave idle.
 install=tests/Install/Install.csproj
 [ -z "$mode" ] || hang_timeout=40m run Install "$install" "$filter" &
+# The simulator needs only CPU time and has no real timeouts, so it also runs at a low priority.
+simulation=tests/Simulation/Simulation.csproj
+niceness=12 hang_timeout=40m run Simulation "$simulation" "$filter" &
 # Two projects at a time, because the longest mostly wait for brokers and browsers. Those start first.
-longest=(tests/Compatibility/*.csproj tests/Dashboard.Tests/*.csproj tests/Broker.Tests/*.csproj)
-{ printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | grep -vxFf <(printf '%s\n' "${longest[@]}" "$install"); } \
+longest=(tests/{Compatibility,Dashboard.Tests,Broker.Tests,Api.Tests,Confluent}/*.csproj)
+{ printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | grep -vxFf <(printf '%s\n' "${longest[@]}" "$install" "$simulation"); } \
   | xargs -P 2 -I '{}' bash -c 'run "$(basename {})" {} "$filter"'
 [ "$mode" != --all ] || run_portable
 wait
