@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using Platform.Serialization.Json;
 
@@ -22,6 +23,8 @@ internal sealed class JsonRules(JsonSchemaResources resources)
 /// <remarks>A keyword of the wrong form is ignored here. Registration rejects it if it can apply to the schema's type.</remarks>
 internal sealed class JsonRule
 {
+    private const int MaxSharedSchemaBytes = 128;
+
     private static readonly string[] ReferenceKeywords = ["$ref", "$dynamicRef", "$recursiveRef"];
     private static readonly string[] DependencyKeywords = ["dependencies", "dependentRequired", "dependentSchemas"];
 
@@ -58,14 +61,13 @@ internal sealed class JsonRule
         HasUniqueItems = Flag("uniqueItems");
         Contains = Child("contains");
         ContainsCount = new(Number("minContains") ?? 1, Number("maxContains"));
-        foreach (var member in Members("properties"))
-            Properties[member.Name] = RuleFor(member.Value);
+        AddProperties();
         PatternProperties = [.. Members("patternProperties").Select(member => (Compile(member.Name), RuleFor(member.Value)))];
         AdditionalProperties = Child("additionalProperties");
         UnevaluatedProperties = Child("unevaluatedProperties");
         PropertyNames = Child("propertyNames");
         PropertyCount = new(Number("minProperties"), Number("maxProperties"));
-        Required = Texts(Find("required"));
+        Required = Texts(Find("required")).Distinct().Index().ToDictionary(static name => name.Item, static name => name.Index);
         Dependencies = DependencyKeywords.SelectMany(Members).ToLookup(member => member.Name, member => (Texts(member.Value), RuleFor(member.Value)));
     }
 
@@ -135,7 +137,8 @@ internal sealed class JsonRule
 
     public Bounds PropertyCount { get; }
 
-    public string[] Required { get; }
+    /// <summary>The names of the required properties, each with its position in the schema.</summary>
+    public Dictionary<string, int> Required { get; }
 
     /// <summary>For a property, the other properties and the rule that its presence requires.</summary>
     public ILookup<string, (string[] Required, JsonRule Rule)> Dependencies { get; }
@@ -143,6 +146,24 @@ internal sealed class JsonRule
     /// <summary>Gets a keyword as it is written, for a message.</summary>
     public JsonElement? Find(string keyword) =>
         _place.Element.ValueKind == JsonValueKind.Object && _place.Element.TryGetProperty(keyword, out var value) ? value : null;
+
+    // A wide object repeats a few subschemas such as {"type": "string"}. Sharing their rules keeps them in the CPU cache.
+    private void AddProperties()
+    {
+        var shared = new Dictionary<string, JsonRule>(StringComparer.Ordinal);
+        foreach (var member in Members("properties"))
+        {
+            if (JsonMarshal.GetRawUtf8Value(member.Value).Length > MaxSharedSchemaBytes)
+            {
+                Properties[member.Name] = RuleFor(member.Value);
+                continue;
+            }
+            var text = member.Value.GetRawText();
+            if (!shared.TryGetValue(text, out var rule))
+                shared[text] = rule = RuleFor(member.Value);
+            Properties[member.Name] = rule;
+        }
+    }
 
     private Lazy<JsonRule?> Reference(string uri) => new(() => JsonDialects.IsMetaSchema(uri) ? null : _rules.Resolve(_place, uri));
 

@@ -29,7 +29,7 @@ internal sealed partial class JsonSchemaValidator
     {
         if (CheckCount(rule.PropertyCount, data.GetPropertyCount(), "properties") is { } wrongCount)
             return wrongCount;
-        if (CheckPresence(rule, data, evaluated) is { } missing)
+        if ((CheckRequired(rule, data) ?? CheckDependencies(rule, data, evaluated)) is { } missing)
             return missing;
         foreach (var member in data.EnumerateObject())
         {
@@ -46,18 +46,28 @@ internal sealed partial class JsonSchemaValidator
         return null;
     }
 
-    private DataMismatchException? CheckPresence(JsonRule rule, JsonElement data, HashSet<string>? evaluated)
+    private static DataMismatchException? CheckRequired(JsonRule rule, JsonElement data)
     {
-        if (rule.Required.Length == 0 && rule.Dependencies.Count == 0)
+        if (rule.Required.Count == 0)
+            return null;
+        var isPresent = new bool[rule.Required.Count];
+        foreach (var member in data.EnumerateObject())
+        {
+            if (rule.Required.TryGetValue(member.Name, out var position))
+                isPresent[position] = true;
+        }
+        var missing = Array.IndexOf(isPresent, false);
+        return missing < 0 ? null : new($"the property \"{rule.Required.First(name => name.Value == missing).Key}\" is missing");
+    }
+
+    private DataMismatchException? CheckDependencies(JsonRule rule, JsonElement data, HashSet<string>? evaluated)
+    {
+        if (rule.Dependencies.Count == 0)
             return null;
         // Looking up a property in a JsonElement scans all of them.
         var names = new HashSet<string>(data.GetPropertyCount());
         foreach (var member in data.EnumerateObject())
             names.Add(member.Name);
-        if (Array.Find(rule.Required, name => !names.Contains(name)) is { } missing)
-            return new($"the property \"{missing}\" is missing");
-        if (rule.Dependencies.Count == 0)
-            return null;
         foreach (var name in names)
         {
             foreach (var (required, dependent) in rule.Dependencies[name])

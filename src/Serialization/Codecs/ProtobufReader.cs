@@ -10,6 +10,8 @@ namespace Platform.Serialization.Codecs;
 /// message are merged. Merging equals reading the concatenated bytes, so nested messages are read after the last tag.</remarks>
 internal ref struct ProtobufReader
 {
+    private const int TypicalFieldBytes = 4;
+
     private readonly ProtoTypeLayout _message;
     private readonly ReadOnlySpan<byte> _data;
     private readonly int _depth;
@@ -30,7 +32,7 @@ internal ref struct ProtobufReader
         _message = message;
         _data = data;
         _depth = depth;
-        _values = new StructBuilder(message.RawType);
+        _values = new StructBuilder(message.RawType, data.Length / TypicalFieldBytes);
         _from = new WireReader(data);
     }
 

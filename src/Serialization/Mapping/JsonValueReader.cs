@@ -83,7 +83,7 @@ internal sealed partial class JsonValueReader(JsonStyle style, JsonElement root)
     {
         ValueLimits.CheckDepth(depth);
         var fields = type.FieldArray;
-        var values = new StructBuilder(type);
+        var values = new StructBuilder(type, json.GetPropertyCount());
         List<KeyValuePair<string, Value>>? others = null;
         Dictionary<string, Field>? oneofs = null;
         var mandatory = 0;

@@ -1,9 +1,13 @@
+using System.Collections.Concurrent;
+
 namespace Platform.Serialization.Values;
 
 /// <summary>The type of a <see cref="Value"/>, independent of the schema format. Types are compared by reference, because a struct may
 /// contain itself.</summary>
 public sealed class DataType
 {
+    private static readonly ConcurrentDictionary<(DataKind Kind, TimeUnit Unit), DataType> Scalars = new();
+
     private Field[] _fields = [];
     private Dictionary<string, int>? _indexByName;
 
@@ -103,7 +107,8 @@ public sealed class DataType
     {
         if (kind is DataKind.Enum or DataKind.Array or DataKind.Map or DataKind.Struct or DataKind.Union)
             throw new ArgumentException($"Use DataType.{kind} to create this type.", nameof(kind));
-        return new DataType(kind) { Unit = unit };
+        // Scalar types are immutable. Sharing them keeps a schema with thousands of fields in the CPU cache.
+        return Scalars.GetOrAdd((kind, unit), static key => new DataType(key.Kind) { Unit = key.Unit });
     }
 
     /// <summary>Creates a decimal type.</summary>

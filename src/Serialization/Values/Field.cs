@@ -30,5 +30,5 @@ public sealed class Field(string name, DataType type)
 
     internal byte[] Utf8Name => field ??= Encoding.UTF8.GetBytes(Name);
 
-    internal byte[] Utf8JsonName => field ??= Encoding.UTF8.GetBytes(JsonName);
+    internal byte[] Utf8JsonName => field ??= JsonName == Name ? Utf8Name : Encoding.UTF8.GetBytes(JsonName);
 }

@@ -9,11 +9,13 @@ internal readonly struct StructBuilder
     private readonly Value[]? _dense;
     private readonly Dictionary<int, Value>? _sparse;
 
-    public StructBuilder(DataType type)
+    /// <param name="type">The struct type.</param>
+    /// <param name="expectedFields">An estimate of the number of fields that will be set, at most linear in the size of the input.</param>
+    public StructBuilder(DataType type, int expectedFields = 0)
     {
         _type = type;
         var count = type.FieldArray.Length;
-        if (count <= MaxDenseFields || type.RequiredFields * 2 >= count)
+        if (count <= MaxDenseFields || Math.Max(type.RequiredFields, expectedFields) >= count / 2)
             _dense = new Value[count];
         else
             _sparse = [];
