@@ -25,7 +25,7 @@ public sealed record ExporterOptions
 
     /// <summary>Why nothing is sent to one of these addresses, or null.</summary>
     internal string? Problem(IEnumerable<Uri> urls) => urls.FirstOrDefault(url => !Allows(url.IdnHost)) is { } refused
-        ? $"the operator of this registry does not let exporters send to {refused.IdnHost} (--exporter-host)" : null;
+        ? $"exporters are not allowed to connect to {refused.IdnHost} (--exporter-host)" : null;
 
     private bool Allows(string host) =>
         AllowedHosts.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, host, ignoreCase: true));

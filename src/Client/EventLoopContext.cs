@@ -25,7 +25,7 @@ public abstract class EventLoopContext : SynchronizationContext, IEventLoop
 // What the first release offered: these find the event loop by the thread.
 public static partial class Background
 {
-    private const string HandItIn = "Hand in the clock, which says where work runs.";
+    private const string HandItIn = "Pass the clock, which determines where work runs.";
 
     /// <summary>For tasks that somebody else completes, who must not run what waits for them.</summary>
     [Obsolete(HandItIn)]

@@ -110,7 +110,7 @@ public static class CSharpEmitter
     private static void EmitRecordFactory(CodeWriter code, IEnumerable<SchemaModel> records)
     {
         code.Line();
-        code.Summary("Makes an empty metadata record of a type.");
+        code.Summary("Creates an empty metadata record of a type.");
         code.Open("public static class MetadataRecords");
         code.Summary("The record of the type, or null when this version of the schema does not know it.");
         code.Open("public static IMetadataRecord? Create(short type) => type switch");

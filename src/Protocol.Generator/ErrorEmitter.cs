@@ -17,7 +17,7 @@ internal static class ErrorEmitter
         if (values is null)
             return;
         code.Line();
-        code.Summary("The answer when the request failed as a whole.");
+        code.Summary("Creates the response for a request that failed as a whole.");
         code.Line($"public {response.Name} ToError(ErrorCode error, string? message) => new() {{ {values} }};");
     }
 

@@ -41,7 +41,7 @@ internal static class FieldParser
             case "rigid": field.Rigid = true; break;
             case "tag": ReadTag(field, words); break;
             default:
-                throw words.Error($"'{attribute}' is no attribute of a field; expected nullable, tag, =, ignorable, key or rigid");
+                throw words.Error($"'{attribute}' is not a field attribute; expected nullable, tag, =, ignorable, key or rigid");
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class LineWords(string code, int line)
     public int NextNumber(string what)
     {
         var word = Next(what);
-        return TryNumber(word, out var number) ? number : throw Error($"'{word}' is no number; expected {what}");
+        return TryNumber(word, out var number) ? number : throw Error($"'{word}' is not a number; expected {what}");
     }
 
     /// <summary>'3+', '0-4' or 'none'.</summary>
@@ -40,7 +40,7 @@ internal sealed class LineWords(string code, int line)
             return new VersionRange(from, VersionRange.Open);
         var ends = word.Split('-');
         if (ends.Length != 2 || !TryNumber(ends[0], out var lowest) || !TryNumber(ends[1], out var highest))
-            throw Error($"'{word}' is no version range; expected '3+', '0-4' or 'none' for {what}");
+            throw Error($"'{word}' is not a version range; expected '3+', '0-4' or 'none' for {what}");
         if (lowest > highest)
             throw Error($"the range '{word}' ends before it begins");
         return new VersionRange(lowest, highest);

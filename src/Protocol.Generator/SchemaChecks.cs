@@ -41,7 +41,7 @@ internal static class SchemaChecks
         if (field.Default == "null" && field.Nullable.IsEmpty)
             throw Error(field, "has the default null, but no version allows null");
         if (field.Default != "null" && !Fits(field))
-            throw Error(field, $"has the default '{field.Default}', which is no {field.BaseType}");
+            throw Error(field, $"has the default '{field.Default}', which is not a valid {field.BaseType}");
     }
 
     private static bool Fits(FieldModel field)

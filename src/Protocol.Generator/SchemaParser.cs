@@ -52,14 +52,14 @@ public static class SchemaParser
         public void ReadLine(string line, int number)
         {
             if (line.IndexOf('\t') >= 0)
-                throw new SchemaException(number, "tabs are not allowed; indent by two spaces a level");
+                throw new SchemaException(number, "tabs are not allowed; indent by two spaces per level");
             SplitComment(line, out var code, out var doc);
             if (code.Trim().Length == 0)
                 return;
             var words = new LineWords(code, number);
             var indent = code.Length - code.TrimStart().Length;
             if (indent % 2 != 0)
-                throw words.Error($"indented by {indent} spaces; expected two a level");
+                throw words.Error($"indented by {indent} spaces; expected two per level");
             if (indent == 0)
                 ReadHeading(words, doc);
             else
@@ -87,8 +87,7 @@ public static class SchemaParser
         {
             if (!Enum.TryParse<SchemaKind>(heading, ignoreCase: true, out var kind))
             {
-                throw words.Error($"'{heading}' starts no section; expected api, record, key, value, data, header, " +
-                    "request, response or struct");
+                throw words.Error($"'{heading}' does not start a section; expected api, record, key, value, data, header, request, response or struct");
             }
             if (schema.Name.Length > 0)
                 throw words.Error($"a second header line; the file already declares {schema.Name}");
@@ -116,8 +115,7 @@ public static class SchemaParser
                 case "unstable": schema.LatestVersionUnstable = true; break;
                 case "on": ReadListeners(words); break;
                 default:
-                    throw words.Error($"'{attribute}' is no attribute of a header line; " +
-                        "expected type, versions, flexible, on or unstable");
+                    throw words.Error($"'{attribute}' is not a header attribute; expected type, versions, flexible, on or unstable");
             }
         }
 
@@ -128,7 +126,7 @@ public static class SchemaParser
             {
                 listener = words.Next("a listener");
                 if (listener.TrimEnd(',') is not ("broker" or "controller"))
-                    throw words.Error($"'{listener}' is no listener; expected broker or controller");
+                    throw words.Error($"'{listener}' is not a listener; expected broker or controller");
                 schema.Listeners.Add(listener.TrimEnd(','));
             }
             while (listener.EndsWith(",", StringComparison.Ordinal));
@@ -180,7 +178,7 @@ public static class SchemaParser
         private StructModel OpenStructOfLastField(StructModel owner, int indent, LineWords words)
         {
             if (owner.Fields.Count == 0 || indent > _open.Peek().Indent + 4)
-                throw words.Error("indented too deep: no field of a struct stands above");
+                throw words.Error("indented too deep: the line above is not a struct field");
             var name = owner.Fields[owner.Fields.Count - 1].BaseType;
             if (IsPrimitive(name))
                 throw words.Error($"indented below a field of type {name}, which has no fields");

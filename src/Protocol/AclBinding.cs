@@ -26,5 +26,5 @@ public sealed record AclBinding(
         $"{Principal} {(Permission == AclPermission.Allow ? "may" : "may not")} "
         + $"{(Operation == AclOperation.All ? "do everything with" : Operation.ToString())} {ResourceType} "
         // A prefix means what it says: that of * has nothing to do with "all".
-        + (PatternType == AclPatternType.Prefixed ? $"names that begin with '{ResourceName}'" : ResourceName) + $" from {Host}";
+        + (PatternType == AclPatternType.Prefixed ? $"names with the prefix '{ResourceName}'" : ResourceName) + $" from {Host}";
 }

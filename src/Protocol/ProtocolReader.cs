@@ -52,7 +52,7 @@ public ref struct ProtocolReader
     public ReadOnlySpan<byte> ReadRaw(int count) => Take(count);
 
     private readonly ProtocolException ForbiddenNull(string what) =>
-        new($"{what} before position {_position} is null, which this field forbids");
+        new($"{what} before position {_position} is null, but the field is not nullable");
 
     /// <summary>One byte; anything but zero is true.</summary>
     public bool ReadBool() => Take(1)[0] != 0;
@@ -118,7 +118,7 @@ public ref struct ProtocolReader
     {
         var raw = ReadUnsignedVarint();
         return raw <= int.MaxValue ? (int)raw - 1
-            : throw new ProtocolException($"a length of {raw - 1} before position {_position} is impossible");
+            : throw new ProtocolException($"the length {raw - 1} before position {_position} is invalid");
     }
 
     /// <summary>A string; null is an error.</summary>
@@ -172,8 +172,8 @@ public ref struct ProtocolReader
             return -1;
         if (length > Remaining || length > MaxArrayLength || (_elementsLeft -= length) < 0)
         {
-            throw new ProtocolException($"an array before position {_position} claims {length} elements; {Remaining} bytes are "
-                + $"left, {MaxArrayLength} elements are allowed in an array and {MaxElements} in a message");
+            throw new ProtocolException($"an array before position {_position} declares {length} elements, but {Remaining} bytes remain; "
+                + $"the limits are {MaxArrayLength} elements per array and {MaxElements} per message");
         }
         return length;
     }
@@ -187,7 +187,7 @@ public ref struct ProtocolReader
         var count = ReadUnsignedVarint();
         return count <= Remaining && count <= MaxTaggedFields ? (int)count
             : throw new ProtocolException(
-                $"{count} tagged fields claimed at position {_position}; {MaxTaggedFields} are allowed");
+                $"{count} tagged fields are declared at position {_position}; the limit is {MaxTaggedFields}");
     }
 
     /// <summary>The next tag; <paramref name="end"/> is where its value ends.</summary>
@@ -198,7 +198,7 @@ public ref struct ProtocolReader
         if (size > Remaining)
         {
             throw new ProtocolException(
-                $"tagged field {tag} claims {size} bytes at position {_position}, but only {Remaining} are left");
+                $"tagged field {tag} declares {size} bytes at position {_position}, but only {Remaining} are left");
         }
         end = _position + (int)size;
         return tag;

@@ -48,7 +48,7 @@ public readonly record struct Uuid(long MostSignificantBits, long LeastSignifica
 
     /// <summary>Parses what <see cref="ToString"/> prints.</summary>
     public static Uuid Parse(string text) =>
-        TryParse(text, out var id) ? id : throw new FormatException($"'{text}' is no id: 22 characters of base64url expected");
+        TryParse(text, out var id) ? id : throw new FormatException($"'{text}' is not a valid id: expected 22 base64url characters");
 
     /// <inheritdoc/>
     public override string ToString()

@@ -19,8 +19,8 @@ public sealed class DiskFullException : ResourceExhaustedException
 
     /// <summary>Only what is kept for metadata and upkeep is left.</summary>
     internal DiskFullException(string directory, long availableBytes, long reservedBytes)
-        : base($"No space is left for records in {directory}: {availableBytes} bytes are free, and the last "
-            + $"{reservedBytes} are kept for metadata, commits and compaction")
+        : base($"No space is left for records in {directory}: "
+            + $"{availableBytes} bytes are free, and the last {reservedBytes} are reserved for metadata, commits and compaction")
     {
     }
 }

@@ -6,9 +6,9 @@ internal static class HealthEndpoints
     public static void MapHealth(this IEndpointRouteBuilder endpoints)
     {
         var health = endpoints.MapGroup("/health").WithTags("Health");
-        health.MapGet("/live", Live).WithName("live").WithSummary("The process serves requests");
+        health.MapGet("/live", Live).WithName("live").WithSummary("Check that the process is live");
         health.MapGet("/ready", ReadyAsync).WithName("ready")
-            .WithSummary("The Kafka cluster answers and the schemas are read");
+            .WithSummary("Check that the Kafka cluster is reachable and the schemas are loaded");
         endpoints.MapGet("/", Root).WithName("getRoot").WithTags("Health").WithSummary("An empty object");
         endpoints.MapPost("/", Root).WithName("postRoot").WithTags("Health").WithSummary("An empty object");
     }

@@ -12,7 +12,7 @@ internal static class MetricsEndpoint
         // The exporter counts from its creation on, so it must be there before the first request.
         endpoints.ServiceProvider.GetRequiredService<PrometheusExporter>();
         endpoints.MapGet("/metrics", WriteAsync).WithName("metrics").WithTags("Health")
-            .WithSummary("Figures of the process in Prometheus' text format")
+            .WithSummary("Get the metrics of the process in Prometheus text format")
             .Produces<string>(StatusCodes.Status200OK, "text/plain");
     }
 

@@ -14,7 +14,7 @@ internal sealed class Readiness(ClusterGateway gateway, ISchemaLog schemas)
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellation)
     {
         if (!schemas.Loaded.IsCompletedSuccessfully)
-            return "The schemas have not been read from Kafka yet.";
+            return "The schemas have not been loaded from Kafka yet.";
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limited.CancelAfter(ClusterWait);
         try
@@ -24,7 +24,7 @@ internal sealed class Readiness(ClusterGateway gateway, ISchemaLog schemas)
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return $"The cluster did not answer within {ClusterWait.TotalSeconds} s.";
+            return $"The cluster did not respond within {ClusterWait.TotalSeconds} s.";
         }
         catch (KafkaException error)
         {

@@ -31,11 +31,11 @@ internal static class RegistryEndpoints
         registry.MapSubjects().MapSchemas().MapCompatibility().MapConfig().MapModes().MapContexts().MapFeeds().MapLeader()
             .MapAssociations().MapKeys().MapExporters();
         registry.MapGet("/v1/metadata/version", Version).WithName("getSchemaRegistryVersion")
-            .WithTags("Server Metadata (v1)").WithSummary("Version of the server");
+            .WithTags("Server Metadata (v1)").WithSummary("Get the server version");
         registry.MapGet("/v1/metadata/id", ClusterIdAsync).WithName("getClusterId")
-            .WithTags("Server Metadata (v1)").WithSummary("Identity of the server's cluster");
+            .WithTags("Server Metadata (v1)").WithSummary("Get the cluster id");
         registry.MapGet("/v1/metadata/deployment", Deployment).WithName("getDeployment")
-            .WithTags("Server Metadata (v1)").WithSummary("How the server is deployed");
+            .WithTags("Server Metadata (v1)").WithSummary("Get the deployment type");
     }
 
     // An empty answer before the log was read would make clients register schemas anew, so nobody gets one.
@@ -47,7 +47,7 @@ internal static class RegistryEndpoints
             await Task.WhenAny(loaded, Task.Delay(LoadWait, context.HttpContext.RequestAborted));
         if (!loaded.IsCompletedSuccessfully)
             throw new ProblemException(StatusCodes.Status503ServiceUnavailable,
-                "The schemas have not been read from Kafka yet. Try again shortly.");
+                "The schemas have not been loaded from Kafka yet. Retry shortly.");
         return await next(context);
     }
 

@@ -15,16 +15,16 @@ internal static class SharedParameters
         if (endpoint.SupportedResponseTypes.Any(answer => IsList(answer.Type)))
         {
             Add(operation, ParameterLocation.Query, ListPage.SizeName, JsonSchemaType.Integer,
-                "Most entries of the answer; without it the list is whole. metadata.next is the address of the next page.");
+                "Maximum number of entries per page. Without it, the full list is returned. metadata.next is the URL of the next page.");
             Add(operation, ParameterLocation.Query, ListPage.TokenName, JsonSchemaType.String,
-                "Where the page begins; metadata.next has it.");
+                "Token of the page to return, from metadata.next.");
         }
         if (endpoint.HttpMethod == HttpMethods.Post && IdempotencyMiddleware.IsTakenBy(ApiDocumentation.SurfaceOf(endpoint)))
             Add(operation, ParameterLocation.Header, IdempotencyMiddleware.Header, JsonSchemaType.String,
-                "Requests with the same key are carried out once, and all get the answer of the first.");
+                "Requests with the same key are executed once, and all receive the response of the first.");
         if (endpoint.ActionDescriptor.EndpointMetadata.OfType<OwnMediaTypes>().Any(own => own.Types.Contains(ConsumeEndpoints.EventStream)))
             Add(operation, ParameterLocation.Header, "Last-Event-ID", JsonSchemaType.String,
-                "The id of the last event that a client has seen: the stream goes on after it.");
+                "Id of the last event that the client received. The stream resumes after it.");
     }
 
     private static bool IsList(Type? type) =>

@@ -47,12 +47,12 @@ internal static class BodyText
         catch (DecoderFallbackException)
         {
             throw new ProblemException(StatusCodes.Status400BadRequest,
-                "The request body holds bytes that are no text in the charset that it is said or seen to have.");
+                "The request body is not valid text in its declared or detected charset.");
         }
         catch (InvalidDataException error)
         {
             throw new ProblemException(StatusCodes.Status400BadRequest,
-                $"The request body is not compressed as its Content-Encoding says: {error.Message}");
+                $"The request body does not match its Content-Encoding: {error.Message}");
         }
     }
 }

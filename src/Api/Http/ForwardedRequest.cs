@@ -47,8 +47,9 @@ internal static class ForwardedRequest
     public static void AddLogin(HttpRequestMessage request, string login)
     {
         if (request.RequestUri!.Scheme != Uri.UriSchemeHttps)
-            throw new ProblemException(50003, $"This request belongs to {request.RequestUri.GetLeftPart(UriPartial.Authority)}, which has no TLS, so "
-                + "that your password or token is not passed on to it. Ask there yourself, or give all of them a certificate (ssl.keystore.location).");
+            throw new ProblemException(50003, "This request must be handled by "
+                + $"{request.RequestUri.GetLeftPart(UriPartial.Authority)}, which does not use TLS, so your credentials are not "
+                + "forwarded to it. Send the request there directly, or give every instance a certificate (ssl.keystore.location).");
         request.Headers.TryAddWithoutValidation(HeaderNames.Authorization, login);
     }
 

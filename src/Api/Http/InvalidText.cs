@@ -8,7 +8,7 @@ namespace Platform.Api.Http;
 /// </summary>
 internal static class InvalidText
 {
-    private const string Reason = "The JSON holds text that is not Unicode: half of a surrogate pair, or bytes that are not UTF-8.";
+    private const string Reason = "The JSON contains invalid Unicode: an unpaired surrogate, or bytes that are not UTF-8.";
 
     /// <summary>True when an exception says that text could not be taken out of JSON, or be written into it.</summary>
     public static bool IsIn(Exception error) =>

@@ -50,7 +50,7 @@ internal static class JsonBody
     /// <summary>The answer to a body beyond a limit.</summary>
     public static ProblemException TooLarge(long maxBytes) => new(StatusCodes.Status413PayloadTooLarge,
         string.Create(CultureInfo.InvariantCulture,
-            $"The request body is larger than the {maxBytes} bytes that are allowed. Send less at a time, or raise max.body.bytes."));
+            $"The request body exceeds the limit of {maxBytes} bytes. Send less at a time, or raise max.body.bytes."));
 
     /// <summary>The answer to a field that is there twice, of which one would be lost without a word.</summary>
     public static ProblemException Repeated(string field) => new(Unprocessable, $"Field given twice: {field}");

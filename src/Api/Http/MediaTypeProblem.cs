@@ -12,7 +12,7 @@ internal static class MediaTypeProblem
     /// <summary>The answer to a body of a type that is not taken.</summary>
     public static ProblemException ForBody(HttpContext context)
     {
-        var sent = context.Request.ContentType is { Length: > 0 } type ? $"'{type}' is not taken here" : "the Content-Type is missing";
+        var sent = context.Request.ContentType is { Length: > 0 } type ? $"'{type}' is not supported here" : "the Content-Type is missing";
         var taken = Taken(context);
         return new(StatusCodes.Status415UnsupportedMediaType,
             taken.Count == 0 ? Unsupported : $"{Unsupported}: {sent}. Send {string.Join(" or ", taken)}.");
@@ -20,7 +20,7 @@ internal static class MediaTypeProblem
 
     /// <summary>The answer to a client that accepts none of the types that there are.</summary>
     public static ProblemException ForAnswer(IEnumerable<string> offered) => new(
-        StatusCodes.Status406NotAcceptable, $"{NotAcceptable}: this is answered as {string.Join(" or ", offered)}.");
+        StatusCodes.Status406NotAcceptable, $"{NotAcceptable}: this resource is available as {string.Join(" or ", offered)}.");
 
     // The endpoint that would have served the request is no longer known, only that there is one.
     private static List<string> Taken(HttpContext context) =>

@@ -26,7 +26,7 @@ internal static class QueryProblem
     {
         type = Nullable.GetUnderlyingType(type) ?? type;
         return type == typeof(bool) && !bool.TryParse(text, out _) ? "true or false"
-            : type == typeof(int) && !int.TryParse(text, out _) ? "a whole number of 32 bits"
-            : type == typeof(long) && !long.TryParse(text, out _) ? "a whole number" : null;
+            : type == typeof(int) && !int.TryParse(text, out _) ? "a 32-bit integer"
+            : type == typeof(long) && !long.TryParse(text, out _) ? "an integer" : null;
     }
 }

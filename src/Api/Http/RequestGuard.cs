@@ -62,7 +62,7 @@ internal static class RequestGuard
         if (value is null)
         {
             if (info.ReadState == NullabilityState.NotNull && !info.Type.IsValueType)
-                throw new ProblemException(StatusCodes.Status422UnprocessableEntity, $"{name} must not be null, nor hold null.");
+                throw new ProblemException(StatusCodes.Status422UnprocessableEntity, $"{name} must not be null or contain null.");
             return;
         }
         if (Items(info) is not { } items || !MayBeWrong(items))

@@ -12,7 +12,7 @@ internal static class KafkaProblems
     public static ProblemException? Explain(Exception error) => error switch
     {
         KafkaException kafka => new ProblemException(CodeOf(kafka.Code), kafka.Message),
-        TimeoutException => new ProblemException(50003, $"The cluster did not answer in time: {error.Message}"),
+        TimeoutException => new ProblemException(50003, $"The cluster did not respond in time: {error.Message}"),
         _ => null,
     };
 

@@ -40,8 +40,8 @@ internal static class StateTopic
         var policy = settings.SelectMany(one => one.Entries).FirstOrDefault(entry => entry.Name == CleanupPolicy)?.Value;
         if (policy is not (null or Compact))
             throw new KafkaException(ErrorCode.InvalidConfig,
-                $"The topic {topic} has {CleanupPolicy}={policy}, by which its records are lost in time. If it is the registry's, "
-                + $"set it right: platform configs alter --topic {topic} --set {CleanupPolicy}={Compact}");
+                $"The topic {topic} has {CleanupPolicy}={policy}, so its records would eventually be deleted. "
+                + $"If it is the registry's topic, run: platform configs alter --topic {topic} --set {CleanupPolicy}={Compact}");
     }
 
     // Three, or as many as there are brokers. Where topics have more by default, the cluster is just starting: then it

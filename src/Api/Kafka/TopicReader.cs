@@ -179,12 +179,12 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
 
 internal static partial class SchemaLogMessages
 {
-    [LoggerMessage(LogLevel.Warning, "The topic {Topic} cannot be read; trying again")]
+    [LoggerMessage(LogLevel.Warning, "The topic {Topic} cannot be read; retrying")]
     public static partial void SchemasTopicUnavailable(this ILogger logger, Exception error, string topic);
 
-    [LoggerMessage(LogLevel.Error, "The topic {Topic} has lost records that were read before; it is read anew from its first record on")]
+    [LoggerMessage(LogLevel.Error, "The topic {Topic} has lost records that were already read; reloading it from the start")]
     public static partial void RecordsLost(this ILogger logger, string topic);
 
-    [LoggerMessage(LogLevel.Error, "Reading the topic {Topic} ended unexpectedly; it begins again")]
+    [LoggerMessage(LogLevel.Error, "Reading the topic {Topic} stopped unexpectedly; restarting")]
     public static partial void ReaderFailed(this ILogger logger, Exception error, string topic);
 }

@@ -25,7 +25,7 @@ internal static class EntityTags
             return null;
         return int.TryParse(tag.Trim('"').Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var version)
             ? version : throw new ProblemException(StatusCodes.Status400BadRequest,
-                $"If-Match must be the number of a version in quotes, such as \"3\", not {tag}");
+                $"If-Match must be a version number in quotes, such as \"3\", not {tag}");
     }
 
     /// <summary>True when If-None-Match holds the tag, so that the client has what it asks for.</summary>

@@ -13,7 +13,7 @@ internal static class RegistryProblems
 
     public static ProblemException SchemaNotFound() => new(40403, "Schema not found");
 
-    public static ProblemException SchemaNotFound(string guid) => new(40403, $"Schema not found: '{guid}' is no GUID");
+    public static ProblemException SchemaNotFound(string guid) => new(40403, $"Schema not found: '{guid}' is not a GUID");
 
     public static ProblemException SchemaNotFound(int id) => new(40403, Invariant($"Schema {id} not found"));
 
@@ -42,7 +42,7 @@ internal static class RegistryProblems
         + $"\"{subject}\", details: [{string.Join(", ", messages)}]");
 
     public static ProblemException NotLatest(string subject, int latest, int expected) => new(
-        StatusCodes.Status412PreconditionFailed, Invariant($"The latest version of '{subject}' is {latest}, not {expected} as If-Match says."));
+        StatusCodes.Status412PreconditionFailed, Invariant($"The latest version of '{subject}' is {latest}, but If-Match expects {expected}."));
 
     public static ProblemException InvalidSchema(string reason) => new(42201, $"Invalid schema, details: {reason}");
 
@@ -58,7 +58,7 @@ internal static class RegistryProblems
         $"Invalid mode '{mode}'. Valid values are READWRITE, READONLY, READONLY_OVERRIDE, IMPORT and FORWARD");
 
     public static ProblemException NotForSubjects(string mode) => new(42204,
-        $"Invalid mode '{mode}': it can be set for all subjects together only");
+        $"Invalid mode '{mode}': it can only be set globally");
 
     public static ProblemException InvalidPolicy(string? policy) => new(42203,
         $"Invalid compatibility policy '{policy}'. Valid values are STRICT, LENIENT and LOGICAL");
@@ -81,10 +81,10 @@ internal static class RegistryProblems
         $"One or more references exist to the schema {{magic=1,keytype=SCHEMA,subject={subject},version={version}}}."));
 
     public static ProblemException IdMismatch(int id, int known) => new(42207, Invariant(
-        $"The schema is there already under the id {known}, not {id}"));
+        $"The schema is already registered with id {known}, not {id}"));
 
     public static ProblemException InvalidSubject(string subject) => new(42208,
-        $"The specified subject '{subject}' is not valid: it may not be reserved or hold control characters");
+        $"The specified subject '{subject}' is not valid: it must not be reserved or contain control characters");
 
     public static ProblemException SchemaTooLarge(int length) => new(42209, Invariant(
         $"The schema has {length} characters; at most {SchemaLimits.MaxSchemaChars} are allowed"));

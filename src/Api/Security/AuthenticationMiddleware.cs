@@ -35,7 +35,8 @@ internal sealed class AuthenticationMiddleware(RequestDelegate next, ApiOptions 
         string? header = context.Request.Headers.Authorization;
         var credentials = CallerCredentials.Read(header, options.Authentication) ?? (header is null ? OfCertificate(context) : null)
             ?? throw new ProblemException(40101,
-                $"{(header is null ? "Log in" : "The header Authorization means nothing here: log in")} by {options.Authentication}.");
+                $"{(header is null ? "Authentication is required" : "The Authorization header is not supported")}. "
+                + $"Authenticate with {options.Authentication}.");
         return callers.RunAsync(credentials, own =>
         {
             context.RequestServices = own;
@@ -52,7 +53,7 @@ internal sealed class AuthenticationMiddleware(RequestDelegate next, ApiOptions 
             return null;
         var name = DistinguishedName.OfSubject(certificate);
         return CallerCredentials.OfCertificate(options.UserOfCertificate(name)
-            ?? throw new ProblemException(40101, $"No rule of ssl.principal.mapping.rules makes a user of your certificate, which is for {name}."));
+            ?? throw new ProblemException(40101, $"No rule of ssl.principal.mapping.rules maps your certificate ({name}) to a user."));
     }
 
     private static IEnumerable<string> Challenges(ApiOptions options)

@@ -11,16 +11,16 @@ internal static class AuthenticationSettings
         if (options.Authentication == AuthenticationMethods.None)
             return;
         if (options.Security?.Credential is not { } own)
-            throw new FormatException("authentication.method: brokers check who callers are, so they must ask for a login: command.config needs "
-                + "security.protocol=SASL_SSL or SASL_PLAINTEXT, and a login of this process");
+            throw new FormatException("authentication.method: the brokers verify callers, so they must require authentication. "
+                + "Set security.protocol=SASL_SSL or SASL_PLAINTEXT and this process's credentials in command.config");
         if (options.Authentication.HasFlag(AuthenticationMethods.Basic) && own is not PasswordCredential)
-            throw new FormatException($"authentication.method=BASIC: passwords cannot be checked by {own.Mechanism}, which command.config names; set "
-                + "sasl.mechanism=SCRAM-SHA-512 and a user there");
+            throw new FormatException($"authentication.method=BASIC: passwords cannot be verified with {own.Mechanism}, the mechanism in command.config. "
+                + "Set sasl.mechanism=SCRAM-SHA-512 and a user in that file");
         if (options.Authentication.HasFlag(AuthenticationMethods.Certificate)
             && options.Ssl.GetValueOrDefault("ssl.client.authentication", "NONE").Trim().Equals("NONE", StringComparison.OrdinalIgnoreCase))
-            throw new FormatException("authentication.method=CERTIFICATE: nobody is asked for a certificate; set ssl.client.authentication=REQUESTED, or "
-                + "REQUIRED where all must have one");
+            throw new FormatException("authentication.method=CERTIFICATE: client certificates are not requested. "
+                + "Set ssl.client.authentication=REQUESTED, or REQUIRED if every caller must have one");
         if (options.AuthenticationRealm.Any(static letter => !char.IsAscii(letter) || char.IsControl(letter) || letter is '"' or '\\'))
-            throw new FormatException("authentication.realm has ASCII letters, digits and signs, but neither quotes nor backslashes");
+            throw new FormatException("authentication.realm must be printable ASCII without quotes or backslashes");
     }
 }

@@ -113,7 +113,7 @@ internal sealed class BrokerLogins(ApiOptions options, DelegatedLogins delegated
         {
             var isRefused = error.Code == ErrorCode.SaslAuthenticationFailed;
             check.EndsAtMs = isRefused ? options.Time.SteadyMs() + (long)BadFor.TotalMilliseconds : 0;
-            throw isRefused ? Refused() : new ProblemException(50302, $"Nobody can log in now: {error.Message}");
+            throw isRefused ? Refused() : new ProblemException(50302, $"Authentication is currently unavailable: {error.Message}");
         }
     }
 
@@ -139,9 +139,9 @@ internal sealed class BrokerLogins(ApiOptions options, DelegatedLogins delegated
 
     /// <summary>The answer to a caller whom no broker lets in.</summary>
     public static ProblemException Refused() =>
-        new(40101, "The brokers refuse this login: user and password do not fit, or the token is none that they take.");
+        new(40101, "Authentication failed: the brokers rejected the user and password, or the token.");
 
-    private static ProblemException Busy() => new(50301, "Too many callers log in at once; try again shortly.");
+    private static ProblemException Busy() => new(50301, "Too many callers are authenticating at once. Retry shortly.");
 
     private sealed class Check
     {

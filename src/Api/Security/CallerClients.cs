@@ -99,7 +99,7 @@ internal sealed class CallerClients : IAsyncDisposable
         }
         var idle = Idle(TimeSpan.Zero, most: 1);
         if (idle.Count == 0)
-            throw new ProblemException(50301, $"{MaxCallers} callers are served already; try again shortly.");
+            throw new ProblemException(50301, $"The limit of {MaxCallers} concurrent callers is reached. Retry shortly.");
         await EndAsync(idle);
     }
 

@@ -35,7 +35,7 @@ internal sealed class CallerRights(ClusterGateway gateway, TimeProvider time)
             return _cluster.Rights;
         var answer = await gateway.Admin.Cluster.SendAsync(
             new DescribeClusterRequest { IncludeClusterAuthorizedOperations = true }, Destination.Any, default, cancellation);
-        KafkaException.ThrowIfError(answer.ErrorCode, "rights in the cluster");
+        KafkaException.ThrowIfError(answer.ErrorCode, "cluster permissions");
         IReadOnlyList<AclOperation> found = answer.ClusterAuthorizedOperations == int.MinValue ? []
             : [.. Enum.GetValues<AclOperation>().Where(one => (answer.ClusterAuthorizedOperations >> (int)one & 1) != 0)];
         _cluster = (found, End());

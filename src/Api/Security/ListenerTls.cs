@@ -29,7 +29,7 @@ internal sealed class ListenerTls
         if (_clientAuthentication is not (null or "NONE" or Required or Requested))
             throw new FormatException($"ssl.client.authentication must be NONE, {Requested} or {Required}, not {_clientAuthentication}");
         if (_clientAuthentication is Required or Requested && !IsOn)
-            throw new FormatException("ssl.client.authentication: only encrypted ports can ask for certificates; set ssl.keystore.location");
+            throw new FormatException("ssl.client.authentication requires TLS; set ssl.keystore.location");
         _certificates = new CertificateSource(ownKey, StoreSettings.Trusted(Setting), options.Time, change => Tell(logger, change));
     }
 
@@ -85,7 +85,7 @@ internal sealed class ListenerTls
 
 internal static partial class ListenerTlsMessages
 {
-    [LoggerMessage(LogLevel.Warning, "The new certificate of the HTTP ports cannot be used, and the old one stays: {Error}")]
+    [LoggerMessage(LogLevel.Warning, "The new certificate of the HTTP ports cannot be used, so the old one remains in use: {Error}")]
     public static partial void CertificateRefused(this ILogger logger, string error);
 
     [LoggerMessage(LogLevel.Information, "The HTTP ports have a new certificate, which expires at {Expiry}")]

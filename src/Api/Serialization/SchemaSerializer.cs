@@ -98,12 +98,12 @@ internal sealed class SchemaSerializer(
             if (message is null)
                 return SchemaCodec.WithSchemaId(schema.Id, codec.FromJson(data, style));
             var type = codec.FindMessage(message)
-                ?? throw new DataMismatchException($"it defines no Protobuf message '{DataMismatchException.Excerpt(message)}'. Give the full name");
+                ?? throw new DataMismatchException($"it defines no Protobuf message '{DataMismatchException.Excerpt(message)}'. Use the full name");
             return SchemaCodec.WithSchemaId(schema.Id, codec.Write(JsonMapping.Read(type, data, style)));
         }
         catch (DataMismatchException error)
         {
-            throw new ProblemException(42203, $"{where}: the data does not fit the schema {schema.Id}: {error.Message}");
+            throw new ProblemException(42203, $"{where}: the data does not match the schema {schema.Id}: {error.Message}");
         }
     }
 
@@ -169,6 +169,6 @@ internal sealed class SchemaSerializer(
     {
         if (!log.Loaded.IsCompletedSuccessfully)
             throw new ProblemException(StatusCodes.Status503ServiceUnavailable,
-                "The schemas have not been read from Kafka yet. Try again shortly.");
+                "The schemas have not been loaded from Kafka yet. Retry shortly.");
     }
 }

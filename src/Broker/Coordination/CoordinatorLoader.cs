@@ -61,7 +61,7 @@ internal sealed class CoordinatorLoader(CoordinatorPartition target, Coordinator
         }
         return nextOffset >= 0
             ? nextOffset
-            : throw new CorruptRecordException($"{target.Partition}: {batches.Length} bytes were read, but no batch");
+            : throw new CorruptRecordException($"{target.Partition}: {batches.Length} bytes were read, but they contain no complete batch");
     }
 
     private void ReplayMarker(RecordBatch batch)

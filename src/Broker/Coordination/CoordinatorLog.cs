@@ -8,12 +8,12 @@ internal static partial class CoordinatorLog
         this ILogger logger, TopicPartition partition, int leaderEpoch, long records, TimeSpan elapsed);
 
     [LoggerMessage(LogLevel.Error,
-        "{Partition}: coordinator cannot load its log in epoch {LeaderEpoch}; it serves nothing until the next one")]
+        "{Partition}: coordinator failed to load its log in epoch {LeaderEpoch} and is unavailable until the next leader epoch")]
     public static partial void LoadFailed(
         this ILogger logger, Exception error, TopicPartition partition, int leaderEpoch);
 
     [LoggerMessage(LogLevel.Warning,
-        "{Partition}: record at offset {Offset} is of a type from the future, passed over")]
+        "{Partition}: skipped the record at offset {Offset}, whose type is from a newer release")]
     public static partial void UnknownRecord(this ILogger logger, TopicPartition partition, long offset);
 
     [LoggerMessage(LogLevel.Warning,
@@ -21,24 +21,23 @@ internal static partial class CoordinatorLog
     public static partial void AppendFailed(
         this ILogger logger, TopicPartition partition, int leaderEpoch, ErrorCode error);
 
-    [LoggerMessage(LogLevel.Information, "{Topic} was created with {Replicas} copies of each partition; kafka-reassign-partitions "
-        + "gives it others")]
+    [LoggerMessage(LogLevel.Information, "{Topic} was created with replication factor {Replicas}; use kafka-reassign-partitions to change it")]
     public static partial void CreatedInternalTopic(this ILogger logger, string topic, int replicas);
 
-    [LoggerMessage(LogLevel.Warning, "{Topic} cannot be created yet, and whoever needs it waits: it is to have {Replicas} copies, "
-        + "and {Brokers} brokers are registered. Start the others, or set its replication factor")]
+    [LoggerMessage(LogLevel.Warning, "{Topic} cannot be created yet, so clients that need it are waiting: "
+        + "its replication factor is {Replicas}, but only {Brokers} brokers are registered. Start more brokers, or lower its replication factor")]
     public static partial void TooFewBrokers(this ILogger logger, string topic, int replicas, int brokers);
 
     [LoggerMessage(LogLevel.Error, "{Partition}: a coordinator operation failed unexpectedly")]
     public static partial void OperationFailed(this ILogger logger, Exception error, TopicPartition partition);
 
-    [LoggerMessage(LogLevel.Error, "The markers of {TransactionalId} cannot be written; the next start tries again")]
+    [LoggerMessage(LogLevel.Error, "Failed to write the transaction markers of {TransactionalId}; they are retried at the next start")]
     public static partial void MarkersFailed(this ILogger logger, Exception error, string transactionalId);
 
-    [LoggerMessage(LogLevel.Information, "Markers for broker {BrokerId} wait: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "Transaction markers for broker {BrokerId} are delayed: {Reason}")]
     public static partial void MarkersDelayed(this ILogger logger, int brokerId, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "{Topic}-{Partition} refused a marker of {TransactionalId}: {Error}")]
+    [LoggerMessage(LogLevel.Warning, "{Topic}-{Partition} rejected a transaction marker of {TransactionalId}: {Error}")]
     public static partial void MarkerRefused(
         this ILogger logger, string transactionalId, string topic, int partition, ErrorCode error);
 }

@@ -25,7 +25,7 @@ internal sealed record CoordinatorSettings
 
     /// <summary>Carries out what shards ask for once it is committed: partition, its leader epoch, and what.</summary>
     public Action<int, int, CommittedEffect> OnCommitted { get; init; } = static (_, _, effect) =>
-        throw new NotSupportedException($"this coordinator carries out no {effect.GetType().Name}");
+        throw new NotSupportedException($"this coordinator does not support {effect.GetType().Name}");
 
     /// <summary>The topics that there are, at least as new as every record of the log; null until they are known, and where shards
     /// keep nothing that ends with a topic.</summary>

@@ -39,6 +39,6 @@ internal static class ShareStateErrors
         {
             Results = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition, ErrorCode = error }] }],
         },
-        _ => throw new NotSupportedException($"{request.ApiKey} is not about the state of share partitions"),
+        _ => throw new NotSupportedException($"{request.ApiKey} is not a share state request"),
     };
 }

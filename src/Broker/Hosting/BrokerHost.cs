@@ -92,8 +92,8 @@ public sealed class BrokerHost : IAsyncDisposable
             || node.BootstrapServers.Any(server => !IsOwn(config, server)))
             return;
         throw new ConfigException(new ConfigProblem(BrokerConfigs.ControllerQuorumBootstrapServers.Name,
-            string.Join(',', node.BootstrapServers), "names only this controller, which was formatted without voters; "
-            + "format it with --standalone to found a quorum, or name a controller of the one that it shall join"));
+            string.Join(',', node.BootstrapServers), "lists only this controller, which was formatted without voters. "
+            + "Format it with --standalone to create a quorum, or list a controller of the quorum that it should join"));
     }
 
     // Nobody else has the metadata of an only controller. It would found an empty cluster, in which its partitions are unknown.
@@ -104,9 +104,8 @@ public sealed class BrokerHost : IAsyncDisposable
             || files.DirectoryExists(StorageFormatter.MetadataLogIn(StorageFormatter.MetadataDirectory(files, node))))
             return;
         if (StorageFormatter.Directories(node).FirstOrDefault(directory => StorageFormatter.HoldsPartitions(files, directory)) is { } used)
-            throw new LogDirectoryException($"{used} holds partitions, but the metadata that tells of them is in none of this node's directories. "
-                + "It is the only controller, so that nobody else has it: mount the disk that is missing, or name its directory in log.dirs or "
-                + "metadata.log.dir again");
+            throw new LogDirectoryException($"{used} contains partitions, but none of this node's directories contains the metadata log. This node is the "
+                + "only controller, so no other node has the metadata. Mount the missing disk, or add its directory to log.dirs or metadata.log.dir again");
     }
 
     private static bool IsOwn(BrokerConfig config, HostAndPort server) => config.Node.Listeners.Advertised.Any(
@@ -120,7 +119,7 @@ public sealed class BrokerHost : IAsyncDisposable
     private static string? WhyNotReady(BrokerNode? node, LoadProgress loading)
     {
         if (node is null)
-            return $"opening logs, {loading.Opened} of {loading.Found} are open";
+            return $"loading logs, {loading.Opened} of {loading.Found} loaded";
         if (!node.HasQuorum)
             return "no active controller is reachable; check that a majority of the controllers is running";
         return node.IsServing ? null : "the broker is starting or fenced";

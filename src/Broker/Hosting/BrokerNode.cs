@@ -217,7 +217,7 @@ internal sealed class BrokerNode : IAsyncDisposable
         if (logs.Directories.FirstOrDefault(directory => HoldsMetadata(directory.Path)) is { Failure: { } failure })
         {
             logs.Dispose();
-            throw new BrokerStartException($"the log directory that holds the metadata failed: {failure.Message}", failure);
+            throw new BrokerStartException($"the metadata log directory failed: {failure.Message}", failure);
         }
         new KnownDirectories(options.Files, _metadataDirectory).Remember(logs.Directories);
         _logger.LogsLoaded(report.Logs, report.UncleanDirectories, report.Recovery.BatchesChecked,
@@ -243,7 +243,7 @@ internal sealed class BrokerNode : IAsyncDisposable
         _logger.LogDirectoryOffline(failure, directory.Path);
         // A node without metadata, or without any directory for records, can do nothing but stop.
         if (HoldsMetadata(directory.Path))
-            Stop("the log directory that holds the metadata failed", failure);
+            Stop("the metadata log directory failed", failure);
         else if (_logs.Directories.All(d => d.Failure is not null || !_recordDirectories.Contains(d.Path)))
             Stop("every log directory failed", failure);
     }

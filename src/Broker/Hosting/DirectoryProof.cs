@@ -18,18 +18,17 @@ internal sealed class DirectoryProof(IFileSystem files, NodeConfig node, IReadOn
     public void Require(IReadOnlyList<string> unformatted)
     {
         if (unformatted.FirstOrDefault(HoldsPartitions) is { } full)
-            throw new LogDirectoryException($"{full} holds partitions, but no {MetaProperties.FileName} that says whose they are. "
-                + $"Put the file back; or if they are of node {node.Id}, {Advice}");
+            throw new LogDirectoryException($"{full} contains partitions, but no {MetaProperties.FileName} that identifies their node. "
+                + $"Restore the file. If the partitions belong to node {node.Id}, you can instead {Advice}");
         if (known.Count == 0)
             return;
         if (unformatted.Contains(_metadataDirectory) && known.Keys.FirstOrDefault(HasBeenUsed) is { } used)
-            throw new LogDirectoryException($"{_metadataDirectory} is not formatted, but should hold the metadata, since node {node.Id} "
-                + $"has run before, on {used}. Mount its disk, or correct log.dirs and metadata.log.dir. If it was replaced by an "
-                + $"empty one, {Advice}");
+            throw new LogDirectoryException($"the metadata log directory {_metadataDirectory} is not formatted, although node {node.Id} has run "
+                + $"before on {used}. Mount its disk, or correct log.dirs and metadata.log.dir. If the disk was replaced with an empty one, {Advice}");
         if (Missing() is { Count: > 0 } missing)
             throw new LogDirectoryException($"{string.Join(" and ", unformatted)} {(unformatted.Count == 1 ? "is" : "are")} not formatted, "
-                + $"and node {node.Id} had log directories before that are not there: {string.Join(" and ", missing.Select(Describe))}. "
-                + $"Mount their disks, or put them back into log.dirs. If they were replaced or are gone for good, {Advice}");
+                + $"and previous log directories of node {node.Id} are missing: {string.Join(" and ", missing.Select(Describe))}. Mount "
+                + $"their disks, or add them to log.dirs again. If they were replaced or are permanently lost, {Advice}");
     }
 
     /// <summary>Notes that directories which are not there will not come back.</summary>
@@ -43,12 +42,12 @@ internal sealed class DirectoryProof(IFileSystem files, NodeConfig node, IReadOn
         return [.. missing.Select(Describe)];
     }
 
-    private static string Advice => "run 'platform storage format' with --give-up-missing: what lay there is copied from other "
-        + "replicas, and begins empty where there are none";
+    private static string Advice => "run 'platform storage format' with --give-up-missing: "
+        + "the lost partitions are replicated from other brokers, or start empty if no other replica exists";
 
     private KnownDirectories Remembered() => new(files, _metadataDirectory);
 
-    private string Describe(Uuid id) => Remembered().PathOf(id) is { } path ? $"{path} (directory.id {id})" : $"the one with directory.id {id}";
+    private string Describe(Uuid id) => Remembered().PathOf(id) is { } path ? $"{path} (directory.id {id})" : $"the directory with directory.id {id}";
 
     // Those that the node registered when it ran last, and those in which it keeps replicas.
     private List<Uuid> Missing()

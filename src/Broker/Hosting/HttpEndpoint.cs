@@ -68,7 +68,7 @@ internal static class HttpEndpoint
     private static async Task<List<IPEndPoint>> AddressesAsync(string listener)
     {
         if (!HostAndPort.TryParse(listener, out var address))
-            throw new BrokerStartException($"{BrokerConfigs.HttpListener.Name}={listener} is no host:port");
+            throw new BrokerStartException($"{BrokerConfigs.HttpListener.Name}={listener} is not in the format host:port");
         if (address.Host is "" or "*")
             return [new IPEndPoint(IPAddress.Any, address.Port)];
         // The resolver rejects the wildcard addresses 0.0.0.0 and ::.
@@ -83,7 +83,7 @@ internal static class HttpEndpoint
         catch (Exception unknown) when (unknown is SocketException or ArgumentException)
         {
             throw new BrokerStartException(
-                $"{BrokerConfigs.HttpListener.Name}={listener}: no address of '{address.Host}' is known; {unknown.Message}", unknown);
+                $"{BrokerConfigs.HttpListener.Name}={listener}: cannot resolve '{address.Host}'; {unknown.Message}", unknown);
         }
     }
 }

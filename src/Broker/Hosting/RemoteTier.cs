@@ -72,7 +72,7 @@ internal sealed class RemoteTier : BrokerPart
             return false;
         var answer = await _controller.SendAsync(QuorumRequests.Describe(), cancellation: cancellation);
         if (answer.Topics is not [{ Partitions: [{ HighWatermark: > 0 and var committed }] }])
-            throw new RemoteStorageException("the controller did not say how new the metadata is");
+            throw new RemoteStorageException("the controller did not report its metadata offset");
         while (_image.Image.Offset < committed - 1)
             await Task.Delay(CatchUpPause, _time, cancellation);
         return _image.Image.Topics.Find(topicId) is null;

@@ -35,8 +35,8 @@ public static class StorageFormatter
             if (found.DirectoryId == Uuid.Zero)
                 (found = found with { DirectoryId = IdWanted(directory) ?? Uuid.Random() }).Write(files, directory);
             if (IdWanted(directory) is { } wanted && found.DirectoryId != wanted)
-                throw new LogDirectoryException($"{directory} has the id {found.DirectoryId} already, but "
-                    + $"--initial-controllers gives it {wanted}; use that id, or another directory");
+                throw new LogDirectoryException($"{directory} already has the id {found.DirectoryId}, but --initial-controllers specifies {wanted}; "
+                    + "use the existing id, or another directory");
             known.Add(directory, found);
         }
         if (unformatted.Count > 0 && !givesUpMissing)
@@ -107,8 +107,8 @@ public static class StorageFormatter
         if (MetaProperties.Read(files, directory) is not { } formatted)
             throw new LogDirectoryException($"{directory} is not formatted; run platform storage format first");
         return QuorumSetup.AddressOf(config, new ReplicaKey(config.Node.Id, formatted.DirectoryId))
-            ?? throw new LogDirectoryException($"node {config.Node.Id} has no controller listener with a port; set "
-                + "listeners and controller.listener.names, with controller in process.roles");
+            ?? throw new LogDirectoryException($"node {config.Node.Id} has no controller listener with a port; "
+                + "set listeners and controller.listener.names, and add controller to process.roles");
     }
 
     /// <summary>The cluster id that the directories carry, or null when none is formatted.</summary>
@@ -164,11 +164,10 @@ public static class StorageFormatter
     {
         if (found.ClusterId != clusterId)
             throw new LogDirectoryException(
-                $"{directory} belongs to the cluster {found.ClusterId}, but this node is to join {clusterId}. "
+                $"{directory} belongs to cluster {found.ClusterId}, but this node is configured for cluster {clusterId}. "
                 + "Point log.dirs at another directory, or set CLUSTER_ID to the directory's cluster");
         if (found.NodeId != node.Id)
             throw new LogDirectoryException(
-                $"{directory} belongs to node {found.NodeId}, but node.id is {node.Id}. "
-                + "Every node needs directories of its own: change log.dirs or node.id");
+                $"{directory} belongs to node {found.NodeId}, but node.id is {node.Id}. Nodes cannot share directories: change log.dirs or node.id");
     }
 }

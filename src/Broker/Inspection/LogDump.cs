@@ -36,7 +36,7 @@ public sealed class LogDump(IFileSystem files, LogDumpOptions options)
         if (_files.DirectoryExists(path))
             return _files.List(path).Where(static entry => !entry.IsDirectory && Find(entry.Name) is not null)
                 .SelectMany(entry => ReadFile(Path.Combine(path, entry.Name)));
-        return _files.FileExists(path) ? ReadFile(path) : throw new FileNotFoundException($"There is no file {path}", path);
+        return _files.FileExists(path) ? ReadFile(path) : throw new FileNotFoundException($"File not found: {path}", path);
     }
 
     private IEnumerable<DumpLine> ReadFile(string path)
@@ -45,8 +45,8 @@ public sealed class LogDump(IFileSystem files, LogDumpOptions options)
         var reader = Find(Path.GetFileName(path));
         if (reader is null)
         {
-            yield return Problem(path, "of no known kind: .log, .checkpoint, .index, .timeindex, .txnindex, .snapshot, " +
-                "*-checkpoint, partition.metadata, meta.properties and quorum-state are");
+            yield return Problem(path, "unknown file type. Supported are .log, .checkpoint, .index, .timeindex, "
+                + ".txnindex, .snapshot, *-checkpoint, partition.metadata, meta.properties and quorum-state");
             yield break;
         }
         using var lines = Lazily(reader, path).GetEnumerator();
@@ -125,7 +125,7 @@ public sealed class LogDump(IFileSystem files, LogDumpOptions options)
             }
         }
         if (stopped >= 0)
-            yield return Problem(path, $"no whole batch begins at position {stopped}");
+            yield return Problem(path, $"no complete batch starts at position {stopped}");
     }
 
     private static DumpLine BatchLine(in StoredBatch batch, bool isInOrder)
@@ -177,7 +177,7 @@ public sealed class LogDump(IFileSystem files, LogDumpOptions options)
         {
             yield return new DumpLine("offsetIndexEntry", ("offset", offset), ("position", position));
             if (batches is not null && (!batches.TryGetValue(position, out var last) || last != offset))
-                yield return Problem(path, $"no batch that ends at offset {offset} begins at position {position} of the log");
+                yield return Problem(path, $"position {position} of the log is not the start of a batch that ends at offset {offset}");
         }
     }
 
@@ -188,7 +188,7 @@ public sealed class LogDump(IFileSystem files, LogDumpOptions options)
         {
             yield return new DumpLine("timeIndexEntry", ("timestamp", entry.Timestamp), ("offset", entry.Offset));
             if (entry.Timestamp <= previous.Timestamp || entry.Offset < previous.Offset)
-                yield return Problem(path, $"timestamp {entry.Timestamp} at offset {entry.Offset} is not behind the one before it");
+                yield return Problem(path, $"timestamp {entry.Timestamp} at offset {entry.Offset} is not greater than the previous one");
             previous = entry;
         }
     }

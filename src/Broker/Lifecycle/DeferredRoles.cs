@@ -26,8 +26,8 @@ internal sealed class DeferredRoles(int brokerId, Action<ClusterEvent> tell, Tim
         logger.RoleFailed(problem, partition.TopicPartition);
         _queue.Enqueue(partition);
         if (_sinceMs.Count == 1)
-            Tell(partition, $"broker {brokerId} cannot make {partition.TopicPartition} and tries again every second, as it will "
-                + $"with others until this is over: {problem.Message}");
+            Tell(partition, $"broker {brokerId} cannot create the replica of {partition.TopicPartition} and retries every second. "
+                + $"Other partitions may be affected too: {problem.Message}");
     }
 
     /// <summary>A partition took its role, or has none any more.</summary>
@@ -39,8 +39,8 @@ internal sealed class DeferredRoles(int brokerId, Action<ClusterEvent> tell, Tim
         logger.RoleTaken(partition.TopicPartition, (NowMs - sinceMs) / 1000.0);
         if (_sinceMs.Count > 0)
             return;
-        Tell(partition, $"broker {brokerId} has made {(_taken == 1 ? $"{partition.TopicPartition}, which it could not before"
-            : $"all {_taken} partitions that it could not before, the last of which was {partition.TopicPartition}")}");
+        Tell(partition, $"broker {brokerId} has now created "
+            + $"{(_taken == 1 ? $"the replica of {partition.TopicPartition}" : $"all {_taken} pending replicas, the last for {partition.TopicPartition}")}");
         _taken = 0;
         _queue.Clear();
     }

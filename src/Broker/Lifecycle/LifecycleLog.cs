@@ -3,23 +3,23 @@ namespace Platform.Broker.Lifecycle;
 /// <summary>What starting, living and stopping say in the log.</summary>
 internal static partial class LifecycleLog
 {
-    [LoggerMessage(LogLevel.Error, "The background task '{Task}' failed and will be tried again")]
+    [LoggerMessage(LogLevel.Error, "The background task '{Task}' failed and will be retried")]
     public static partial void MaintenanceFailed(this ILogger logger, Exception error, string task);
 
-    [LoggerMessage(LogLevel.Information, "Limits of this process: {Files} open files and connections (ulimit -n), of which clients get {ForConnections} "
-        + "and logs keep {ForLogs}; {Memory} MB of memory; {Processors} processors")]
+    [LoggerMessage(LogLevel.Information, "Process limits: {Files} file descriptors (ulimit -n), "
+        + "of which {ForConnections} are for connections and {ForLogs} for logs; {Memory} MB of memory; {Processors} CPU cores")]
     public static partial void Limits(this ILogger logger, int files, int forConnections, int forLogs, long memory, int processors);
 
-    [LoggerMessage(LogLevel.Information, "Opening logs: {Opened} of {Found} are open")]
+    [LoggerMessage(LogLevel.Information, "Loading logs: {Opened} of {Found} loaded")]
     public static partial void LoadingLogs(this ILogger logger, int opened, int found);
 
-    [LoggerMessage(LogLevel.Information, "Opened {Logs} logs; {Unclean} log directories were not closed in order. "
-        + "Recovery checked {Batches} batches, cut off {BytesTruncated} bytes and made indexes of {Indexes} segments anew")]
+    [LoggerMessage(LogLevel.Information, "Loaded {Logs} logs; {Unclean} log directories had an unclean shutdown. "
+        + "Recovery checked {Batches} batches, truncated {BytesTruncated} bytes and rebuilt the indexes of {Indexes} segments")]
     public static partial void LogsLoaded(
         this ILogger logger, int logs, int unclean, int batches, long bytesTruncated, int indexes);
 
     [LoggerMessage(LogLevel.Information,
-        "Broker {Broker} registers; this waits until a majority of controller.quorum.voters runs")]
+        "Broker {Broker} is registering; this requires a running majority of controller.quorum.voters")]
     public static partial void Registering(this ILogger logger, int broker);
 
     [LoggerMessage(LogLevel.Information, "Broker {Broker} registered in epoch {Epoch}")]
@@ -28,15 +28,14 @@ internal static partial class LifecycleLog
     [LoggerMessage(LogLevel.Information, "Broker {Broker} is unfenced and serves clients")]
     public static partial void Unfenced(this ILogger logger, int broker);
 
-    [LoggerMessage(LogLevel.Warning, "The heartbeat of broker {Broker} failed, trying again: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "The heartbeat of broker {Broker} failed and will be retried: {Reason}")]
     public static partial void HeartbeatFailed(this ILogger logger, int broker, string reason);
 
     [LoggerMessage(LogLevel.Critical, "The log directory {Directory} failed and is offline")]
     public static partial void LogDirectoryOffline(this ILogger logger, Exception error, string directory);
 
-    [LoggerMessage(LogLevel.Error, "The disk of log directory {Directory} is full, so that producers are answered "
-        + "KAFKA_STORAGE_ERROR and try again: {Problem}. Free space, delete topics or lower their retention.ms or "
-        + "retention.bytes; appends go on by themselves as soon as there is room")]
+    [LoggerMessage(LogLevel.Error, "The disk of log directory {Directory} is full, so producers get KAFKA_STORAGE_ERROR and retry: {Problem}. "
+        + "Free disk space, delete topics, or lower their retention.ms or retention.bytes. Appends resume automatically when space is available")]
     public static partial void LogDirectoryFull(this ILogger logger, string directory, string problem);
 
     [LoggerMessage(LogLevel.Error, "Clients get KAFKA_STORAGE_ERROR and retry until file descriptors are free again. {Problem}")]
@@ -47,20 +46,20 @@ internal static partial class LifecycleLog
     public static partial void Cleaned(this ILogger logger, TopicPartition partition, long firstDirtyOffset,
         long endOffset, long recordsRead, long recordsKept, long bytesRead, long bytesWritten);
 
-    [LoggerMessage(LogLevel.Error, "{Partition}: compaction leaves this log alone until the next start")]
+    [LoggerMessage(LogLevel.Error, "{Partition}: the log cleaner skips this log until the next start")]
     public static partial void Uncleanable(this ILogger logger, Exception error, TopicPartition partition);
 
     [LoggerMessage(LogLevel.Warning,
-        "Broker {Broker} stops although the controller did not confirm within {Seconds} s that others have taken over")]
+        "Broker {Broker} is stopping, although the controller did not confirm the controlled shutdown within {Seconds} s")]
     public static partial void LeavingUnheard(this ILogger logger, int broker, double seconds);
 
     [LoggerMessage(LogLevel.Error, "{Partition}: the batch at offset {Offset}, position {Position} of {File}, is corrupt: {Problem}. "
-        + "Other replicas may still have it: move the partition's directory away while the broker is stopped to copy it again")]
+        + "To restore it from another replica, stop the broker, move the partition's directory out of the log directory, and restart the broker")]
     public static partial void CorruptBatch(
         this ILogger logger, TopicPartition partition, long offset, string file, int position, string problem);
 
-    [LoggerMessage(LogLevel.Warning, "Broker {BrokerId}: another process is registered with this id and alive. Waiting until "
-        + "its session ends; if two nodes are meant to run, give each a node.id and log.dirs of its own")]
+    [LoggerMessage(LogLevel.Warning, "Broker {BrokerId}: another live process is registered with this id. "
+        + "Waiting until its session expires. To run two nodes, give each its own node.id and log.dirs")]
     public static partial void DuplicateId(this ILogger logger, int brokerId);
 
     [LoggerMessage(LogLevel.Error, "Controller {NodeId} is not registered: {Reason}")]

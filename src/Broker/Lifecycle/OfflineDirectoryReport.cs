@@ -45,7 +45,7 @@ internal sealed class OfflineDirectoryReport(BrokerIdentity identity, TimeProvid
                 return;
         }
         identity.LogDirFailure.GiveUp(new BrokerStartException(
-            $"the controller could not be told within {identity.LogDirFailure.Limit.TotalSeconds} s "
-            + "(log.dir.failure.timeout.ms) that a log directory of this broker has failed"));
+            "a failed log directory could not be reported to the controller within "
+            + $"{identity.LogDirFailure.Limit.TotalSeconds} s (log.dir.failure.timeout.ms)"));
     }
 }

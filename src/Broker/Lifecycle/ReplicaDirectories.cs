@@ -21,10 +21,9 @@ internal sealed class ReplicaDirectories(
             || logs.Directories.Any(each => each.Id == directory || each.Id == LogDirectory.UnknownId)
             || (registration.HasLeader && registration.Leader != brokerId) || known.IsGivenUp(directory))
             return directory;
-        throw new LogDirectoryException($"{id.TopicPartition} lies in a log directory that this node had before and that is not there: "
-            + $"{known.PathOf(directory) ?? "its path is not known"} (directory.id {directory}). Put it back into log.dirs and start the "
-            + "node again. If it is gone for good, stop the node and run 'platform storage format' with --give-up-missing: the "
-            + "partition then begins empty");
+        throw new LogDirectoryException($"{id.TopicPartition} is stored in a log directory that is missing: "
+            + $"{known.PathOf(directory) ?? "its path is not known"} (directory.id {directory}). Add it to log.dirs again and restart the node. If "
+            + "it is permanently lost, stop the node and run 'platform storage format' with --give-up-missing: the partition then starts empty");
     }
 
     /// <summary>Forgets directories that are gone and held no replica. The metadata must be as new as the logs.</summary>

@@ -8,7 +8,7 @@ internal sealed class TopicLogMetrics : NodeMetrics
 {
     public TopicLogMetrics(int brokerId, LogManager logs)
         : base(brokerId) =>
-        Gauges("platform_topic_log_bytes", "Bytes of the logs of a topic that are here.", ["topic"],
+        Gauges("platform_topic_log_bytes", "Size of the topic's logs on this broker, in bytes.", ["topic"],
             () => Sizes(logs), static topic => [topic.Name], static topic => topic.Bytes);
 
     // Logs come in the order of their topics.

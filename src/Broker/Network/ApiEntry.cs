@@ -69,7 +69,7 @@ internal sealed class ApiEntry<TRequest, TResponse>(
             _ => ErrorCode.UnknownServerError,
         };
         return handler.Fail(request, code, error.Message)
-            ?? throw new UnansweredRequestException($"{context.ApiKey} failed and has no place for an error", error);
+            ?? throw new UnansweredRequestException($"{context.ApiKey} failed, and its response has no error field", error);
     }
 }
 

@@ -172,15 +172,15 @@ internal sealed class KafkaConnection : IDisposable
     // 0x16 0x03 opens a TLS handshake, ASCII letters an HTTP request: name the mistake that people make.
     private string DescribeBadLength(int length) => ((uint)length >> 16) switch
     {
-        0x1603 => "the client speaks TLS, but this listener is PLAINTEXT; use a listener with SSL or set security.protocol=PLAINTEXT",
-        0x4745 or 0x504f or 0x5055 or 0x4845 => "the client speaks HTTP, but this is a Kafka port; the REST proxy has a port of its own",
-        _ => $"a request of {length} bytes; allowed are 0 to {_limits.MaxRequestBytes} (socket.request.max.bytes)",
+        0x1603 => "the client uses TLS, but this listener is PLAINTEXT; use an SSL listener or set security.protocol=PLAINTEXT",
+        0x4745 or 0x504f or 0x5055 or 0x4845 => "the client sent HTTP to a Kafka port; the REST proxy has its own port",
+        _ => $"the request size of {length} bytes is outside the range 0 to {_limits.MaxRequestBytes} (socket.request.max.bytes)",
     };
 
     private async ValueTask ServeAsync(int length)
     {
         if (length >= ApiKeySize && _smallEnd - _smallStart < ApiKeySize && !await FillSmallAsync(ApiKeySize))
-            throw new EndOfStreamException("the client closed after the length of a request");
+            throw new EndOfStreamException("the client disconnected after sending only the size of a request");
         var isProduce = length >= ApiKeySize && BinaryPrimitives.ReadInt16BigEndian(_small.AsSpan(_smallStart)) == (short)ApiKey.Produce;
         var room = _memory.ReserveAsync(length, isProduce, _closing.Token);
         if (!room.IsCompleted)
@@ -298,7 +298,7 @@ internal sealed class KafkaConnection : IDisposable
         {
             var received = await ReceiveAsync(frame.AsMemory(filled, length + SmallBufferSize - filled));
             if (received == 0)
-                throw new EndOfStreamException($"the client closed after {filled} of {length} bytes of a request");
+                throw new EndOfStreamException($"the client disconnected after {filled} of {length} bytes of a request");
             filled += received;
             LastActiveMs = _time.SteadyMs();
         }

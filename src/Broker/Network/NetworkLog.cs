@@ -12,13 +12,13 @@ internal static partial class NetworkLog
     [LoggerMessage(LogLevel.Warning, "Closed {Count} more connections from {Client} on {Listener}: {Reason}")]
     public static partial void ClosedMore(this ILogger logger, int count, string client, string listener, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "Refusing a connection from {Client} on {Listener}: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "Rejecting a connection from {Client} on {Listener}: {Reason}")]
     public static partial void RefusingConnection(this ILogger logger, string client, string listener, string reason);
 
     [LoggerMessage(LogLevel.Warning, "The host {Host} in max.connections.per.ip.overrides cannot be resolved, so its limit does not apply: {Reason}")]
     public static partial void HostOfLimitUnknown(this ILogger logger, string host, string reason);
 
-    [LoggerMessage(LogLevel.Error, "Accepting connections on {Listener} failed, trying again: {Reason}")]
+    [LoggerMessage(LogLevel.Error, "Accepting connections on {Listener} failed and will be retried: {Reason}")]
     public static partial void AcceptFailed(this ILogger logger, string listener, string reason);
 
     [LoggerMessage(LogLevel.Debug, "Connection {Id} ended: {Reason}")]

@@ -110,7 +110,7 @@ internal sealed class RequestDispatcher(ApiHandlerTable table, TimeProvider time
     private static UnansweredRequestException Unanswerable(short apiKey, short version)
     {
         var name = ApiKeys.Find(apiKey)?.Key.ToString() ?? "unknown";
-        return new($"API key {apiKey} ({name}) version {version} is not served here; ApiVersions tells what is");
+        return new($"API key {apiKey} ({name}) version {version} is not supported on this listener; ApiVersions lists the supported versions");
     }
 
     // A connection sends the same client id with every request: compare bytes before making another string.

@@ -61,8 +61,8 @@ internal sealed class SocketServer(
     }
 
     private static KafkaListenerException CannotUse(ListenerOptions options, SocketException error) => new(
-        $"listener {options.Name} cannot use {options.Host}:{options.Port}: {error.Message}. "
-        + "Stop what uses the port (ss -ltnp shows it) or choose another in 'listeners'; port 0 takes a free one", error);
+        $"listener {options.Name} cannot bind to {options.Host}:{options.Port}: {error.Message}. "
+        + "Stop the process that uses the port (ss -ltnp shows it), or choose another port in 'listeners'. Port 0 selects a free port", error);
 
     /// <summary>Starts to accept on a bound listener.</summary>
     /// <exception cref="KafkaListenerException">Another process took the port since it was bound.</exception>
@@ -160,7 +160,7 @@ internal sealed class SocketServer(
         }
         if (rates?.RefusedForMs(host) is > 0 and var waitMs)
         {
-            Refuse(host, listener, RefusalReason.CreationRate, "it connects more often than its quota connection_creation_rate allows");
+            Refuse(host, listener, RefusalReason.CreationRate, "it exceeds its connection_creation_rate quota");
             _ = CloseLaterAsync(socket, waitMs);
             return;
         }
@@ -197,7 +197,7 @@ internal sealed class SocketServer(
         return _connections.Count >= most && !listener.IsForNodes
                 ? (RefusalReason.MaxConnections, $"{most} connections are open (max.connections)")
             : fromIp > mostFromIp
-                ? (RefusalReason.MaxConnectionsPerIp, $"its address has reached its limit of {mostFromIp} ({setting})")
+                ? (RefusalReason.MaxConnectionsPerIp, $"its IP address has reached the limit of {mostFromIp} ({setting})")
             : socket.Handle >= limits.MaxDescriptors && !listener.IsForNodes
                 ? (RefusalReason.OpenFiles, TooManyFiles(limits.MaxDescriptors))
             : null;
@@ -205,7 +205,7 @@ internal sealed class SocketServer(
 
     /// <summary>Why nobody is let in who would need a descriptor beyond <paramref name="max"/>.</summary>
     public static string TooManyFiles(int max) =>
-        $"{max} files and connections are open, and logs need the rest (raise 'ulimit -n', or LimitNOFILE of the service)";
+        $"{max} file descriptors are in use, and the rest are reserved for logs (raise 'ulimit -n', or LimitNOFILE of the service)";
 
     // Kept waiting, so that a client that tries again at once slows down; not too many of them.
     private async Task CloseLaterAsync(Socket socket, int waitMs)

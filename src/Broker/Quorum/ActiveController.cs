@@ -31,7 +31,7 @@ internal sealed class ActiveController(ControllerLoopOptions options, RaftDriver
         {
             if (_parked.Count >= MaxParked)
                 throw new KafkaException(ErrorCode.RequestTimedOut,
-                    $"{MaxParked} operations wait for their commit already");
+                    $"{MaxParked} operations are already waiting to be committed");
             Append(operation.Decide(Context()));
             operation.Offset = Latest.Offset;
             // An operation without records may have seen only applied ones. OnApplied would not answer it until the next write.

@@ -62,8 +62,7 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
             if (_stopping.IsCancellationRequested)
                 throw new KafkaException(ErrorCode.NetworkException, $"{request.ApiKey}: this node is stopping", late);
             throw new KafkaException(ErrorCode.RequestTimedOut,
-                $"{request.ApiKey} was not answered by the active controller within {_timeout.TotalSeconds} s "
-                + $"(controller.socket.timeout.ms): {reason}", late);
+                $"the active controller did not respond to {request.ApiKey} within {_timeout.TotalSeconds} s (controller.socket.timeout.ms): {reason}", late);
         }
     }
 
@@ -98,7 +97,7 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         catch (OperationCanceledException) when (reign.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
             // It may be cut off, and never answer: brokers whose heartbeats waited for it would be fenced by the next one.
-            throw new KafkaException(ErrorCode.NotController, $"node {leader}, which was asked, leads the quorum no longer");
+            throw new KafkaException(ErrorCode.NotController, $"node {leader} is no longer the quorum leader");
         }
     }
 

@@ -151,7 +151,7 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
     void IQuorumWork.OnTurn()
     {
         if (_replayFailure is { } failure)
-            throw new InvalidOperationException("The metadata log cannot be replayed; see the log.", failure);
+            throw new InvalidOperationException("The metadata log cannot be replayed; see the node's log for details.", failure);
         _raft.OnTurn();
         ActivateWhenCaughtUp();
         _active?.OnApplied(Image);
@@ -226,7 +226,7 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
             return;
         _abortedInEpoch = _raft.Node.Leader.Epoch;
         _raft.Append(ActiveController.Encode(
-            [new AbortTransactionRecord { Reason = "its controller ended before it did" }], _raft.NowMs));
+            [new AbortTransactionRecord { Reason = "the controller stopped before the operation completed" }], _raft.NowMs));
     }
 
     private void Deactivate()

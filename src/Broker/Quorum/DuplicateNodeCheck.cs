@@ -62,7 +62,6 @@ internal sealed class DuplicateNodeCheck(ReplicaKey self, string clusterId, Func
     }
 
     private string Explain(Voter entry) =>
-        $"node.id {self.Id} is taken: another live process with this id answers at {new HostAndPort(entry.Host, entry.Port)}, where the voters "
-        + $"of the quorum have node {self.Id}. Nothing was changed. Give this process the node.id of its own entry in "
-        + "controller.quorum.voters, or, if it shall take the other one's place, stop that one first";
+        $"node.id {self.Id} is already in use: another live process with this id responds at {new HostAndPort(entry.Host, entry.Port)}, the address of voter "
+        + $"{self.Id}. Nothing was changed. Set node.id to this process's own entry in controller.quorum.voters. To replace the other process, stop it first";
 }

@@ -109,8 +109,7 @@ internal sealed class MetadataLoader : IDisposable
     private void LoadSnapshotInstead()
     {
         if (!LoadSnapshot())
-            throw new InvalidOperationException($"Offset {_replay.NextOffset} of the metadata log is gone, and no "
-                + "snapshot holds it.");
+            throw new InvalidOperationException($"Offset {_replay.NextOffset} of the metadata log was deleted, and no snapshot contains it.");
     }
 
     private bool LoadSnapshot()

@@ -93,8 +93,8 @@ internal sealed class MetadataLog(UnifiedLog log, IFileSystem files)
             return id;
         }
         throw new KafkaStorageException(DirectoryPath,
-            $"The metadata log begins at offset {log.LogStartOffset}, and there is no snapshot of what came before. "
-            + "Restore the .checkpoint file, or empty this directory: the node fetches all from the other voters.");
+            $"The metadata log starts at offset {log.LogStartOffset}, and there is no snapshot of the earlier records. "
+            + "Restore the .checkpoint file, or empty this directory so that the node fetches the metadata from the other voters.");
     }
 
     private List<EpochStart> Epochs(long startOffset)
@@ -149,8 +149,8 @@ internal sealed class MetadataLog(UnifiedLog log, IFileSystem files)
         var appended = log.AppendAsFollower(append.Batches);
         if (appended.Error != ErrorCode.None || log.LogEndOffset != append.NextOffset)
             throw new KafkaStorageException(DirectoryPath,
-                $"Appending offsets {append.BaseOffset} to {append.NextOffset - 1} of the "
-                + $"metadata log failed, it ends at {log.LogEndOffset}: {appended.ErrorMessage}");
+                $"Appending offsets {append.BaseOffset} to {append.NextOffset - 1} to the metadata log, which ends at {log.LogEndOffset}, failed: "
+                + $"{appended.ErrorMessage}");
     }
 
     /// <summary>Cuts the log.</summary>
@@ -171,7 +171,7 @@ internal sealed class MetadataLog(UnifiedLog log, IFileSystem files)
     /// <summary>Copies whole batches from an offset on: at least one, unless the log ends there.</summary>
     public ReadOnlyMemory<byte> Read(long offset, int maxBytes) => TryRead(offset, maxBytes)
         ?? throw new KafkaStorageException(DirectoryPath,
-            $"Offset {offset} of the metadata log lies outside of {StartOffset} to {EndOffset}.");
+            $"Offset {offset} of the metadata log is outside the range {StartOffset} to {EndOffset}.");
 
     /// <summary>As <see cref="Read"/>; null when a snapshot has taken the place of the offset meanwhile.</summary>
     public ReadOnlyMemory<byte>? TryRead(long offset, int maxBytes)

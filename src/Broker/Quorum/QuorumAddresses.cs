@@ -51,7 +51,7 @@ internal sealed class QuorumAddresses(
             return learned;
         return id <= FirstBootstrapId && FirstBootstrapId - id < bootstrapServers.Count
             ? Bootstrap(bootstrapServers[FirstBootstrapId - id])
-            : throw new KafkaException(ErrorCode.NetworkException, $"nobody said yet where node {id} listens");
+            : throw new KafkaException(ErrorCode.NetworkException, $"the address of node {id} is not known yet");
     }
 
     // Port 0 stands for another controller of this process, whichever is there.

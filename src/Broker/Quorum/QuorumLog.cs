@@ -9,11 +9,11 @@ internal static partial class QuorumLog
     [LoggerMessage(LogLevel.Information, "Controller: active in epoch {Epoch} from offset {Offset}")]
     public static partial void ControllerActive(this ILogger logger, int epoch, long offset);
 
-    [LoggerMessage(LogLevel.Information, "Controller: no longer active, {Waiting} operations are told so")]
+    [LoggerMessage(LogLevel.Information, "Controller: no longer active; failing {Waiting} pending operations")]
     public static partial void ControllerInactive(this ILogger logger, int waiting);
 
     [LoggerMessage(LogLevel.Warning,
-        "Controller: fencing brokers [{Brokers}], which sent no heartbeat within their session")]
+        "Controller: fencing brokers [{Brokers}], whose sessions expired without a heartbeat")]
     public static partial void FencingBrokers(this ILogger logger, string brokers);
 
     [LoggerMessage(LogLevel.Error, "Controller: an operation failed, nothing was changed")]
@@ -32,13 +32,13 @@ internal static partial class QuorumLog
     [LoggerMessage(LogLevel.Error, "Quorum: {Refusal}")]
     public static partial void QuorumRefused(this ILogger logger, string refusal);
 
-    [LoggerMessage(LogLevel.Critical, "Quorum: stopped, because going on could lose or contradict committed metadata")]
+    [LoggerMessage(LogLevel.Critical, "Quorum: stopped, because continuing could lose or contradict committed metadata")]
     public static partial void QuorumFailed(this ILogger logger, Exception error);
 
     [LoggerMessage(LogLevel.Critical, "Metadata: stopped at offset {Offset}, because the log cannot be replayed")]
     public static partial void ReplayFailed(this ILogger logger, Exception error, long offset);
 
-    [LoggerMessage(LogLevel.Error, "Metadata: {Publisher} failed to take the image at offset {Offset}")]
+    [LoggerMessage(LogLevel.Error, "Metadata: {Publisher} failed to apply the image at offset {Offset}")]
     public static partial void PublisherFailed(this ILogger logger, Exception error, string publisher, long offset);
 
     [LoggerMessage(LogLevel.Debug, "Metadata: image at offset {Offset} of epoch {Epoch}")]
@@ -48,16 +48,16 @@ internal static partial class QuorumLog
         "Metadata: snapshot up to offset {Offset} of epoch {Epoch}, {Bytes} bytes in {ElapsedMs} ms")]
     public static partial void SnapshotTaken(this ILogger logger, long offset, int epoch, long bytes, long elapsedMs);
 
-    [LoggerMessage(LogLevel.Error, "Metadata: the snapshot up to offset {Offset} failed and will be tried again")]
+    [LoggerMessage(LogLevel.Error, "Metadata: the snapshot up to offset {Offset} failed and will be retried")]
     public static partial void SnapshotFailed(this ILogger logger, Exception error, long offset);
 
     [LoggerMessage(LogLevel.Information, "Metadata: loaded the snapshot up to offset {Offset} of epoch {Epoch}")]
     public static partial void SnapshotLoaded(this ILogger logger, long offset, int epoch);
 
-    [LoggerMessage(LogLevel.Information, "Leadership of {Elections} partitions goes back to their preferred replicas")]
+    [LoggerMessage(LogLevel.Information, "Electing the preferred replicas as leaders of {Elections} partitions")]
     public static partial void LeadersRebalanced(this ILogger logger, int elections);
 
-    [LoggerMessage(LogLevel.Warning, "{Elections} partitions that had no leader are led by replicas that may lack records, as "
-        + "unclean.leader.election.enable allows")]
+    [LoggerMessage(LogLevel.Warning, "Unclean leader election for {Elections} offline partitions, as unclean.leader.election.enable allows. "
+        + "The new leaders may lack records")]
     public static partial void LeaderlessElected(this ILogger logger, int elections);
 }

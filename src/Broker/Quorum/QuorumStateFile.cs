@@ -33,7 +33,7 @@ internal sealed class QuorumStateFile(IFileSystem files, string directory, Voter
         catch (Exception error) when (error
             is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            throw new CorruptLogException(_path, $"it cannot be read as the state of a quorum: {error.Message}");
+            throw new CorruptLogException(_path, $"the file is not a valid quorum state: {error.Message}");
         }
     }
 
@@ -50,7 +50,7 @@ internal sealed class QuorumStateFile(IFileSystem files, string directory, Voter
     {
         var version = json.GetProperty("data_version").GetInt32();
         if (version is < 0 or > 1)
-            throw new FormatException($"data_version is {version}; 0 and 1 are known");
+            throw new FormatException($"data_version is {version}, but only 0 and 1 are supported");
         var directoryId = version == 1 ? Uuid.Parse(json.GetProperty("votedDirectoryId").GetString()!) : Uuid.Zero;
         var votedId = json.GetProperty("votedId").GetInt32();
         var leaderId = json.GetProperty("leaderId").GetInt32();

@@ -65,7 +65,7 @@ internal sealed class LeaderLink(int brokerId, ReplicaFetcherOptions options) : 
             }],
         }, default, cancellation);
         var found = response.Topics[0].Partitions[0];
-        KafkaException.ThrowIfError(found.ErrorCode, $"asking broker {BrokerId} for epoch {epoch} of {partition}");
+        KafkaException.ThrowIfError(found.ErrorCode, $"querying broker {BrokerId} for epoch {epoch} of {partition}");
         return (found.LeaderEpoch, found.EndOffset);
     }
 
@@ -88,7 +88,7 @@ internal sealed class LeaderLink(int brokerId, ReplicaFetcherOptions options) : 
             }],
         }, default, cancellation);
         var found = response.Topics[0].Partitions[0];
-        KafkaException.ThrowIfError(found.ErrorCode, $"asking broker {BrokerId} for the range of {partition}");
+        KafkaException.ThrowIfError(found.ErrorCode, $"querying broker {BrokerId} for the offsets of {partition}");
         return (found.Offset, found.LeaderEpoch);
     }
 

@@ -88,7 +88,7 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
         if (partition.Log.LogDirectory.Failure is not null)
             return ErrorCode.KafkaStorageError;
         if (partition.FutureLog is { } future && future.LogDirectory != target)
-            GiveUp(partition, "another directory was asked for");
+            GiveUp(partition, "another log directory was requested");
         if (partition.FutureLog is not null || partition.Log.LogDirectory == target)
             return ErrorCode.None;
         // Kafka's rule: what lies in a directory that is offline might hold a copy, too.
@@ -148,8 +148,8 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
         _logs.DeleteFuture(partition.Id.TopicPartition, WallClockMs);
         _logger.MoveCancelled(partition.Id.TopicPartition, future.LogDirectory.Path, reason);
         TakeBack(partition, future);
-        Tell(partition, $"{partition.Id.TopicPartition} stays in {partition.Log.LogDirectory.Path}: its move to "
-            + $"{future.LogDirectory.Path} was given up, because {reason}");
+        Tell(partition, $"{partition.Id.TopicPartition} remains in {partition.Log.LogDirectory.Path}: "
+            + $"its move to {future.LogDirectory.Path} was cancelled, because {reason}");
     }
 
     /// <summary>The log directory that a partition leaves is offline. The copy lacks what only that one had: it stays where it is,
@@ -163,8 +163,8 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
             Remove(partition);
             TakeBack(partition, future);
             var (from, to) = (partition.Log.LogDirectory.Path, future.LogDirectory.Path);
-            Tell(partition, $"{partition.Id.TopicPartition} is offline on this broker: {from} failed while it moved to {to}; repair "
-                + $"{from} and start the broker again, and the move goes on");
+            Tell(partition, $"{partition.Id.TopicPartition} is offline on this broker: {from} failed during the move to {to}. "
+                + $"Repair {from} and restart the broker to resume the move");
         }
     }
 

@@ -5,65 +5,65 @@ namespace Platform.Broker.Replication;
 /// <summary>What replication says in the log.</summary>
 internal static partial class ReplicationLog
 {
-    [LoggerMessage(LogLevel.Warning, "{Count} changes of in-sync replicas were not answered, trying again: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "{Count} ISR changes got no response and will be retried: {Reason}")]
     public static partial void IsrChangesFailed(this ILogger logger, int count, string reason);
 
-    [LoggerMessage(LogLevel.Information, "In-sync replicas of {Partitions} changed to [{Isr}]")]
+    [LoggerMessage(LogLevel.Information, "The ISR of {Partitions} changed to [{Isr}]")]
     public static partial void IsrChanged(this ILogger logger, string partitions, string isr);
 
-    [LoggerMessage(LogLevel.Information, "The controller did not confirm [{Isr}] as the in-sync replicas of {Partitions}: {Error}")]
+    [LoggerMessage(LogLevel.Information, "The controller did not confirm [{Isr}] as the ISR of {Partitions}: {Error}")]
     public static partial void IsrNotConfirmed(this ILogger logger, string partitions, string isr, ErrorCode error);
 
     [LoggerMessage(LogLevel.Debug,
-        "{Partition} in epoch {LeaderEpoch}: the change of in-sync replicas is {Outcome} ({Error})")]
+        "{Partition} in epoch {LeaderEpoch}: the ISR change is {Outcome} ({Error})")]
     public static partial void IsrChangeAnswered(
         this ILogger logger, TopicPartition partition, int leaderEpoch, IsrOutcome outcome, ErrorCode error);
 
-    [LoggerMessage(LogLevel.Error, "{Partition} could not take the answer to its change of in-sync replicas")]
+    [LoggerMessage(LogLevel.Error, "{Partition} failed to apply the response to its ISR change")]
     public static partial void IsrAnswerFailed(this ILogger logger, Exception error, TopicPartition partition);
 
-    [LoggerMessage(LogLevel.Error, "{Partition} could not take the role that the metadata gives it")]
+    [LoggerMessage(LogLevel.Error, "{Partition} failed to become leader or follower")]
     public static partial void RoleFailed(this ILogger logger, Exception error, TopicPartition partition);
 
-    [LoggerMessage(LogLevel.Warning, "{Partition} of topic id {TopicId} is no replica of this broker any more: {Path} was renamed to "
-        + "{Stray}; delete it when nobody misses its records")]
+    [LoggerMessage(LogLevel.Warning, "{Partition} of topic id {TopicId} is no longer assigned to this broker: {Path} was renamed to {Stray}. "
+        + "Delete it if its records are not needed")]
     public static partial void StrayLog(
         this ILogger logger, TopicPartition partition, Uuid topicId, string path, string stray);
 
-    [LoggerMessage(LogLevel.Warning, "{Partition} holds records of epoch {Latest}, and the metadata that has come so far only knows "
-        + "broker {Leader} as the leader of epoch {Epoch}: waiting for newer metadata before it is replicated")]
+    [LoggerMessage(LogLevel.Warning, "{Partition} contains records of epoch {Latest}, "
+        + "but the metadata has only reached broker {Leader} as the leader of epoch {Epoch}. Replication waits for newer metadata")]
     public static partial void MetadataIsOfThePast(
         this ILogger logger, TopicPartition partition, int latest, int leader, int epoch);
 
-    [LoggerMessage(LogLevel.Information, "{Partition} could take its role at last, after {Seconds:0} s")]
+    [LoggerMessage(LogLevel.Information, "{Partition} became leader or follower after retrying for {Seconds:0} s")]
     public static partial void RoleTaken(this ILogger logger, TopicPartition partition, double seconds);
 
-    [LoggerMessage(LogLevel.Information, "{Partition} moves from {From} to {To}, where {Lag} records are missing")]
+    [LoggerMessage(LogLevel.Information, "{Partition} is moving from {From} to {To}, with {Lag} records to copy")]
     public static partial void MoveBegan(this ILogger logger, TopicPartition partition, string from, string to, long lag);
 
     [LoggerMessage(LogLevel.Information, "{Partition} has moved from {From} to {To}: {Bytes} bytes in {Seconds:0.0} s")]
     public static partial void MoveEnded(
         this ILogger logger, TopicPartition partition, string from, string to, long bytes, double seconds);
 
-    [LoggerMessage(LogLevel.Information, "{Partition} does not move to {To} any more: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "The move of {Partition} to {To} was cancelled: {Reason}")]
     public static partial void MoveCancelled(this ILogger logger, TopicPartition partition, string to, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "{Partition} cannot be moved from {From} to {To} for now: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "{Partition} cannot be moved from {From} to {To} at the moment: {Reason}")]
     public static partial void MoveFailed(
         this ILogger logger, TopicPartition partition, string from, string to, string reason);
 
-    [LoggerMessage(LogLevel.Information, "Fetcher {Fetcher} of broker {Leader} starts")]
+    [LoggerMessage(LogLevel.Information, "Starting fetcher {Fetcher} for broker {Leader}")]
     public static partial void FetcherStarted(this ILogger logger, int leader, int fetcher);
 
-    [LoggerMessage(LogLevel.Warning, "Cannot fetch from broker {Leader}, trying again in {BackoffMs} ms: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "Cannot fetch from broker {Leader}, retrying in {BackoffMs} ms: {Reason}")]
     public static partial void LeaderUnreachable(this ILogger logger, int leader, int backoffMs, string reason);
 
-    [LoggerMessage(LogLevel.Error, "Fetcher {Fetcher} of broker {Leader} failed and goes on in {BackoffMs} ms")]
+    [LoggerMessage(LogLevel.Error, "Fetcher {Fetcher} for broker {Leader} failed and resumes in {BackoffMs} ms")]
     public static partial void FetcherFailed(
         this ILogger logger, Exception error, int leader, int fetcher, int backoffMs);
 
     [LoggerMessage(LogLevel.Information,
-        "{Partition} cannot be fetched from broker {Leader} in epoch {Epoch}, trying again: {Reason}")]
+        "{Partition} cannot be fetched from broker {Leader} in epoch {Epoch}, retrying: {Reason}")]
     public static partial void PartitionNotFetched(
         this ILogger logger, TopicPartition partition, int leader, int epoch, string reason);
 
@@ -72,22 +72,22 @@ internal static partial class ReplicationLog
         this ILogger logger, Exception error, TopicPartition partition, int leader, int backoffMs);
 
     [LoggerMessage(LogLevel.Information,
-        "{Partition} is cut from {End} to {Offset}, where it differs from broker {Leader} in epoch {Epoch}")]
+        "{Partition} is truncated from {End} to {Offset}, where it diverges from broker {Leader} in epoch {Epoch}")]
     public static partial void Truncating(
         this ILogger logger, TopicPartition partition, long end, long offset, int leader, int epoch);
 
     [LoggerMessage(LogLevel.Warning,
-        "{Partition} is cut to {Offset}, below its high watermark {HighWatermark}: committed records are lost, as after "
-        + "an unclean election")]
+        "{Partition} is truncated to {Offset}, below its high watermark {HighWatermark}: "
+        + "committed records are lost, for example after an unclean leader election")]
     public static partial void TruncatingCommitted(
         this ILogger logger, TopicPartition partition, long offset, long highWatermark);
 
-    [LoggerMessage(LogLevel.Information, "{Partition} begins anew at {Offset}, where the log of broker {Leader} begins")]
+    [LoggerMessage(LogLevel.Information, "{Partition} is fully truncated and restarts at {Offset}, the log start offset of broker {Leader}")]
     public static partial void StartingOver(this ILogger logger, TopicPartition partition, long offset, int leader);
 
-    [LoggerMessage(LogLevel.Information, "The controller knows in which log directory {Count} replicas lie")]
+    [LoggerMessage(LogLevel.Information, "Reported the log directories of {Count} replicas to the controller")]
     public static partial void Assigned(this ILogger logger, int count);
 
-    [LoggerMessage(LogLevel.Warning, "The controller could not be told in which log directory {Count} replicas lie: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "Failed to report the log directories of {Count} replicas to the controller: {Reason}")]
     public static partial void AssignmentsFailed(this ILogger logger, int count, string reason);
 }

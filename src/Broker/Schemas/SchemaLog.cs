@@ -3,6 +3,6 @@ namespace Platform.Broker.Schemas;
 internal static partial class SchemaLog
 {
     [LoggerMessage(LogLevel.Warning,
-        "{Topic} cannot be read, so that new schemas are not known and their records have to be sent again")]
+        "{Topic} cannot be read, so records with new schemas cannot be validated and producers must retry")]
     public static partial void SchemaTopicUnreadable(this ILogger logger, Exception error, string topic);
 }

@@ -89,9 +89,9 @@ internal sealed class SchemaValidation(
     private SchemaVerdict Verdict(IReadOnlyList<SchemaViolation> violations, Exception? unreadable) =>
         unreadable is not null
             ? new(ErrorCode.NotEnoughReplicas,
-                $"whether the schema is registered is not known, as {follower.Topic} cannot be read: {unreadable.Message}", [])
+                $"the schema cannot be validated, because {follower.Topic} cannot be read: {unreadable.Message}", [])
             : new(ErrorCode.InvalidRecord,
-                $"{violations.Count} records are refused, the first because {violations[0].Message}", violations);
+                $"{violations.Count} records are rejected, the first because {violations[0].Message}", violations);
 
     private static int Count(ProduceRequest request)
     {

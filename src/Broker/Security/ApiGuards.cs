@@ -49,7 +49,7 @@ internal sealed class ApiGuards : IHandlerGuards
     {
         var key = new TRequest().ApiKey;
         if (!Knows(key))
-            throw new InvalidOperationException($"nothing says who may use {key}: add it to {nameof(ApiAccess)}");
+            throw new InvalidOperationException($"{key} has no authorization rule: add it to {nameof(ApiAccess)}");
         foreach (var guard in _guards.GetValueOrDefault(key, []).OfType<IApiGuard<TRequest, TResponse>>().Reverse())
             if (_authorizer.IsOn || guard is AfterGuard<TRequest, TResponse>)
                 handler = new GuardedHandler<TRequest, TResponse>(guard, handler);

@@ -9,7 +9,7 @@ namespace Platform.Broker.Security;
 internal sealed class Authorizer : IMetadataPublisher
 {
     /// <summary>What clients are told that want to see or change rules when there is no authorizer.</summary>
-    public const string IsOffMessage = "no authorizer is set on this node; authorizer.class.name names one";
+    public const string IsOffMessage = "no authorizer is configured on this node; set authorizer.class.name";
 
     /// <summary>Lets everybody do everything.</summary>
     public static readonly Authorizer Off = new(
@@ -95,7 +95,7 @@ internal sealed class Authorizer : IMetadataPublisher
 /// <summary>What the authorizer says in the log.</summary>
 internal static partial class AuthorizerLog
 {
-    [LoggerMessage(LogLevel.Information, "{Principal} from {Host} may not {Operation} {Type} {Name}, which {Api} needs: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "{Principal} from {Host} is denied {Operation} on {Type} {Name}, which {Api} requires: {Reason}")]
     public static partial void Refused(this ILogger logger, string principal, string host, Protocol.Messages.ApiKey api,
         AclOperation operation, AclResourceType type, string name, string reason);
 }

@@ -50,7 +50,7 @@ internal static class NodeSecurity
         }
         catch (FormatException error)
         {
-            throw new BrokerStartException($"this node cannot connect to {listener} of others: {error.Message}", error);
+            throw new BrokerStartException($"this node cannot connect to listener {listener} of other nodes: {error.Message}", error);
         }
     }
 

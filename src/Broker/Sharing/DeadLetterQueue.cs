@@ -79,14 +79,14 @@ internal sealed class DeadLetterQueue(
         var broker = metadata.Image.Configurations.Effective(config, config.Node.Id);
         var prefix = broker[BrokerConfigs.ErrorsDeadLetterQueueTopicNamePrefix];
         if (topic.Length == 0)
-            return "the group has no dead letter queue any more";
+            return "the group no longer has a dead-letter queue";
         if (!topic.StartsWith(prefix, StringComparison.Ordinal))
-            return $"the name {topic} does not begin with {prefix}, as {BrokerConfigs.ErrorsDeadLetterQueueTopicNamePrefix.Name} demands";
+            return $"the name {topic} does not begin with {prefix}, which {BrokerConfigs.ErrorsDeadLetterQueueTopicNamePrefix.Name} requires";
         if (metadata.Image.Topics.Find(topic) is not null)
             return new TopicConfig(metadata.Image.Configurations.OfTopic(topic), broker)[TopicConfigs.ErrorsDeadLetterQueueGroupEnable] ? null
                 : $"the topic {topic} does not have {TopicConfigs.ErrorsDeadLetterQueueGroupEnable.Name}=true";
         if (!broker[BrokerConfigs.ErrorsDeadLetterQueueAutoCreateTopicsEnable])
-            return $"there is no topic {topic}, and {BrokerConfigs.ErrorsDeadLetterQueueAutoCreateTopicsEnable.Name} is off";
+            return $"topic {topic} does not exist, and {BrokerConfigs.ErrorsDeadLetterQueueAutoCreateTopicsEnable.Name} is false";
         KafkaException.ThrowIfError(await create(new()
         {
             Name = topic,

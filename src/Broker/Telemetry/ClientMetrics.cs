@@ -44,7 +44,7 @@ internal sealed partial class ClientMetrics : NodeMetrics
 
     private void Show(Meter meter, KeyValuePair<string, object?> node, string metric, bool isTotal)
     {
-        const string help = "Told by clients (KIP-714).";
+        const string help = "Reported by clients (KIP-714).";
         Func<IEnumerable<Measurement<double>>> read = () => _reports.Of(metric).Select(told => new Measurement<double>(
             told.Value.Value, LabelsOf(told.Client, told.Value).Prepend(node)));
         if (isTotal)

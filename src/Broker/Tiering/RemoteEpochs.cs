@@ -24,9 +24,8 @@ internal sealed class RemoteEpochs(Partition partition, RemoteLogMetadataCache c
         var localStart = log.LocalLogStartOffset;
         var copies = RemoteCoverage.CopiesBefore(cache, log.Lineage, localStart);
         if (copies.Count > 1)
-            throw new RemoteStorageException($"leader-epoch-checkpoint was damaged, and copies of {copies.Count} leaders hold "
-                + $"offset {localStart - 1}: to get the epochs from another replica, stop this broker and move "
-                + $"{log.DirectoryPath} away");
+            throw new RemoteStorageException($"leader-epoch-checkpoint was corrupt, and remote segments of {copies.Count} leaders contain offset "
+                + $"{localStart - 1}. To get the epochs from another replica, stop this broker and move {log.DirectoryPath} out of the log directory");
         // Retention deletes from the front: where the last copy is gone, nothing is left before it.
         if (copies is not [var copy])
             return;

@@ -81,7 +81,7 @@ internal sealed class RemoteLogMetadataManager : IAsyncDisposable
         catch (TimeoutException late)
         {
             throw new KafkaException(ErrorCode.RequestTimedOut,
-                $"{Topic}: what was written of {about.TopicPartition} was not read back within {ReadBackLimit}", late);
+                $"{Topic}: the metadata written for {about.TopicPartition} was not read back within {ReadBackLimit}", late);
         }
         finally
         {

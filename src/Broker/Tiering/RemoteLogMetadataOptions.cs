@@ -43,7 +43,7 @@ internal sealed record RemoteLogMetadataOptions
         return PartitionCount() is > 0 and var created
             ? RemoteLogMetadataPartitioner.PartitionFor(partition, created)
             : throw new KafkaException(ErrorCode.UnknownTopicOrPartition,
-                $"{RemoteLogMetadataManager.Topic} was created and is not known here yet");
+                $"{RemoteLogMetadataManager.Topic} was created, but is not in this broker's metadata yet");
     }
 
     /// <summary>Settings of the writer.</summary>

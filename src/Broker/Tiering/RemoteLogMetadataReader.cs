@@ -125,7 +125,7 @@ internal sealed class RemoteLogMetadataReader : IAsyncDisposable
         await using var admin = new AdminClient(_options.Admin());
         var ends = await admin.ListOffsetsAsync(affected, OffsetSpec.Latest, cancellation);
         foreach (var (partition, end) in ends)
-            KafkaException.ThrowIfError(end.Error, $"asking for the end of {partition}");
+            KafkaException.ThrowIfError(end.Error, $"querying the log end offset of {partition}");
         Assign(numbers);
         foreach (var (partition, number) in numbers)
             partition.BeginsAt(ends[new TopicPartition(RemoteLogMetadataManager.Topic, number)].Offset);

@@ -76,7 +76,7 @@ internal static class RemoteLogMetadataSerde
         var reader = new ProtocolReader(value);
         var frame = reader.ReadUnsignedVarint();
         if (frame != FrameVersion)
-            throw new ProtocolException($"remote log metadata with frame version {frame}; only {FrameVersion} is known");
+            throw new ProtocolException($"remote log metadata has frame version {frame}, but only {FrameVersion} is supported");
         var type = reader.ReadUnsignedVarint();
         var version = reader.ReadUnsignedVarint();
         IMessage message = type switch
@@ -86,11 +86,11 @@ internal static class RemoteLogMetadataSerde
             DeleteType => new RemotePartitionDeleteMetadataRecord(),
             SnapshotType => new RemoteLogSegmentMetadataSnapshotRecord(),
             _ => throw new ProtocolException(
-                $"remote log metadata of unknown type {type}; a newer node wrote it, upgrade this one"),
+                $"remote log metadata has the unknown type {type}. A newer release wrote it; upgrade this node"),
         };
         if (version > NewestVersion)
-            throw new ProtocolException($"{message.GetType().Name} of version {version}, but this node knows them only up "
-                + $"to {NewestVersion}; a newer node wrote it, upgrade this one");
+            throw new ProtocolException($"{message.GetType().Name} has version {version}, but this node supports only versions up to {NewestVersion}. "
+                + "A newer release wrote it; upgrade this node");
         message.Read(ref reader, (short)version);
         return message;
     }

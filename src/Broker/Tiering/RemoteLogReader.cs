@@ -103,7 +103,7 @@ internal sealed class RemoteLogReader(RemoteLogContext context)
             window = Math.Max(size, window);
         }
         throw new CorruptRecordException(
-            $"offset {read.Offset} should be in {segment.RemoteLogSegmentId} and is not");
+            $"offset {read.Offset} is missing from {segment.RemoteLogSegmentId}");
     }
 
     private async Task<ReadOnlyMemory<byte>> FetchAsync(

@@ -220,7 +220,7 @@ internal sealed class RemotePartitionRemover(
     private async Task PauseAsync(TopicPartition partition, int failures, string reason, CancellationToken stop)
     {
         var pause = context.Settings.RetryAfter(failures, Random.Shared.NextDouble());
-        context.Logger.TaskFailed(partition, "deleting what a deleted topic left in remote storage", failures,
+        context.Logger.TaskFailed(partition, "deleting the remote segments of a deleted topic", failures,
             (long)pause.TotalMilliseconds, reason);
         await Task.Delay(pause, context.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

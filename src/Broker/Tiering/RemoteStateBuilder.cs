@@ -31,7 +31,7 @@ internal sealed class RemoteStateBuilder(RemoteLogContext context)
         {
             Interlocked.Increment(ref counters.BuildErrors);
             throw new KafkaException(ErrorCode.KafkaStorageError,
-                $"taking the begin of {partition.Id.TopicPartition} from remote storage failed: {error.Message}", error);
+                $"rebuilding the state of {partition.Id.TopicPartition} from remote storage failed: {error.Message}", error);
         }
     }
 
@@ -39,9 +39,9 @@ internal sealed class RemoteStateBuilder(RemoteLogContext context)
     {
         if (context.Metadata.CacheOf(id) is not { } cache)
             throw new KafkaException(ErrorCode.KafkaStorageError,
-                $"what is in remote storage of {id.TopicPartition} is not known here yet");
+                $"the remote log metadata of {id.TopicPartition} is not loaded yet");
         return cache.Find(leader.EpochBefore, leader.LocalStart - 1)
-            ?? throw new KafkaException(ErrorCode.KafkaStorageError, $"the leader has {id.TopicPartition} locally from "
-                + $"offset {leader.LocalStart} on, and no remote segment is known here that ends before it");
+            ?? throw new KafkaException(ErrorCode.KafkaStorageError, $"the leader's local log of {id.TopicPartition} starts at offset {leader.LocalStart}, "
+                + "and no known remote segment ends before it");
     }
 }

@@ -33,14 +33,14 @@ internal static class RemoteStorageFactory
             BrokerConfigs.DirectoryStorage => Directory(config, files),
             BrokerConfigs.S3Storage => S3(config, files, time, logging, counters),
             _ => throw Missing(BrokerConfigs.RemoteLogStorageManagerClassName,
-                $"must be {BrokerConfigs.RemoteLogStorageManagerClassName.Allowed} where tiered storage is on"),
+                $"must be {BrokerConfigs.RemoteLogStorageManagerClassName.Allowed} when tiered storage is enabled"),
         };
 
     private static DirectoryRemoteStorageManager Directory(BrokerConfig config, IFileSystem files)
     {
         var path = config.Get(BrokerConfigs.RemoteStorageDirectoryPath);
         if (string.IsNullOrEmpty(path))
-            throw Missing(BrokerConfigs.RemoteStorageDirectoryPath, "must name the directory that segments are copied to");
+            throw Missing(BrokerConfigs.RemoteStorageDirectoryPath, "must be set to the directory for remote segments");
         return new(files, Path.GetFullPath(path), config[BrokerConfigs.RemoteStorageDirectoryInitialize]);
     }
 

@@ -39,7 +39,7 @@ internal sealed class RemoteTimestampLookup(RemoteLogContext context)
         if (log.LogStartOffset >= log.LocalLogStartOffset)
             return [];
         var cache = context.Metadata.CacheOf(partition.Id) ?? throw new RemoteStorageException(
-            $"{partition.Id.TopicPartition}: what is in remote storage is not known yet");
+            $"{partition.Id.TopicPartition}: the remote log metadata is not loaded yet");
         var lineage = log.Lineage;
         var (start, localStart) = (log.LogStartOffset, log.LocalLogStartOffset);
         return cache.Segments.Where(segment => segment.State == RemoteLogSegmentState.CopySegmentFinished

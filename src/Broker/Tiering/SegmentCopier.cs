@@ -150,7 +150,7 @@ internal sealed class SegmentCopier(Partition partition, RemoteLogMetadataCache 
             _givenUp = true;
             context.Logger.CustomMetadataTooLarge(
                 partition.Id.TopicPartition, length, context.Settings.MaxCustomMetadataBytes);
-            throw new RemoteStorageException($"{length} bytes of custom metadata are too many");
+            throw new RemoteStorageException($"the custom metadata of {length} bytes is too large");
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
         {
@@ -172,7 +172,7 @@ internal sealed class SegmentCopier(Partition partition, RemoteLogMetadataCache 
             return;
         await context.Storage.DeleteLogSegmentDataAsync(begun, cancellation);
         throw new RemoteStorageException(
-            $"the copy of segment {begun.StartOffset} was given up by another broker while it was made");
+            $"another broker abandoned the upload of segment {begun.StartOffset} while it was in progress");
     }
 
     // What fails here is found and removed by the next look for leftovers.

@@ -34,10 +34,9 @@ internal sealed class TieredTopicsRefusal(BrokerConfig config, ILogger logger, A
     {
         var tiered = image.Topics.ByName.Keys.Where(topic => IsTiered(image, topic)).ToList();
         if (tiered.Count > 0)
-            onFatal(new BrokerStartException("remote.log.storage.system.enable is off on this broker, which could not read what "
-                + $"topics with remote.storage.enable=true have in remote storage: {Names(tiered)}. Turn it on again. Before it "
-                + "is turned off on any node, delete these topics, or set remote.storage.enable=false and "
-                + "remote.log.delete.on.disable=true for them"));
+            onFatal(new BrokerStartException("remote.log.storage.system.enable is false on this broker, so it could not read the remote "
+                + $"segments of topics with remote.storage.enable=true: {Names(tiered)}. Enable it again. Before you disable it on any "
+                + "node, delete these topics, or set remote.storage.enable=false and remote.log.delete.on.disable=true for them"));
     }
 
     private bool IsTiered(MetadataImage image, string topic) =>

@@ -20,7 +20,7 @@ public sealed partial class AdminClient
             PermissionType = (sbyte)filter.Permission,
         };
         var response = await SendAsync(request, Destination.Any, cancellation);
-        KafkaException.ThrowIfError(response.ErrorCode, "access rules", response.ErrorMessage);
+        KafkaException.ThrowIfError(response.ErrorCode, "ACLs", response.ErrorMessage);
         return
         [
             .. from resource in response.Resources
@@ -76,7 +76,7 @@ public sealed partial class AdminClient
         };
         var response = await SendAsync(request, Destination.Controller, cancellation);
         foreach (var result in response.FilterResults)
-            KafkaException.ThrowIfError(result.ErrorCode, "access rules", result.ErrorMessage);
+            KafkaException.ThrowIfError(result.ErrorCode, "ACLs", result.ErrorMessage);
         var matches = response.FilterResults.SelectMany(result => result.MatchingAcls).ToList();
         foreach (var match in matches)
             KafkaException.ThrowIfError(match.ErrorCode, Binding(match).ToString(), match.ErrorMessage);

@@ -25,7 +25,7 @@ public sealed partial class AdminClient
         var unknown = answers.SelectMany(answer => answer.Answer.UnknownStateFilters).Distinct().ToList();
         if (unknown.Count > 0)
             throw new KafkaException(ErrorCode.InvalidRequest,
-                $"no transaction can be in state {string.Join(", ", unknown)}; states have names such as Ongoing or CompleteCommit");
+                $"unknown transaction state {string.Join(", ", unknown)}; use a state such as Ongoing or CompleteCommit");
         return answers.SelectMany(answer => answer.Answer.TransactionStates.Select(found => new TransactionListing(
                 found.TransactionalId, answer.Id, found.ProducerId, found.TransactionState)))
             .OrderBy(found => found.TransactionalId, StringComparer.Ordinal).ToList();

@@ -56,7 +56,7 @@ public sealed partial class AdminClient
     {
         CallerContext.Leave();
         var known = (await DescribeScramUsersAsync(cancellation)).FirstOrDefault(other => other.Name == user)
-            ?? throw new KafkaException(ErrorCode.ResourceNotFound, $"there is no user '{user}' with a password");
+            ?? throw new KafkaException(ErrorCode.ResourceNotFound, $"user '{user}' has no SCRAM credentials");
         var mechanisms = ScramMechanisms.Where(mechanism => known.Mechanisms.ContainsKey(mechanism.Name));
         await AlterScramAsync([.. mechanisms.Select(mechanism => new AlterUserScramCredentialsRequest
         {

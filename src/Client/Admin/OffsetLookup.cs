@@ -35,7 +35,7 @@ internal static class OffsetLookup
                 "the broker cannot look up the largest timestamp (KIP-734)");
         if (specs.Values.Any(spec => version < FirstVersionOf(spec)))
             throw new KafkaException(ErrorCode.UnsupportedVersion,
-                "the broker cannot look up the borders of remote storage (KIP-405)");
+                "the broker cannot look up tiered storage offsets (KIP-405)");
         request.IsolationLevel = version >= 2 ? request.IsolationLevel : (sbyte)0;
         return request;
     }

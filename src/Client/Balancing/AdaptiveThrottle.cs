@@ -60,10 +60,10 @@ public sealed class AdaptiveThrottle(long maxBytesPerSecond, long minBytesPerSec
     {
         var before = _underReplicated ??= health.UnderReplicated;
         if (health.UnderReplicated > before)
-            return $"{health.UnderReplicated} partitions are under-replicated, {before} were before";
+            return $"{health.UnderReplicated} partitions are under-replicated, up from {before}";
         if (health.ProduceMs is { } waited && _produce.IsExceededBy(waited))
-            return FormattableString.Invariant($"producers wait {waited:0} ms, {_produce.Ms:0} ms before");
+            return FormattableString.Invariant($"produce latency is {waited:0} ms, up from {_produce.Ms:0} ms");
         return _answer.IsExceededBy(health.AnswerMs)
-            ? FormattableString.Invariant($"brokers take {health.AnswerMs:0} ms to answer, {_answer.Ms:0} ms before") : null;
+            ? FormattableString.Invariant($"broker response time is {health.AnswerMs:0} ms, up from {_answer.Ms:0} ms") : null;
     }
 }

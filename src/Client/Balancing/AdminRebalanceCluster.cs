@@ -176,7 +176,7 @@ public sealed class AdminRebalanceCluster(AdminClient admin, TimeProvider time) 
         var topics = await admin.ListTopicsAsync(includeInternal: true, cancellation);
         if (!topics.Any(topic => topic.Partitions.Any(partition => partition.Replicas.Contains(broker))))
             throw new KafkaException(ErrorCode.BrokerIdNotRegistered,
-                $"there is no broker {broker}: none of that id is live, and no partition has a replica there");
+                $"broker {broker} does not exist: it is not live and hosts no replicas");
         return false;
     }
 

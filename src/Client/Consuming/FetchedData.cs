@@ -121,7 +121,7 @@ internal sealed class FetchedData
             _parsed.Clear();
             _next = 0;
             throw _corrupt = new KafkaException(ErrorCode.CorruptMessage,
-                $"{State.Partition} at offset {State.Position}: {e.Message}. Seek past it to go on.", e);
+                $"{State.Partition} at offset {State.Position}: {e.Message}. Seek past it to continue.", e);
         }
     }
 

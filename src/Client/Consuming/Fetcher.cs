@@ -284,8 +284,7 @@ internal sealed class Fetcher(
     {
         if (options.AutoOffsetReset == AutoOffsetReset.None)
             throw new KafkaException(ErrorCode.OffsetOutOfRange,
-                $"{state.Partition} does not hold offset {state.Position}, and auto.offset.reset is none: "
-                + "seek to another");
+                $"offset {state.Position} is out of range for {state.Partition}, and auto.offset.reset is none: seek to a valid offset");
         state.SeekLater(PositionResolver.ResetTarget(options.AutoOffsetReset));
     }
 

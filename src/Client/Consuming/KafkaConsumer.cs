@@ -82,7 +82,7 @@ public sealed partial class KafkaConsumer : IAsyncDisposable
         using var use = Enter();
         if (_group is not null)
             throw new InvalidOperationException(
-                "the consumer subscribes to topics: unsubscribe before assigning partitions");
+                "the consumer is subscribed to topics: unsubscribe before assigning partitions");
         var assigned = partitions.Distinct().ToList();
         _cluster.MetadataCache.Watch([.. assigned.Select(partition => partition.Topic).Distinct()]);
         _states.Assign(assigned);
@@ -275,7 +275,7 @@ public sealed partial class KafkaConsumer : IAsyncDisposable
     {
         ObjectDisposedException.ThrowIf(_closed, this);
         if (Interlocked.Exchange(ref _inUse, 1) != 0)
-            throw new InvalidOperationException("a consumer serves one caller at a time");
+            throw new InvalidOperationException("the consumer is not safe for concurrent use");
         return new Use(this);
     }
 

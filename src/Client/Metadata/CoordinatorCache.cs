@@ -19,7 +19,7 @@ internal sealed class CoordinatorCache(
     {
         if (_known.TryGetValue(destination, out var known))
             return known;
-        var key = destination.Key ?? throw new ArgumentException("a coordinator needs a key", nameof(destination));
+        var key = destination.Key ?? throw new ArgumentException("a coordinator key is required", nameof(destination));
         var response = await ask(version => Request(destination, key, version), cancellation);
         var found = Parse(response, key);
         if (_known.Count >= MaxEntries)

@@ -57,7 +57,7 @@ public sealed partial class BrokerConnection
         catch (Exception e)
         {
             // What was in flight may have been done: the error of the next login is the one to believe.
-            Close(new IOException($"the login could not be renewed: {e.Message}", e));
+            Close(new IOException($"reauthentication failed: {e.Message}", e));
         }
     }
 

@@ -78,7 +78,7 @@ public sealed partial class BrokerConnection : IDisposable
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new KafkaException(ErrorCode.NetworkException,
-                $"{endpoint} did not answer within {setup.TotalSeconds} s");
+                $"{endpoint} did not respond within {setup.TotalSeconds} s");
         }
         catch (SocketException e)
         {
@@ -87,11 +87,11 @@ public sealed partial class BrokerConnection : IDisposable
         catch (IOException e)
         {
             throw new KafkaException(ErrorCode.NetworkException,
-                $"{endpoint} ended the TLS handshake ({e.Message}); does this port speak TLS?", e);
+                $"{endpoint} closed the connection during the TLS handshake ({e.Message}); check that this port uses TLS", e);
         }
         catch (AuthenticationException e)
         {
-            throw new KafkaException(ErrorCode.SaslAuthenticationFailed, $"no TLS with {endpoint}: {e.Message}", e);
+            throw new KafkaException(ErrorCode.SaslAuthenticationFailed, $"the TLS handshake with {endpoint} failed: {e.Message}", e);
         }
     }
 
@@ -268,7 +268,7 @@ public sealed partial class BrokerConnection : IDisposable
         {
             if (!_pending.TryPeek(out var pending) || pending.CorrelationId != correlationId)
                 throw new ProtocolException(
-                    $"a response with correlation id {correlationId} answers no request in order");
+                    $"the response with correlation id {correlationId} does not match the next in-flight request");
             return pending;
         }
     }
@@ -317,7 +317,7 @@ public sealed partial class BrokerConnection : IDisposable
         }
         if (overdue is not null)
             Close(new KafkaException(ErrorCode.RequestTimedOut,
-                $"{Endpoint} did not answer {overdue.Api.Key} in time"));
+                $"{Endpoint} did not respond to {overdue.Api.Key} in time"));
     }
 
     private void Close(Exception reason)
@@ -345,7 +345,7 @@ public sealed partial class BrokerConnection : IDisposable
         ObjectDisposedException =>
             new KafkaException(ErrorCode.NetworkException, $"the connection to {Endpoint} was closed", reason),
         AuthenticationException when !_hasAnswered => new KafkaException(ErrorCode.SaslAuthenticationFailed,
-            $"{Endpoint} refuses this client's certificate, or wants one (ssl.keystore.location): {reason.Message}", reason),
+            $"{Endpoint} rejected this client's certificate, or requires one (ssl.keystore.location): {reason.Message}", reason),
         ProtocolException => new KafkaException(ErrorCode.CorruptMessage, reason.Message, reason),
         _ => new KafkaException(ErrorCode.NetworkException, $"lost the connection to {Endpoint}: {reason.Message}{HintAtSecurity()}",
             reason),
@@ -353,8 +353,8 @@ public sealed partial class BrokerConnection : IDisposable
 
     // Brokers that want something else just close the connection.
     private string HintAtSecurity() => _hasAnswered ? "" : _options.Security is null
-        ? "; it may want TLS or a login (security.protocol)"
-        : "; it may want another login or certificate (security.protocol, ssl.keystore.location)";
+        ? "; the broker may require TLS or SASL (security.protocol)"
+        : "; the broker may require SASL or a different certificate (security.protocol, ssl.keystore.location)";
 
     /// <summary>Closes the connection; requests that wait for an answer fail.</summary>
     public void Dispose() => Close(new ObjectDisposedException(nameof(BrokerConnection)));

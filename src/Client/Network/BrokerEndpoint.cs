@@ -14,7 +14,7 @@ public readonly record struct BrokerEndpoint(string Host, int Port)
     {
         var entries = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (entries.Length == 0)
-            throw new FormatException("bootstrap.servers is empty: give at least one host:port");
+            throw new FormatException("bootstrap.servers is empty: specify at least one host:port");
         return entries.Select(Parse).Distinct().ToList();
     }
 
@@ -24,7 +24,7 @@ public readonly record struct BrokerEndpoint(string Host, int Port)
         var address = text[(text.IndexOf("://", StringComparison.Ordinal) is var scheme and >= 0 ? scheme + 3 : 0)..];
         var colon = address.LastIndexOf(':');
         if (colon <= 0 || !TryParsePort(address[(colon + 1)..], out var port))
-            throw new FormatException($"'{text}' is no broker address: host:port expected, such as localhost:9092");
+            throw new FormatException($"'{text}' is not a broker address; expected host:port, such as localhost:9092");
         return new BrokerEndpoint(address[..colon].Trim('[', ']'), port);
     }
 

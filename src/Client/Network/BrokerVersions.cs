@@ -45,8 +45,7 @@ public sealed class BrokerVersions
         var offered = _ranges.TryGetValue((short)api.Key, out var range) ? $"versions {range.Min}-{range.Max}"
             : "nothing";
         throw new KafkaException(ErrorCode.UnsupportedVersion,
-            $"{api.Key}: the broker offers {offered}, "
-            + $"this client needs {Math.Max(api.LowestVersion, oldest)}-{Math.Min(limit, NewestOwn(api, oldest))}");
+            $"{api.Key}: the broker supports {offered}, but this client needs {Math.Max(api.LowestVersion, oldest)}-{Math.Min(limit, NewestOwn(api, oldest))}");
     }
 
     private static short NewestOwn(ApiKeyInfo api, short oldest) =>

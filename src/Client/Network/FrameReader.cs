@@ -23,10 +23,10 @@ internal sealed class FrameReader(IBrokerTransport transport, int maxFrameBytes)
         await FillAsync(SizeBytes + 4);
         var size = BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start));
         if (size >> 16 == TlsAlert)
-            throw new ProtocolException("this port speaks TLS: security.protocol is SSL or SASL_SSL");
+            throw new ProtocolException("this port uses TLS: set security.protocol to SSL or SASL_SSL");
         if (size < 4 || size > maxFrameBytes)
             throw new ProtocolException(
-                $"a response claims {size} bytes; 4 to {maxFrameBytes} are accepted. Is this a Kafka port?");
+                $"a response declares {size} bytes, outside the range 4 to {maxFrameBytes}. Check that this is a Kafka port");
         _start += SizeBytes;
         return (size, BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start)));
     }

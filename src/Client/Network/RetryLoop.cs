@@ -30,6 +30,6 @@ internal sealed class RetryLoop(ClientOptions options)
     }
 
     private KafkaException TimedOut(KafkaException last) =>
-        new(last.Code, $"given up after {options.DefaultApiTimeoutMs} ms (default.api.timeout.ms): {last.Message}",
+        new(last.Code, $"timed out after {options.DefaultApiTimeoutMs} ms (default.api.timeout.ms): {last.Message}",
             last);
 }

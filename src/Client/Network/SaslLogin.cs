@@ -13,7 +13,7 @@ internal static class SaslLogin
         var offer = await connection.SendForLoginAsync(new SaslHandshakeRequest { Mechanism = credential.Mechanism }, cancellation);
         if (offer.ErrorCode != ErrorCode.None)
             throw Refused(connection, credential, offer.ErrorCode, offer.ErrorCode == ErrorCode.UnsupportedSaslMechanism
-                ? $"it offers {string.Join(", ", offer.Mechanisms)} (sasl.mechanism)" : null);
+                ? $"the broker enables only {string.Join(", ", offer.Mechanisms)} (sasl.mechanism)" : null);
         SaslAuthenticateResponse? answer = null;
         for (var token = client.Answer([]); token is not null; token = client.Answer(answer.AuthBytes))
         {
@@ -25,5 +25,5 @@ internal static class SaslLogin
     }
 
     private static KafkaException Refused(BrokerConnection connection, ISaslCredential credential, ErrorCode code, string? why) =>
-        KafkaException.For(code, $"{connection.Endpoint} refuses the login by {credential}", why);
+        KafkaException.For(code, $"{connection.Endpoint} rejected authentication with {credential}", why);
 }

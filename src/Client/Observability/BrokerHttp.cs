@@ -55,7 +55,7 @@ internal sealed class BrokerHttp(AdminClient admin)
             return null;
         var at = Bracketed(listener[..colon] is "" or "0.0.0.0" or "[::]" or "*" ? host : listener[..colon]) + listener[colon..];
         return Uri.TryCreate($"http://{at}", UriKind.Absolute, out var address) ? address
-            : throw new HttpRequestException($"{Listener} is {listener}, which makes no address");
+            : throw new HttpRequestException($"{Listener} is {listener}, which is not a valid address");
     }
 
     // Metadata has addresses of IPv6 as they are.

@@ -71,7 +71,7 @@ public sealed class ClusterEventReader(AdminClient admin)
         catch (Exception error) when (error is HttpRequestException or KafkaException or JsonException
             || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
-            return new([], [], $"broker {node} does not answer: {error.Message}");
+            return new([], [], $"broker {node} does not respond: {error.Message}");
         }
     }
 

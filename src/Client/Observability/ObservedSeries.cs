@@ -59,7 +59,7 @@ internal sealed class ObservedSeries(string name, MetricDescription description,
         {
             _length = 0;
             Append(string.Create(CultureInfo.InvariantCulture,
-                $"# {name} has more than {max} series and is told to those who ask for it: /metrics?name[]={name}\n"));
+                $"# {name} has more than {max} series and is returned only on request: /metrics?name[]={name}\n"));
         }
         else
         {

@@ -77,7 +77,7 @@ internal sealed class BatchCompletion(ProducerOptions options, RecordAccumulator
     {
         var last = LastError ?? metadata.Failure;
         var error = isMissing
-            ? new KafkaException(ErrorCode.UnknownTopicOrPartition, $"{batch.Partition} does not exist any more")
+            ? new KafkaException(ErrorCode.UnknownTopicOrPartition, $"{batch.Partition} no longer exists")
             : new KafkaException(ErrorCode.RequestTimedOut,
                 $"{batch.Partition}: not delivered within {options.DeliveryTimeoutMs} ms (delivery.timeout.ms)"
                 + (last is null ? "" : $"; last error: {last.Message}"), last)

@@ -22,7 +22,7 @@ public sealed record PreparedTransaction(long ProducerId, short Epoch)
             && long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var producerId)
             && short.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
             ? new PreparedTransaction(producerId, epoch)
-            : throw new FormatException($"'{text}' is no prepared transaction: that is a producer id and an epoch, such as 1000:3");
+            : throw new FormatException($"'{text}' is not a prepared transaction; expected a producer id and an epoch, such as 1000:3");
     }
 
     /// <summary>Producer id and epoch, such as 1000:3.</summary>

@@ -59,7 +59,7 @@ internal static class ProduceExchange
         {
             if (!answers.TryGetValue(taken.Batch.Partition, out var answer))
                 outcomes.Add(new BatchOutcome(taken, ErrorCode.UnknownServerError,
-                    "the broker left it out of its answer", -1, -1, false));
+                    "the broker's response omits the partition", -1, -1, false));
             else
                 outcomes.Add(new BatchOutcome(taken, answer.ErrorCode, MessageOf(answer), answer.BaseOffset,
                     answer.LogAppendTimeMs, TakeHint(taken.Batch.Partition, answer, response, metadata)));

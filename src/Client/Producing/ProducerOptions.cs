@@ -88,23 +88,21 @@ public sealed record ProducerOptions : ClientOptions
     internal void Validate()
     {
         if (IsIdempotent && Acks != Acks.All)
-            throw new ArgumentException($"acks={(short)Acks}: enable.idempotence needs acks=all (-1)");
+            throw new ArgumentException($"acks={(short)Acks}: enable.idempotence requires acks=all (-1)");
         if (TransactionalId is not null && !IsIdempotent)
-            throw new ArgumentException($"transactional.id={TransactionalId}: needs enable.idempotence and acks=all (-1)");
+            throw new ArgumentException($"transactional.id={TransactionalId}: requires enable.idempotence and acks=all (-1)");
         if (TransactionTwoPhaseCommitEnable && TransactionalId is null)
-            throw new ArgumentException("transaction.two.phase.commit.enable=true: needs transactional.id");
+            throw new ArgumentException("transaction.two.phase.commit.enable=true: requires transactional.id");
         if (TransactionTwoPhaseCommitEnable && TransactionTimeoutMs != UsualTransactionTimeoutMs)
             throw new ArgumentException($"transaction.timeout.ms={TransactionTimeoutMs}: "
-                + "not with transaction.two.phase.commit.enable=true, whose transactions never time out");
+                + "cannot be set with transaction.two.phase.commit.enable=true, because those transactions never time out");
         if (MaxInFlightRequestsPerConnection < 1 || (IsIdempotent && MaxInFlightRequestsPerConnection > 5))
             throw new ArgumentException(
-                $"max.in.flight.requests.per.connection={MaxInFlightRequestsPerConnection}: "
-                + "1 or more, at most 5 with idempotence");
+                $"max.in.flight.requests.per.connection={MaxInFlightRequestsPerConnection}: must be at least 1, and at most 5 with idempotence");
         if (DeliveryTimeoutMs < LingerMs + RequestTimeoutMs)
             throw new ArgumentException(
-                $"delivery.timeout.ms={DeliveryTimeoutMs}: "
-                + $"at least linger.ms + request.timeout.ms ({LingerMs + RequestTimeoutMs})");
+                $"delivery.timeout.ms={DeliveryTimeoutMs}: must be at least linger.ms + request.timeout.ms ({LingerMs + RequestTimeoutMs})");
         if (BufferMemory < Math.Max(BatchSize, MaxRequestSize))
-            throw new ArgumentException($"buffer.memory={BufferMemory}: at least batch.size and max.request.size");
+            throw new ArgumentException($"buffer.memory={BufferMemory}: must be at least batch.size and max.request.size");
     }
 }

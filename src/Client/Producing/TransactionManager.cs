@@ -53,7 +53,7 @@ internal sealed class TransactionManager(ProducerOptions options, KafkaCluster c
         lock (_lock)
         {
             if (_identity is not null)
-                throw new InvalidOperationException("the transactional id was taken over already");
+                throw new InvalidOperationException("the transactional id is already initialized");
         }
         var (identity, kept) = await GuardAsync(() => _requests.InitAsync(null, options, keepPrepared, cancellation));
         var connection = await cluster.ConnectAsync(_requests.Coordinator, ConnectionUse.General, cancellation);
@@ -62,7 +62,7 @@ internal sealed class TransactionManager(ProducerOptions options, KafkaCluster c
         // What was prepared could not be told from the transaction after it.
         if (options.TransactionTwoPhaseCommitEnable && AddsPartitionsFirst)
             throw new KafkaException(ErrorCode.UnsupportedVersion,
-                $"two-phase commit needs {FeatureName} {ImplicitLevel}, where every transaction has an epoch of its own");
+                $"two-phase commit needs {FeatureName} {ImplicitLevel}, which gives every transaction its own epoch");
         lock (_lock)
         {
             // An attempt before this one may have failed, which is no reason to abort what was kept.
@@ -80,7 +80,7 @@ internal sealed class TransactionManager(ProducerOptions options, KafkaCluster c
             if (_identity is null)
                 throw new InvalidOperationException("call InitTransactionsAsync first");
             if (_open)
-                throw new InvalidOperationException("a transaction is open already");
+                throw new InvalidOperationException("a transaction is already open");
             if (IsFenced)
                 throw _failure!;
             (_open, _isEmpty, _failure, _hasKeptNothing) = (true, true, null, false);
@@ -182,7 +182,7 @@ internal sealed class TransactionManager(ProducerOptions options, KafkaCluster c
     {
         lock (_lock)
             return _prepared is not null || _hasKeptNothing ? _prepared : throw new InvalidOperationException(
-                "no transaction is prepared: prepare one, or take one over by InitTransactionsAsync with keepPrepared");
+                "no transaction is prepared: prepare one, or resume one by calling InitTransactionsAsync with keepPrepared");
     }
 
     /// <summary>Throws unless a transaction is open.</summary>
@@ -215,7 +215,7 @@ internal sealed class TransactionManager(ProducerOptions options, KafkaCluster c
         }
         if (committed is not null && !commit)
             throw new KafkaException(ErrorCode.InvalidTxnState,
-                "nothing can be aborted: the commit that was given up went through");
+                "the transaction cannot be aborted: the earlier commit attempt succeeded");
     }
 
     private static InvalidOperationException AlreadyPrepared() =>

@@ -48,9 +48,9 @@ internal sealed class TransactionRequests(string transactionalId, KafkaCluster c
     // The codes alone lead nobody to the settings.
     private static string? WhatIsMissing(ErrorCode error) => error switch
     {
-        ErrorCode.UnsupportedVersion => "unstable.api.versions.enable=true at the brokers, and transaction.version 2",
+        ErrorCode.UnsupportedVersion => "unstable.api.versions.enable=true on the brokers, and transaction.version 2",
         ErrorCode.TransactionalIdAuthorizationFailed =>
-            "transaction.two.phase.commit.enable=true at the brokers, and the right to TWO_PHASE_COMMIT with the transactional id",
+            "transaction.two.phase.commit.enable=true on the brokers, and the TWO_PHASE_COMMIT permission on the transactional id",
         _ => null,
     };
 

@@ -31,12 +31,12 @@ internal static class CertificateTrust
     public static string? Problem(X509Chain? chain, X509Certificate2Collection? trusted, SslPolicyErrors errors, string? host)
     {
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable) || chain is not { ChainElements: [var first, ..] })
-            return "it shows no certificate";
+            return "it presented no certificate";
         var problems = chain.ChainStatus.Where(status => !IsVouchedFor(status, chain, trusted)).ToList();
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) && problems.Count > 0)
-            return $"its certificate ({DistinguishedName.OfSubject(first.Certificate)}) is refused: {string.Join("; ", problems.Select(Words).Distinct())}";
+            return $"its certificate ({DistinguishedName.OfSubject(first.Certificate)}) was rejected: {string.Join("; ", problems.Select(Words).Distinct())}";
         return host is not null && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-            ? $"its certificate ({DistinguishedName.OfSubject(first.Certificate)}) is not for {host}" : null;
+            ? $"its certificate ({DistinguishedName.OfSubject(first.Certificate)}) is not valid for {host}" : null;
     }
 
     // Whoever is in the trust store is trusted, and not only authorities that signed themselves: so it is in Java.
@@ -46,9 +46,9 @@ internal static class CertificateTrust
 
     private static string Words(X509ChainStatus status) => status.Status switch
     {
-        X509ChainStatusFlags.NotTimeValid => "it has expired, or is not good yet",
-        X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot => "nobody in the trust store (ssl.truststore.location) signed it",
-        X509ChainStatusFlags.NotValidForUsage => "it was made for another use, such as the other end of a connection",
+        X509ChainStatusFlags.NotTimeValid => "it has expired, or is not valid yet",
+        X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot => "it is not signed by a CA in the truststore (ssl.truststore.location)",
+        X509ChainStatusFlags.NotValidForUsage => "its key usage does not allow this purpose (client or server authentication)",
         _ => status.StatusInformation.Trim(),
     };
 }

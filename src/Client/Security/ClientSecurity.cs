@@ -51,7 +51,7 @@ public sealed class ClientSecurity
             "SSL" => (true, false),
             "SASL_PLAINTEXT" => (false, true),
             "SASL_SSL" => (true, true),
-            _ => throw new FormatException($"security.protocol is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, not {protocol}"),
+            _ => throw new FormatException($"security.protocol must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, not {protocol}"),
         };
         var tls = usesTls ? new TlsClient(known, TimeProvider.System) : null;
         var credential = usesSasl ? SaslSettings.Read(known) : null;

@@ -91,9 +91,9 @@ internal sealed class JaasEntry
         var start = words.Position;
         var name = words.TakeWord("the class of a login module");
         if (!Modules.TryGetValue(name, out var module))
-            throw new FormatException($"the login module {name} is not supported; there are {string.Join(", ", Modules.Keys)}");
+            throw new FormatException($"the login module {name} is not supported; use one of {string.Join(", ", Modules.Keys)}");
         if (!Flags.Contains(words.TakeWord("required, after the login module"), StringComparer.OrdinalIgnoreCase))
-            throw new FormatException($"after the login module stands one of {string.Join(", ", Flags)}");
+            throw new FormatException($"the login module must be followed by one of {string.Join(", ", Flags)}");
         var options = new Dictionary<string, string>(StringComparer.Ordinal);
         while (!words.TryTake(';'))
         {

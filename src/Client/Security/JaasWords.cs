@@ -85,7 +85,7 @@ internal sealed class JaasWords(string text)
         while (_position < text.Length && text[_position] is not '\n' && text[_position] != quote)
             value.Append(text[_position] == '\\' ? TakeEscaped() : text[_position++]);
         if (_position == text.Length || text[_position++] != quote)
-            throw new FormatException($"the value of {option} has no {quote} at its end");
+            throw new FormatException($"the value of {option} has no closing {quote}");
         return value.ToString();
     }
 
@@ -121,7 +121,7 @@ internal sealed class JaasWords(string text)
 
     private FormatException Expected(string what) => new(_position == text.Length
         ? $"JAAS text ends too early: {what} is missing (an entry ends with a semicolon)"
-        : $"JAAS text has {what} at character {(_position + 1).ToString(CultureInfo.InvariantCulture)}, where something else stands");
+        : $"invalid JAAS text: expected {what} at character {(_position + 1).ToString(CultureInfo.InvariantCulture)}");
 
     private static bool IsFirstOfWord(char character) => char.IsLetter(character) || character is '_' or '$';
 

@@ -34,19 +34,19 @@ internal ref struct JavaKeyStore
         try
         {
             if (secrets.Store is { } password && !store[^HashBytes..].SequenceEqual(Digest(password, store[..^HashBytes])))
-                throw new FormatException("this JKS store is damaged, or its password is wrong");
+                throw new FormatException("this JKS store is corrupt, or its password is wrong");
             return new JavaKeyStore(store[sizeof(uint)..^HashBytes], secrets).ReadEntries();
         }
         catch (Exception e) when (e is ArgumentOutOfRangeException or CryptographicException or AsnContentException)
         {
-            throw new FormatException("this JKS store is damaged", e);
+            throw new FormatException("this JKS store is corrupt", e);
         }
     }
 
     private StoreContent ReadEntries()
     {
         if (ReadInt32() != Version)
-            throw new FormatException("this JKS store has a version that is not known");
+            throw new FormatException("this JKS store has an unsupported version");
         for (var count = ReadInt32(); count > 0; count--)
             ReadEntry();
         return _key is null ? new(null, _certificates) : KeyStoreReader.Join(_certificates, _key, password: null);
@@ -70,7 +70,7 @@ internal ref struct JavaKeyStore
                 ReadCertificate();
                 break;
             default:
-                throw new FormatException("this JKS store is damaged: it has an entry of an unknown kind");
+                throw new FormatException("this JKS store is corrupt: it has an entry of an unknown type");
         }
     }
 

@@ -30,11 +30,11 @@ internal static class KeyStoreReader
         if (magic == JavaKeyStore.Magic)
             return JavaKeyStore.Read(store, secrets);
         if (magic == JceksMagic)
-            throw new FormatException("this is a JCEKS store; keytool -importkeystore -deststoretype PKCS12 turns it into one that can be read");
+            throw new FormatException("JCEKS stores are not supported; convert the file with keytool -importkeystore -deststoretype PKCS12");
         if (IsPem(store))
             return ReadPem(PemText.Normalize(PemText.Decode(store)), secrets);
         return store is [DerSequence, ..] ? ReadPkcs12(store, secrets.Store)
-            : throw new FormatException("this is neither PEM nor PKCS12 nor JKS");
+            : throw new FormatException("the file is not in PEM, PKCS12 or JKS format");
     }
 
     /// <summary>True for text with certificates or keys.</summary>
@@ -47,9 +47,9 @@ internal static class KeyStoreReader
             if (TryJoin(certificate, keyPem, password) is { } own)
                 return new(OperatingSystem.IsWindows() ? WithStoredKey(own) : own, [.. certificates.Where(other => other != certificate)]);
         throw new FormatException(certificates.Count == 0 ? "there is a private key, but no certificate for it"
-            : password is null ? "the private key belongs to none of the certificates"
-            : "the private key belongs to none of the certificates, or its password (ssl.key.password) is wrong, or it is encrypted in a way "
-                + "that cannot be read: openssl pkcs8 -topk8 -v2 aes-256-cbc writes it anew");
+            : password is null ? "the private key matches none of the certificates"
+            : "the private key matches none of the certificates, its password (ssl.key.password) is wrong, or its encryption is not supported. "
+                + "To convert it, use openssl pkcs8 -topk8 -v2 aes-256-cbc");
     }
 
     /// <summary>Reloads a certificate from PKCS12. On Windows that moves its key from the memory of this process, where
@@ -71,7 +71,7 @@ internal static class KeyStoreReader
         if (!secrets.ReadsKey || !text.Contains(KeyEnd, StringComparison.Ordinal))
             return certificates.Count > 0 ? new(null, certificates) : throw new FormatException("there is no certificate in this PEM text");
         if (text.Contains("Proc-Type:", StringComparison.Ordinal))
-            throw new FormatException("the private key is encrypted in OpenSSL's old way; openssl pkcs8 -topk8 turns it into one that can be read");
+            throw new FormatException("the private key uses OpenSSL's legacy encryption; convert it with openssl pkcs8 -topk8");
         var isEncrypted = text.Contains("ENCRYPTED " + KeyEnd, StringComparison.Ordinal);
         if (isEncrypted && password is null)
             throw new FormatException("the private key is encrypted: ssl.key.password is missing");
@@ -101,7 +101,7 @@ internal static class KeyStoreReader
         }
         catch (CryptographicException e)
         {
-            throw new FormatException(password is null ? "this PKCS12 store needs its password" : "this PKCS12 store is damaged, or its password is wrong", e);
+            throw new FormatException(password is null ? "this PKCS12 store needs its password" : "this PKCS12 store is corrupt, or its password is wrong", e);
         }
     }
 }

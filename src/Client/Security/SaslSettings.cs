@@ -21,7 +21,7 @@ internal static class SaslSettings
             TokenCredential.OAuthBearer => Token(entry, settings),
             PasswordCredential.Plain or PasswordCredential.Scram256 or PasswordCredential.Scram512 => Password(named!, entry, settings),
             _ => throw new FormatException(
-                $"sasl.mechanism is {named}, which this client does not speak; there are {Others} and {KerberosCredential.Gssapi}"),
+                $"sasl.mechanism is {named}, which this client does not support; use {Others} or {KerberosCredential.Gssapi}"),
         };
     }
 
@@ -29,12 +29,12 @@ internal static class SaslSettings
     {
         var service = settings["sasl.kerberos.service.name"] ?? entry?["serviceName"];
         if (!isNamed && (entry is null ? service is null : entry.Module != LoginModule.Kerberos))
-            throw new FormatException($"sasl.mechanism is GSSAPI if nothing is set, which is Kerberos; there are also {Others}");
+            throw new FormatException($"sasl.mechanism defaults to GSSAPI (Kerberos); the alternatives are {Others}");
         if (entry is { Module: not LoginModule.Kerberos })
-            throw new FormatException("sasl.jaas.config has a login module that does not go with sasl.mechanism=GSSAPI");
+            throw new FormatException("the login module in sasl.jaas.config does not match sasl.mechanism=GSSAPI");
         if (service is null)
             throw new FormatException(
-                "GSSAPI needs sasl.kerberos.service.name: the first part of the brokers' principals, kafka in kafka/host@REALM");
+                "GSSAPI needs sasl.kerberos.service.name: the first component of the brokers' principals, such as kafka in kafka/host@REALM");
         KerberosLibrary.Demand();
         return new(Tickets(entry, settings), service);
     }
@@ -45,11 +45,11 @@ internal static class SaslSettings
         var principal = entry?["principal"] ?? settings["sasl.kerberos.principal"];
         if (entry is not null && !IsOn(entry, "useKeyTab"))
             return keytab is null ? KerberosTickets.OfCache(entry["ticketCache"])
-                : throw new FormatException("sasl.jaas.config has a keyTab, which counts only with useKeyTab=true");
+                : throw new FormatException("keyTab in sasl.jaas.config requires useKeyTab=true");
         if (entry is null && keytab is null)
             return KerberosTickets.OfCache(null);
         return keytab is not null && principal is not null ? KerberosTickets.OfKeytab(principal, keytab)
-            : throw new FormatException("a login with a keytab needs keyTab=\"...\" and principal=\"...\" in sasl.jaas.config, "
+            : throw new FormatException("keytab authentication needs keyTab=\"...\" and principal=\"...\" in sasl.jaas.config, "
                 + "or sasl.kerberos.keytab and sasl.kerberos.principal");
     }
 
@@ -58,7 +58,7 @@ internal static class SaslSettings
     private static PasswordCredential Password(string mechanism, JaasEntry? entry, SecuritySettings settings)
     {
         if (entry is { Module: not (LoginModule.Plain or LoginModule.Scram) })
-            throw new FormatException($"sasl.jaas.config has a login module that does not go with sasl.mechanism={mechanism}");
+            throw new FormatException($"the login module in sasl.jaas.config does not match sasl.mechanism={mechanism}");
         var user = entry?["username"] ?? settings["sasl.username"];
         var password = entry?["password"] ?? settings["sasl.password"];
         return user is { Length: > 0 } && password is { Length: > 0 } ? new(mechanism, user, password, IsOn(entry, "tokenauth"))
@@ -69,9 +69,9 @@ internal static class SaslSettings
     private static TokenCredential Token(JaasEntry? entry, SecuritySettings settings)
     {
         if (entry is { Module: not LoginModule.OAuthBearer })
-            throw new FormatException("sasl.jaas.config has a login module that does not go with sasl.mechanism=OAUTHBEARER");
+            throw new FormatException("the login module in sasl.jaas.config does not match sasl.mechanism=OAUTHBEARER");
         if (ProviderUrl.Parse(settings["sasl.oauthbearer.token.endpoint.url"]) is not { } address)
-            throw new FormatException("OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url: where to get a token, or file: with the path of one");
+            throw new FormatException("OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url: the URL of the token endpoint, or a file: URL of a token");
         if (address.IsFile)
             return new(address.LocalPath, async cancellation => (await File.ReadAllTextAsync(address.LocalPath, cancellation)).Trim());
         var id = settings["sasl.oauthbearer.client.credentials.client.id"] ?? entry?["clientId"];

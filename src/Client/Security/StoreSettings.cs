@@ -31,7 +31,7 @@ internal sealed class StoreSettings
     {
         var (key, chain) = (setting("ssl.keystore.key"), setting("ssl.keystore.certificate.chain"));
         if (key is null != chain is null)
-            throw new FormatException("ssl.keystore.key and ssl.keystore.certificate.chain go together: set both or none");
+            throw new FormatException("ssl.keystore.key and ssl.keystore.certificate.chain must be set together");
         if (setting("ssl.certificate.location") is { } certificate)
             return new("ssl.certificate.location", new(null, setting("ssl.key.password")),
                 setting("ssl.key.location") is { } keyFile ? [certificate, keyFile] : [certificate], null);
@@ -70,11 +70,11 @@ internal sealed class StoreSettings
         if (text is null && location is null)
             return password is null ? null : throw new FormatException($"{name}.password is set, but {name}.location is not");
         if (text is not null && location is not null)
-            throw new FormatException($"{name} is given twice, as text and by {name}.location: set one of them");
+            throw new FormatException($"{name} is set both as text and by {name}.location; set only one of them");
         if (text is not null && type is not null && !type.Equals(Pem, StringComparison.OrdinalIgnoreCase))
-            throw new FormatException($"only PEM can stand among the settings: set {name}.type=PEM, not {type}");
+            throw new FormatException($"only PEM can be set as text in a config: set {name}.type=PEM, not {type}");
         if (password is not null && (text is not null || type == Pem))
-            throw new FormatException($"a PEM store has no password: leave out {name}.password; that of an encrypted key is ssl.key.password");
+            throw new FormatException($"a PEM store has no password: remove {name}.password. Use ssl.key.password for an encrypted key");
         return new(name, new(password, keyPassword) { ReadsKey = name != Truststore }, location is null ? [] : [location], text);
     }
 

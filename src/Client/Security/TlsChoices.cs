@@ -48,8 +48,7 @@ internal sealed class TlsChoices
             return Supported;
         var enabled = names.Aggregate(SslProtocols.None, (all, name) => all | ParseProtocol("ssl.enabled.protocols", name));
         if (enabled == SslProtocols.None)
-            throw new FormatException($"ssl.enabled.protocols has only {string.Join(", ", names)}. "
-                + "Add TLSv1.2 or TLSv1.3: older ones are not safe");
+            throw new FormatException($"ssl.enabled.protocols has only {string.Join(", ", names)}. Add TLSv1.2 or TLSv1.3: older versions are insecure");
         return enabled;
     }
 

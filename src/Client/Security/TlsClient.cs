@@ -23,7 +23,8 @@ internal sealed class TlsClient
         {
             null or "https" => true,
             "" or "none" => false,
-            var other => throw new FormatException($"ssl.endpoint.identification.algorithm is https, or empty for no check of the host; not {other}"),
+            var other => throw new FormatException($"ssl.endpoint.identification.algorithm must be https, "
+                + $"or empty to disable host name verification, not {other}"),
         };
         _checksCertificate = settings.Boolean("enable.ssl.certificate.verification") ?? true;
         _certificates = new(StoreSettings.OwnKey(name => settings[name]), StoreSettings.Trusted(name => settings[name]), time);

@@ -24,7 +24,7 @@ internal sealed record TlsIdentity(SslStreamCertificateContext? Own, X509Certifi
     // Offline: it must not ask hosts that stand in a certificate.
     private static SslStreamCertificateContext OwnCertificate(StoreContent store, X509Certificate2Collection? trusted) => store.Own is { } own
         ? SslStreamCertificateContext.Create(own, store.Others, offline: true, AnnouncedAuthorities(trusted))
-        : throw new FormatException("the key store has certificates, but no private key");
+        : throw new FormatException("the keystore has certificates, but no private key");
 
     // A server names its CAs when it requests a certificate, and a Java client selects its key by those names.
     private static SslCertificateTrust? AnnouncedAuthorities(X509Certificate2Collection? trusted)

@@ -53,7 +53,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
     {
         var key = (record.Record.TopicPartition, record.Record.Offset);
         if (!_open.Remove(key, out var from))
-            throw new InvalidOperationException($"{key.TopicPartition} offset {key.Offset} was acknowledged before, or was never delivered here");
+            throw new InvalidOperationException($"{key.TopicPartition} offset {key.Offset} was already acknowledged, or was not delivered to this consumer");
         from.Leader.Tell((from.TopicId, key.TopicPartition.Partition), key.Offset, (sbyte)type);
     }
 

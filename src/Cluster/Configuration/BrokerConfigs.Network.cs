@@ -132,13 +132,13 @@ public static partial class BrokerConfigs
     /// <summary>Network threads.</summary>
     public static readonly ConfigKey<int> NumNetworkThreads = Group.Int("num.network.threads", 3, min: 1,
         importance: Importance.High, update: ConfigUpdateMode.ClusterWide,
-        noEffect: "connections share one thread a processor",
+        noEffect: "connections share one thread per CPU core",
         doc: "In Kafka, the number of network threads.");
 
     /// <summary>Request threads.</summary>
     public static readonly ConfigKey<int> NumIoThreads = Group.Int("num.io.threads", 8, min: 1,
         importance: Importance.High,
-        update: ConfigUpdateMode.ClusterWide, noEffect: "the thread that reads a request works on it",
+        update: ConfigUpdateMode.ClusterWide, noEffect: "each request is processed on the thread that reads it",
         doc: "In Kafka, the number of request handler threads.");
 
     /// <summary>Background threads.</summary>

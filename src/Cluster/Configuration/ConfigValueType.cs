@@ -88,7 +88,7 @@ internal static class ConfigValueTypes
 
     /// <summary>Values between commas; when <paramref name="oneOf"/> is not empty, each of them one of these.</summary>
     public static ConfigValueType<IReadOnlyList<string>> List(IReadOnlyList<string> oneOf) =>
-        new(ConfigType.List, oneOf.Count == 0 ? "a list separated by commas" : "a list of " + string.Join(", ", oneOf),
+        new(ConfigType.List, oneOf.Count == 0 ? "a comma-separated list" : "a list of " + string.Join(", ", oneOf),
             (string text, [MaybeNullWhen(false)] out IReadOnlyList<string> value) =>
             {
                 value = Split(text);

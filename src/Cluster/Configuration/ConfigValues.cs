@@ -39,5 +39,5 @@ public abstract class ConfigValues
 
     /// <summary>The value that counts, with synonyms and their units resolved.</summary>
     public T Get<T>(ConfigKey<T> key) => key.Scope == _scope ? (T)Values[key.Ordinal]!
-        : throw new ArgumentException($"{key.Name} is a setting of another kind: {key.Scope}", nameof(key));
+        : throw new ArgumentException($"{key.Name} belongs to another config scope: {key.Scope}", nameof(key));
 }

@@ -11,12 +11,11 @@ public static class CordonedDirectories
     public static string? Problem(IReadOnlyList<string> cordoned, IReadOnlyList<string> logDirs)
     {
         if (cordoned.Contains(All))
-            return cordoned.Count == 1 ? null : "has * beside directories; * by itself stands for all of them";
+            return cordoned.Count == 1 ? null : "cannot combine * with directories; * alone selects all log directories";
         var known = logDirs.Select(Normal).ToHashSet(StringComparer.Ordinal);
         var unknown = cordoned.Where(path => !known.Contains(Normal(path))).ToList();
         return unknown.Count == 0 ? null
-            : $"names {string.Join(", ", unknown)}, where this broker has no log directory; "
-                + $"it has {string.Join(", ", logDirs)}, and * stands for all";
+            : $"lists {string.Join(", ", unknown)}, which is not a log directory of this broker. Use {string.Join(", ", logDirs)}, or * for all";
     }
 
     private static string Normal(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));

@@ -9,7 +9,7 @@ public static class HostLimits
     public static IEnumerable<(string Host, int Max)> Parse(string text) => ConfigValueTypes.Split(text).Select(Entry).OfType<(string, int)>();
 
     internal static string? Problem(string text) => ConfigValueTypes.Split(text).FirstOrDefault(part => Entry(part) is null) is { } bad
-        ? $"'{bad}' is not a host, a colon and a number of connections" : null;
+        ? $"'{bad}' is not in the format host:count" : null;
 
     // The last colon, since IPv6 addresses have more.
     private static (string Host, int Max)? Entry(string part)

@@ -62,7 +62,7 @@ public static partial class KnownKafkaKeys
     {
         var reasons = Group.Keys.ToDictionary(key => key.Name, _ => NotBuilt, StringComparer.Ordinal);
         Add(reasons, NotBuilt, Internal);
-        Add(reasons, "metadata lives in the controller quorum; set process.roles and controller.quorum.voters",
+        Add(reasons, "metadata is stored in the controller quorum; set process.roles and controller.quorum.voters",
             ZooKeeper);
         Add(reasons, "removed from Kafka", Removed);
         return reasons;

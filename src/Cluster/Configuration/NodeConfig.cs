@@ -57,7 +57,7 @@ public sealed class NodeConfig
             problems.Add(new(BrokerConfigs.ProcessRoles.Name, null,
             "must be set to broker, controller or broker,controller"));
         if (Id < 0)
-            problems.Add(new(BrokerConfigs.NodeId.Name, null, "must be set to the number of this node, at least 0"));
+            problems.Add(new(BrokerConfigs.NodeId.Name, null, "must be set to the id of this node, at least 0"));
         CheckDirectories(problems);
         CheckQuorum(problems);
         problems.AddRange(_problems);
@@ -69,9 +69,9 @@ public sealed class NodeConfig
     private void CheckDirectories(List<ConfigProblem> problems)
     {
         if (LogDirs.Count == 0)
-            problems.Add(new(BrokerConfigs.LogDirs.Name, "", "must name at least one directory"));
+            problems.Add(new(BrokerConfigs.LogDirs.Name, "", "must list at least one directory"));
         else if (LogDirs.Distinct(StringComparer.Ordinal).Count() < LogDirs.Count)
-            problems.Add(new(BrokerConfigs.LogDirs.Name, string.Join(',', LogDirs), "names a directory twice"));
+            problems.Add(new(BrokerConfigs.LogDirs.Name, string.Join(',', LogDirs), "lists a directory twice"));
         var cordoned = _config[BrokerConfigs.CordonedLogDirs];
         if (IsBroker && CordonedDirectories.Problem(cordoned, LogDirs) is { } problem)
             problems.Add(new(BrokerConfigs.CordonedLogDirs.Name, string.Join(',', cordoned), problem));
@@ -85,13 +85,13 @@ public sealed class NodeConfig
             return;
         if (Voters.Count == 0 && BootstrapServers.Count == 0)
             problems.Add(new(key, null, "must list the controllers as id@host:port, "
-                + $"or {BrokerConfigs.ControllerQuorumBootstrapServers.Name} must as host:port"));
+                + $"unless {BrokerConfigs.ControllerQuorumBootstrapServers.Name} lists them as host:port"));
         var isVoter = Voters.Any(voter => voter.NodeId == Id);
         if (Voters.Count > 0 && IsController && !isVoter)
             problems.Add(new(key, text, $"does not list node {Id}, which is a controller; add {Id}@host:port"));
         if (!IsController && IsBroker && isVoter)
             problems.Add(new(key, text,
-            $"lists node {Id}, which is no controller; add controller to process.roles or remove it"));
+            $"lists node {Id}, which is not a controller; add controller to process.roles, or remove the node from the list"));
     }
 
     private List<QuorumVoter> ReadVoters()
@@ -103,7 +103,7 @@ public sealed class NodeConfig
                 _problems.Add(new(BrokerConfigs.ControllerQuorumVoters.Name, entry, "must be id@host:port"));
             else if (voters.Exists(other => other.NodeId == voter!.NodeId))
                 _problems.Add(new(BrokerConfigs.ControllerQuorumVoters.Name, entry,
-                "has the id of another controller in the list"));
+                "has the same id as another controller in the list"));
             else
                 voters.Add(voter!);
         }

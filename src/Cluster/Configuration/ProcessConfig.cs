@@ -66,7 +66,7 @@ public sealed class ProcessConfig : ConfigValues
         if (parts.Passed.Any(passed => name.StartsWith(passed, StringComparison.Ordinal)))
             return null;
         var meant = KeySuggestion.For(name, parts.Keys.Select(static key => key.Name));
-        return new($"{part}.{name}", SettingsCheck.Printable(name, value), "cannot be set for one alone; " + (meant is null
-            ? $"what can: {string.Join(", ", parts.Keys.Select(static key => key.Name))}" : $"did you mean {part}.{meant}?"));
+        return new($"{part}.{name}", SettingsCheck.Printable(name, value), "cannot be set per cluster; " + (meant is null
+            ? $"these configs can: {string.Join(", ", parts.Keys.Select(static key => key.Name))}" : $"did you mean {part}.{meant}?"));
     }
 }

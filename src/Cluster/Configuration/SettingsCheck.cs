@@ -71,7 +71,7 @@ internal sealed partial class SettingsCheck
             _problems.Add(problem with { Key = name });
         else if (key == BrokerConfigs.SuperUsers && SuperUsers.Parse(value, out var bad).Count > 0 && bad is not null)
             _problems.Add(new ConfigProblem(key.Name, value,
-                $"has '{bad}', which is no principal: a type, a colon and a name, such as User:alice; separate them by semicolons"));
+                $"contains '{bad}', which is not a principal. Use type:name, such as User:alice, and separate principals with semicolons"));
         else if (key.NoEffect is { } reason)
             WarnUnsupported(key, name, value, reason);
     }
@@ -126,7 +126,7 @@ internal sealed partial class SettingsCheck
     private static string Unknown(string name)
     {
         if (TopicConfigs.Find(name) is { Synonyms: [var synonym, ..] })
-            return $"is a setting of topics; for all topics of this broker set {synonym.Key.Name}";
+            return $"is a topic config; to set the broker's default for all topics, use {synonym.Key.Name}";
         var known = BrokerConfigs.All.Select(key => key.Name).Concat(KnownKafkaKeys.All);
         var meant = KeySuggestion.For(name, known);
         return meant is null ? "is not a broker config; docs/configuration.md lists them all"

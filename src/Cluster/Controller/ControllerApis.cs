@@ -42,7 +42,7 @@ public static class ControllerApis
     /// <summary>Runs the operation of a request.</summary>
     /// <exception cref="NotSupportedException">The controller does not answer such requests.</exception>
     public static ControllerResult<IResponse> Handle(ControllerContext controller, IRequest request) =>
-        Find(request.ApiKey)?.Handle(controller, request) ?? throw new NotSupportedException($"the controller does not answer {request.ApiKey}");
+        Find(request.ApiKey)?.Handle(controller, request) ?? throw new NotSupportedException($"the controller does not handle {request.ApiKey} requests");
 
     private static ControllerApi Api<TRequest, TResponse>(
         Func<ControllerContext, TRequest, ControllerResult<TResponse>> operation, AclOperation? right = null)

@@ -61,7 +61,7 @@ public sealed class CoordinatorRecordCodec(IReadOnlyDictionary<short, Coordinato
         var version = reader.ReadInt16();
         if (version < 0 || version > type.HighestValueVersion)
             throw new ProtocolException(
-                $"record type {key.Type} has a value of version {version}; up to {type.HighestValueVersion} is known");
+                $"record type {key.Type} has value version {version}, but the highest supported version is {type.HighestValueVersion}");
         var value = type.Value();
         value.Read(ref reader, version);
         return new CoordinatorRecord(key, value, version);

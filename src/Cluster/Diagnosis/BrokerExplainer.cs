@@ -12,7 +12,7 @@ internal static class BrokerExplainer
             new(nowMs, kind, $"broker {id}", text, $"{kind}:broker-{id}@{(now ?? before)!.Epoch}");
         if (now is null)
         {
-            yield return Told(ClusterEventKind.BrokerRemoved, $"broker {id} was unregistered: nobody expects it back");
+            yield return Told(ClusterEventKind.BrokerRemoved, $"broker {id} was unregistered and is no longer part of the cluster");
             yield break;
         }
         if (before?.Epoch != now.Epoch)
@@ -20,22 +20,22 @@ internal static class BrokerExplainer
         var wasFenced = before?.Fenced ?? true;
         if (!wasFenced && now.Fenced && before!.Epoch == now.Epoch)
             yield return Told(ClusterEventKind.BrokerFenced, before.InControlledShutdown
-                ? $"broker {id} was fenced: it has handed over what it led, and ends"
-                : $"broker {id} was fenced: the active controller heard no heartbeat of it for broker.session.timeout.ms");
+                ? $"broker {id} was fenced: it completed its controlled shutdown"
+                : $"broker {id} was fenced: the active controller received no heartbeat from it within broker.session.timeout.ms");
         if (wasFenced && !now.Fenced)
-            yield return Told(ClusterEventKind.BrokerUnfenced, $"broker {id} serves: it has caught up with the metadata");
+            yield return Told(ClusterEventKind.BrokerUnfenced, $"broker {id} was unfenced: it has caught up with the metadata log");
         if (before?.Epoch == now.Epoch && before.LogDirs.Except(now.LogDirs).ToList() is { Count: > 0 } failed)
             yield return Told(ClusterEventKind.LogDirectoryOffline, Failed(id, failed, now)) with
             {
                 Key = $"{ClusterEventKind.LogDirectoryOffline}:broker-{id}@{now.Epoch}/{string.Join(',', failed)}",
             };
         if (now.InControlledShutdown && before is not { InControlledShutdown: true })
-            yield return Told(ClusterEventKind.BrokerShutsDown, $"broker {id} was asked to end, and hands over what it leads");
+            yield return Told(ClusterEventKind.BrokerShutsDown, $"broker {id} started a controlled shutdown and is handing over its leaderships");
     }
 
     private static string Failed(int id, List<Uuid> failed, BrokerRegistration now) =>
-        $"broker {id} lost log director{(failed.Count == 1 ? "y" : "ies")} {string.Join(" and ", failed)}: what lies there is "
-        + $"left to other replicas, the {now.LogDirs.Count} other director{(now.LogDirs.Count == 1 ? "y serves" : "ies serve")}";
+        $"broker {id} lost log director{(failed.Count == 1 ? "y" : "ies")} {string.Join(" and ", failed)}: "
+        + $"the replicas stored there are offline, and {now.LogDirs.Count} other director{(now.LogDirs.Count == 1 ? "y is" : "ies are")} still online";
 
     private static string Registered(int id, BrokerRegistration? before, BrokerRegistration now)
     {
@@ -43,8 +43,8 @@ internal static class BrokerExplainer
         return before switch
         {
             null => $"broker {id} joined the cluster{address}",
-            { IsActive: true } => $"broker {id} started anew{address}, although nobody had noticed that it was gone",
-            _ => $"broker {id} started anew{address}",
+            { IsActive: true } => $"broker {id} restarted{address} before its previous session expired",
+            _ => $"broker {id} restarted{address}",
         };
     }
 }

@@ -9,15 +9,15 @@ internal sealed class Causes(ClusterImage before, ClusterImage after)
     /// holds it has failed.</summary>
     internal string? Of(int brokerId, PartitionRegistration partition) => Of(brokerId)
         ?? (after.HasOnlineDirectory(partition, brokerId) ? null
-            : $"the log directory of broker {brokerId} that holds it is offline");
+            : $"its log directory on broker {brokerId} is offline");
 
     /// <summary>The cause, or null when the broker is as well as it was.</summary>
     internal string? Of(int brokerId) => (before.Broker(brokerId), after.Broker(brokerId)) switch
     {
         (_, null) => $"broker {brokerId} is not registered",
-        ({ } old, { } now) when old.Epoch != now.Epoch => $"broker {brokerId} started anew",
-        (_, { InControlledShutdown: true }) => $"broker {brokerId} shuts down",
-        (_, { Fenced: true }) => $"broker {brokerId} is fenced, since the controller heard nothing of it",
+        ({ } old, { } now) when old.Epoch != now.Epoch => $"broker {brokerId} restarted",
+        (_, { InControlledShutdown: true }) => $"broker {brokerId} is shutting down",
+        (_, { Fenced: true }) => $"broker {brokerId} is fenced because it missed its heartbeats",
         _ => null,
     };
 }

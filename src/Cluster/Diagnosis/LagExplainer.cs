@@ -27,12 +27,12 @@ public static class LagExplainer
     private static string Why(FollowerLag lag, double bytesPerRecord)
     {
         if (lag.HasNeverFetched)
-            return $"it has not fetched once since this leader took office {Seconds(lag.CaughtUpAgoMs)} ago";
+            return $"it has not fetched since this leader was elected {Seconds(lag.CaughtUpAgoMs)} ago";
         var behind = string.Create(CultureInfo.InvariantCulture,
             $"it last caught up {Seconds(lag.CaughtUpAgoMs)} ago and is {lag.RecordsBehind:N0} records behind");
         return lag.FetchedPerSecond <= 0
-            ? $"{behind}; it fetches nothing"
-            : $"{behind}, fetching at {Rate(lag.FetchedPerSecond * bytesPerRecord)} against {Rate(lag.AppendedPerSecond * bytesPerRecord)} written";
+            ? $"{behind}; it is not fetching"
+            : $"{behind}, fetching {Rate(lag.FetchedPerSecond * bytesPerRecord)} while producers write {Rate(lag.AppendedPerSecond * bytesPerRecord)}";
     }
 
     private static string Seconds(long ms) => string.Create(CultureInfo.InvariantCulture, $"{ms / Kilo:0} s");

@@ -35,8 +35,8 @@ internal sealed class PartitionExplainer(
 
     private string? Unclean() => before.LeaderRecoveryState == LeaderRecoveryState.Recovered
         && now is { LeaderRecoveryState: LeaderRecoveryState.Recovering, HasLeader: true } && !LedLast
-            ? $"{name} was given broker {now.Leader} as leader, which was not in sync: nobody of the ISR [{List(before.Isr)}] was left, "
-                + "and unclean.leader.election.enable allows it, or somebody asked for it. Records that only they had are lost"
+            ? $"{name} had an unclean leader election: out-of-sync broker {now.Leader} became leader because no member of the ISR [{List(before.Isr)}] "
+                + "was available. unclean.leader.election.enable or an operator allowed it. Records that only the ISR had are lost"
             : null;
 
     // Elected without being in sync, when all were killed, since it must have the most (KIP-966). Its death may not be seen, where
@@ -47,9 +47,10 @@ internal sealed class PartitionExplainer(
     private string Leader() => (before.Leader, now.Leader) switch
     {
         (_, PartitionRegistration.NoLeader) =>
-            $"{name} has no leader: {Why()}, and no other of the ISR [{List(before.Isr)}] can lead",
-        (PartitionRegistration.NoLeader, var next) => $"{name} is led again, by broker {next}: "
-            + (before.LastKnownElr.Contains(next) ? "it led last, and nobody is known to have more records" : "it is back and was in sync"),
+            $"{name} has no leader: {Why()}, and no other member of the ISR [{List(before.Isr)}] is available",
+        (PartitionRegistration.NoLeader, var next) => $"{name} is online again with broker {next} as leader: "
+            + (before.LastKnownElr.Contains(next) ? "it was the last leader, "
+                + "and no replica is known to have more records" : "it is available again and was in sync"),
         var (last, next) => $"the leadership of {name} moved from broker {last} to broker {next}: {Why()}",
     };
 
@@ -58,32 +59,32 @@ internal sealed class PartitionExplainer(
         if (causes.Of(before.Leader, now) is { } cause)
             return cause;
         if (!now.Replicas.Contains(before.Leader))
-            return $"the reassignment takes the partition away from broker {before.Leader}";
+            return $"the reassignment removes the replica on broker {before.Leader}";
         if (!now.Isr.Contains(before.Leader))
-            return $"broker {before.Leader} is not in sync any more";
+            return $"broker {before.Leader} is no longer in sync";
         return now.Leader == now.PreferredLeader
             ? $"broker {now.Leader} is the preferred leader and is in sync"
-            : "an election was asked for";
+            : "an election was requested";
     }
 
     private string Left(List<int> left)
     {
         var reasons = left.Select(id => causes.Of(id, now)
-            ?? (now.Replicas.Contains(id) ? null : $"the reassignment took the partition away from broker {id}"))
+            ?? (now.Replicas.Contains(id) ? null : $"the reassignment removed the replica on broker {id}"))
             .OfType<string>().ToList();
         var why = reasons.Count > 0
             ? string.Join(", ", reasons)
-            : $"{(left.Count > 1 ? "they were" : "it was")} behind the leader, broker {now.Leader}, for replica.lag.time.max.ms";
+            : $"{(left.Count > 1 ? "they" : "it")} did not catch up with the leader, broker {now.Leader}, within replica.lag.time.max.ms";
         return $"{Brokers(left)} left the ISR of {name} [{List(now.Isr)}]: {why}";
     }
 
-    private string Moving() => $"{name} moves from [{List(before.Replicas)}] to [{List(now.Replicas.Except(now.RemovingReplicas))}]: "
-        + $"{(now.AddingReplicas.Count > 0 ? $"{Brokers(now.AddingReplicas)} {(now.AddingReplicas.Count > 1 ? "copy" : "copies")} it" : "nothing to copy")}"
-        + (now.RemovingReplicas.Count > 0 ? $", then {Brokers(now.RemovingReplicas)} will drop it" : "");
+    private string Moving() => $"{name} is being reassigned from [{List(before.Replicas)}] to [{List(now.Replicas.Except(now.RemovingReplicas))}]: "
+        + $"{(now.AddingReplicas.Count > 0 ? $"adding {Brokers(now.AddingReplicas)}" : "no replica is added")}"
+        + (now.RemovingReplicas.Count > 0 ? $", then removing {Brokers(now.RemovingReplicas)}" : "");
 
     private string Moved() => before.AddingReplicas.All(now.Replicas.Contains) && !before.RemovingReplicas.Any(now.Replicas.Contains)
-        ? $"{name} has moved to [{List(now.Replicas)}]: all of its new replicas are in sync"
-        : $"the move of {name} was given up: it stays on [{List(now.Replicas)}]";
+        ? $"{name} was reassigned to [{List(now.Replicas)}]: all new replicas are in sync"
+        : $"the reassignment of {name} was cancelled: its replicas remain [{List(now.Replicas)}]";
 
     private static string Brokers(IEnumerable<int> ids)
     {

@@ -24,18 +24,18 @@ public static class QuorumExplainer
     private static string Elected(int leader, LeaderAndEpoch before, int epoch) => before switch
     {
         { LeaderId: { } last } when last != leader =>
-            $"node {leader} is the active controller since epoch {epoch}: a majority elected it after node {last} (epoch {before.Epoch})",
-        { LeaderId: null, Epoch: > 0 } => $"node {leader} is the active controller since epoch {epoch}: a majority of voters elected it",
+            $"node {leader} became the active controller in epoch {epoch}: a majority elected it to replace node {last} (epoch {before.Epoch})",
+        { LeaderId: null, Epoch: > 0 } => $"node {leader} became the active controller in epoch {epoch}: a majority of voters elected it",
         _ => $"node {leader} is the active controller, in epoch {epoch}",
     };
 
     private static string? Lost(int nodeId, LeaderAndEpoch before, int epoch) => before.LeaderId switch
     {
         null => null,
-        { } self when self == nodeId => $"node {nodeId} is no longer the active controller: it resigned from epoch {before.Epoch}, "
-            + "or no majority fetched from it for controller.quorum.fetch.timeout.ms",
-        { } last when epoch == before.Epoch => $"node {nodeId} lost touch with the active controller, node {last}: no answer for "
-            + "controller.quorum.fetch.timeout.ms. It asks the other voters whether they hear it",
-        { } last => $"node {nodeId} knows no active controller: epoch {epoch} has begun after that of node {last}",
+        { } self when self == nodeId => $"node {nodeId} is no longer the active controller: "
+            + $"it resigned from epoch {before.Epoch}, or no majority fetched from it within controller.quorum.fetch.timeout.ms",
+        { } last when epoch == before.Epoch => $"node {nodeId} lost contact with the active controller, node {last}: "
+            + "no response within controller.quorum.fetch.timeout.ms. It is starting a pre-vote",
+        { } last => $"node {nodeId} has no active controller: epoch {epoch} has started and ended the term of node {last}",
     };
 }

@@ -8,23 +8,21 @@ public static class RefusalExplainer
     /// <param name="brokerId">The broker.</param>
     /// <param name="clusterId">The cluster that its log directories belong to.</param>
     public static string Registration(ErrorCode error, int brokerId, string clusterId) =>
-        $"the controller refuses broker {brokerId} ({error.KafkaName()}): " + error switch
+        $"the controller rejected broker {brokerId} ({error.KafkaName()}): " + error switch
         {
             ErrorCode.InconsistentClusterId => OtherCluster(clusterId),
-            ErrorCode.InvalidRegistration => "another broker has registered one of its log directories, as after a disk was copied, or "
-                + "it has no listener. Give it empty log.dirs of its own, format them with `platform storage format`, and its replicas "
-                + "are copied again",
-            ErrorCode.UnsupportedVersion => "the cluster uses a level of a feature that this release does not know. Start the release of "
-                + "the other nodes; `platform features describe` at one of them shows the levels",
+            ErrorCode.InvalidRegistration => "another broker has registered one of its log directories, for example after a disk was cloned, "
+                + "or it has no listener. Give it its own empty log.dirs and format them with `platform storage format`. Its replicas are then rebuilt",
+            ErrorCode.UnsupportedVersion => "the cluster uses a feature version that this release does not support. "
+                + "Run the same release as the other nodes; `platform features describe` shows the versions",
             _ => error.Describe(),
         };
 
     /// <summary>Why the controller does not take a heartbeat.</summary>
     public static string Heartbeat(ErrorCode error) => error switch
     {
-        ErrorCode.StaleBrokerEpoch => "another process has registered with its node.id since. End one of the two, or give it a node.id and "
-            + "log.dirs of its own",
-        ErrorCode.BrokerIdNotRegistered => "it was unregistered. Start it anew, and it registers again",
+        ErrorCode.StaleBrokerEpoch => "another process has registered with the same node.id. Stop one of them, or give it its own node.id and log.dirs",
+        ErrorCode.BrokerIdNotRegistered => "it was unregistered. Restart it to register it again",
         _ => error.Describe(),
     };
 
@@ -35,19 +33,18 @@ public static class RefusalExplainer
     /// <param name="clusterId">The cluster that this node belongs to.</param>
     public static string? Quorum(IResponse response, int nodeId, string? clusterId) => CodeOf(response) switch
     {
-        ErrorCode.InconsistentClusterId => $"node {nodeId} refuses this one (INCONSISTENT_CLUSTER_ID): {OtherCluster(clusterId)}",
-        ErrorCode.InconsistentVoterSet => $"node {nodeId} refuses this one (INCONSISTENT_VOTER_SET): their controller.quorum.voters "
-            + "differ. Give every node the same list, and start those anew that had another one",
-        ErrorCode.InvalidVoterKey => $"who answers at the address of node {nodeId} is not that voter (INVALID_VOTER_KEY). Either another "
-            + "node.id was given to it by mistake: each process needs that of its own entry among the voters. Or its disk was replaced: "
-            + "unless it joins by itself (controller.quorum.auto.join.enable), remove the voter with `platform quorum remove-voter` and add "
-            + "it again",
+        ErrorCode.InconsistentClusterId => $"node {nodeId} rejected this node (INCONSISTENT_CLUSTER_ID): {OtherCluster(clusterId)}",
+        ErrorCode.InconsistentVoterSet => $"node {nodeId} rejected this node (INCONSISTENT_VOTER_SET): their controller.quorum.voters differ. "
+            + "Set the same list on every node, and restart the nodes that you change",
+        ErrorCode.InvalidVoterKey => $"the process at the address of node {nodeId} is not that voter (INVALID_VOTER_KEY). Check "
+            + "that its node.id matches its entry in the voter list. If its disk was replaced and "
+            + "controller.quorum.auto.join.enable is off, remove the voter with `platform quorum remove-voter` and add it again",
         _ => null,
     };
 
     private static string OtherCluster(string? clusterId) =>
-        $"this node's log directories belong to cluster {clusterId}, and that is another one. Correct controller.quorum.voters or "
-        + "controller.quorum.bootstrap.servers; or, to have it join, give it empty log.dirs and format them with the id of the cluster";
+        $"this node's log directories belong to cluster {clusterId}, but the other node belongs to a different cluster. "
+        + "Correct controller.quorum.voters or controller.quorum.bootstrap.servers. To join that cluster instead, format empty log.dirs with its cluster id";
 
     private static ErrorCode CodeOf(IResponse response) => response switch
     {

@@ -24,8 +24,8 @@ internal static class SettingExplainer
 
     private static string Text(ConfigResource resource, string name, string? before, string? now)
     {
-        var was = before is null ? "" : $", it was {Shown(resource, name, before)}";
-        return now is null ? $"{name} of {Named(resource)} was taken back to what holds without it{was}"
+        var was = before is null ? "" : $" (previously {Shown(resource, name, before)})";
+        return now is null ? $"{name} of {Named(resource)} was reset to its default{was}"
             : $"{name} of {Named(resource)} was set to {Shown(resource, name, now)}{was}";
     }
 

@@ -16,11 +16,11 @@ internal static class TopicExplainer
             var (before, now) = (topic.Image.Partitions.Count, topic.Apply().Partitions);
             if (topics.Image.Find(topic.Id) is null)
                 yield return (TopicCreated, () => new(nowMs, TopicCreated, topic.Name,
-                    $"topic {topic.Name} was created with {Count(now.Count)} on {now[0].Replicas.Count} broker{(now[0].Replicas.Count == 1 ? "" : "s")} each",
+                    $"topic {topic.Name} was created with {Count(now.Count)} and replication factor {now[0].Replicas.Count}",
                     $"{TopicCreated}:{topic.Id}"));
             else if (now.Count > before)
                 yield return (PartitionsAdded, () => new(nowMs, PartitionsAdded, topic.Name,
-                    $"topic {topic.Name} has {Count(now.Count)} instead of {before}: records with the same key may go elsewhere from now on",
+                    $"topic {topic.Name} now has {Count(now.Count)} instead of {before}: keys may map to different partitions from now on",
                     $"{PartitionsAdded}:{topic.Id}@{now.Count}"));
         }
     }

@@ -94,7 +94,7 @@ public sealed class GroupCoordinatorShard : ICoordinatorShard
             case ListGroupsRequest list: ListGroups.Handle(_state, list, call); break;
             case DeleteGroupsRequest delete: DeleteGroups.Handle(_state, delete, call); break;
             case OffsetDeleteRequest delete: OffsetDelete.Handle(_state, delete, call); break;
-            default: throw new NotSupportedException($"group coordinators do not serve {request.ApiKey}");
+            default: throw new NotSupportedException($"the group coordinator does not handle {request.ApiKey} requests");
         }
         return call.ToResult();
     }

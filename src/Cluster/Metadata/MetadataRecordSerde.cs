@@ -33,21 +33,21 @@ public static class MetadataRecordSerde
         var reader = new ProtocolReader(value);
         var frame = reader.ReadUnsignedVarint();
         if (frame != FrameVersion)
-            throw new ProtocolException($"metadata record with frame version {frame}; only {FrameVersion} is known");
+            throw new ProtocolException($"metadata record has frame version {frame}, but only {FrameVersion} is supported");
         var type = reader.ReadUnsignedVarint();
         var version = reader.ReadUnsignedVarint();
         var record = type <= short.MaxValue ? MetadataRecords.Create((short)type) : null;
         if (record is null)
             throw new ProtocolException(
-                $"metadata record of unknown type {type}; a newer node wrote it, upgrade this one");
+                $"metadata record has the unknown type {type}. A newer release wrote it; upgrade this node");
         if (version > record.HighestSupportedVersion)
             throw new ProtocolException(
-                $"{record.GetType().Name} of version {version}, but this node knows them only up to "
-                + $"{record.HighestSupportedVersion}; a newer node wrote it, upgrade this one");
+                $"{record.GetType().Name} has version {version}, but this node supports only versions up to {record.HighestSupportedVersion}. "
+                + "A newer release wrote it; upgrade this node");
         record.Read(ref reader, (short)version);
         if (reader.Remaining > 0)
             throw new ProtocolException(
-                $"{record.GetType().Name} is followed by {reader.Remaining} bytes that do not belong to it");
+                $"{record.GetType().Name} is followed by {reader.Remaining} unexpected bytes");
         return record;
     }
 }

@@ -123,7 +123,7 @@ public sealed class RaftNode
             case UpdateRaftVoterRequest update: UpdateRaftVoterHandler.Handle(_raft, token, update); break;
             case UpdateFeaturesRequest upgrade: UpgradeKRaftVersionHandler.Handle(_raft, token, upgrade); break;
             default:
-                throw new ArgumentException($"{message.ApiKey} is no request of the quorum", nameof(message));
+                throw new ArgumentException($"{message.ApiKey} is not a quorum request", nameof(message));
         }
     }
 }

@@ -68,8 +68,7 @@ public static class SchemaIdValidator
             return null;
         var header = part == "key" ? SchemaTag.KeyHeader : SchemaTag.ValueHeader;
         if (SchemaTag.Read(bytes.Span, headers, header, out _) is not { } tag)
-            return $"the {part} carries no schema id; {topic} takes only records that a serializer of the schema registry "
-                + $"has written (confluent.{part}.schema.validation)";
+            return $"the {part} has no schema id; {topic} accepts only records from a schema registry serializer (confluent.{part}.schema.validation)";
         if (tag == last)
             return null;
         if (!schemas.Has(tag, naming, topic, "-" + part))

@@ -33,11 +33,11 @@ public readonly record struct AccessDecision(AccessReason Reason, AclBinding? Ru
     /// <summary>The reason in words.</summary>
     public string Explain() => Reason switch
     {
-        AccessReason.AllowedByRule => $"a rule allows it: {Rule}",
-        AccessReason.SuperUser => "super.users names them",
-        AccessReason.NoRulesAtAll => "no rule is about the resource, and allow.everyone.if.no.acl.found is set",
-        AccessReason.DeniedByRule => $"a rule denies it: {Rule}",
-        AccessReason.NoRuleAllows => "there are rules about the resource, and none allows it",
-        _ => "no rule is about the resource, and allow.everyone.if.no.acl.found is not set",
+        AccessReason.AllowedByRule => $"an ACL allows it: {Rule}",
+        AccessReason.SuperUser => "the principal is in super.users",
+        AccessReason.NoRulesAtAll => "the resource has no ACL, and allow.everyone.if.no.acl.found is true",
+        AccessReason.DeniedByRule => $"an ACL denies it: {Rule}",
+        AccessReason.NoRuleAllows => "none of the resource's ACLs allows it",
+        _ => "the resource has no ACL, and allow.everyone.if.no.acl.found is false",
     };
 }

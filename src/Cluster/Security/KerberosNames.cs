@@ -43,13 +43,12 @@ public sealed partial class KerberosNames
     private static Rule Read(string text)
     {
         if (RuleText().Match(text) is not { Success: true, Groups: var groups })
-            throw new FormatException($"'{text}' is neither DEFAULT nor RULE:[n:format](pattern)s/from/to/g with /L or /U after it, if wanted; "
-                + "a comma ends a rule");
+            throw new FormatException($"'{text}' must be DEFAULT or RULE:[n:format](pattern)s/from/to/g, optionally followed by /L or /U. A comma ends a rule");
         if (!groups["parts"].Success)
             return new(0, "", null, null, "", false, "");
         var parts = int.Parse(groups["parts"].Value, CultureInfo.InvariantCulture);
         if (FormatPart().Matches(groups["format"].Value).Any(part => !int.TryParse(part.ValueSpan[1..], out var number) || number > parts))
-            throw new FormatException($"the format of '{text}' may have $0 for the realm and $1 to ${parts} for the parts of a principal");
+            throw new FormatException($"the format of '{text}' can use only $0 for the realm and $1 to ${parts} for the components of the principal");
         try
         {
             return new(parts, groups["format"].Value, Optional(groups["pattern"], JavaPattern.Whole), Optional(groups["from"], JavaPattern.Read),
@@ -57,7 +56,7 @@ public sealed partial class KerberosNames
         }
         catch (ArgumentException e)
         {
-            throw new FormatException($"a pattern of '{text}' cannot be used: {e.Message}", e);
+            throw new FormatException($"a pattern of '{text}' is invalid: {e.Message}", e);
         }
     }
 

@@ -24,12 +24,13 @@ public sealed partial class PrincipalMapping
         {
             var item = Item().Match(text, position);
             if (!item.Success)
-                throw new FormatException($"'{text[position..].Trim()}' is neither DEFAULT nor RULE:pattern/replacement/ with L or U after it, if wanted");
+                throw new FormatException($"'{text[position..].Trim()}' must be DEFAULT or RULE:pattern/replacement/, optionally followed by L or U");
             if (item.Groups["rule"].Success)
                 rules.Add(Compile(item));
             position += item.Length;
         }
-        return rules.Count > 0 ? new(rules) : throw new FormatException("there is no rule, so that no certificate would do; DEFAULT takes names as they are");
+        return rules.Count > 0 ? new(rules) : throw new FormatException("there is no rule, so every certificate would be rejected; "
+            + "use DEFAULT to keep names unchanged");
     }
 
     /// <summary>The user's name; null when no rule fits, and so nobody of that name gets in.</summary>
@@ -52,7 +53,7 @@ public sealed partial class PrincipalMapping
         }
         catch (ArgumentException e)
         {
-            throw new FormatException($"the pattern of '{item.Groups["rule"].Value}' cannot be used: {e.Message}", e);
+            throw new FormatException($"the pattern of '{item.Groups["rule"].Value}' is invalid: {e.Message}", e);
         }
     }
 

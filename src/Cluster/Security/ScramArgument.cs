@@ -27,7 +27,7 @@ public static class ScramArgument
         var salt = Bytes(parts, "salt");
         var salted = Bytes(parts, "saltedpassword");
         if (salted is not null && (salt is null || parts.ContainsKey("password")))
-            throw new FormatException($"saltedpassword of user {name} goes with the salt that was used, and without password");
+            throw new FormatException($"saltedpassword of user {name} requires its salt, and cannot be combined with password");
         salt ??= newSalt(SaltBytes);
         salted ??= parts.GetValueOrDefault("password") is { Length: > 0 } password ? Salted(mechanism, password, salt, iterations)
             : throw new FormatException($"the SCRAM credential of user {name} needs password=..., or salt and saltedpassword");
@@ -40,18 +40,18 @@ public static class ScramArgument
         {
             "SCRAM-SHA-256" => ScramMechanism.Sha256,
             "SCRAM-SHA-512" => ScramMechanism.Sha512,
-            _ => throw new FormatException("a SCRAM credential begins with SCRAM-SHA-256= or SCRAM-SHA-512="),
+            _ => throw new FormatException("a SCRAM credential must begin with SCRAM-SHA-256= or SCRAM-SHA-512="),
         };
         var rest = text[(text.IndexOf('=', StringComparison.Ordinal) + 1)..];
         if (rest is not ['[', .., ']'])
-            throw new FormatException("after its mechanism a SCRAM credential stands in brackets: [name=USER,password=...]");
+            throw new FormatException("a SCRAM credential must be enclosed in brackets after its mechanism: [name=USER,password=...]");
         var parts = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var part in rest[1..^1].Split(','))
         {
             var equals = part.IndexOf('=', StringComparison.Ordinal);
             if (equals < 0 || !Known.Contains(part[..equals]) || !parts.TryAdd(part[..equals], Unquoted(part[(equals + 1)..])))
-                throw new FormatException($"a SCRAM credential has {string.Join(", ", Known)}, each as key=value and once; "
-                    + "a password with a comma can be given as saltedpassword");
+                throw new FormatException($"a SCRAM credential accepts {string.Join(", ", Known)}, each at most once as key=value. "
+                    + "Use saltedpassword for a password that contains a comma");
         }
         return (mechanism, parts);
     }

@@ -29,12 +29,12 @@ public readonly record struct Acknowledgement(long First, long Last, IReadOnlyLi
     /// <param name="after">Last record of the acknowledgement before; -1 for none.</param>
     /// <param name="mayRenew">Whether records may be kept for longer.</param>
     public string? Problem(long after, bool mayRenew) =>
-        First > Last || First < 0 ? $"Offsets {First} to {Last} are no range."
+        First > Last || First < 0 ? $"Offsets {First} to {Last} are not a valid range."
         : First <= after ? $"Offset {First} comes after {after}: ranges must be in order and must not overlap."
-        : Verdicts.Count == 0 ? $"Nothing is said of the records {First} to {Last}."
+        : Verdicts.Count == 0 ? $"The records {First} to {Last} have no acknowledge type."
         : Verdicts.Count > 1 && Verdicts.Count != Last - First + 1 ? $"{Verdicts.Count} acknowledge types are given for {Last - First + 1} records."
-        : Verdicts.Any(verdict => verdict is < (sbyte)Verdict.Gap or > (sbyte)Verdict.Renew) ? "An acknowledge type is not known."
-        : !mayRenew && Verdicts.Contains((sbyte)Verdict.Renew) ? "Only a request that says so (isRenewAck) may renew."
+        : Verdicts.Any(verdict => verdict is < (sbyte)Verdict.Gap or > (sbyte)Verdict.Renew) ? "An acknowledge type is unknown."
+        : !mayRenew && Verdicts.Contains((sbyte)Verdict.Renew) ? "RENEW is allowed only in a request that sets isRenewAck."
         : null;
 
     /// <summary>The verdicts with the records that each is about; equal ones that follow each other are one.</summary>

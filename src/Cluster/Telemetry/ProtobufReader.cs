@@ -35,7 +35,7 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
             case 1: Number = BinaryPrimitives.ReadUInt64LittleEndian(Take(sizeof(ulong))); break;
             case 2: Bytes = Take(Varint()); break;
             case 5: Number = BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint))); break;
-            default: throw new InvalidDataException($"field {Field} has no type of Protocol Buffers");
+            default: throw new InvalidDataException($"field {Field} has an invalid Protobuf wire type");
         }
         return true;
     }
@@ -50,13 +50,13 @@ internal ref struct ProtobufReader(ReadOnlySpan<byte> message)
             if (next < 0x80)
                 return value;
         }
-        throw new InvalidDataException("a number has more than 10 bytes");
+        throw new InvalidDataException("a varint is longer than 10 bytes");
     }
 
     private ReadOnlySpan<byte> Take(ulong count)
     {
         if (count > (ulong)_left.Length)
-            throw new InvalidDataException($"{count} bytes expected, {_left.Length} are left");
+            throw new InvalidDataException($"expected {count} bytes, but only {_left.Length} remain");
         var taken = _left[..(int)count];
         _left = _left[(int)count..];
         return taken;

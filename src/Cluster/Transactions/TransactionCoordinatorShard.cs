@@ -57,7 +57,7 @@ public sealed class TransactionCoordinatorShard : ICoordinatorShard
             case InitProducerIdRequest init: InitProducerId.Handle(_state, init, call); break;
             case DescribeTransactionsRequest describe: DescribeTransactions.Handle(_state, describe, call); break;
             case ListTransactionsRequest list: ListTransactions.Handle(_state, list, call); break;
-            default: throw new NotSupportedException($"transaction coordinators do not serve {request.ApiKey}");
+            default: throw new NotSupportedException($"the transaction coordinator does not handle {request.ApiKey} requests");
         }
         return call.ToResult();
     }

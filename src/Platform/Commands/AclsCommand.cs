@@ -3,44 +3,44 @@ namespace Platform.Commands;
 /// <summary>`platform acls`: who may do what, in the manner of kafka-acls.</summary>
 internal static class AclsCommand
 {
-    private static readonly Option<string[]> Topic = Many("--topic", "Name of a topic, or its prefix; * for all. May be repeated.");
-    private static readonly Option<string[]> Group = Many("--group", "Id of a group, or its prefix; * for all. May be repeated.");
-    private static readonly Option<string[]> TransactionalId = Many("--transactional-id", "A transactional id, or its prefix; * for all.");
-    private static readonly Option<string[]> DelegationToken = Many("--delegation-token", "Id of a delegation token; * for all.");
-    private static readonly Option<string[]> UserPrincipal = Many("--user-principal", "A user whose delegation tokens are meant, as User:name.");
-    private static readonly Option<bool> Cluster = new("--cluster") { Description = "The cluster itself." };
+    private static readonly Option<string[]> Topic = Many("--topic", "Topic name or prefix, or * for all topics. May be repeated.");
+    private static readonly Option<string[]> Group = Many("--group", "Group id or prefix, or * for all groups. May be repeated.");
+    private static readonly Option<string[]> TransactionalId = Many("--transactional-id", "Transactional id or prefix, or * for all.");
+    private static readonly Option<string[]> DelegationToken = Many("--delegation-token", "Delegation token id, or * for all.");
+    private static readonly Option<string[]> UserPrincipal = Many("--user-principal", "User resource for delegation token operations, as User:name.");
+    private static readonly Option<bool> Cluster = new("--cluster") { Description = "The cluster resource." };
 
     private static readonly Option<string> Pattern = new("--resource-pattern-type")
     {
-        Description = "How names are meant: literal or prefixed; in list and delete also any and match.",
+        Description = "Resource pattern type: literal or prefixed. list and delete also accept any and match.",
         DefaultValueFactory = _ => "literal",
     };
 
-    private static readonly Option<string[]> Operation = Many("--operation", "Such as Read, Write, Describe or All. May be repeated.");
-    private static readonly Option<string[]> AllowPrincipal = Many("--allow-principal", "Who may, such as User:alice; User:* for everybody.");
-    private static readonly Option<string[]> DenyPrincipal = Many("--deny-principal", "Who may not, whatever other rules say.");
-    private static readonly Option<string[]> AllowHost = Many("--allow-host", "Address or range (10.0.0.0/8) that they come from; all when left out.");
-    private static readonly Option<string[]> DenyHost = Many("--deny-host", "Address or range from which they may not; all when left out.");
-    private static readonly Option<string[]> Principal = Many("--principal", "Only rules about these principals.");
+    private static readonly Option<string[]> Operation = Many("--operation", "Operation, such as Read, Write, Describe or All. May be repeated.");
+    private static readonly Option<string[]> AllowPrincipal = Many("--allow-principal", "Principal to allow, such as User:alice, or User:* for all users.");
+    private static readonly Option<string[]> DenyPrincipal = Many("--deny-principal", "Principal to deny. Deny ACLs take precedence over allow ACLs.");
+    private static readonly Option<string[]> AllowHost = Many("--allow-host", "IP address or range (10.0.0.0/8) to allow. Default: all hosts.");
+    private static readonly Option<string[]> DenyHost = Many("--deny-host", "IP address or range to deny. Default: all hosts.");
+    private static readonly Option<string[]> Principal = Many("--principal", "Only ACLs for these principals.");
     private static readonly Option<bool> Producer = new("--producer")
     {
-        Description = "All that a producer needs: Write, Describe and Create on the topics.",
+        Description = "The ACLs for a producer: Write, Describe and Create on the topics.",
     };
 
     private static readonly Option<bool> Consumer = new("--consumer")
     {
-        Description = "All that a consumer needs: Read and Describe on the topics, Read on the groups.",
+        Description = "The ACLs for a consumer: Read and Describe on the topics, and Read on the groups.",
     };
 
     private static readonly Symbol[] Resources = [Topic, Group, TransactionalId, DelegationToken, UserPrincipal, Cluster, Pattern];
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("acls", "Look at the access rules (ACLs), and change them.")
+    public static Command Create() => new("acls", "List, add and delete ACLs.")
     {
-        ClientCommand.ForAdmin("list", "Rules, all of them or those about a resource.", ListAsync, [.. Resources, Principal]),
-        ClientCommand.ForAdmin("create", "Add rules.", CreateAsync,
+        ClientCommand.ForAdmin("list", "List all ACLs, or the ACLs of a resource.", ListAsync, [.. Resources, Principal]),
+        ClientCommand.ForAdmin("create", "Add ACLs.", CreateAsync,
             [.. Resources, Operation, AllowPrincipal, DenyPrincipal, AllowHost, DenyHost, Producer, Consumer]),
-        ClientCommand.ForAdmin("delete", "Remove the rules about a resource, or some of them.", DeleteAsync,
+        ClientCommand.ForAdmin("delete", "Delete the ACLs of a resource that match the options.", DeleteAsync,
             [.. Resources, Operation, AllowPrincipal, DenyPrincipal, AllowHost, DenyHost]),
     };
 
@@ -58,20 +58,20 @@ internal static class AclsCommand
     {
         var rules = Rules(parsed).Distinct().ToList();
         if (rules.Count == 0)
-            throw new CommandException("say whom the rule is about: --allow-principal or --deny-principal");
+            throw new CommandException("an ACL needs a principal: specify --allow-principal or --deny-principal");
         await admin.CreateAclsAsync(rules, cancellation);
         output.Done(string.Join('\n', rules.Select(InWords)), rules);
     }
 
     // As a prefix * is a letter like any other, and does not mean all names.
     private static string InWords(AclBinding rule) => (rule.PatternType != AclPatternType.Prefixed ? rule
-        : rule with { PatternType = AclPatternType.Literal, ResourceName = $"names that begin with '{rule.ResourceName}'" }).ToString();
+        : rule with { PatternType = AclPatternType.Literal, ResourceName = $"names with the prefix '{rule.ResourceName}'" }).ToString();
 
     private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var resources = Filters(parsed);
         if (resources.Count == 1 && resources[0].ResourceType == AclResourceType.Any)
-            throw new CommandException("say which rules to remove: --topic, --group, --cluster, ...; '*' names the rules about all topics");
+            throw new CommandException("specify the resource whose ACLs to delete: --topic, --group, --cluster, ...; '*' selects the wildcard ACLs");
         var who = Who(parsed).ToList();
         var filters = resources.SelectMany(resource => who.Count == 0 ? [resource]
             : from one in who
@@ -91,10 +91,10 @@ internal static class AclsCommand
     {
         var pattern = PatternOf(parsed);
         if (pattern is not (AclPatternType.Literal or AclPatternType.Prefixed))
-            throw new CommandException("a rule is literal or prefixed; any and match are for list and delete");
+            throw new CommandException("the pattern type of an ACL must be literal or prefixed; any and match apply only to list and delete");
         var resources = Named(parsed).ToList();
         if (resources.Count == 0)
-            throw new CommandException("say what the rule is about: --topic, --group, --transactional-id or --cluster");
+            throw new CommandException("an ACL needs a resource: specify --topic, --group, --transactional-id or --cluster");
         return from resource in resources
                from one in Who(parsed)
                from operation in OperationsOn(resource.Type, parsed)
@@ -159,7 +159,7 @@ internal static class AclsCommand
 
     private static T Parse<T>(string name)
         where T : struct, Enum => AclNames.TryParse<T>(name, out var value) ? value
-            : throw new CommandException($"'{name}' is none of {string.Join(", ", Enum.GetNames<T>().Skip(1))}");
+            : throw new CommandException($"'{name}' is not one of {string.Join(", ", Enum.GetNames<T>().Skip(1))}");
 
     private static Option<string[]> Many(string name, string description) => new(name) { Description = description };
 }

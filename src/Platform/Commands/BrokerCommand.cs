@@ -13,11 +13,11 @@ internal static class BrokerCommand
 
     private static readonly Argument<string?> Properties = new("server.properties")
     {
-        Description = "Kafka's properties file; KAFKA_* environment variables and --override come on top.",
+        Description = "Kafka properties file. KAFKA_* environment variables and --override take precedence.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private static readonly Option<string[]> Override = new("--override") { Description = "A setting, as key=value; may be repeated." };
+    private static readonly Option<string[]> Override = new("--override") { Description = "Config to set, as key=value; may be repeated." };
 
     /// <summary>The verb.</summary>
     public static Command Create()

@@ -13,17 +13,17 @@ internal static class BrokersCommand
 
     private static readonly Option<bool> NoMoves = new("--no-moves")
     {
-        Description = "Only keep new partitions away; move nothing.",
+        Description = "Only cordon the broker, so that it gets no new partitions. Do not reassign its replicas.",
     };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("brokers", "List brokers, and take them out of service.")
+    public static Command Create() => new("brokers", "List, drain and unregister brokers.")
     {
-        ClientCommand.ForAdmin("list", "Brokers with what each carries.", ListAsync),
-        ClientCommand.ForAdmin("drain", "Give a broker no new partitions, and move those that it has to the others.",
+        ClientCommand.ForAdmin("list", "List the brokers with their replicas, leaders and disk usage.", ListAsync),
+        ClientCommand.ForAdmin("drain", "Cordon a broker and reassign its replicas to other brokers.",
             DrainAsync, Id, NoMoves),
-        ClientCommand.ForAdmin("undrain", "Let a broker take partitions again.", UndrainAsync, Id),
-        ClientCommand.ForAdmin("unregister", "Forget a broker that was taken away for good.", UnregisterAsync, Id),
+        ClientCommand.ForAdmin("undrain", "Uncordon a broker, so that it gets new partitions again.", UndrainAsync, Id),
+        ClientCommand.ForAdmin("unregister", "Unregister a broker that was removed permanently.", UnregisterAsync, Id),
     };
 
     private static async Task ListAsync(
@@ -57,11 +57,11 @@ internal static class BrokersCommand
         if (parsed.GetValue(NoMoves))
         {
             ThrowIfDown(id, isLive);
-            output.Done($"broker {id} takes no new partitions", new { Broker = id, Drained = true });
+            output.Done($"broker {id} is cordoned and gets no new partitions", new { Broker = id, Drained = true });
             return;
         }
         if (!isLive && !output.IsJson)
-            Console.WriteLine($"broker {id} is down: others copy what it held. If it comes back it takes new partitions, until it is drained again");
+            Console.WriteLine($"broker {id} is down, so its replicas are rebuilt from other brokers. It is not cordoned: if it restarts, drain it again");
         var problems = await RebalanceCommand.RunPlansAsync(cluster,
             new RebalanceSettings { DrainOnly = true, MaxMoves = int.MaxValue }, new RebalanceRunSettings(), [id],
             isOnce: true, output, cancellation);
@@ -75,8 +75,8 @@ internal static class BrokersCommand
         for (var look = 1; await HeldAsync(admin, id, cancellation) is { Count: > 0 } held; look++)
         {
             if (look == Looks)
-                throw new UnfinishedException($"broker {id} still holds {held.Count} partitions, and must not be taken away "
-                    + $"({PartitionNames.InWords(held)}): {(problems.Count > 0 ? string.Join("; ", problems) : "drain it again")}");
+                throw new UnfinishedException($"broker {id} still hosts {held.Count} partitions and must not be removed ({PartitionNames.InWords(held)}): "
+                    + $"{(problems.Count > 0 ? string.Join("; ", problems) : "drain it again")}");
             await Task.Delay(LookInterval, cancellation);
         }
     }
@@ -92,7 +92,7 @@ internal static class BrokersCommand
     private static void ThrowIfDown(int id, bool isLive)
     {
         if (!isLive)
-            throw new CommandException($"broker {id} is down, and only the broker itself can take that setting: start it first");
+            throw new CommandException($"broker {id} is down, and cordoned.log.dirs can only be changed on a running broker. Start it first");
     }
 
     private static async Task UndrainAsync(
@@ -100,7 +100,7 @@ internal static class BrokersCommand
     {
         var id = parsed.GetValue(Id);
         ThrowIfDown(id, await new AdminRebalanceCluster(admin, TimeProvider.System).CordonAsync(id, isCordoned: false, cancellation));
-        output.Done($"broker {id} takes partitions again; `platform rebalance run` gives it its share",
+        output.Done($"broker {id} is uncordoned; run `platform rebalance run` to reassign partitions to it",
             new { Broker = id, Drained = false });
     }
 
@@ -110,8 +110,9 @@ internal static class BrokersCommand
         var id = parsed.GetValue(Id);
         // Kafka's request forgets a live broker, too, which then serves nobody until somebody restarts it.
         if ((await admin.DescribeClusterAsync(cancellation)).Brokers.Any(broker => broker.Id == id))
-            throw new CommandException($"broker {id} is live, and would serve nobody until its next start: drain it and stop it first");
+            throw new CommandException($"broker {id} is running, and unregistering it would take it out of service until it restarts. "
+                + "Drain it and stop it first");
         await admin.UnregisterBrokerAsync(id, cancellation);
-        output.Done($"broker {id} is forgotten", new { Broker = id });
+        output.Done($"broker {id} is unregistered", new { Broker = id });
     }
 }

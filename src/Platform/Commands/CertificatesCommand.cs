@@ -8,24 +8,24 @@ internal static class CertificatesCommand
 {
     private static readonly Argument<string[]> Names = new("names")
     {
-        Description = "Hosts of nodes, and who connects to them, such as: kafka-1 kafka-2 admin.",
+        Description = "Host names of nodes and names of clients, such as: kafka-1 kafka-2 admin.",
         Arity = ArgumentArity.OneOrMore,
     };
 
     private static readonly Option<DirectoryInfo> Folder = new("--directory")
     {
-        Description = "Where they go. An authority that is there signs them, else one is made.",
+        Description = "Output directory. The CA in it signs the certificates, and is created if it does not exist.",
         DefaultValueFactory = _ => new DirectoryInfo("certificates"),
     };
 
-    private static readonly Option<int> Days = new("--days") { Description = "How long they are good.", DefaultValueFactory = _ => 365 };
+    private static readonly Option<int> Days = new("--days") { Description = "Validity of the certificates, in days.", DefaultValueFactory = _ => 365 };
 
     /// <summary>The noun with its verb.</summary>
     public static Command Create()
     {
-        var create = new Command("create", "Make certificates, and settings for clients that use them. What is there is kept.") { Names, Folder, Days };
+        var create = new Command("create", "Create certificates and matching client configs. Existing files are kept.") { Names, Folder, Days };
         create.SetAction(parsed => Run(parsed.GetValue(Names)!, parsed.GetValue(Folder)!.FullName, parsed.GetValue(Days)));
-        return new Command("certificates", "Make certificates for a cluster of your own.") { create };
+        return new Command("certificates", "Create TLS certificates with a private CA.") { create };
     }
 
     private static int Run(string[] names, string directory, int days)
@@ -33,7 +33,7 @@ internal static class CertificatesCommand
         try
         {
             if (names.FirstOrDefault(name => name.AsSpan().ContainsAny('/', '\\') || name is "ca" or "") is { } wrong)
-                throw new CommandException($"'{wrong}' cannot be the name of a certificate: files are named after it");
+                throw new CommandException($"'{wrong}' is not a valid certificate name, because it cannot be used as a file name");
             Directory.CreateDirectory(directory);
             var authority = CertificateAuthority.Open(directory, TimeProvider.System);
             foreach (var name in names)
@@ -52,7 +52,7 @@ internal static class CertificatesCommand
     {
         var path = Path.Combine(directory, $"{name}.pem");
         if (File.Exists(path))
-            return $"{path} is there, and stays";
+            return $"{path} already exists and was kept";
         CertificateAuthority.WriteSecret(path, authority.Issue(name, days));
         File.WriteAllLines(Path.Combine(directory, $"{name}.properties"),
         [

@@ -85,11 +85,11 @@ internal static class ClientCommand
     // Kafka's sentences say what is wrong; what to do next differs from tool to tool.
     private static string Hint(Exception error) => error is not KafkaException kafka ? "" : kafka.Code switch
     {
-        ErrorCode.UnknownTopicOrPartition => "; 'platform topics list' shows what there is",
-        ErrorCode.GroupIdNotFound => "; 'platform groups list' shows what there is",
-        ErrorCode.TransactionalIdNotFound => "; 'platform transactions list' shows what there is",
-        ErrorCode.TopicAlreadyExists => "; 'platform topics alter' changes it",
-        ErrorCode.NonEmptyGroup => "; stop its members first, 'platform groups describe' shows them",
+        ErrorCode.UnknownTopicOrPartition => "; 'platform topics list' shows the existing topics",
+        ErrorCode.GroupIdNotFound => "; 'platform groups list' shows the existing groups",
+        ErrorCode.TransactionalIdNotFound => "; 'platform transactions list' shows the existing transactional ids",
+        ErrorCode.TopicAlreadyExists => "; use 'platform topics alter' to change it",
+        ErrorCode.NonEmptyGroup => "; stop its members first. 'platform groups describe' lists them",
         _ => "",
     };
 }

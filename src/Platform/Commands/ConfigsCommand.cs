@@ -4,23 +4,24 @@ namespace Platform.Commands;
 internal static class ConfigsCommand
 {
     private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "A topic." };
-    private static readonly Option<string?> Broker = new("--broker") { Description = "A broker's id, or 'default' for all brokers." };
+    private static readonly Option<string?> Broker = new("--broker") { Description = "Broker id, or 'default' for the cluster-wide default." };
     private static readonly Option<string?> Group = new("--group", "-g") { Description = "A group." };
     private static readonly Option<string?> ClientMetrics = new("--client-metrics")
     {
-        Description = "A subscription to metrics of clients: metrics, interval.ms and match say which, how often and of whom.",
+        Description = "Name of a client metrics subscription. Its configs are metrics, interval.ms and match.",
     };
-    private static readonly Option<bool> All = new("--all") { Description = "Show defaults too." };
-    private static readonly Option<string[]> Set = new("--set", "-s") { Description = "key=value to set; may be repeated." };
-    private static readonly Option<string[]> Delete = new("--delete", "-d") { Description = "Key to return to its default; may be repeated." };
+    private static readonly Option<bool> All = new("--all") { Description = "Include configs that have their default value." };
+    private static readonly Option<string[]> Set = new("--set", "-s") { Description = "Config to set, as key=value; may be repeated." };
+    private static readonly Option<string[]> Delete = new("--delete", "-d") { Description = "Config to reset to its default; may be repeated." };
 
     /// <summary>The noun with its verbs.</summary>
     public static Command Create() => new(
-        "configs", "Describe and alter settings of topics, brokers, groups and subscriptions to metrics of clients.")
+        "configs", "Describe and alter the configs of topics, brokers, groups and client metrics subscriptions.")
     {
         ClientCommand.ForAdmin(
-            "describe", "Settings that differ from their defaults; all with --all.", DescribeAsync, Topic, Broker, Group, ClientMetrics, All),
-        ClientCommand.ForAdmin("alter", "Change settings.", AlterAsync, Topic, Broker, Group, ClientMetrics, Set, Delete),
+            "describe", "Show the configs that differ from their defaults, "
+                + "or all configs with --all.", DescribeAsync, Topic, Broker, Group, ClientMetrics, All),
+        ClientCommand.ForAdmin("alter", "Set or delete configs.", AlterAsync, Topic, Broker, Group, ClientMetrics, Set, Delete),
     };
 
     private static async Task DescribeAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
@@ -41,7 +42,7 @@ internal static class ConfigsCommand
             .. (parsed.GetValue(Delete) ?? []).Select(AlterConfig.Delete),
         ];
         if (changes.Count == 0)
-            throw new CommandException("nothing to alter: give --set key=value or --delete key");
+            throw new CommandException("nothing to alter: specify --set key=value or --delete key");
         await admin.IncrementalAlterConfigsAsync(
             new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>> { [resource] = changes }, cancellation: cancellation).ThrowIfAnyFailed();
         output.Done($"altered {NameOf(resource)}", new { Resource = NameOf(resource), Changes = changes.Count });
@@ -60,7 +61,7 @@ internal static class ConfigsCommand
             parsed.GetValue(ClientMetrics) is { } subscription ? new ConfigResource(ConfigResourceType.ClientMetrics, subscription) : null,
         ];
         return given.OfType<ConfigResource>().ToList() is [var resource] ? resource
-            : throw new CommandException("give one of --topic NAME, --broker ID, --group NAME and --client-metrics NAME");
+            : throw new CommandException("specify one of --topic NAME, --broker ID, --group NAME and --client-metrics NAME");
     }
 
     private static ConfigResource OfBroker(string id) => id == "default" ? ConfigResource.BrokerDefaults

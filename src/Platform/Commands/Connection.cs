@@ -38,7 +38,7 @@ internal sealed class Connection
 
     public static Option<string> BootstrapServer { get; } = new("--bootstrap-server", "--bootstrap-servers", "-b")
     {
-        Description = "Brokers to ask first, as host:port, separated by commas.",
+        Description = "Bootstrap servers, as a comma-separated list of host:port.",
         DefaultValueFactory = _ => DefaultServers,
     };
 
@@ -94,7 +94,7 @@ internal sealed class Connection
             properties.Clear();
         // The local registry assigns other ids than the registry of a remote cluster.
         if (url is null && Servers != DefaultServers)
-            throw new CommandException($"the schema registry of this cluster is unknown. Give {SchemaRegistry.Name} URL, or save it in a profile");
+            throw new CommandException($"the schema registry of this cluster is unknown. Specify {SchemaRegistry.Name} URL, or save it in a profile");
         properties[RegistryUrlProperty] = url ?? DefaultRegistry;
         return new SchemaRegistryClient(RegistryOptions(properties));
     }

@@ -11,14 +11,14 @@ internal static class ConsoleUsersCommand
 
     private static readonly Option<FileInfo> UsersFile = new("--file")
     {
-        Description = "The file, as dashboard.users.file names it.",
+        Description = "Path of the users file, as set in dashboard.users.file.",
         DefaultValueFactory = _ => new FileInfo("console.users"),
     };
 
     private static readonly Option<string?> RoleOption = new("--role")
     {
-        Description = "viewer sees all but what is in messages; reader sees that, too; operator changes topics and groups, and writes messages; "
-            + "admin changes everything. Without it a new user is a viewer, and another one stays what they are.",
+        Description = "viewer sees everything except message contents. reader also sees message contents. operator also changes topics and groups, "
+            + "and produces messages. admin can change everything. Default: viewer for a new user, and the current role for an existing user.",
     };
 
     private static readonly Option<FileInfo?> PasswordFile = Passwords.FileOption("--password-file");
@@ -26,16 +26,16 @@ internal static class ConsoleUsersCommand
     /// <summary>The noun with its verbs.</summary>
     public static Command Create()
     {
-        var list = new Command("list", "All users with their roles.") { UsersFile };
+        var list = new Command("list", "List the users and their roles.") { UsersFile };
         list.SetAction((parsed, _) => RunAsync(() => List(PathIn(parsed))));
-        var set = new Command("set", "Add a user, or give one another password or role. A dashboard that runs takes it over by itself.")
+        var set = new Command("set", "Add a user, or change a user's password or role. A running dashboard reloads the file automatically.")
         {
             Name, UsersFile, RoleOption, PasswordFile,
         };
         set.SetAction((parsed, cancellation) => RunAsync(() => SetAsync(parsed, cancellation)));
-        var delete = new Command("delete", "Take a user out. Who is signed in is out within seconds.") { Name, UsersFile };
+        var delete = new Command("delete", "Delete a user. The user's sessions end within seconds.") { Name, UsersFile };
         delete.SetAction((parsed, _) => RunAsync(() => Delete(PathIn(parsed), parsed.GetValue(Name)!)));
-        return new Command("console-users", "Look at the users of the dashboard, and change them.") { list, set, delete };
+        return new Command("console-users", "List, add and delete dashboard users.") { list, set, delete };
     }
 
     private static string PathIn(ParseResult parsed) => parsed.GetValue(UsersFile)!.FullName;
@@ -68,12 +68,12 @@ internal static class ConsoleUsersCommand
     {
         var (path, name) = (PathIn(parsed), parsed.GetValue(Name)!);
         if (UserFile.WhyNoName(name) is { } reason)
-            throw new CommandException($"'{name}' cannot be a user: {reason}");
+            throw new CommandException($"'{name}' is not a valid user name: {reason}");
         var users = File.Exists(path) ? UserFile.Read(path).ToList() : [];
         var before = users.FindIndex(user => user.Name == name);
         var role = before < 0 ? Role.Viewer : users[before].Role;
         if (parsed.GetValue(RoleOption) is { } word && !Roles.TryParse(word, out role))
-            throw new CommandException($"--role {word}: give {Roles.Words}");
+            throw new CommandException($"--role {word}: use {Roles.Words}");
         var password = await Passwords.ReadAsync(parsed, PasswordFile, "Password", cancellation);
         var changed = new ConsoleUser(name, PasswordHash.Of(password), role);
         if (before < 0)

@@ -8,15 +8,15 @@ namespace Platform.Commands;
 /// <summary>`platform doctor`: what is wrong with a cluster, why, and what to do.</summary>
 internal static class DoctorCommand
 {
-    private static readonly Option<string?> Group = new("--group", "-g") { Description = "Explain why this group lags." };
+    private static readonly Option<string?> Group = new("--group", "-g") { Description = "Explain the consumer lag of this group." };
     private static readonly Option<int?> Seconds = new("--seconds")
     {
-        Description = "How long to watch. Unless given: 10 seconds, or a minute while a partition of the group stands still.",
+        Description = "How long to observe the cluster. Default: 10 seconds, or up to a minute if a partition of the group is stalled.",
     };
 
     /// <summary>The verb.</summary>
     public static Command Create() =>
-        ClientCommand.For("doctor", "Say what is wrong with the cluster, why, and what to do.", RunAsync, Group, Seconds);
+        ClientCommand.For("doctor", "Diagnose problems in the cluster, and show their causes and remedies.", RunAsync, Group, Seconds);
 
     private static async Task RunAsync(ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)
     {
@@ -34,7 +34,7 @@ internal static class DoctorCommand
             Print(complaint, found.Summary);
     }
 
-    private static void SayItTakesLonger() => Console.Error.WriteLine("A partition stands still; watching it for up to a minute.");
+    private static void SayItTakesLonger() => Console.Error.WriteLine("A partition is stalled; observing it for up to a minute.");
 
     private static void Print(Complaint complaint, string summary)
     {

@@ -8,34 +8,34 @@ internal static class DumpLogCommand
 {
     private static readonly Argument<string[]> Files = new("files")
     {
-        Description = "Files of a partition or log directory, or whole directories; several may be joined by commas.",
+        Description = "Files or directories to dump. Separate several with spaces or commas.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 
     private static readonly Option<string[]> FilesOption = new("--files")
     {
-        Description = "The same as the arguments, as kafka-dump-log has it.",
+        Description = "Same as the arguments, for compatibility with kafka-dump-log.",
     };
-    private static readonly Option<bool> Deep = new("--deep", "--deep-iteration") { Description = "Show records, not only their batches." };
+    private static readonly Option<bool> Deep = new("--deep", "--deep-iteration") { Description = "Print each record, not only the batches." };
     private static readonly Option<bool> Data = new("--print-data-log")
     {
-        Description = "Show keys and values of records, those of internal topics decoded.",
+        Description = "Print the keys and values of records. Records of internal topics are decoded.",
     };
-    private static readonly Option<bool> Json = new("--json") { Description = "A line of JSON for each thing found." };
+    private static readonly Option<bool> Json = new("--json") { Description = "Print one line of JSON for each entry." };
     private static readonly Option<int> MaxBytes = new("--max-bytes")
     {
-        Description = "Bytes of each log file to look at.",
+        Description = "Maximum number of bytes to read from each log file.",
         DefaultValueFactory = _ => int.MaxValue,
     };
     private static readonly Option<RecordDecoder?> Decoder = new("--decoder")
     {
-        Description = "How keys and values are decoded; by default the name of the directory tells.",
+        Description = "Decoder for keys and values. Default: detected from the directory name.",
     };
 
     /// <summary>The verb.</summary>
     public static Command Create()
     {
-        var command = new Command("dump-log", "Show segments, indexes, snapshots and checkpoints on disk.")
+        var command = new Command("dump-log", "Print the contents of log segments, indexes, snapshots and checkpoints.")
         {
             Files, FilesOption, Deep, Data, Json, MaxBytes, Decoder,
         };
@@ -49,7 +49,7 @@ internal static class DumpLogCommand
             .SelectMany(static path => path.Split(',', StringSplitOptions.RemoveEmptyEntries))];
         if (paths.Length == 0)
         {
-            Console.Error.WriteLine("error: name at least one file, such as data/topic-0/00000000000000000000.log");
+            Console.Error.WriteLine("error: specify at least one file, such as data/topic-0/00000000000000000000.log");
             return ExitCodes.WrongUse;
         }
         var dump = new LogDump(new PosixFileSystem(), new LogDumpOptions

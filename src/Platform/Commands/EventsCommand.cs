@@ -6,20 +6,21 @@ namespace Platform.Commands;
 internal static class EventsCommand
 {
     private static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(1);
-    private static readonly Option<int> Last = new("--last", "-n") { Description = "How many, the newest last.", DefaultValueFactory = _ => 50 };
+    private static readonly Option<int> Last = new("--last", "-n") { Description = "Number of events to show. "
+        + "The latest is printed last.", DefaultValueFactory = _ => 50 };
     private static readonly Option<string?> About = new("--about")
     {
-        Description = "Only those about this: a partition such as orders-3, 'broker 2' or 'quorum'.",
+        Description = "Only events about this subject, such as orders-3, 'broker 2' or 'quorum'.",
     };
-    private static readonly Option<bool> Follow = new("--follow", "-f") { Description = "Go on with what happens from now on." };
+    private static readonly Option<bool> Follow = new("--follow", "-f") { Description = "Keep running and print new events." };
     private static readonly Option<bool> Each = new("--each")
     {
-        Description = "A line for each partition; otherwise what happened to many at once is one line.",
+        Description = "Print one line per partition, instead of one line for simultaneous events of many partitions.",
     };
 
     /// <summary>The verb.</summary>
     public static Command Create() => ClientCommand.ForAdmin("events",
-        "What has happened: moves of leaders, in-sync replicas, elections, fencing and reassignments, each with its cause.",
+        "Show cluster events and their causes: leader changes, ISR changes, elections, fencing and reassignments.",
         RunAsync, Last, About, Follow, Each);
 
     private static async Task RunAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
@@ -38,10 +39,10 @@ internal static class EventsCommand
             foreach (var line in lines.TakeLast(parsed.GetValue(Last)))
                 Print(line, output);
             if (!parsed.GetValue(Follow) && read is { Events.Count: 0, Missing.Count: > 0 })
-                throw new UnfinishedException($"there may be events, but {string.Join("; ", read.Missing)}");
+                throw new UnfinishedException($"events may be missing: {string.Join("; ", read.Missing)}");
             if (!parsed.GetValue(Follow) || shown.Count == 0)
                 foreach (var missing in read.Missing)
-                    await Console.Error.WriteLineAsync($"not asked: {missing}");
+                    await Console.Error.WriteLineAsync($"events are missing: {missing}");
             if (parsed.GetValue(Follow))
                 await Task.Delay(FollowInterval, cancellation);
         }

@@ -9,7 +9,7 @@ internal static class FeatureLevels
     /// <summary>A level by itself.</summary>
     public static readonly Option<string[]> Feature = new("--feature", "-f")
     {
-        Description = "A feature and its level, as name=level; may be repeated.",
+        Description = "Feature and its version, as name=version; may be repeated.",
     };
 
     /// <summary>metadata.version by its release.</summary>
@@ -25,13 +25,13 @@ internal static class FeatureLevels
         var levels = new Dictionary<string, short>(StringComparer.Ordinal);
         foreach (var (name, value) in KeyValues.ParseAll(parsed.GetValue(Feature)))
             levels[name] = short.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var level) ? level
-                : throw new CommandException($"the level of {name} must be a number, not '{value}'");
+                : throw new CommandException($"the version of {name} must be a number, not '{value}'");
         if (parsed.GetValue(Release) is not { } release)
             return levels;
         var version = MetadataVersion.LevelOf(release)
-            ?? throw new CommandException($"{release} is no release between {MetadataVersion.NameOf(MetadataVersion.Minimum)}"
-                + $" and {MetadataVersion.NameOf(MetadataVersion.Latest)}");
+            ?? throw new CommandException($"{release} is not a release between "
+                + $"{MetadataVersion.NameOf(MetadataVersion.Minimum)} and {MetadataVersion.NameOf(MetadataVersion.Latest)}");
         return levels.TryAdd(MetadataVersion.FeatureName, version) ? levels
-            : throw new CommandException($"--release-version sets {MetadataVersion.FeatureName} already; leave one of them out");
+            : throw new CommandException($"--release-version already sets {MetadataVersion.FeatureName}; specify only one of them");
     }
 }

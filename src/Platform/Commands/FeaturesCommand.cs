@@ -7,20 +7,20 @@ namespace Platform.Commands;
 /// <summary>`platform features`: the levels that the whole cluster works at (KIP-584).</summary>
 internal static class FeaturesCommand
 {
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only check whether it would work." };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Validate the change without applying it." };
     private static readonly Option<bool> Unsafe = new("--unsafe")
     {
         Description = "Request an unsafe downgrade. As in Kafka, the controller still rejects one that would lose metadata.",
     };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("features", "Look at the levels of features, and change them.")
+    public static Command Create() => new("features", "Describe, upgrade and downgrade feature versions.")
     {
-        ClientCommand.ForAdmin("describe", "Levels in force, and what brokers support.", DescribeAsync),
-        ClientCommand.ForAdmin("upgrade", "Raise levels, once every node is upgraded.",
+        ClientCommand.ForAdmin("describe", "Show the finalized and the supported feature versions.", DescribeAsync),
+        ClientCommand.ForAdmin("upgrade", "Upgrade feature versions. Upgrade the software of every node first.",
             (admin, parsed, output, cancellation) =>
                 UpdateAsync(admin, parsed, output, FeatureUpgradeType.Upgrade, cancellation), FeatureLevels.Feature, FeatureLevels.Release, DryRun),
-        ClientCommand.ForAdmin("downgrade", "Lower levels.", (admin, parsed, output, cancellation) => UpdateAsync(
+        ClientCommand.ForAdmin("downgrade", "Downgrade feature versions.", (admin, parsed, output, cancellation) => UpdateAsync(
             admin, parsed, output, parsed.GetValue(Unsafe)
                 ? FeatureUpgradeType.UnsafeDowngrade : FeatureUpgradeType.SafeDowngrade, cancellation),
             FeatureLevels.Feature, FeatureLevels.Release, DryRun, Unsafe),
@@ -65,5 +65,5 @@ internal static class FeaturesCommand
     }
 
     private static Dictionary<string, short> Levels(ParseResult parsed) => FeatureLevels.Of(parsed) is { Count: > 0 } levels ? levels
-        : throw new CommandException("say what to change: --release-version, or --feature name=level");
+        : throw new CommandException("specify what to change: --release-version, or --feature name=version");
 }

@@ -6,26 +6,26 @@ internal static class GroupsCommand
     private static readonly Argument<string> Group = new("group") { Description = "Id of the group." };
     private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "Only this topic." };
     private static readonly Option<string?> To = new("--to") { Description = "earliest, latest, an offset, or a time such as 2026-11-21T10:00:00Z." };
-    private static readonly Option<long?> By = new("--by") { Description = "Move by this many records, forward or (negative) back." };
-    private static readonly Option<bool> Members = new("--members") { Description = "A row for each member, also for those without partitions." };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would be committed." };
+    private static readonly Option<long?> By = new("--by") { Description = "Shift the offsets by this number. A negative number shifts them back." };
+    private static readonly Option<bool> Members = new("--members") { Description = "Print one row per member, including members without partitions." };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show the new offsets without committing them." };
 
     /// <summary>The noun with its verbs.</summary>
     public static Command Create() => new("groups", "List, describe, reset and delete consumer groups.")
     {
-        ClientCommand.ForAdmin("list", "All groups of all brokers.", ListAsync),
-        ClientCommand.ForAdmin("describe", "Committed offsets, lag and owner of each partition.", DescribeAsync, Group, Members),
-        ClientCommand.ForAdmin("rebalances", "Why the group was rebalanced, how long that took, and on whom it waited.", RebalancesAsync, Group),
-        ClientCommand.ForAdmin("reset-offsets", "Move the committed offsets of a group that has no members.", ResetAsync, Group, Topic, To, By, DryRun),
+        ClientCommand.ForAdmin("list", "List all groups.", ListAsync),
+        ClientCommand.ForAdmin("describe", "Show the committed offset, lag and consumer of each partition.", DescribeAsync, Group, Members),
+        ClientCommand.ForAdmin("rebalances", "Show the group's rebalances with their causes, duration and slowest member.", RebalancesAsync, Group),
+        ClientCommand.ForAdmin("reset-offsets", "Reset the committed offsets of a group that has no members.", ResetAsync, Group, Topic, To, By, DryRun),
         ClientCommand.ForAdmin("delete", "Delete a group that has no members.", DeleteAsync, Group),
     };
 
     /// <summary>The noun for share groups only, as Kafka has a tool of their own.</summary>
     public static Command CreateShared() => new("share-groups", "List, describe, reset and delete share groups.")
     {
-        ClientCommand.ForAdmin("list", "All share groups of all brokers.", ListSharedAsync),
-        ClientCommand.ForAdmin("describe", "Offsets, lag and members by partition.", DescribeAsync, Group, Members),
-        ClientCommand.ForAdmin("reset-offsets", "Move the offsets of a share group that has no members.", ResetSharedAsync, Group, Topic, To, By, DryRun),
+        ClientCommand.ForAdmin("list", "List all share groups.", ListSharedAsync),
+        ClientCommand.ForAdmin("describe", "Show the start offset, lag and members of each partition.", DescribeAsync, Group, Members),
+        ClientCommand.ForAdmin("reset-offsets", "Reset the offsets of a share group that has no members.", ResetSharedAsync, Group, Topic, To, By, DryRun),
         ClientCommand.ForAdmin("delete", "Delete a share group that has no members.", DeleteAsync, Group),
     };
 
@@ -108,7 +108,7 @@ internal static class GroupsCommand
     {
         var (groupId, to, by) = (parsed.GetValue(Group)!, parsed.GetValue(To), parsed.GetValue(By));
         if (to is null == by is null)
-            throw new CommandException("give either --to earliest|latest|OFFSET|TIME or --by RECORDS");
+            throw new CommandException("specify either --to earliest|latest|OFFSET|TIME or --by RECORDS");
         var group = await admin.DescribeGroupAsync(groupId, cancellation);
         if (isShared && group.IsMissing())
             group = group with { ProtocolType = GroupDescription.Share };

@@ -14,23 +14,23 @@ internal static class LogDirsCommand
         Arity = ArgumentArity.OneOrMore,
     };
 
-    private static readonly Option<int?> Broker = new("--broker") { Description = "Id of the broker; all of them when not given." };
-    private static readonly Option<int> Owner = new("--broker") { Description = "Id of the broker that moves them.", Required = true };
+    private static readonly Option<int?> Broker = new("--broker") { Description = "Id of the broker. Default: all brokers." };
+    private static readonly Option<int> Owner = new("--broker") { Description = "Id of the broker that hosts the replicas.", Required = true };
     private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "Only replicas of this topic." };
 
     private static readonly Option<string> Target = new("--to")
     {
-        Description = "Path of the log directory, as the broker's log.dirs has it.",
+        Description = "Path of the destination log directory, as listed in the broker's log.dirs.",
         Required = true,
     };
 
-    private static readonly Option<bool> Wait = new("--wait") { Description = "Return when they have arrived." };
+    private static readonly Option<bool> Wait = new("--wait") { Description = "Wait until the replicas have been moved." };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("log-dirs", "Look at the data directories of brokers, and move replicas between them.")
+    public static Command Create() => new("log-dirs", "Describe log directories, and move replicas between them.")
     {
-        ClientCommand.ForAdmin("describe", "Directories with their replicas, and copies on their way.", DescribeAsync, Broker, Topic),
-        ClientCommand.ForAdmin("move", "Move replicas of a broker to another one of its directories.",
+        ClientCommand.ForAdmin("describe", "Show log directories with their replicas, including replicas that are being moved.", DescribeAsync, Broker, Topic),
+        ClientCommand.ForAdmin("move", "Move replicas to another log directory of the same broker.",
             MoveAsync, Partitions, Owner, Target, Wait),
     };
 
@@ -78,8 +78,8 @@ internal static class LogDirsCommand
         answers.ThrowIfAnyFailed();
         if (parsed.GetValue(Wait))
             await WaitAsync(admin, broker, [.. wanted.Keys], target, cancellation);
-        output.Done(parsed.GetValue(Wait) ? $"{wanted.Count} replicas of broker {broker} lie in {target}"
-            : $"broker {broker} moves {wanted.Count} replicas to {target}; 'platform log-dirs describe' shows how far it is",
+        output.Done(parsed.GetValue(Wait) ? $"{wanted.Count} replicas of broker {broker} are now in {target}"
+            : $"broker {broker} is moving {wanted.Count} replicas to {target}; 'platform log-dirs describe' shows the progress",
             new { Broker = broker, Directory = target, Partitions = wanted.Keys.Select(each => each.ToString()) });
     }
 
@@ -93,7 +93,7 @@ internal static class LogDirsCommand
             if (partitions.All(wanted => there.Any(replica => replica.Partition == wanted && !replica.IsFuture)))
                 return;
             if (directories.FirstOrDefault(directory => directory.Error != ErrorCode.None) is { } offline)
-                throw new CommandException($"{offline.Path} of broker {broker} is offline, so that nothing moves");
+                throw new CommandException($"cannot move the replicas: log directory {offline.Path} of broker {broker} is offline");
             await Task.Delay(PollInterval, cancellation);
         }
     }
@@ -103,7 +103,7 @@ internal static class LogDirsCommand
         var dash = text.LastIndexOf('-');
         return dash > 0 && int.TryParse(text.AsSpan(dash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? new TopicPartition(text[..dash], number)
-            : throw new CommandException($"'{text}' is no topic-partition, as in orders-0");
+            : throw new CommandException($"'{text}' is not a topic-partition, such as orders-0");
     }
 
     private sealed record Row(

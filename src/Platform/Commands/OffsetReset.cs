@@ -24,7 +24,7 @@ internal static class OffsetReset
             foreach (var partition in (await admin.DescribeTopicAsync(topic, cancellation)).Partitions)
                 committed.TryAdd(new TopicPartition(topic, partition.Index), new OffsetAndMetadata(0));
         return committed.Count > 0 ? committed : throw new CommandException(
-            $"group {group.GroupId} has committed no offsets{(topic is null ? "" : $" of {topic}")}: --topic with --to sets some");
+            $"group {group.GroupId} has no committed offsets{(topic is null ? "" : $" for {topic}")}. Use --topic with --to to set them");
     }
 
     /// <summary>Where a group is in each partition, whatever protocol it uses.</summary>
@@ -81,8 +81,8 @@ internal static class OffsetReset
         var unknown = partitions.Where(partition => found[partition] is null).ToList();
         if (unknown.Count > 0)
             throw new UnfinishedException(
-                $"no offset was changed, because nobody leads {PartitionNames.InWords(unknown)}: start a broker that holds it, which "
-                + $"'platform topics describe {unknown[0].Topic}' shows, or name another topic with --topic");
+                $"no offset was changed, because there is no leader for {PartitionNames.InWords(unknown)}. "
+                + $"Start a broker that hosts a replica ('platform topics describe {unknown[0].Topic}' lists them), or select another topic with --topic");
         return partition => found[partition]!.Value;
     }
 }

@@ -28,7 +28,7 @@ internal static class Passwords
         else
             password = await PromptAsync(prompt, cancellation);
         if (string.IsNullOrEmpty(password))
-            throw new CommandException($"the password is empty; give it on standard input or in {fileOption.Name}");
+            throw new CommandException($"the password is empty; provide it on standard input or in {fileOption.Name}");
         return password;
     }
 

@@ -14,7 +14,7 @@ internal static class ProducerSettings
         Acks = ParseAcks(acks),
         CompressionType = Enum.TryParse<CompressionType>(compression, ignoreCase: true, out var codec)
             ? codec
-            : throw new CommandException($"compression is none, gzip, snappy, lz4 or zstd, not '{compression}'"),
+            : throw new CommandException($"compression must be none, gzip, snappy, lz4 or zstd, not '{compression}'"),
     };
 
     private static Acks ParseAcks(string text) => text switch
@@ -22,6 +22,6 @@ internal static class ProducerSettings
         "all" or "-1" => Acks.All,
         "1" => Acks.Leader,
         "0" => Acks.None,
-        _ => throw new CommandException($"--acks is all, 1 or 0, not '{text}'"),
+        _ => throw new CommandException($"--acks must be all, 1 or 0, not '{text}'"),
     };
 }

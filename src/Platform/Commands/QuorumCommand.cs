@@ -13,24 +13,24 @@ internal static class QuorumCommand
 
     private static readonly Option<string?> DirectoryId = new("--directory-id")
     {
-        Description = "Id of its metadata directory, as its meta.properties and `platform quorum describe` show it.",
+        Description = "Id of the voter's metadata log directory, as shown in its meta.properties and by `platform quorum describe`.",
     };
 
     private static readonly Option<string?> Endpoint = new("--endpoint")
     {
-        Description = "Its controller listener, as NAME://host:port.",
+        Description = "The voter's controller listener, as NAME://host:port.",
     };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("quorum", "Look at the quorum of controllers, and change its voters.")
+    public static Command Create() => new("quorum", "Describe the controller quorum, and add or remove voters.")
     {
-        ClientCommand.ForAdmin("add-voter", "Give a controller that follows the metadata a vote (KIP-853). It says who it "
-            + "is by --config, its server.properties, or by --id, --directory-id and --endpoint.",
+        ClientCommand.ForAdmin("add-voter", "Add a running controller to the quorum as a voter (KIP-853). "
+            + "Identify it with --config, or with --id, --directory-id and --endpoint.",
             AddVoterAsync, Config, Id, DirectoryId, Endpoint),
-        ClientCommand.ForAdmin("remove-voter", "Take the vote of a controller.", RemoveVoterAsync, Id, DirectoryId),
-        ClientCommand.ForAdmin("unregister", "Forget a controller that will not come back, and has no vote (KIP-1312).",
+        ClientCommand.ForAdmin("remove-voter", "Remove a controller from the quorum.", RemoveVoterAsync, Id, DirectoryId),
+        ClientCommand.ForAdmin("unregister", "Unregister a controller that was removed permanently and is not a voter (KIP-1312).",
             UnregisterAsync, Id),
-        ClientCommand.ForAdmin("describe", "Leader, voters and observers, with the lag of each.", DescribeAsync),
+        ClientCommand.ForAdmin("describe", "Show the leader, voters and observers, and their lag.", DescribeAsync),
     };
 
     private static async Task DescribeAsync(
@@ -60,7 +60,7 @@ internal static class QuorumCommand
         var (id, directory, listener) = parsed.GetValue(Config) is { } path ? FromConfig(path)
             : (VoterId(parsed), VoterDirectory(parsed), ListenerOf(parsed.GetValue(Endpoint)));
         await admin.AddRaftVoterAsync(id, directory, [listener], cancellation);
-        output.Done($"controller {id} votes", new { Id = id, DirectoryId = directory.ToString() });
+        output.Done($"controller {id} is now a voter", new { Id = id, DirectoryId = directory.ToString() });
     }
 
     private static async Task RemoveVoterAsync(
@@ -68,7 +68,7 @@ internal static class QuorumCommand
     {
         var (id, directory) = (VoterId(parsed), VoterDirectory(parsed));
         await admin.RemoveRaftVoterAsync(id, directory, cancellation);
-        output.Done($"controller {id} does not vote any more", new { Id = id, DirectoryId = directory.ToString() });
+        output.Done($"controller {id} is no longer a voter", new { Id = id, DirectoryId = directory.ToString() });
     }
 
     private static (int, Uuid, (string, string, int)) FromConfig(string path)
@@ -93,10 +93,10 @@ internal static class QuorumCommand
     }
 
     private static int VoterId(ParseResult parsed) =>
-        parsed.GetValue(Id) ?? throw new CommandException("--id is missing: which controller?");
+        parsed.GetValue(Id) ?? throw new CommandException("--id is missing: specify the node id of the controller");
 
     private static Uuid VoterDirectory(ParseResult parsed) => Uuid.TryParse(parsed.GetValue(DirectoryId), out var id) ? id
-        : throw new CommandException("--directory-id must be an id of 22 characters, as `platform quorum describe` shows it");
+        : throw new CommandException("--directory-id must be an id of 22 characters, as shown by `platform quorum describe`");
 
     private static (string, string, int) ListenerOf(string? endpoint)
     {

@@ -9,25 +9,25 @@ internal static class QuotasCommand
 
     private static readonly Option<string?> User = new("--user")
     {
-        Description = $"Name of the user; {DefaultName} for all who are not named.",
+        Description = $"User name, or {DefaultName} for the default user quota.",
     };
 
     private static readonly Option<string?> ClientId = new("--client-id")
     {
-        Description = $"The client's name for itself; {DefaultName} for all that are not named.",
+        Description = $"Client id, or {DefaultName} for the default client quota.",
     };
 
     private static readonly Option<string[]> Add = new("--add")
     {
-        Description = "A quota, such as producer_byte_rate=1048576; may be repeated.",
+        Description = "Quota to set, such as producer_byte_rate=1048576; may be repeated.",
     };
 
-    private static readonly Option<string[]> Remove = new("--remove") { Description = "A quota to remove; may be repeated." };
+    private static readonly Option<string[]> Remove = new("--remove") { Description = "Quota to remove; may be repeated." };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("quotas", "Look at the quotas of clients, and change them.")
+    public static Command Create() => new("quotas", "List and alter client quotas.")
     {
-        ClientCommand.ForAdmin("list", "All quotas.", ListAsync),
+        ClientCommand.ForAdmin("list", "List all quotas.", ListAsync),
         ClientCommand.ForAdmin("alter", "Set and remove quotas of a user, a client id, or both.", AlterAsync,
             User, ClientId, Add, Remove),
     };
@@ -53,12 +53,12 @@ internal static class QuotasCommand
             if (name is not null)
                 entity[type] = name == DefaultName ? null : name;
         if (entity.Count == 0)
-            throw new CommandException("say whose quota: --user, --client-id, or both");
+            throw new CommandException("a quota needs an entity: specify --user, --client-id, or both");
         var values = KeyValues.ParseAll(parsed.GetValue(Add)).ToDictionary(add => add.Key, add => (double?)Number(add));
         foreach (var key in parsed.GetValue(Remove) ?? [])
             values[key] = null;
         if (values.Count == 0)
-            throw new CommandException("say what to change: --add quota=value, or --remove quota");
+            throw new CommandException("specify what to change: --add quota=value, or --remove quota");
         await admin.AlterClientQuotasAsync(entity, values, cancellation);
         output.Done("done", new { Entity = entity, Quotas = values });
     }

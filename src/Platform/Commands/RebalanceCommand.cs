@@ -10,37 +10,37 @@ internal static class RebalanceCommand
 
     private static readonly Option<int> MaxMoves = new("--max-moves")
     {
-        Description = "Partitions that the plan may change. A run without it goes on, plan by plan, until nothing is left to move.",
+        Description = "Maximum number of partitions in the plan. Without it, run executes plans until the cluster is balanced.",
         DefaultValueFactory = _ => new RebalanceSettings().MaxMoves,
     };
 
     private static readonly Option<int[]> Exclude = new("--exclude")
     {
-        Description = "A broker that shall be emptied, as if it were drained; may be repeated.",
+        Description = "Broker to remove all replicas from, as if it were drained; may be repeated.",
     };
 
     private static readonly Option<double> Throttle = new("--throttle")
     {
-        Description = "Most MiB per second that each broker sends and receives for moves; it is lowered while partitions "
-            + "are under-replicated or answers take long.",
+        Description = "Maximum reassignment traffic per broker, in MiB per second. "
+            + "The throttle is lowered while partitions are under-replicated or request latency is high.",
         DefaultValueFactory = _ => (double)new RebalanceRunSettings().BytesPerSecond / MiB,
     };
 
     private static readonly Option<int> Concurrent = new("--concurrent")
     {
-        Description = "Partitions that are copied at a time.",
+        Description = "Number of partitions that are reassigned concurrently.",
         DefaultValueFactory = _ => new RebalanceRunSettings().MaxConcurrentMoves,
     };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("rebalance", "Even out partitions over the brokers.")
+    public static Command Create() => new("rebalance", "Balance replicas and leaders across the brokers.")
     {
-        ClientCommand.ForAdmin("plan", "Show the moves that would even out the cluster, each with its reason.",
+        ClientCommand.ForAdmin("plan", "Show the reassignments that would balance the cluster, and the reason for each.",
             PlanAsync, MaxMoves, Exclude),
-        ClientCommand.ForAdmin("run", "Carry such moves out, gently. Ctrl-C stops beginning more; run again to go on.",
+        ClientCommand.ForAdmin("run", "Execute the plan with a throttle. Ctrl-C stops it from starting more reassignments; run it again to resume.",
             RunAsync, MaxMoves, Exclude, Throttle, Concurrent),
-        ClientCommand.ForAdmin("status", "What is moving, how far it is, and what each broker carries.", StatusAsync),
-        ClientCommand.ForAdmin("stop", "Cancel every move under way and take the throttle away.", StopAsync),
+        ClientCommand.ForAdmin("status", "Show the reassignments in progress and the load of each broker.", StatusAsync),
+        ClientCommand.ForAdmin("stop", "Cancel all reassignments in progress and remove the throttle.", StopAsync),
     };
 
     /// <summary>Plans and runs until nothing is left to move, or once; shared with `platform brokers drain`.</summary>
@@ -61,7 +61,7 @@ internal static class RebalanceCommand
         }
         var (done, failed, last) = await TellingWhatIsLeftAsync(
             () => RebalanceRounds.RunAsync(PlanAsync, RunAsync, isOnce), runner, output);
-        output.Done($"done: {done} partitions changed, {failed.Count} refused" + (last.IsBounded ? "; more is left, run it again" : ""),
+        output.Done($"done: {done} partitions changed, {failed.Count} rejected" + (last.IsBounded ? "; more reassignments remain, so run it again" : ""),
             new { Done = done, Failed = failed, last.Problems, last.IsBounded });
         if (failed.Count > 0)
             throw new KafkaException(ErrorCode.InvalidReplicaAssignment, string.Join("; ", failed));
@@ -77,8 +77,8 @@ internal static class RebalanceCommand
         }
         catch when (runner.IsThrottling)
         {
-            output.Done("stopped: moves that have begun go on, and the throttle stays. Run it again to go on, or "
-                + "'platform rebalance stop' to cancel them; both take the throttle away", new { Stopped = true, Throttled = true });
+            output.Done("stopped: reassignments in progress continue, and the throttle remains. Run the command again to resume, "
+                + "or 'platform rebalance stop' to cancel them. Both remove the throttle", new { Stopped = true, Throttled = true });
             throw;
         }
     }
@@ -94,7 +94,7 @@ internal static class RebalanceCommand
     {
         var (throttle, concurrent) = (parsed.GetValue(Throttle), parsed.GetValue(Concurrent));
         if (throttle <= 0 || concurrent <= 0)
-            throw new CommandException("--throttle and --concurrent must be more than 0");
+            throw new CommandException("--throttle and --concurrent must be greater than 0");
         var rate = Math.Max(1, (long)(throttle * MiB));
         return new RebalanceRunSettings
         {
@@ -137,6 +137,6 @@ internal static class RebalanceCommand
         var cluster = new AdminRebalanceCluster(admin, TimeProvider.System);
         var cancelled = await cluster.CancelAsync(cancellation);
         await cluster.UnthrottleAsync(cancellation);
-        output.Done($"cancelled {cancelled} moves", new { Cancelled = cancelled });
+        output.Done($"cancelled {cancelled} reassignments", new { Cancelled = cancelled });
     }
 }

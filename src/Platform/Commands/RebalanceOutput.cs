@@ -26,9 +26,9 @@ internal sealed class RebalanceOutput(Output output, int moves)
     public static void Summary(RebalancePlan plan)
     {
         var leaderOnly = plan.Moves.Count(move => move.IsLeaderOnly);
-        Console.WriteLine(plan.Moves.Count == 0 ? "nothing to move"
-            : $"{plan.Moves.Count - leaderOnly} partitions to move ({Sizes.InWords(plan.BytesToCopy)}), "
-                + $"{leaderOnly} to get another leader" + (plan.IsBounded ? "; more is left for a later plan" : ""));
+        Console.WriteLine(plan.Moves.Count == 0 ? "nothing to reassign"
+            : $"{plan.Moves.Count - leaderOnly} partitions to reassign ({Sizes.InWords(plan.BytesToCopy)}), "
+                + $"{leaderOnly} leader changes" + (plan.IsBounded ? "; more reassignments remain for a later plan" : ""));
         foreach (var problem in plan.Problems)
             Console.WriteLine($"not possible: {problem}");
     }
@@ -42,26 +42,26 @@ internal sealed class RebalanceOutput(Output output, int moves)
             Output.Json(new { Moves = moves, Throttles = throttles, Brokers = plan.Before, PartitionsToMove = plan.Moves.Count });
             return;
         }
-        Console.WriteLine(moves.Count == 0 ? "nothing is moving" : $"{moves.Count} partitions are moving");
+        Console.WriteLine(moves.Count == 0 ? "no reassignments are in progress" : $"{moves.Count} partitions are being reassigned");
         if (moves.Count > 0)
             output.Rows(moves, ("PARTITION", move => move.Partition), ("ADDING", move => move.Adding),
                 ("REMOVING", move => move.Removing), ("COPIED", move => Sizes.InWords(move.CopiedBytes)),
                 ("OF", move => Sizes.InWords(move.TotalBytes)));
         if (throttles.Count > 0)
-            Console.WriteLine($"copies are throttled to {Sizes.InWords(throttles.Min(throttle => throttle.BytesPerSecond))}/s at brokers "
+            Console.WriteLine($"replication is throttled to {Sizes.InWords(throttles.Min(throttle => throttle.BytesPerSecond))}/s on brokers "
                 + string.Join(", ", throttles.Select(throttle => throttle.Broker))
-                + (moves.Count > 0 ? "" : "; unless a run is under way, 'platform rebalance stop' takes that away"));
+                + (moves.Count > 0 ? "" : "; unless a run is in progress, remove the throttle with 'platform rebalance stop'"));
         Loads(output, plan);
-        Console.WriteLine(plan.Moves.Count == 0 ? "the brokers are even"
-            : $"{plan.Moves.Count} moves would even them out: platform rebalance plan");
+        Console.WriteLine(plan.Moves.Count == 0 ? "the brokers are balanced"
+            : $"{plan.Moves.Count} reassignments would balance the brokers: platform rebalance plan");
     }
 
     /// <summary>Prints the progress of a run whenever it changes.</summary>
     public void Report(RebalanceProgress progress)
     {
-        var line = $"{progress.Done} of {moves} done, {progress.UnderWay.Count} under way, {progress.Waiting} waiting, "
+        var line = $"{progress.Done} of {moves} done, {progress.UnderWay.Count} in progress, {progress.Waiting} waiting, "
             + $"throttle {Sizes.InWords(progress.BytesPerSecond)}/s"
-            + (progress.Complaint is null ? "" : $" (holding back: {progress.Complaint})");
+            + (progress.Complaint is null ? "" : $" (slowed down: {progress.Complaint})");
         if (output.IsJson || line == _last)
             return;
         Console.WriteLine(_last = line);

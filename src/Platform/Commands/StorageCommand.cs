@@ -13,47 +13,47 @@ namespace Platform.Commands;
 /// <summary>`platform storage`: gives log directories their identity before a node starts on them.</summary>
 internal static class StorageCommand
 {
-    private static readonly Option<string> ClusterId = new("--cluster-id", "-t") { Description = "Id of the cluster, the same on all nodes.", Required = true };
+    private static readonly Option<string> ClusterId = new("--cluster-id", "-t") { Description = "Cluster id. "
+        + "It must be the same on all nodes.", Required = true };
     private static readonly Option<string?> Properties = new("--config", "-c") { Description = "The node's server.properties." };
-    private static readonly Option<string[]> Override = new("--override") { Description = "A setting, as key=value; may be repeated." };
+    private static readonly Option<string[]> Override = new("--override") { Description = "Config to set, as key=value; may be repeated." };
 
     private static readonly Option<bool> Standalone = new("--standalone")
     {
-        Description = "This controller is the first and only voter; others are added later (KIP-853).",
+        Description = "Format this controller as the only initial voter of a dynamic quorum (KIP-853).",
     };
 
     private static readonly Option<string?> InitialControllers = new("--initial-controllers")
     {
-        Description = "The first voters, as id@host:port:directoryId separated by commas; the same on each of them.",
+        Description = "Initial voters of a dynamic quorum, as a comma-separated list of id@host:port:directoryId. Use the same list on each of them.",
     };
 
     private static readonly Option<bool> NoInitialControllers = new("--no-initial-controllers")
     {
-        Description = "This node joins a quorum that exists.",
+        Description = "Format a node that joins an existing dynamic quorum.",
     };
 
     private static readonly Option<string[]> AddScram = new("--add-scram", "-S")
     {
-        Description = "A user that the cluster begins with, as 'SCRAM-SHA-256=[name=alice,password=...]', with iterations and salt "
-            + "if wanted; may be repeated.",
+        Description = "Initial SCRAM credential, as 'SCRAM-SHA-256=[name=alice,password=...]', optionally with iterations and salt; may be repeated.",
     };
 
     private static readonly Option<bool> GiveUpMissing = new("--give-up-missing")
     {
-        Description = "Log directories that the node had, and that are not there, are gone for good: their partitions are copied from "
-            + "other replicas, and begin empty where there are none.",
+        Description = "Treat the node's missing log directories as permanently lost. "
+            + "Their partitions are replicated from other brokers, or start empty if no other replica exists.",
     };
 
     // Kafka's tool fails without it where some directory is formatted; ours formats the others in any case.
     private static readonly Option<bool> IgnoreFormatted = new("--ignore-formatted", "-g")
     {
-        Description = "Taken as Kafka's tool takes it: directories that are formatted stay as they are, with it or without.",
+        Description = "Accepted for compatibility with kafka-storage. Formatted directories are always left unchanged.",
     };
 
     /// <summary>The noun with its verbs.</summary>
     public static Command Create()
     {
-        var randomUuid = new Command("random-uuid", "Print an id for a new cluster.");
+        var randomUuid = new Command("random-uuid", "Generate a random cluster id.");
         randomUuid.SetAction(_ => Console.WriteLine(Uuid.Random()));
         var format = new Command("format", "Format the log directories of a node.")
         {
@@ -61,7 +61,7 @@ internal static class StorageCommand
             FeatureLevels.Feature, FeatureLevels.Release, AddScram, GiveUpMissing, IgnoreFormatted,
         };
         format.SetAction(Format);
-        return new Command("storage", "Format log directories.") { randomUuid, format };
+        return new Command("storage", "Generate a cluster id, and format log directories.") { randomUuid, format };
     }
 
     private static int Format(ParseResult parsed)
@@ -75,7 +75,7 @@ internal static class StorageCommand
             var first = FirstRecords(parsed);
             var givesUp = parsed.GetValue(GiveUpMissing);
             foreach (var gone in givesUp ? StorageFormatter.GiveUpMissing(files, config.Node) : [])
-                Console.WriteLine($"given up {gone}");
+                Console.WriteLine($"abandoned the lost log directory {gone}");
             var formatted = StorageFormatter.Format(files, config.Node, parsed.GetValue(ClusterId)!,
                 voters?.Find(config.Node.Id)?.Key.DirectoryId, givesUp);
             if (parsed.GetValue(Standalone))
@@ -89,8 +89,8 @@ internal static class StorageCommand
             foreach (var directory in formatted)
                 Console.WriteLine($"formatted {directory}");
             if (formatted.Count == 0)
-                Console.WriteLine("all directories are formatted already"
-                    + (first.Count > 0 ? "; levels and users are only taken with the first format" : ""));
+                Console.WriteLine("all log directories are already formatted"
+                    + (first.Count > 0 ? "; feature versions and SCRAM credentials are applied only by the first format" : ""));
             return ExitCodes.Clean;
         }
         catch (Exception error) when (error is CommandException or FormatException or ConfigException
@@ -106,8 +106,8 @@ internal static class StorageCommand
     {
         var (levels, users) = (FeatureLevels.Of(parsed), parsed.GetValue(AddScram) ?? []);
         if (levels.Remove(KRaftVersion.FeatureName, out var quorum) && quorum > 0 != HasVotersInLog(parsed))
-            throw new CommandException($"{KRaftVersion.FeatureName} is 1 with --standalone, --initial-controllers or "
-                + "--no-initial-controllers, and 0 without; leave it out");
+            throw new CommandException($"{KRaftVersion.FeatureName} cannot be set explicitly: "
+                + "it is 1 with --standalone, --initial-controllers or --no-initial-controllers, and 0 otherwise");
         if (levels.Count == 0 && users.Length == 0)
             return [];
         return [.. InitialFeatures.Records(levels), .. users.Select(user => ScramArgument.Parse(user, RandomNumberGenerator.GetBytes))];
@@ -121,17 +121,17 @@ internal static class StorageCommand
         var (standalone, list) = (parsed.GetValue(Standalone), parsed.GetValue(InitialControllers));
         if ((standalone ? 1 : 0) + (list is null ? 0 : 1) + (parsed.GetValue(NoInitialControllers) ? 1 : 0) > 1)
             throw new CommandException(
-                "only one of --standalone, --initial-controllers and --no-initial-controllers can be meant");
+                "specify only one of --standalone, --initial-controllers and --no-initial-controllers");
         if ((standalone || list is not null) && config.Node.Voters.Count > 0)
-            throw new CommandException($"{BrokerConfigs.ControllerQuorumVoters.Name} fixes the voters; take it out, and set "
-                + $"{BrokerConfigs.ControllerQuorumBootstrapServers.Name}, for a quorum whose voters may change");
+            throw new CommandException($"{BrokerConfigs.ControllerQuorumVoters.Name} defines a static quorum. "
+                + $"For a dynamic quorum, remove it and set {BrokerConfigs.ControllerQuorumBootstrapServers.Name}");
         if (standalone && !config.Node.IsController)
-            throw new CommandException("--standalone is for a controller; add it to process.roles");
+            throw new CommandException("--standalone requires the controller role; add it to process.roles");
         if (list is null)
             return null;
         var voters = VoterSet.ParseInitial(list);
         return !config.Node.IsController || voters.Contains(config.Node.Id) ? voters
-            : throw new CommandException($"--initial-controllers does not list node {config.Node.Id}, which is a "
-                + "controller; add it, or format it with --no-initial-controllers and add it later");
+            : throw new CommandException($"--initial-controllers does not list node {config.Node.Id}, which is a controller. "
+                + "Add it to the list, or format it with --no-initial-controllers and add it to the quorum later");
     }
 }

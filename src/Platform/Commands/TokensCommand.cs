@@ -3,28 +3,29 @@ namespace Platform.Commands;
 /// <summary>`platform tokens`: short-lived logins that act for a user (KIP-48).</summary>
 internal static class TokensCommand
 {
-    private static readonly Argument<string> Id = new("id") { Description = "Id of the token, as `platform tokens list` shows it." };
+    private static readonly Argument<string> Id = new("id") { Description = "Id of the token, as shown by `platform tokens list`." };
 
-    private static readonly Option<string?> Owner = new("--owner") { Description = "User for whom it acts; without one it is whoever asks." };
+    private static readonly Option<string?> Owner = new("--owner") { Description = "Owner of the token. Default: the authenticated user." };
 
-    private static readonly Option<string[]> Renewer = new("--renewer") { Description = "User who may renew it; can be given more than once." };
+    private static readonly Option<string[]> Renewer = new("--renewer") { Description = "User that may renew the token; may be repeated." };
 
-    private static readonly Option<double?> Hours = new("--hours") { Description = "How long it lives; without it, as long as the cluster allows." };
+    private static readonly Option<double?> Hours = new("--hours") { Description = "Lifetime of the token in hours. "
+        + "Default: the maximum that the cluster allows." };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("tokens", "Make delegation tokens, by which a program acts for a user for some time, and end them.")
+    public static Command Create() => new("tokens", "List, create, renew and expire delegation tokens.")
     {
-        ClientCommand.ForAdmin("list", "The tokens that you may see.", ListAsync),
-        ClientCommand.ForAdmin("create", "Make a token, and print the settings of a client that uses it.", CreateAsync, Owner, Renewer, Hours),
-        ClientCommand.ForAdmin("renew", "Have a token live on.", RenewAsync, Id, Hours),
-        ClientCommand.ForAdmin("delete", "End a token at once.", DeleteAsync, Id),
+        ClientCommand.ForAdmin("list", "List the tokens that you are authorized to describe.", ListAsync),
+        ClientCommand.ForAdmin("create", "Create a token, and print the client configs that use it.", CreateAsync, Owner, Renewer, Hours),
+        ClientCommand.ForAdmin("renew", "Renew a token.", RenewAsync, Id, Hours),
+        ClientCommand.ForAdmin("delete", "Expire a token immediately.", DeleteAsync, Id),
     };
 
     private static TimeSpan? Lifetime(ParseResult parsed) => parsed.GetValue(Hours) switch
     {
         null => null,
         > 0 and <= 1_000_000 and var hours => TimeSpan.FromHours(hours),
-        _ => throw new CommandException("--hours is a positive number, such as 24 or 0.5"),
+        _ => throw new CommandException("--hours must be a positive number, such as 24 or 0.5"),
     };
 
     private static async Task ListAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation) =>
@@ -47,14 +48,14 @@ internal static class TokensCommand
     {
         var token = await FindAsync(admin, parsed, cancellation);
         var end = await admin.RenewDelegationTokenAsync(token.Hmac, Lifetime(parsed), cancellation);
-        output.Done($"{token.Id} lives until {end:u}", new { token.Id, ExpiresAt = end });
+        output.Done($"{token.Id} is valid until {end:u}", new { token.Id, ExpiresAt = end });
     }
 
     private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var token = await FindAsync(admin, parsed, cancellation);
         await admin.ExpireDelegationTokenAsync(token.Hmac, cancellation: cancellation);
-        output.Done($"{token.Id} is deleted; connections that it opened end when they log in again", new { token.Id });
+        output.Done($"{token.Id} is deleted; its open connections are closed when they reauthenticate", new { token.Id });
     }
 
     // Requests need the secret, which must not stand in the list of processes.
@@ -62,6 +63,6 @@ internal static class TokensCommand
     {
         var id = parsed.GetValue(Id)!;
         return (await admin.DescribeDelegationTokensAsync(cancellation)).FirstOrDefault(token => token.Id == id)
-            ?? throw new CommandException($"there is no token '{id}' that you may see; `platform tokens list` shows those");
+            ?? throw new CommandException($"token '{id}' does not exist, or you are not authorized to describe it; `platform tokens list` shows your tokens");
     }
 }

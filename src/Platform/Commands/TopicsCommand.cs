@@ -7,34 +7,34 @@ internal static class TopicsCommand
 
     private static readonly Option<int> Partitions = new("--partitions", "-p")
     {
-        Description = "Number of partitions; the cluster's num.partitions when not given.",
+        Description = "Number of partitions. Default: the cluster's num.partitions.",
         DefaultValueFactory = _ => -1,
     };
 
     private static readonly Option<short> ReplicationFactor = new("--replication-factor", "-r")
     {
-        Description = "Replicas of each partition; the cluster's default.replication.factor when not given.",
+        Description = "Replication factor. Default: the cluster's default.replication.factor.",
         DefaultValueFactory = _ => (short)-1,
     };
 
-    private static readonly Option<string[]> Config = new("--config", "-c") { Description = "A setting, as key=value; may be repeated." };
-    private static readonly Option<bool> IncludeInternal = new("--internal") { Description = "Show the brokers' own topics too." };
-    private static readonly Option<bool> IfNotExists = new("--if-not-exists") { Description = "Do nothing when the topic exists." };
+    private static readonly Option<string[]> Config = new("--config", "-c") { Description = "Config to set, as key=value; may be repeated." };
+    private static readonly Option<bool> IncludeInternal = new("--internal") { Description = "Include internal topics." };
+    private static readonly Option<bool> IfNotExists = new("--if-not-exists") { Description = "Do nothing if the topic already exists." };
 
-    private static readonly Option<int[]> Only = new("--partition") { Description = "Number of a partition; may be repeated. All when not given." };
+    private static readonly Option<int[]> Only = new("--partition") { Description = "Partition number; may be repeated. Default: all partitions." };
     private static readonly Option<bool> Unclean = new("--unclean")
     {
-        Description = "Partitions without a leader get any replica that lives. RECORDS THAT IT LACKS ARE LOST, also acknowledged ones.",
+        Description = "Elect any live replica as the leader of an offline partition. RECORDS THAT IT LACKS ARE LOST, including acknowledged ones.",
     };
 
     /// <summary>The noun with its verbs.</summary>
     public static Command Create() => new("topics", "List, create, describe, alter and delete topics.")
     {
-        ClientCommand.ForAdmin("list", "Names of all topics.", ListAsync, IncludeInternal),
+        ClientCommand.ForAdmin("list", "List the topics.", ListAsync, IncludeInternal),
         ClientCommand.ForAdmin("create", "Create a topic.", CreateAsync, Topic, Partitions, ReplicationFactor, Config, IfNotExists),
-        ClientCommand.ForAdmin("describe", "Partitions with leader, replicas and offsets.", DescribeAsync, Topic),
-        ClientCommand.ForAdmin("alter", "Add partitions or change settings.", AlterAsync, Topic, Partitions, Config),
-        ClientCommand.ForAdmin("elect", "Have the preferred replicas lead again.", ElectAsync, Topic, Only, Unclean),
+        ClientCommand.ForAdmin("describe", "Show the leader, replicas, ISR and offsets of each partition.", DescribeAsync, Topic),
+        ClientCommand.ForAdmin("alter", "Add partitions or change configs.", AlterAsync, Topic, Partitions, Config),
+        ClientCommand.ForAdmin("elect", "Elect the preferred replicas as leaders.", ElectAsync, Topic, Only, Unclean),
         ClientCommand.ForAdmin("delete", "Delete a topic and its data.", DeleteAsync, Topic),
     };
 
@@ -62,7 +62,7 @@ internal static class TopicsCommand
         var exists = results[0].Error == ErrorCode.TopicAlreadyExists && parsed.GetValue(IfNotExists);
         if (!exists)
             results.ThrowIfAnyFailed();
-        output.Done(exists ? $"topic {name} exists already" : $"created topic {name}", new { Topic = name, Created = !exists });
+        output.Done(exists ? $"topic {name} already exists" : $"created topic {name}", new { Topic = name, Created = !exists });
     }
 
     private static async Task DescribeAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
@@ -97,7 +97,7 @@ internal static class TopicsCommand
         var partitions = parsed.GetValue(Partitions);
         var changes = KeyValues.ParseAll(parsed.GetValue(Config)).Select(c => AlterConfig.Set(c.Key, c.Value)).ToList();
         if (partitions < 0 && changes.Count == 0)
-            throw new CommandException("nothing to alter: give --partitions or --config key=value");
+            throw new CommandException("nothing to alter: specify --partitions or --config key=value");
         if (partitions >= 0)
             await admin.CreatePartitionsAsync([new NewPartitions(name, partitions)], cancellation: cancellation).ThrowIfAnyFailed();
         if (changes.Count > 0)

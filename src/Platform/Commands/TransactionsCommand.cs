@@ -6,35 +6,36 @@ internal static class TransactionsCommand
     private static readonly Argument<string> Id = new("transactional-id") { Description = "The transactional id." };
     private static readonly Option<string?> IdOption = new("--transactional-id")
     {
-        Description = "Take this id over: its transaction is aborted, its producer fenced.",
+        Description = "Abort the transaction of this transactional id, and fence its producer.",
     };
 
-    private static readonly Option<string[]> State = new("--state") { Description = "Only in this state, such as Ongoing; may be repeated." };
-    private static readonly Option<long[]> ProducerId = new("--producer-id") { Description = "Only of this producer; may be repeated." };
+    private static readonly Option<string[]> State = new("--state") { Description = "Only transactions in this state, such as Ongoing; may be repeated." };
+    private static readonly Option<long[]> ProducerId = new("--producer-id") { Description = "Only transactions of this producer id; may be repeated." };
     private static readonly Option<long> OpenFor = new("--open-for-ms")
     {
-        Description = "Only those that began longer ago, in milliseconds.",
+        Description = "Only transactions that have been running for longer than this many milliseconds.",
         DefaultValueFactory = _ => -1,
     };
 
-    private static readonly Option<string?> Pattern = new("--pattern") { Description = "Only ids that this regular expression matches as a whole." };
+    private static readonly Option<string?> Pattern = new("--pattern") { Description = "Only transactional ids that fully match this regular expression." };
     private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "The topic." };
     private static readonly Option<int?> Partition = new("--partition", "-p") { Description = "The partition." };
-    private static readonly Option<long?> StartOffset = new("--start-offset") { Description = "First offset of the transaction, as find-hanging shows it." };
+    private static readonly Option<long?> StartOffset = new("--start-offset") { Description = "First offset of the transaction, as shown by find-hanging." };
     private static readonly Option<int> MaxTimeout = new("--max-transaction-timeout")
     {
-        Description = "Minutes after which an open transaction is suspicious.",
+        Description = "Minutes after which an open transaction is checked for hanging.",
         DefaultValueFactory = _ => 15,
     };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("transactions", "List, describe, abort and look for hanging transactions.")
+    public static Command Create() => new("transactions", "List, describe and abort transactions, and find hanging ones.")
     {
-        ClientCommand.ForAdmin("list", "Transactional ids of all coordinators.", ListAsync, State, ProducerId, OpenFor, Pattern),
-        ClientCommand.ForAdmin("describe", "State and partitions of a transactional id.", DescribeAsync, Id),
-        ClientCommand.ForAdmin("abort", "End a transaction: by --transactional-id, or with a marker at --topic, --partition and --start-offset.",
+        ClientCommand.ForAdmin("list", "List the transactional ids.", ListAsync, State, ProducerId, OpenFor, Pattern),
+        ClientCommand.ForAdmin("describe", "Show the state and partitions of a transactional id.", DescribeAsync, Id),
+        ClientCommand.ForAdmin("abort", "Abort a transaction by --transactional-id, or write an abort marker with --topic, --partition and --start-offset.",
             AbortAsync, IdOption, Topic, Partition, StartOffset),
-        ClientCommand.ForAdmin("find-hanging", "Open transactions that their coordinator does not know: they hold back readers for ever.",
+        ClientCommand.ForAdmin("find-hanging", "Find open transactions that are unknown to their coordinator. "
+            + "They block read_committed consumers indefinitely.",
             FindHangingAsync, Topic, Partition, MaxTimeout),
     };
 
@@ -77,12 +78,12 @@ internal static class TransactionsCommand
             return;
         }
         if (parsed.GetValue(Topic) is not { } topic || parsed.GetValue(Partition) is not { } number || parsed.GetValue(StartOffset) is not { } start)
-            throw new CommandException("say which transaction: --transactional-id, or --topic with --partition and --start-offset");
+            throw new CommandException("specify the transaction: --transactional-id, or --topic with --partition and --start-offset");
         var partition = new TopicPartition(topic, number);
         var (error, producers) = (await admin.DescribeProducersAsync([partition], cancellation))[partition];
         Client.KafkaException.ThrowIfError(error, partition.ToString());
         var producer = producers.FirstOrDefault(p => p.TransactionStartOffset == start)
-            ?? throw new CommandException($"no transaction of {partition} that is open begins at offset {start}");
+            ?? throw new CommandException($"no open transaction of {partition} starts at offset {start}");
         await admin.AbortTransactionAsync(partition, producer, cancellation);
         output.Done($"aborted the transaction of producer {producer.ProducerId} in {partition}",
             new { topic, partition = number, producer.ProducerId, producer.ProducerEpoch, Aborted = true });
@@ -98,8 +99,8 @@ internal static class TransactionsCommand
             ("COORDINATOR EPOCH", h => h.CoordinatorEpoch), ("START OFFSET", h => h.StartOffset),
             ("LAST RECORD", h => h.LastTimestamp?.ToString("u")));
         if (unknown.Count > 0)
-            throw new UnfinishedException($"more may hang in {PartitionNames.InWords(unknown)}, whose leader did not answer: "
-                + $"'platform topics describe {unknown[0].Topic}' shows who that is");
+            throw new UnfinishedException($"could not check {PartitionNames.InWords(unknown)} for hanging transactions, because the leader did not respond. "
+                + $"'platform topics describe {unknown[0].Topic}' shows the leader");
     }
 
     private static async Task<IReadOnlyList<TopicPartition>> PartitionsAsync(

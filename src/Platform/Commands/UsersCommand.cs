@@ -3,16 +3,16 @@ namespace Platform.Commands;
 /// <summary>`platform users`: who can log in with a password (KIP-554).</summary>
 internal static class UsersCommand
 {
-    private static readonly Argument<string> Name = new("user") { Description = "Name of the user, without User: before it." };
+    private static readonly Argument<string> Name = new("user") { Description = "Name of the user, without the User: prefix." };
 
     private static readonly Option<FileInfo?> PasswordFile = Passwords.FileOption("--password-file");
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("users", "Look at the users who log in with a password, and change them.")
+    public static Command Create() => new("users", "List, create and delete SCRAM users.")
     {
-        ClientCommand.ForAdmin("list", "All users with a password.", ListAsync),
-        ClientCommand.ForAdmin("set", "Create a user, or give one another password, for SCRAM-SHA-256 and SCRAM-SHA-512.", SetAsync, Name, PasswordFile),
-        ClientCommand.ForAdmin("delete", "Delete a user's passwords.", DeleteAsync, Name),
+        ClientCommand.ForAdmin("list", "List the users that have SCRAM credentials.", ListAsync),
+        ClientCommand.ForAdmin("set", "Create a user or change its password, for SCRAM-SHA-256 and SCRAM-SHA-512.", SetAsync, Name, PasswordFile),
+        ClientCommand.ForAdmin("delete", "Delete a user's SCRAM credentials.", DeleteAsync, Name),
     };
 
     private static async Task ListAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation) =>
@@ -23,7 +23,7 @@ internal static class UsersCommand
     {
         var user = parsed.GetValue(Name)!;
         await admin.SetScramPasswordAsync(user, await Passwords.ReadAsync(parsed, PasswordFile, "Password", cancellation), cancellation);
-        output.Done($"{user} can log in by SCRAM", new { User = user });
+        output.Done($"{user} can authenticate with SCRAM", new { User = user });
     }
 
     private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)

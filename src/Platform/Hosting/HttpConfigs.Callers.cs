@@ -101,7 +101,7 @@ internal static partial class HttpConfigs
                 return config.Get(SchemaRegistry) is { } plain ? new Uri(plain) : null;
             return config.Get(RegistryUserInfo)?.Split(':', 2) is [{ Length: > 0 } user, var password]
                 ? new UriBuilder(url) { UserName = Uri.EscapeDataString(user), Password = Uri.EscapeDataString(password) }.Uri
-                : throw new ConfigException(new ConfigProblem(RegistryUserInfo.Name, null, "is missing, or is not a user and a password with a colon between"));
+                : throw new ConfigException(new ConfigProblem(RegistryUserInfo.Name, null, "is missing, or is not in the format user:password"));
         }
 
         private static bool TryParseNetworks(string text, out IReadOnlyList<string> networks)

@@ -19,7 +19,7 @@ internal static partial class HttpConfigs
             + "share it accept each other's sessions.");
 
         public ConfigKey<string?> Issuer { get; } = group.Custom("dashboard.oidc.issuer", ConfigValueTypes.Text<string?>(
-                "an address that begins with https://, or with http:// on this machine", IsProvider, _ => "Not such an address"), null,
+                "an https:// URL, or an http:// URL of this machine", IsProvider, _ => "Not such a URL"), null,
             "Issuer URL of the OpenID Connect provider for dashboard sign-in. The provider must allow the redirect URI /signin-oidc.");
 
         public ConfigKey<string?> ClientId { get; } = group.OptionalString("dashboard.oidc.client.id",

@@ -41,7 +41,7 @@ internal static partial class HttpConfigs
         "Color of the cluster's name in the dashboard.", oneOf: ["blue", "green", "amber", "red", "violet", "grey"]);
 
     public static readonly ConfigKey<IReadOnlyList<string>> Clusters = Group.Custom("clusters", new ConfigValueType<IReadOnlyList<string>>(
-            ConfigType.List, "names of letters, digits, dots, underscores and dashes, each once, separated by commas", TryParseNames,
+            ConfigType.List, "a comma-separated list of unique names that consist of letters, digits, dots, underscores and dashes", TryParseNames,
             names => string.Join(',', names), text => (text, "Not a list of names")), [],
         "Names of the dashboard's clusters, such as prod,test. A config with a cluster's name as its prefix applies to that cluster, as "
         + "in prod.bootstrap.servers or prod.security.protocol. Other configs apply to all clusters.");
@@ -53,7 +53,7 @@ internal static partial class HttpConfigs
         "Host names under which a reverse proxy on this machine serves the dashboard.");
 
     public static readonly ConfigKey<string?> SchemaRegistry = Group.Custom("schema.registry.url", ConfigValueTypes.Text<string?>(
-            "an address that begins with http:// or https://", IsWebAddress, _ => "Not an address"), null,
+            "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
         "Schema registry that the dashboard uses to show schemas and decode messages. The URL may contain a user and password. platform "
         + "dev uses its own registry.");
 
@@ -65,7 +65,7 @@ internal static partial class HttpConfigs
         "Topic in which the dashboard stores one day of events, the mutes, and 90 days of the audit log. Without it, they are lost on restart.");
 
     public static readonly ConfigKey<string?> AlertWebhook = Group.Custom("alert.webhook", ConfigValueTypes.Text<string?>(
-            "an address that begins with http:// or https://", IsWebAddress, _ => "Not an address"), null,
+            "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
         "URL to which the dashboard posts alerts, in the format of Prometheus Alertmanager with an additional text field for chat services.");
 
     public static readonly ConfigKey<int> AlertLagSeconds = Seconds("alert.lag.seconds", Dashboard.Alerts.Lag,
@@ -105,7 +105,7 @@ internal static partial class HttpConfigs
         + "max.message.bytes, up to 64 MB.", min: 1, max: Array.MaxLength / 4);
 
     public static readonly ConfigKey<string> ConsumerInstancesTopic = Group.String("consumer.instances.topic", Api.ConsumerInstancesTopic!,
-        "Topic that lets consumer instances of v2 survive restarts and be reached through any replica; empty for none.");
+        "Topic that stores v2 consumer instances, so that they survive restarts and are reachable through any REST proxy. Empty disables it.");
 
     public static readonly ConfigKey<int> ConsumerInstanceTimeoutMs = Milliseconds("consumer.instance.timeout.ms",
         Api.ConsumerInstanceTimeout, "Idle time after which a v2 consumer instance expires.", min: 1);

@@ -76,7 +76,7 @@ internal static class HttpOptions
         // Two clusters at an address that holds for all would be the same one twice.
         var address = $"{name}.{HttpConfigs.BootstrapServers.Name}";
         if (!config.Has(address))
-            throw new ConfigException(new ConfigProblem(address, null, "is missing: name brokers of the cluster as host:port"));
+            throw new ConfigException(new ConfigProblem(address, null, "is missing. Set it to the cluster's brokers, as host:port"));
         var own = config.Part(name);
         var dashboard = own.ForOnlyCluster();
         return dashboard with { ClusterName = name, Security = ClientProperties.Read(name, config.ClientSettingsOf(name)) ?? dashboard.Security };
@@ -129,7 +129,7 @@ internal static class HttpOptions
     {
         Issuer = new Uri(issuer),
         ClientId = config.Get(HttpConfigs.SignIn.ClientId) ?? throw new ConfigException(
-            new ConfigProblem(HttpConfigs.SignIn.ClientId.Name, null, "is missing: the provider tells it when the dashboard is registered there")),
+            new ConfigProblem(HttpConfigs.SignIn.ClientId.Name, null, "is missing. The provider issues it when you register the dashboard as a client")),
         ClientSecretFile = config.Get(HttpConfigs.SignIn.ClientSecretFile),
         Ssl = HttpConfigs.SignIn.ProviderSsl(config),
         Scopes = config[HttpConfigs.SignIn.Scopes],

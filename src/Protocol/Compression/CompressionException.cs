@@ -7,7 +7,7 @@ public sealed class CompressionException(string message, Exception? inner = null
     public bool IsTooLarge { get; private init; }
 
     internal static CompressionException TooLarge(int maxBytes) =>
-        new($"decompressed data is larger than the {maxBytes} bytes that are allowed") { IsTooLarge = true };
+        new($"decompressed data exceeds the limit of {maxBytes} bytes") { IsTooLarge = true };
 
     internal static CompressionException Corrupt(string codec, string what, int position) =>
         new($"{codec}: {what} at byte {position} of the compressed data");

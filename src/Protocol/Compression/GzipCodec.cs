@@ -29,7 +29,7 @@ internal sealed class GzipCodec : ICompressionCodec
         if (source.IsEmpty)
             return;                                               // the framework writes nothing for no bytes
         if (source.Length < ShortestMember)
-            throw CompressionException.Corrupt("gzip", "the data is cut off", source.Length);
+            throw CompressionException.Corrupt("gzip", "the data is truncated", source.Length);
         fixed (byte* start = source)
         {
             using var input = new UnmanagedMemoryStream(start, source.Length);

@@ -29,6 +29,6 @@ internal static class CompressionLevels
     public static void CheckLevel(this ICompressionCodec codec, int level)
     {
         if (level < codec.MinLevel || level > codec.MaxLevel)
-            throw new ArgumentOutOfRangeException(nameof(level), level, $"{codec.Name} takes levels from {codec.MinLevel} to {codec.MaxLevel}");
+            throw new ArgumentOutOfRangeException(nameof(level), level, $"{codec.Name} supports levels from {codec.MinLevel} to {codec.MaxLevel}");
     }
 }

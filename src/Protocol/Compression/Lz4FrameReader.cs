@@ -42,7 +42,7 @@ internal ref struct Lz4FrameReader(ReadOnlySpan<byte> source, PooledBuffer desti
     private void ReadHeader()
     {
         if (ReadWord() != Lz4Codec.FrameMagic)
-            throw Corrupt("no frame begins");
+            throw Corrupt("no frame header was found");
         var descriptor = _position;
         _flags = Take(1)[0];
         if ((_flags & VersionMask) != Version1 || (_flags & DictionaryFlag) != 0)
@@ -92,7 +92,7 @@ internal ref struct Lz4FrameReader(ReadOnlySpan<byte> source, PooledBuffer desti
     private ReadOnlySpan<byte> Take(int count)
     {
         if (count > _source.Length - _position)
-            throw Corrupt("the frame is cut off");
+            throw Corrupt("the frame is truncated");
         var taken = _source.Slice(_position, count);
         _position += count;
         return taken;

@@ -70,9 +70,9 @@ internal sealed class SnappyCodec : ICompressionCodec
     private static int ReadBlock(ReadOnlySpan<byte> rest, int position, PooledBuffer destination)
     {
         if (!BinaryPrimitives.TryReadInt32BigEndian(rest, out var length))
-            throw CompressionException.Corrupt("snappy", "a block length is cut off", position);
+            throw CompressionException.Corrupt("snappy", "a block length is truncated", position);
         if ((uint)length > (uint)(rest.Length - sizeof(int)))
-            throw CompressionException.Corrupt("snappy", $"a block claims {length} bytes, too many", position);
+            throw CompressionException.Corrupt("snappy", $"a block declares {length} bytes, which is too large", position);
         DecodeBlock(rest.Slice(sizeof(int), length), position, destination);
         return length;
     }
@@ -84,7 +84,7 @@ internal sealed class SnappyCodec : ICompressionCodec
             var length = Snappy.GetUncompressedLength(block);
             // Before memory is reserved for the claimed length.
             if (length < 0 || !SnappyBlockCheck.ProducesExactly(block, length))
-                throw CompressionException.Corrupt("snappy", $"a block does not hold the {(uint)length} bytes that it claims", position);
+                throw CompressionException.Corrupt("snappy", $"a block does not contain the {(uint)length} bytes that it declares", position);
             Snappy.Decompress(block, destination.Append(length));
         }
         catch (Exception error) when (error is InvalidDataException or InvalidOperationException or ArgumentException)

@@ -38,7 +38,7 @@ internal sealed unsafe class ZstdCodec : ICompressionCodec
                 var before = (input.Position, destination.Length);
                 left = zstd.Check(Step(zstd, context, ref input, destination));
                 if (left > 0 && before == (input.Position, destination.Length))
-                    throw CompressionException.Corrupt("zstd", "the frame is cut off", (int)input.Position);
+                    throw CompressionException.Corrupt("zstd", "the frame is truncated", (int)input.Position);
             }
         }
     }

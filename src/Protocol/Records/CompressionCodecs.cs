@@ -13,8 +13,7 @@ public static class CompressionCodecs
     public static ICompressionCodec For(CompressionType type) =>
         (uint)type < (uint)ByType.Length
             ? ByType[(int)type]
-            : throw new CompressionException($"compression codec {(int)type} does not exist; 0 (none), 1 (gzip), " +
-                "2 (snappy), 3 (lz4) and 4 (zstd) do");
+            : throw new CompressionException($"compression codec {(int)type} does not exist; use 0 (none), 1 (gzip), 2 (snappy), 3 (lz4) or 4 (zstd)");
 
     /// <summary>Decompresses at most <paramref name="maxBytes"/> into a pooled buffer, which the caller disposes.</summary>
     /// <exception cref="CompressionException">The input is malformed or passes the limit.</exception>

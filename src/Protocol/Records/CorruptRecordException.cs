@@ -12,7 +12,7 @@ public sealed class CorruptRecordException(string message, Exception? inner = nu
 
     /// <summary>The bytes of the batch at <paramref name="place"/> do not match their checksum.</summary>
     public static CorruptRecordException WrongCrc(string place, uint stored, uint computed) =>
-        new($"{place}: the batch says CRC-32C {stored:x8}, but its bytes have {computed:x8}")
+        new($"{place}: the stored CRC-32C is {stored:x8}, but the computed one is {computed:x8}")
         {
             StoredCrc = stored,
             ComputedCrc = computed,

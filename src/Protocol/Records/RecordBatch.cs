@@ -23,7 +23,7 @@ public readonly struct RecordBatch
     {
         var size = ReadSize(bytes.Span);
         if (size > bytes.Length)
-            throw new CorruptRecordException($"a batch of {size} bytes is cut off after {bytes.Length}");
+            throw new CorruptRecordException($"a batch of {size} bytes is truncated after {bytes.Length}");
         var header = RecordBatchHeader.Read(bytes.Span);
         return new RecordBatch(header, bytes[..size]);
     }
@@ -33,14 +33,14 @@ public readonly struct RecordBatch
     public static int ReadSize(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < RecordBatchHeader.MagicPosition + 1)
-            throw new CorruptRecordException($"a batch header is cut off after {bytes.Length} bytes");
+            throw new CorruptRecordException($"a batch header is truncated after {bytes.Length} bytes");
         var magic = (sbyte)bytes[RecordBatchHeader.MagicPosition];
         if (magic != RecordBatchHeader.CurrentMagic)
             throw new CorruptRecordException($"a batch has format {magic}; only format 2 is supported");
         var length = BinaryPrimitives.ReadInt32BigEndian(bytes[RecordBatchHeader.LengthPosition..]);
         const int shortest = RecordBatchHeader.Size - RecordBatchHeader.LogOverhead;
         if (length is < shortest or > int.MaxValue - RecordBatchHeader.LogOverhead)
-            throw new CorruptRecordException($"a batch claims a length of {length}; the shortest has {shortest}");
+            throw new CorruptRecordException($"a batch declares a length of {length}; the minimum is {shortest}");
         return length + RecordBatchHeader.LogOverhead;
     }
 

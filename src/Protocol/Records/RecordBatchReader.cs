@@ -19,7 +19,7 @@ public ref struct RecordBatchReader
         _header = batch.Header;
         _records = batch.Bytes[RecordBatchHeader.Size..];
         if (_header.RecordCount < 0)
-            throw Corrupt($"claims {_header.RecordCount} records");
+            throw Corrupt($"declares {_header.RecordCount} records");
         if (_header.Compression == CompressionType.None || _records.IsEmpty)
             return;
         _decompressed = Decompress(maxDecompressedBytes);
@@ -42,7 +42,7 @@ public ref struct RecordBatchReader
         if (_read == _header.RecordCount)
         {
             if (_position != _records.Length)
-                throw Corrupt($"has {_records.Length - _position} bytes behind its {_read} records");
+                throw Corrupt($"has {_records.Length - _position} unexpected bytes after its {_read} records");
             return false;
         }
         try
@@ -78,7 +78,7 @@ public ref struct RecordBatchReader
         var length = cursor.ReadVarint();
         var bodyStart = cursor.Position;
         if ((uint)length > (uint)cursor.Remaining)
-            throw new CorruptRecordException($"it claims {length} bytes, but {cursor.Remaining} are left");
+            throw new CorruptRecordException($"it declares {length} bytes, but {cursor.Remaining} are left");
 
         cursor.ReadByte();                                        // attributes: no bit has a meaning yet
         var timestampDelta = cursor.ReadVarlong();
@@ -93,7 +93,7 @@ public ref struct RecordBatchReader
             SizeInBytes = bodyStart + length - _position,
         };
         if (cursor.Position != bodyStart + length)
-            throw new CorruptRecordException($"it claims {length} bytes, but has {cursor.Position - bodyStart}");
+            throw new CorruptRecordException($"it declares {length} bytes, but has {cursor.Position - bodyStart}");
         _position = cursor.Position;
         return record;
     }

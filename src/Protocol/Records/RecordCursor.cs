@@ -84,5 +84,5 @@ internal ref struct RecordCursor(ReadOnlyMemory<byte> memory, int position)
     private ReadOnlyMemory<byte> ReadHeaderKey() => ReadNullableBytes()
         ?? throw new CorruptRecordException($"the key of a header before byte {_position} is null");
 
-    private readonly CorruptRecordException CutOff() => new($"a record is cut off at byte {_position}");
+    private readonly CorruptRecordException CutOff() => new($"a record is truncated at byte {_position}");
 }

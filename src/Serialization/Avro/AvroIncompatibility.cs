@@ -26,7 +26,7 @@ internal readonly record struct AvroIncompatibility(AvroIncompatibilityType Type
         AvroIncompatibilityType.NAME_MISMATCH => "Keep the name, or add the old full name to the aliases.",
         AvroIncompatibilityType.MISSING_UNION_BRANCH => "Keep the branch of the union.",
         AvroIncompatibilityType.FIXED_SIZE_MISMATCH => "Keep the size, or add a field of the new size.",
-        _ => "Keep the type or one that it is promoted to, or make it a union of both.",
+        _ => "Keep the type, change it to one that it can be promoted to, or use a union of both.",
     };
 
     /// <summary>The sentence for people, in the pseudo-JSON that clients of the registry know.</summary>

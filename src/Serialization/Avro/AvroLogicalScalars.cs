@@ -21,7 +21,7 @@ internal static class AvroLogicalScalars
         AvroType.Boolean => new LogicalType(LogicalKind.BOOLEAN),
         AvroType.Float => new LogicalType(LogicalKind.FLOAT),
         AvroType.Double => new LogicalType(LogicalKind.DOUBLE),
-        _ => throw new LogicalTypeException("null alone is no type of a column; make it a union with another type"),
+        _ => throw new LogicalTypeException("null alone is not a column type; use a union with another type"),
     };
 
     private static LogicalType ReadInt(AvroSchema schema)
@@ -35,7 +35,7 @@ internal static class AvroLogicalScalars
             null => new LogicalType(LogicalKind.INT),
             "int8" => new LogicalType(LogicalKind.TINYINT),
             "int16" => new LogicalType(LogicalKind.SMALLINT),
-            var other => throw new LogicalTypeException($"an int has the connect.type int8, int16 or none, not {other}"),
+            var other => throw new LogicalTypeException($"the connect.type of an int must be int8, int16 or absent, not {other}"),
         };
     }
 
@@ -56,7 +56,7 @@ internal static class AvroLogicalScalars
     {
         var used = Number(schema, "flink.precision") ?? digits;
         return used <= digits || isWidest ? LogicalType.Timed(kind, used) : throw new LogicalTypeException(string.Create(
-            CultureInfo.InvariantCulture, $"flink.precision is {used} where {Text(schema, "logicalType")} has {digits} digits"));
+            CultureInfo.InvariantCulture, $"flink.precision is {used}, but {Text(schema, "logicalType")} has {digits} digits"));
     }
 
     private static bool IsLogical(AvroSchema schema, string name) =>

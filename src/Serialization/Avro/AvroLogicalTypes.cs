@@ -79,7 +79,7 @@ internal sealed class AvroLogicalTypes
         if (!IsMap(array))
             return new LogicalType(LogicalKind.ARRAY) { Values = Read(array.Items, names) };
         if (array.Items is not RecordSchema { Fields.Count: 2 } entry || entry.PlaceOf("key") < 0 || entry.PlaceOf("value") < 0)
-            throw new LogicalTypeException("a map that is written as an array has items with the fields key and value");
+            throw new LogicalTypeException("the items of a map that is written as an array must have the fields key and value");
         return Map(array, Read(entry.Fields[entry.PlaceOf("key")].Schema, names),
             Read(entry.Fields[entry.PlaceOf("value")].Schema, names));
     }

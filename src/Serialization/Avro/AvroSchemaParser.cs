@@ -50,7 +50,7 @@ internal sealed class AvroSchemaParser
         JsonValueKind.String => Named(json.GetString()!, space),
         JsonValueKind.Array => ReadUnion(json, space),
         JsonValueKind.Object => ReadObject(json, space),
-        _ => throw Fail($"a schema is a name, an object or an array, not {json.ValueKind}"),
+        _ => throw Fail($"a schema must be a name, an object or an array, not {json.ValueKind}"),
     };
 
     private AvroSchema Named(string name, string space)
@@ -95,10 +95,10 @@ internal sealed class AvroSchemaParser
             using var _ = _path.Enter(branches.Count);
             var branch = Read(item, space);
             if (branch.Type == AvroType.Union)
-                throw Fail("a union may not hold another union directly");
+                throw Fail("a union cannot directly contain another union");
             var name = branch is NamedSchema named ? named.Name.FullName : AvroTypes.NameOf(branch.Type);
             if (!seen.Add(name))
-                throw Fail($"the union holds '{name}' twice");
+                throw Fail($"the union contains '{name}' twice");
             branches.Add(branch);
         }
         return new UnionSchema(branches);
@@ -127,7 +127,7 @@ internal sealed class AvroSchemaParser
     private AvroField ReadField(JsonElement json, string space)
     {
         if (json.ValueKind != JsonValueKind.Object)
-            throw Fail($"a field is an object, not {json.ValueKind}");
+            throw Fail($"a field must be an object, not {json.ValueKind}");
         var name = Legal(RequiredText(json, "name"));
         var schema = ReadMember(json, "type", space);
         JsonElement? fallback = json.TryGetProperty("default", out var given) ? given : null;
@@ -135,7 +135,7 @@ internal sealed class AvroSchemaParser
             throw Fail($"invalid default for field '{name}': {mismatch}");
         var order = OptionalText(json, "order") ?? AvroField.Ascending;
         if (order is not (AvroField.Ascending or "descending" or "ignore"))
-            throw Fail($"field '{name}' has order '{order}'; allowed are ascending, descending, ignore");
+            throw Fail($"field '{name}' has order '{order}'; use ascending, descending or ignore");
         return new AvroField(name, schema, OptionalText(json, "doc"), fallback, order,
             Texts(json, "aliases"), AvroAttributes.Custom(json, AvroTypes.ReservedInFields));
     }
@@ -154,7 +154,7 @@ internal sealed class AvroSchemaParser
         }
         var fallback = OptionalText(json, "default");
         if (fallback is not null && !seen.Contains(fallback))
-            throw Fail($"the default '{fallback}' of enum '{head.Name.FullName}' is none of its symbols");
+            throw Fail($"the default '{fallback}' of enum '{head.Name.FullName}' is not one of its symbols");
         return Define(new EnumSchema(head, symbols, fallback));
     }
 
@@ -163,7 +163,7 @@ internal sealed class AvroSchemaParser
         var head = ReadHead(json, space, AvroTypes.ReservedInSchemas);
         if (!json.TryGetProperty("size", out var size) || size.ValueKind != JsonValueKind.Number
             || !size.TryGetInt32(out var bytes) || bytes < 0)
-            throw Fail($"fixed '{head.Name.FullName}' needs \"size\", a number of bytes of 0 or more");
+            throw Fail($"fixed '{head.Name.FullName}' needs a non-negative \"size\" in bytes");
         return Define(new FixedSchema(head, bytes));
     }
 
@@ -214,7 +214,7 @@ internal sealed class AvroSchemaParser
             : null;
 
     private string Legal(string name) => AvroName.IsLegal(name) ? name
-        : throw Fail($"'{name}' is not a legal name: letters, digits and _ only, and no digit first");
+        : throw Fail($"'{name}' is not a legal name: use only letters, digits and _, and do not start with a digit");
 
     private AvroParseException Fail(string reason) => new(_path.ToString(), reason);
 }

@@ -122,7 +122,7 @@ internal ref struct AvroReader(ReadOnlySpan<byte> data)
     private int ReadInt()
     {
         var number = ReadLong();
-        return number == (int)number ? (int)number : throw new DataMismatchException("the data holds an int of more than 32 bits");
+        return number == (int)number ? (int)number : throw new DataMismatchException("the data contains an int of more than 32 bits");
     }
 
     private long ReadLong()
@@ -137,7 +137,7 @@ internal ref struct AvroReader(ReadOnlySpan<byte> data)
             if (next < 0x80)
                 return (long)(zigzag >> 1) ^ -(long)(zigzag & 1);
         }
-        throw new DataMismatchException("the data holds a number of more than ten bytes");
+        throw new DataMismatchException("the data contains a number of more than ten bytes");
     }
 
     private ReadOnlySpan<byte> Take(long length)
@@ -151,7 +151,8 @@ internal ref struct AvroReader(ReadOnlySpan<byte> data)
 
     private static DataMismatchException Truncated() => new("the data ends too early");
 
-    private static DataMismatchException IndexOutOfRange(long index, int count) => new($"the data names the branch or symbol {index} of {count}");
+    private static DataMismatchException IndexOutOfRange(long index, int count) => new($"the data refers to branch or symbol {index}, "
+        + $"but there are only {count}");
 
     private static DataMismatchException TooManyValues() =>
         new($"the record exceeds the limit of {ValueLimits.BaseValues} values plus {ValueLimits.ValuesPerByte} for each byte");

@@ -22,7 +22,7 @@ internal sealed partial class JsonSchemaValidator
                 contained++;
             index++;
         }
-        return rule.Contains is null ? null : CheckCount(rule.ContainsCount, contained, "items that fit \"contains\"");
+        return rule.Contains is null ? null : CheckCount(rule.ContainsCount, contained, "items that match \"contains\"");
     }
 
     private DataMismatchException? CheckObject(JsonRule rule, JsonElement data, HashSet<string>? evaluated)

@@ -73,7 +73,7 @@ internal sealed partial class JsonSchemaValidator
         if (rule.Types is { } types && !HasAnyType(types, data))
             return new($"{rule.Find("type")?.GetRawText()} is expected, not {JsonScalarReader.Show(data)}");
         if (rule.Enum is { } allowed && !allowed.Contains(JsonSchemaLoader.Canonical(data)))
-            return new($"{JsonScalarReader.Show(data)} is none of the allowed values");
+            return new($"{JsonScalarReader.Show(data)} is not one of the allowed values");
         if (rule.Const is { } constant && constant != JsonSchemaLoader.Canonical(data))
             return new($"{DataMismatchException.Excerpt(constant)} is expected, not {JsonScalarReader.Show(data)}");
         return null;
@@ -87,11 +87,11 @@ internal sealed partial class JsonSchemaValidator
                 return mismatch;
         }
         if (rule.AnyOf is { } anyOf && CountFitting(anyOf, data, evaluated, stopAt: evaluated is null ? 1 : int.MaxValue) == 0)
-            return new("none of the alternatives of anyOf fits");
+            return new("no alternative of anyOf matches");
         if (rule.OneOf is { } oneOf && CountFitting(oneOf, data, evaluated, stopAt: int.MaxValue) is var fitting and not 1)
-            return new($"{fitting} of the alternatives of oneOf fit, but exactly one must");
+            return new($"{fitting} of the alternatives of oneOf match, but exactly one must");
         if (rule.Not is { } forbidden && Check(forbidden, data, evaluated: null) is null)
-            return new("the value fits the schema that \"not\" forbids");
+            return new("the value matches the schema that \"not\" forbids");
         if (rule.If is not { } condition)
             return null;
         var consequence = Fits(condition, data, evaluated) ? rule.Then : rule.Else;

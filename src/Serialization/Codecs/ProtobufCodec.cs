@@ -91,7 +91,7 @@ internal sealed class ProtobufCodec : SchemaCodec
         {
             var index = from.ZigZag();
             if (index < 0 || index >= messages.Count)
-                throw new DataMismatchException("the data names a message that the schema does not define");
+                throw new DataMismatchException("the data refers to a message that the schema does not define");
             name = ProtoNames.Join(name, messages[(int)index].Name);
             messages = messages[(int)index].Messages;
         }

@@ -13,7 +13,7 @@ internal static class JsonAllOf
         while (node is ReferenceNode { Target: { } target })
         {
             node = ++passed <= LogicalLimits.MaxDepth ? target
-                : throw new LogicalTypeException("a $ref leads to nothing but references", LogicalRule.CYCLIC_TYPE);
+                : throw new LogicalTypeException("a $ref resolves only to other references", LogicalRule.CYCLIC_TYPE);
         }
         return node;
     }
@@ -22,11 +22,11 @@ internal static class JsonAllOf
     public static JsonSchemaNode Simplify(CombinedNode all)
     {
         if (all.Branches.Any(part => part is ConditionalNode or NotNode))
-            throw new LogicalTypeException("a column does not depend on a condition: if and not are no types");
+            throw new LogicalTypeException("a column type cannot be conditional: if and not are unsupported");
         var merged = new ObjectNode { Source = all.Source };
         Merge(all, merged, [], depth: 0);
         return merged.Properties.Count > 0 ? merged : Values(all) ?? Scalar(all) ?? Other(all)
-            ?? throw new LogicalTypeException("the schemas of an allOf come to no single type");
+            ?? throw new LogicalTypeException("the schemas of an allOf do not resolve to a single type");
     }
 
     private static void Merge(JsonSchemaNode part, ObjectNode into, HashSet<JsonSchemaNode> seen, int depth)

@@ -52,12 +52,12 @@ internal sealed record JsonDifference(string Type, string Pointer) : IIncompatib
             "Set additionalProperties to false in the old schema first, or set the subject's compatibilityPolicy "
             + "to LENIENT.",
         "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL" =>
-            "Keep the property, or let the new schema have additionalProperties: true.",
+            "Keep the property, or set additionalProperties: true in the new schema.",
         "REQUIRED_ATTRIBUTE_ADDED" or "REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL"
             or "REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL" => "Make the property optional or give it a default.",
         _ when Type.EndsWith("_REMOVED", StringComparison.Ordinal)
-            || Type.EndsWith("_NARROWED", StringComparison.Ordinal) => "Keep what was allowed before.",
-        _ when Type.EndsWith("_ADDED", StringComparison.Ordinal) => "Leave the new constraint out.",
+            || Type.EndsWith("_NARROWED", StringComparison.Ordinal) => "Keep allowing the previously allowed values.",
+        _ when Type.EndsWith("_ADDED", StringComparison.Ordinal) => "Remove the new constraint.",
         _ => "Keep it as it was, or allow both forms with anyOf.",
     };
 
@@ -75,14 +75,14 @@ internal sealed record JsonDifference(string Type, string Pointer) : IIncompatib
             $"A type at path '{Pointer}' is different between the {reader} schema and the {writer} schema",
         _ when Type.Contains("PROPERTY_ADDED", StringComparison.Ordinal)
             || Type.Contains("DEFAULT_ADDED_TO", StringComparison.Ordinal) =>
-            $"The {reader} schema has a property at path '{Pointer}' that the {writer} schema does not name",
+            $"The {reader} schema has a property at path '{Pointer}' that the {writer} schema does not define",
         _ when Type.StartsWith("PROPERTY_REMOVED", StringComparison.Ordinal) =>
             $"The {reader} schema lacks the property at path '{Pointer}' of the {writer} schema",
         _ when Type.StartsWith("COMBINED_", StringComparison.Ordinal)
             || Type.StartsWith("SUM_", StringComparison.Ordinal)
             || Type.StartsWith("PRODUCT_", StringComparison.Ordinal) =>
             $"The alternatives at path '{Pointer}' of the {reader} schema do not cover those of the {writer} schema",
-        _ => $"What the {reader} schema says at path '{Pointer}' is stricter than what the {writer} schema says",
+        _ => $"The {reader} schema is stricter at path '{Pointer}' than the {writer} schema",
     };
 
     // The most asked question about these rules, so the answer comes with the message.

@@ -31,7 +31,7 @@ internal static class JsonKeywords
     public static JsonNumber? Count(JsonElement schema, string keyword, string path) =>
         Number(schema, keyword, path) is not { } count ? null
             : !count.IsNegative && count.IsInteger ? count
-            : throw Fail(path, keyword, "an integer that is not negative", schema.GetProperty(keyword));
+            : throw Fail(path, keyword, "a non-negative integer", schema.GetProperty(keyword));
 
     public static string? Text(JsonElement schema, string keyword, string path)
     {
@@ -57,7 +57,7 @@ internal static class JsonKeywords
         }
         catch (SchemaParseException error)
         {
-            throw new SchemaParseException($"'{pattern}' at '{path}' is no regular expression: {error.Message}");
+            throw new SchemaParseException($"'{pattern}' at '{path}' is not a valid regular expression: {error.Message}");
         }
     }
 

@@ -21,7 +21,7 @@ internal static class JsonLogicalScalars
             Number(node, "flink.minLength"), Number(node, "flink.maxLength")),
         StringNode text => LogicalType.Sized(
             (LogicalKind.CHAR, LogicalKind.VARCHAR), Length(text.MinLength), Length(text.MaxLength)),
-        _ => throw new LogicalTypeException("a schema that allows nothing, or nothing but null, is no type of a column"),
+        _ => throw new LogicalTypeException("a schema that allows no value, or only null, is not a column type"),
     };
 
     /// <summary>A type of some values, which are texts whatever they are in JSON.</summary>
@@ -30,7 +30,7 @@ internal static class JsonLogicalScalars
         var symbols = values.Where(value => value != Null).Select(Symbol).Distinct(StringComparer.Ordinal).ToList();
         return symbols.Count > 0
             ? new NullableType(new LogicalType(LogicalKind.ENUM) { Symbols = symbols }, values.Contains(Null))
-            : throw new LogicalTypeException("null alone is no type of a column; allow another value");
+            : throw new LogicalTypeException("null alone is not a column type; allow another type");
     }
 
     public static string BranchName(JsonSchemaNode union, int i) =>

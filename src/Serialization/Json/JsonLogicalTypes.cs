@@ -66,7 +66,7 @@ internal sealed class JsonLogicalTypes
     private LogicalType ReadMap(ObjectNode json)
     {
         var values = json.Additional
-            ?? throw new LogicalTypeException("a map (connect.type) says with additionalProperties what its values are");
+            ?? throw new LogicalTypeException("a map (connect.type) must define its values with additionalProperties");
         return LogicalType.Map(new NullableType(new LogicalType(LogicalKind.VARCHAR), IsNullable: false), ReadNode(values),
             IsMultiset(json));
     }
@@ -74,7 +74,7 @@ internal sealed class JsonLogicalTypes
     private LogicalType ReadArray(ArrayNode array)
     {
         var items = array.All ?? throw new LogicalTypeException(array.Tuple.Count > 0
-            ? "an array with a schema for each item is no column" : "an array says with items what it holds");
+            ? "an array with a schema for each item is not a column type" : "an array must define its items");
         if (JsonLogicalScalars.Text(array, "connect.type") == "map" && items is ObjectNode entry)
             return ReadEntries(array, entry);
         var type = _known[array] = new LogicalType(LogicalKind.ARRAY);
@@ -85,7 +85,7 @@ internal sealed class JsonLogicalTypes
     private LogicalType ReadEntries(ArrayNode array, ObjectNode entry) =>
         entry.Properties.TryGetValue("key", out var key) && entry.Properties.TryGetValue("value", out var value)
             ? LogicalType.Map(ReadNode(key), ReadNode(value), IsMultiset(array))
-            : throw new LogicalTypeException("the items of a map (connect.type) have the properties key and value");
+            : throw new LogicalTypeException("the items of a map (connect.type) must have the properties key and value");
 
     // null among alternatives says that there may be none; Flink names the others by their place.
     private NullableType ReadAlternatives(CombinedNode alternatives)

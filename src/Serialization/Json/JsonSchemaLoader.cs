@@ -45,7 +45,7 @@ internal sealed class JsonSchemaLoader
                 return ReadObject(JsonSchemaResources.Rebased(place), path);
             default:
                 throw new SchemaParseException(
-                    $"a schema is an object or a boolean, not {place.Element.ValueKind}, at '{path}'");
+                    $"a schema must be an object or a boolean, not {place.Element.ValueKind}, at '{path}'");
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class JsonSchemaLoader
                 JsonValueKind.String => Typed(type.GetString()!, place, path),
                 JsonValueKind.Array when type.GetArrayLength() > 0 => new CombinedNode(CombinedCriterion.AnyOf,
                     [.. JsonKeywords.Texts(json, "type", path).Select(one => Typed(one, place, path))]),
-                _ => throw JsonKeywords.Fail(path, "type", "the name of a type or an array of such", type),
+                _ => throw JsonKeywords.Fail(path, "type", "a type name or an array of type names", type),
             });
             return;
         }
@@ -174,8 +174,7 @@ internal sealed class JsonSchemaLoader
         "null" => new NullNode(),
         "object" => Objects(place, path),
         "array" => Arrays(place, path),
-        _ => throw new SchemaParseException($"'{type}' at '{path}/type' is no type; types are "
-            + "string, number, integer, boolean, null, object and array"),
+        _ => throw new SchemaParseException($"'{type}' at '{path}/type' is not a type; use string, number, integer, boolean, null, object or array"),
     };
 
     // In draft 4 exclusiveMinimum is a flag of minimum; later it is a bound of its own.

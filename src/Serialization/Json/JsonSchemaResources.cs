@@ -140,6 +140,5 @@ internal sealed class JsonSchemaResources
     }
 
     private static SchemaParseException Unresolved(string reference) => new(
-        $"\"$ref\": \"{reference}\" means nothing: there is no such place in the schema, and no reference "
-        + "carries this name");
+        $"\"$ref\": \"{reference}\" cannot be resolved: it matches neither a location in the schema nor the name of a reference");
 }

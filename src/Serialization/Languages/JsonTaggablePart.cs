@@ -39,7 +39,7 @@ internal sealed class JsonTaggablePart(SchemaEntity entity, JsonObject node) : T
         catch (Exception error) when (error is JsonException or ArgumentException)
         {
             // JsonObject says an argument is wrong when a member is there twice.
-            throw new SchemaParseException($"not JSON that tags can be put in: {error.Message}");
+            throw new SchemaParseException($"cannot add tags, because the schema is not valid JSON: {error.Message}");
         }
     }
 }

@@ -48,13 +48,13 @@ internal sealed class LogicalType(LogicalKind kind)
     /// <summary>A time with a fraction of this many digits.</summary>
     public static LogicalType Timed(LogicalKind kind, int digits) => digits is >= 0 and <= MaxSecondDigits
         ? new(kind) { Precision = digits } : throw new LogicalTypeException(Invariant(
-            $"a fraction of a second has 0 to {MaxSecondDigits} digits, not {digits}"));
+            $"fractional seconds must have 0 to {MaxSecondDigits} digits, not {digits}"));
 
     /// <summary>A map, or the map to a count that a multiset is.</summary>
     public static LogicalType Map(NullableType keys, NullableType values, bool isMultiset) =>
         !isMultiset || values.Type.Kind == LogicalKind.INT
             ? new LogicalType(isMultiset ? LogicalKind.MULTISET : LogicalKind.MAP) { Keys = keys, Values = values }
-            : throw new LogicalTypeException($"a multiset counts in INT, not in {values.Type}");
+            : throw new LogicalTypeException($"the counts of a multiset must be INT, not {values.Type}");
 
     /// <summary>The types that this one holds.</summary>
     public IEnumerable<LogicalType> Held()

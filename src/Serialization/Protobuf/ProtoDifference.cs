@@ -32,13 +32,13 @@ internal sealed record ProtoDifference(ProtoDifferenceType Type, string Pointer)
     public string Fix => Type switch
     {
         ProtoDifferenceType.PACKAGE_CHANGED => "Keep the package, or register under another subject.",
-        ProtoDifferenceType.MESSAGE_REMOVED => "Keep the message; mark it as deprecated if nobody should use it.",
+        ProtoDifferenceType.MESSAGE_REMOVED => "Keep the message, and mark it as deprecated if it should no longer be used.",
         ProtoDifferenceType.REQUIRED_FIELD_ADDED or ProtoDifferenceType.REQUIRED_FIELD_REMOVED =>
             "Make the field optional, or leave it as it was.",
         ProtoDifferenceType.ONEOF_FIELD_REMOVED => "Keep the member, or move it out of the oneof.",
         ProtoDifferenceType.MULTIPLE_FIELDS_MOVED_TO_ONEOF or ProtoDifferenceType.FIELD_MOVED_TO_EXISTING_ONEOF =>
             "Leave the fields where they are and add new ones to the oneof.",
-        _ => "Leave the field as it was and add a new one under a number that was never used.",
+        _ => "Keep the field unchanged, and add a new field with an unused number.",
     };
 
     public string Explain(string reader, string writer) => Type switch

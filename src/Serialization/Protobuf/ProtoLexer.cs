@@ -88,7 +88,7 @@ internal sealed class ProtoLexer(string text)
     {
         var end = text.IndexOf("*/", _position + 2, StringComparison.Ordinal);
         if (end < 0)
-            throw Fail("the comment that begins here does not end");
+            throw Fail("unterminated comment");
         while (_position < end + 2)
             Step();
     }
@@ -109,7 +109,7 @@ internal sealed class ProtoLexer(string text)
         while (Current != quote)
         {
             if (_position >= text.Length || Current is '\n' or '\r')
-                throw Fail("the string does not end on its line");
+                throw Fail("the string is not terminated on its line");
             _ = Current == '\\' ? value.Append(ReadEscape()) : value.Append(text[_position++]);
         }
         _position++;
@@ -134,7 +134,7 @@ internal sealed class ProtoLexer(string text)
             'u' => ((char)ReadCode(16, 4)).ToString(),
             'U' => ReadLetter(),
             >= '0' and <= '7' => ReadOctal(),
-            '\0' => throw Fail("the string does not end"),
+            '\0' => throw Fail("unterminated string"),
             _ => letter.ToString(),
         };
     }
@@ -143,13 +143,13 @@ internal sealed class ProtoLexer(string text)
     {
         _position--;
         var value = ReadCode(8, 3);
-        return value <= byte.MaxValue ? ProtoText.Raw(value).ToString() : throw Fail("an escape of more than a byte");
+        return value <= byte.MaxValue ? ProtoText.Raw(value).ToString() : throw Fail("the escape sequence exceeds one byte");
     }
 
     private string ReadLetter()
     {
         var code = ReadCode(16, 8);
-        return Rune.IsValid(code) ? new Rune(code).ToString() : throw Fail("an escape that is no letter of Unicode");
+        return Rune.IsValid(code) ? new Rune(code).ToString() : throw Fail("the escape sequence is not a Unicode character");
     }
 
     private int ReadCode(int radix, int maxDigits)
@@ -162,7 +162,7 @@ internal sealed class ProtoLexer(string text)
             _position++;
             digits++;
         }
-        return digits == 0 ? throw Fail("an escape without digits") : value;
+        return digits == 0 ? throw Fail("the escape sequence has no digits") : value;
     }
 
     private SchemaParseException Fail(string reason) => At(_line, _position - _lineStart + 1, reason);

@@ -62,7 +62,7 @@ internal static class ProtoLogicalScalars
         if (Param(field, key) is not { } text)
             return null;
         return int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number
-            : throw new LogicalTypeException($"the field {field.Name} has the {key} '{text}', which is no integer");
+            : throw new LogicalTypeException($"the field {field.Name} has the {key} '{text}', which is not an integer");
     }
 
     private static string? Param(ProtoField field, string key) => ProtoMeta.Param(field.Options, ProtoMeta.Field, key);

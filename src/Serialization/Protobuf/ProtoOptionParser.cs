@@ -59,7 +59,7 @@ internal sealed class ProtoOptionParser(ProtoTokens tokens)
             { Value: "{" or "<" } => ReadMessage(),
             { Value: "[" } => ReadValues(),
             { Value: "-" or "+" } => ReadSigned(),
-            _ => throw tokens.Fail($"'{tokens.Peek.Value}' is no value"),
+            _ => throw tokens.Fail($"'{tokens.Peek.Value}' is not a valid value"),
         };
         _depth--;
         return value;

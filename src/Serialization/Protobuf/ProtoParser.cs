@@ -67,7 +67,7 @@ internal sealed class ProtoParser
                 _file.Services.Add(ReadService());
                 break;
             default:
-                throw _tokens.Fail($"'{_tokens.Peek.Value}' begins no statement of a .proto file");
+                throw _tokens.Fail($"'{_tokens.Peek.Value}' does not start a valid .proto statement");
         }
     }
 
@@ -80,9 +80,9 @@ internal sealed class ProtoParser
         if (isSyntax && value == "editions")
             (isSyntax, value) = (false, FirstEdition);
         if (isSyntax && value is not ("proto2" or "proto3"))
-            throw _tokens.Fail($"the syntax \"{value}\" is unknown; proto2 and proto3 are");
+            throw _tokens.Fail($"the syntax \"{value}\" is unknown; use proto2 or proto3");
         if (!isSyntax && value is not (FirstEdition or "2024" or "2026"))
-            throw _tokens.Fail($"the edition \"{value}\" is unknown; 2023, 2024 and 2026 are");
+            throw _tokens.Fail($"the edition \"{value}\" is unknown; use 2023, 2024 or 2026");
         if (isSyntax)
             _file.Syntax = value;
         else

@@ -162,7 +162,7 @@ internal sealed class ProtoResolver
             var place = $"field {name}.{field.Name}";
             CheckNumber(field, message, place);
             if (!numbers.TryAdd(field.Number, field.Name))
-                throw Fail($"{place}: the number {field.Number} is already taken by \"{numbers[field.Number]}\"");
+                throw Fail($"{place}: the number {field.Number} is already used by \"{numbers[field.Number]}\"");
             if (!names.Add(field.Name))
                 throw Fail($"{place}: the name is given twice");
             CheckSyntax(field, file, place);
@@ -192,13 +192,13 @@ internal sealed class ProtoResolver
         if (oneof.Fields.Count == 0)
             throw Fail($"oneof {scope}.{oneof.Name}: it must have a field");
         if (oneof.Fields.Find(field => field.Label.Length > 0 || field.MapKey is not null) is { } labelled)
-            throw Fail($"field {scope}.{labelled.Name}: a member of a oneof may have no label and be no map");
+            throw Fail($"field {scope}.{labelled.Name}: a member of a oneof cannot have a label or be a map");
     }
 
     private static void CheckNumber(ProtoField field, ProtoMessage message, string place)
     {
         if (field.Number is < 1 or > MaxFieldNumber or (>= FirstReservedNumber and <= LastReservedNumber))
-            throw Fail($"{place}: {field.Number} cannot be the number of a field");
+            throw Fail($"{place}: {field.Number} is not a valid field number");
         foreach (var reserved in message.Reserved)
         {
             if (reserved.Names.Contains(field.Name))
@@ -216,13 +216,13 @@ internal sealed class ProtoResolver
             throw Fail($"{place}: the type \"{field.Type}\" is not defined, here or in an import{Missing()}");
     }
 
-    private string Missing() => _missing.Count == 0 ? "" : $". The import \"{_missing[0]}\" is unknown: it is none of the files "
-        + "that every registry has, and no reference carries this name";
+    private string Missing() => _missing.Count == 0 ? "" : ". "
+        + $"The import \"{_missing[0]}\" is unknown: it is neither a built-in file nor the name of a reference";
 
     private void CheckMessageType(string type, string scope, string place)
     {
         if (ProtoNames.Resolve(_types, type, scope)?.Message is null)
-            throw Fail($"{place}: \"{type}\" is no message, here or in an import{Missing()}");
+            throw Fail($"{place}: \"{type}\" is not a message in this file or its imports{Missing()}");
     }
 
     private void CheckExtend(ProtoExtend extend, string scope)

@@ -55,7 +55,7 @@ internal sealed class ProtoTokens(string text)
         var token = Peek;
         return ProtoNumbers.TryParse(Number(), out var value) && value <= 1L << 31
             ? (int)(isNegative ? -value : Math.Min(value, int.MaxValue))
-            : throw ProtoLexer.At(token.Line, token.Column, $"'{token.Value}' is not an integer of 32 bits");
+            : throw ProtoLexer.At(token.Line, token.Column, $"'{token.Value}' is not a 32-bit integer");
     }
 
     /// <summary>A name with dots, which may begin with one.</summary>

@@ -152,7 +152,7 @@ internal sealed class ProtoWriter
         ProtoValue.Message { Members.Count: 0 } => "{}",
         ProtoValue.Message message =>
             $"{{ {string.Join(", ", message.Members.Select(member => $"{member.Name}: {Value(member.Value)}"))} }}",
-        _ => throw new InvalidOperationException($"{value.GetType()} is no value of an option"),
+        _ => throw new InvalidOperationException($"{value.GetType()} is not an option value"),
     };
 
     // Names are in quotes in editions, too: Java's clients read nothing else, and protoc reads the descriptor.

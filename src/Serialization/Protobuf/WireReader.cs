@@ -26,7 +26,7 @@ internal ref struct WireReader(ReadOnlySpan<byte> data)
         var tag = Varint();
         var number = tag >> 3;
         if (number is 0 or > 536_870_911 || (tag & 7) > 5)
-            throw Fail("it holds a field without a legal number or type");
+            throw Fail("it contains a field with an invalid number or wire type");
         return ((int)number, (WireType)(tag & 7));
     }
 
@@ -43,7 +43,7 @@ internal ref struct WireReader(ReadOnlySpan<byte> data)
             if (part < 0x80)
                 return value;
         }
-        throw Fail("it holds a number of more than ten bytes");
+        throw Fail("it contains a number of more than ten bytes");
     }
 
     public int Int32() => (int)Varint();
@@ -112,7 +112,7 @@ internal ref struct WireReader(ReadOnlySpan<byte> data)
             else if (type != WireType.EndGroup)
                 Skip(type, inner);
             else if (open.Pop() != inner)
-                throw Fail("a group ends that did not begin");
+                throw Fail("an end-group tag has no matching start");
             if (open.Count == 0)
                 return before - atTag;
         }

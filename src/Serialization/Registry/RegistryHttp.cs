@@ -132,7 +132,7 @@ internal sealed class RegistryHttp : IDisposable
         catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
         {
             var seconds = _options.RequestTimeout.TotalSeconds.ToString("0.###", CultureInfo.InvariantCulture);
-            throw new RegistryException($"the schema registry at {shownUrl} did not answer within {seconds} s", error);
+            throw new RegistryException($"the schema registry at {shownUrl} did not respond within {seconds} s", error);
         }
     }
 

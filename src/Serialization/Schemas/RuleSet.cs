@@ -40,10 +40,9 @@ internal sealed record RuleSet(
                 if (rule.Problem() is { } problem)
                     return problem;
                 if (!names.Add(rule.Name!))
-                    return $"the rule '{rule.Name}' is there twice";
+                    return $"the rule '{rule.Name}' is defined twice";
                 if (!modes.Contains(rule.Mode))
-                    return $"the {phase} rule '{rule.Name}' has the mode {rule.Mode} and would never run; "
-                        + $"modes of {phase} rules are {string.Join(", ", modes)}";
+                    return $"the {phase} rule '{rule.Name}' has the mode {rule.Mode} and would never run; {phase} rules can use {string.Join(", ", modes)}";
             }
         }
         return null;
@@ -88,14 +87,14 @@ internal sealed record Rule(
         { Name: null or "" } => "a rule has no name",
         { Name.Length: > MaxNameChars } => $"the name of the rule '{Name}' is longer than {MaxNameChars} characters",
         _ when !IsName(Name) =>
-            $"the name of the rule '{Name}' may only have letters, digits, _ and -, and begins with a letter or _",
+            $"the name of the rule '{Name}' must contain only letters, digits, _ and -, and begin with a letter or _",
         { Kind: not ("TRANSFORM" or "CONDITION") } =>
-            $"the rule '{Name}' has the kind '{Kind}'; kinds are TRANSFORM and CONDITION",
+            $"the rule '{Name}' has the kind '{Kind}'; use TRANSFORM or CONDITION",
         _ when !MigrationModes.Concat(DataModes).Contains(Mode) =>
-            $"the rule '{Name}' has the mode '{Mode}'; modes are {string.Join(", ", MigrationModes.Concat(DataModes))}",
+            $"the rule '{Name}' has the mode '{Mode}'; use one of {string.Join(", ", MigrationModes.Concat(DataModes))}",
         { Type: null or "" } => $"the rule '{Name}' has no type",
         _ when HasTwo(OnSuccess) || HasTwo(OnFailure) =>
-            $"the rule '{Name}' has two actions for the one mode {Mode}; only UPDOWN and WRITEREAD have two",
+            $"the rule '{Name}' has two actions for the mode {Mode}; only UPDOWN and WRITEREAD allow two",
         _ => null,
     };
 

@@ -65,11 +65,10 @@ internal static class LogValidator
             return (ErrorCode.CorruptMessage, $"{records.Length} bytes are too few for a record batch");
         var batch = RecordBatchHeader.Read(records);
         if (batch.Magic is 0 or 1)
-            return (ErrorCode.InvalidRecord, $"Message format {batch.Magic} is no longer accepted; format 2 is");
+            return (ErrorCode.InvalidRecord, $"Message format {batch.Magic} is not supported; use format 2");
         if (!HeaderScanner.IsPlausible(batch) || batch.SizeInBytes > records.Length)
             return (ErrorCode.CorruptMessage,
-                $"The batch says that it has format {batch.Magic} and {batch.BatchLength} bytes; " +
-                $"{records.Length} are there");
+                $"The batch header declares format {batch.Magic} and {batch.BatchLength} bytes, but {records.Length} bytes are present");
         if (origin == AppendOrigin.Client && CheckClient(batch, records.Length) is { } refused)
             return (ErrorCode.InvalidRecord, refused);
         if (CheckSize(batch.SizeInBytes, records.Length, config, origin) is { } tooLarge)
@@ -78,7 +77,7 @@ internal static class LogValidator
             return (ErrorCode.CorruptMessage, "The batch does not match its CRC");
         if (batch.RecordCount <= 0 || batch.LastOffsetDelta + 1 != batch.RecordCount)
             return (ErrorCode.InvalidRecord,
-                $"The batch counts {batch.RecordCount} records, but its last offset delta is {batch.LastOffsetDelta}");
+                $"The batch declares {batch.RecordCount} records, but its last offset delta is {batch.LastOffsetDelta}");
         return null;
     }
 
@@ -91,7 +90,7 @@ internal static class LogValidator
         : null;
 
     private static string? CheckClient(in RecordBatchHeader batch, int bytes) =>
-        batch.SizeInBytes < bytes ? "A produce request holds exactly one batch for a partition"
+        batch.SizeInBytes < bytes ? "A produce request must contain exactly one batch per partition"
         : batch.BaseOffset != 0 ? $"The base offset of a batch to append must be 0, not {batch.BaseOffset}"
         : batch.IsControl ? "Clients cannot write control records"
         : batch.HasProducerId && batch.BaseSequence < 0
@@ -155,7 +154,8 @@ internal static class LogValidator
         if (rewritten?.WrittenSpan.Length is { } size && CheckSize(size, size, config, origin) is { } tooLarge)
         {
             rewritten.Dispose();
-            return ValidatedRecords.Failed(tooLarge.Error, $"{tooLarge.Message}. {batch.Compression} became {codec} (compression.type)");
+            return ValidatedRecords.Failed(tooLarge.Error, $"{tooLarge.Message}. "
+                + $"The broker recompressed it from {batch.Compression} to {codec} (compression.type)");
         }
         var target = rewritten is null ? records : rewritten.WrittenSpan;
         var appendTime = config.TimestampType == TimestampType.LogAppendTime;

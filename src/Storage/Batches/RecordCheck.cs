@@ -61,7 +61,7 @@ internal readonly ref struct RecordCheck
             hasKeys &= scanner.HasKey;
         }
         if (!scanner.IsAtEnd)
-            return Malformed($"Bytes are left behind the last of {count} records", count - 1);
+            return Malformed($"Unexpected bytes follow the last of {count} records", count - 1);
         return new RecordCheck { MaxTimestamp = max, MinTimestamp = min, IsSequence = isSequence, HasKeys = hasKeys };
     }
 
@@ -88,7 +88,7 @@ internal readonly ref struct RecordCheck
         {
             var timestamp = batch.IsLogAppendTime ? batch.MaxTimestamp : batch.BaseTimestamp + scanner.TimestampDelta;
             if (needKey && !scanner.HasKey)
-                Add(errors, ref error, ErrorCode.InvalidRecord, i, "Compacted topics take no record without a key");
+                Add(errors, ref error, ErrorCode.InvalidRecord, i, "A compacted topic cannot accept a record without a key");
             else if (checkTime && timestamp != -1 && !IsInRange(timestamp, nowMs, config))
                 Add(errors, ref error, ErrorCode.InvalidTimestamp, i, OutOfRange(timestamp, nowMs, config));
         }

@@ -39,7 +39,7 @@ public static class AtomicFile
         using var file = opened;
         var length = file.Length;
         if (length > MaxBytes)
-            throw new CorruptLogException(path, $"{length} bytes, more than the {MaxBytes} that such a file can have");
+            throw new CorruptLogException(path, $"the file has {length} bytes, more than the limit of {MaxBytes}");
         var content = new byte[length];
         var count = file.Read(content, 0);
         return count == length ? content : content[..count];

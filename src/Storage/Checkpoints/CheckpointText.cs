@@ -26,18 +26,18 @@ internal static class CheckpointText
     {
         var lines = text.Split('\n');
         if (Number(path, lines, 0) is var version && version != Version)
-            throw new CorruptLogException(path, $"version {version} is not known, {Version} is");
+            throw new CorruptLogException(path, $"version {version} is not supported; expected {Version}");
         var count = Number(path, lines, 1);
         for (var i = 2; i < count + 2; i++)
         {
             if (i >= lines.Length || lines[i].Length == 0)
                 throw new CorruptLogException(
-                    path, $"line 2 promises {count} entries, but the file ends after {i - 2}");
+                    path, $"line 2 declares {count} entries, but the file ends after {i - 2}");
             if (!accept(lines[i]))
                 throw new CorruptLogException(path, $"line {i + 1}, '{lines[i]}', is malformed");
         }
         if (lines.Skip(count + 2).Any(line => line.Length > 0))
-            throw new CorruptLogException(path, $"line 2 promises {count} entries, but the file holds more");
+            throw new CorruptLogException(path, $"line 2 declares {count} entries, but the file contains more");
     }
 
     internal static bool TryNumber(string word, out long number) =>
@@ -47,6 +47,6 @@ internal static class CheckpointText
     {
         if (index < lines.Length && TryNumber(lines[index], out var number) && number is >= 0 and <= int.MaxValue)
             return (int)number;
-        throw new CorruptLogException(path, $"line {index + 1} is no number");
+        throw new CorruptLogException(path, $"line {index + 1} is not a number");
     }
 }

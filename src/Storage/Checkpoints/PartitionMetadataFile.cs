@@ -35,7 +35,7 @@ internal static class PartitionMetadataFile
             throw new CorruptLogException(path, "expected the two lines 'version: 0' and 'topic_id: <id>'");
         return Uuid.TryParse(lines[1][SecondLine.Length..], out var topicId) && topicId != Uuid.Zero
             ? topicId
-            : throw new CorruptLogException(path, $"'{lines[1]}' holds no topic id");
+            : throw new CorruptLogException(path, $"'{lines[1]}' contains no topic id");
     }
 
     private static bool IsTorn(string text) => text.Length == 0 || text[0] == 0 ||

@@ -15,7 +15,7 @@ internal sealed record CleanerResources(long MapBytes, double MapLoadFactor, int
 /// <summary>The log was truncated, closed or deleted during a pass of compaction; nothing was changed by
 /// it.</summary>
 internal sealed class CleaningAbortedException(TopicPartition partition, Exception? cause = null)
-    : Exception($"{partition}: compaction ended early, as the log was truncated, closed or deleted", cause);
+    : Exception($"{partition}: compaction was aborted, because the log was truncated, closed or deleted", cause);
 
 /// <summary>
 /// One pass of compaction over one log: 1. notes the newest offset of every key in the part that is dirty, as far as
@@ -38,8 +38,8 @@ internal sealed class Cleaner(CleanerResources resources, long nowMs)
         FillMap(map, cleanable, view);
         var endOffset = map.LatestOffset + 1;
         if (endOffset <= cleanable.FirstDirtyOffset)
-            throw new CorruptLogException(log.DirectoryPath, $"the batch at offset {cleanable.FirstDirtyOffset} has " +
-                "more keys than fit into the memory of the cleaner: raise log.cleaner.dedupe.buffer.size");
+            throw new CorruptLogException(log.DirectoryPath, $"the batch at offset {cleanable.FirstDirtyOffset} has "
+                + "more keys than fit into the log cleaner's offset map: raise log.cleaner.dedupe.buffer.size");
         var segments = Array.FindAll(view.Segments, segment => segment.BaseOffset < endOffset);
         var rules = new CleaningRules(map, new CleanedTransactions(), log.Compaction.IsLastOfProducer, EpochStarts(log),
             cleanable.FirstUncleanableOffset, nowMs, log.Config.DeleteRetentionMs);

@@ -129,7 +129,7 @@ public sealed class LogCleaner
         catch (IOException error)
         {
             if (!log.IsGone)
-                log.LogDirectory.OnError($"{log.TopicPartition}: looking for what to compact failed", error);
+                log.LogDirectory.OnError($"{log.TopicPartition}: checking the log for compaction failed", error);
             return null;
         }
     }
@@ -168,7 +168,7 @@ public sealed class LogCleaner
         }
         catch (IOException error)
         {
-            throw log.LogDirectory.OnError($"{log.TopicPartition}: compacting failed", error);
+            throw log.LogDirectory.OnError($"{log.TopicPartition}: compaction failed", error);
         }
     }
 

@@ -15,6 +15,6 @@ public static class DirectoryLock
     /// <exception cref="LogDirectoryException">Another process holds the lock.</exception>
     public static IDisposable Take(IFileSystem files, string directory) =>
         files.TryLock(Path.Combine(directory, FileName)) ?? throw new LogDirectoryException(
-            $"{directory} is in use: another process, or another node of this one, holds {FileName}. "
+            $"{directory} is in use: another process, or another node in this process, holds {FileName}. "
             + "Stop the Platform or Apache Kafka node that uses the directory, or correct log.dirs and metadata.log.dir");
 }

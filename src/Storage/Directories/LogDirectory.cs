@@ -108,7 +108,7 @@ public sealed class LogDirectory(string path)
     internal void ThrowIfFailed()
     {
         if (Failure is { } failure)
-            throw new KafkaStorageException(Path, $"The log directory is offline since: {failure.Message}", failure);
+            throw new KafkaStorageException(Path, $"The log directory is offline after this failure: {failure.Message}", failure);
     }
 
     // Returns the failure when the error takes the directory offline.

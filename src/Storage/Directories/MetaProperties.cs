@@ -53,13 +53,13 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid Directory
         }
         var version = Required("version");
         if (version is not (Version or FirstVersion))
-            throw new LogDirectoryException($"{path}: version is '{version}', but only {FirstVersion} and {Version} are known");
+            throw new LogDirectoryException($"{path}: version is '{version}', but only {FirstVersion} and {Version} are supported");
         var node = version == FirstVersion && !values.ContainsKey(NodeIdKey) ? "broker.id" : NodeIdKey;
         if (!int.TryParse(Required(node), NumberStyles.None, CultureInfo.InvariantCulture, out var nodeId))
-            throw new LogDirectoryException($"{path}: {node} is '{values[node]}', but must be a number from 0");
+            throw new LogDirectoryException($"{path}: {node} is '{values[node]}', but must be a non-negative number");
         var directoryId = Uuid.Zero;
         if (values.TryGetValue(DirectoryIdKey, out var text) && !Uuid.TryParse(text, out directoryId))
-            throw new LogDirectoryException($"{path}: {DirectoryIdKey} is '{text}', which is no id");
+            throw new LogDirectoryException($"{path}: {DirectoryIdKey} is '{text}', which is not a valid id");
         return new MetaProperties(Required("cluster.id"), nodeId, directoryId);
 
         string Required(string key) => values.TryGetValue(key, out var value) && value.Length > 0

@@ -107,7 +107,7 @@ public sealed class LogScrubber
             }
             // A truncation makes a file shorter than it was.
             if (scanner.NextPosition < size && segment.Size == size)
-                Add(scanner.NextPosition, segment.BaseOffset, "no whole batch begins here");
+                Add(scanner.NextPosition, segment.BaseOffset, "no complete batch starts here");
         }
         catch (IOException error) when (error is OutOfDescriptorsException || log.IsGone)
         {

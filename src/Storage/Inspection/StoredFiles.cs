@@ -54,7 +54,7 @@ public static class StoredFiles
     {
         foreach (var entry in Entries(files, path, TransactionIndex.EntrySize))
             yield return TransactionIndex.Decode(entry.Span)
-                ?? throw new CorruptLogException(path, "an entry is of another version");
+                ?? throw new CorruptLogException(path, "an entry has an unsupported version");
     }
 
     /// <summary>The producers in a snapshot.</summary>
@@ -84,8 +84,8 @@ public static class StoredFiles
     }
 
     private static ReadOnlyMemory<byte> Content(IFileSystem files, string path) =>
-        AtomicFile.Read(files, path) ?? throw new FileNotFoundException($"There is no file {path}", path);
+        AtomicFile.Read(files, path) ?? throw new FileNotFoundException($"File not found: {path}", path);
 
     private static long BaseOffsetOf(string path) => LogFileNames.BaseOffsetOf(Path.GetFileName(path)) ??
-        throw new CorruptLogException(path, "the name of an index begins with the offset that its entries count from");
+        throw new CorruptLogException(path, "the name of an index file must begin with its base offset");
 }

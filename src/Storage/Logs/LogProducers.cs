@@ -21,7 +21,7 @@ internal sealed class LogProducers(ProducerStateManager state, LogOffsets offset
             var check = state.Check(batch, transaction);
             var mayStandBehind = check.Duplicate is null && check.Error is ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber;
             return mayStandBehind && _refused.Find(batch, state.Find(batch.ProducerId), nowMs) is var (error, message)
-                ? new SequenceCheck(error, message ?? $"{partition}: a batch before this one was refused")
+                ? new SequenceCheck(error, message ?? $"{partition}: an earlier batch of this producer was rejected")
                 : check;
         }
         return EndTransactionMarker.Read(records[..batch.SizeInBytes]) is { } marker

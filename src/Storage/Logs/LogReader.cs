@@ -191,7 +191,7 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
     }
 
     private static CorruptLogException Missing(LogSegment segment, long offset) =>
-        new(segment.File.Name, $"offset {offset} should be here and is not");
+        new(segment.File.Name, $"offset {offset} is missing from the log");
 
     // The high watermark of a follower, or one set from a checkpoint, and the first unstable offset are known by their
     // offsets only.

@@ -34,7 +34,7 @@ internal sealed class LogTiering(
     {
         var epochs = Parse(leaderEpochs);
         if (producerSnapshot.Length > 0)
-            ProducerSnapshot.Decode("producers of remote storage", producerSnapshot.Span);
+            ProducerSnapshot.Decode("restoring the producer state from remote storage", producerSnapshot.Span);
         truncation.StartOverAt(localStart);
         lock (locks.State)
         {
@@ -43,7 +43,7 @@ internal sealed class LogTiering(
             log.LeaderEpochs.TruncateFromEnd(localStart);
             offsets.SetLogStart(logStart);
             log.LeaderEpochs.TruncateFromStart(logStart);
-            log.Guarded("taking producers from remote storage", () => LoadProducers(localStart, producerSnapshot));
+            log.Guarded("restoring the producer state from remote storage", () => LoadProducers(localStart, producerSnapshot));
             producers.OnHighWatermark();
         }
         keepLogStart?.Invoke();
@@ -63,7 +63,7 @@ internal sealed class LogTiering(
     }
 
     private static List<EpochEntry> Parse(ReadOnlyMemory<byte> leaderEpochs) =>
-        LeaderEpochCache.Parse("leader epochs of remote storage", Encoding.UTF8.GetString(leaderEpochs.Span));
+        LeaderEpochCache.Parse("restoring the leader epochs from remote storage", Encoding.UTF8.GetString(leaderEpochs.Span));
 
     private void LoadProducers(long offset, ReadOnlyMemory<byte> snapshot)
     {

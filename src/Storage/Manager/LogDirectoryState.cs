@@ -199,12 +199,11 @@ internal sealed class LogDirectoryState : IDisposable
     private static LogDirectoryState Open(IFileSystem files, string path, LogManagerOptions options)
     {
         if (!files.DirectoryExists(path) || MetaProperties.Read(files, path) is not { } properties)
-            throw new LogDirectoryException($"{path} is not formatted: it holds no {MetaProperties.FileName}. " +
-                "Format it with 'platform storage format', or correct log.dirs");
+            throw new LogDirectoryException($"{path} is not formatted: it contains no {MetaProperties.FileName}. "
+                + "Format it with 'platform storage format', or correct log.dirs");
         if (options.ClusterId is { } clusterId && properties.ClusterId != clusterId)
             throw new LogDirectoryException(
-                $"{path} belongs to cluster '{properties.ClusterId}', but this node is of " +
-                $"cluster '{clusterId}': correct log.dirs or the cluster id");
+                $"{path} belongs to cluster '{properties.ClusterId}', but this node belongs to cluster '{clusterId}': correct log.dirs or the cluster id");
         if (properties.NodeId != options.NodeId)
             throw new LogDirectoryException($"{path} belongs to node {properties.NodeId}, but node.id is " +
                 $"{options.NodeId}: correct log.dirs or node.id");
@@ -226,8 +225,8 @@ internal sealed class LogDirectoryState : IDisposable
             .GroupBy(state => state.Properties.DirectoryId).FirstOrDefault(same => same.Count() > 1);
         if (twice is not null)
             throw new LogDirectoryException(
-                $"{string.Join(" and ", twice.Select(state => state.Directory.Path))} have the " +
-                $"same directory.id {twice.Key}: one is a copy, remove it from log.dirs");
+                $"{string.Join(" and ", twice.Select(state => state.Directory.Path))} have the same directory.id {twice.Key}, so one is a clone of the other. "
+                + "Remove the clone from log.dirs");
     }
 
     private static bool IsSetAside(string name) =>

@@ -34,8 +34,8 @@ public sealed partial class LogManager
         }
         if (partition.TopicId != Uuid.Zero && log.TopicId != Uuid.Zero && log.TopicId != partition.TopicId)
             throw new LogDirectoryException(
-                $"{log.DirectoryPath} belongs to topic id {log.TopicId}, but the topic now " +
-                $"has {partition.TopicId}: the directory is of a deleted topic of the same name");
+                $"{log.DirectoryPath} belongs to topic id {log.TopicId}, but the topic now has id {partition.TopicId}: "
+                + "the directory is left over from a deleted topic with the same name");
         if (partition.TopicId != Uuid.Zero)
             log.AssignTopicId(partition.TopicId);
         return log;
@@ -99,7 +99,7 @@ public sealed partial class LogManager
         // Made again elsewhere it would be empty, and be counted among replicas that hold what was acknowledged.
         if (directoryId is not null && lost is { Directory.Failure: { } failure })
             throw new KafkaStorageException(
-                lost.Directory.Path, $"{partition} lies in a log directory that is offline", failure);
+                lost.Directory.Path, $"{partition} is in a log directory that is offline", failure);
         var online = allowed.Where(static state => state.Directory.Failure is null)
             .OrderBy(state => state == wanted || state.Directory.Path == preferred ? 0 : 1)
             .ThenBy(static state => state.Directory.IsCordoned).ThenBy(static state => state.LogCount).ToList();

@@ -56,8 +56,8 @@ public sealed partial class LogManager
                 || current.LogDirectory.Id == directoryId)
                 return;
             if (Array.Find(others, log => log.LogDirectory.Id == directoryId) is not { } wanted)
-                throw new LogDirectoryException($"{current.DirectoryPath} and {first.DirectoryPath} both hold "
-                    + $"{partition.TopicPartition}, and the metadata names neither: stop the node, and move one of them away");
+                throw new LogDirectoryException($"{current.DirectoryPath} and {first.DirectoryPath} both contain {partition.TopicPartition}, "
+                    + "and the metadata assigns it to neither. Stop the node, and move one of them out of its log directory");
             Unregister(partition.TopicPartition);
             TakeNamesake(wanted);
             _namesakes = [.. _namesakes, current];

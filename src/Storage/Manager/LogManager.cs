@@ -34,7 +34,7 @@ public sealed partial class LogManager : IDisposable
     public LogManager(IFileSystem files, LogManagerOptions options)
     {
         if (options.LogDirectories.Count == 0)
-            throw new LogDirectoryException("log.dirs names no directory");
+            throw new LogDirectoryException("log.dirs lists no directory");
         _files = files;
         _options = options;
         _deletions = new DeletionQueue(files, OnDeletionFailed);
@@ -252,8 +252,8 @@ public sealed partial class LogManager : IDisposable
         lock (_changes)
         {
             if (!_logs.TryAdd(log.TopicPartition, log))
-                throw new LogDirectoryException($"{log.DirectoryPath} and {_logs[log.TopicPartition].DirectoryPath} " +
-                    $"both hold {log.TopicPartition}: move one of them away");
+                throw new LogDirectoryException($"{log.DirectoryPath} and {_logs[log.TopicPartition].DirectoryPath} both contain {log.TopicPartition}: "
+                    + "move one of them out of its log directory");
             StateOf(log).LogCount++;
             log.LogDirectory.OnChanged();
             ForgetOrder();

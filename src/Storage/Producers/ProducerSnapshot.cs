@@ -45,7 +45,7 @@ internal static class ProducerSnapshot
             throw new CorruptLogException(path, $"{bytes.Length} bytes are too few for a producer snapshot");
         var version = BinaryPrimitives.ReadInt16BigEndian(bytes);
         if (version != Version)
-            throw new CorruptLogException(path, $"version {version} is not known, {Version} is");
+            throw new CorruptLogException(path, $"version {version} is not supported; expected {Version}");
         var count = BinaryPrimitives.ReadInt32BigEndian(bytes[CountPosition..]);
         if (count < 0 || bytes.Length != HeaderBytes + (long)count * EntryBytes)
             throw new CorruptLogException(path, $"{count} entries do not fit {bytes.Length} bytes");

@@ -52,7 +52,7 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         if (batch.IsTransactional && !HasOpenTransaction(batch.ProducerId, batch.ProducerEpoch) &&
             !Verifications.IsValid(batch.ProducerId, transaction.Guard))
             return new SequenceCheck(ErrorCode.InvalidTxnState,
-                $"{partition}: producer {batch.ProducerId} has no open transaction that this partition is part of");
+                $"{partition}: producer {batch.ProducerId} has no open transaction that includes this partition");
         // Coordinators number nothing: they append one batch at a time.
         return batch.BaseSequence < 0 ? default : CheckSequence(batch, producer, transaction);
     }
@@ -61,23 +61,23 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         in RecordBatchHeader batch, ProducerStateEntry? producer, in TransactionAppend transaction)
     {
         if (Verifications.ComesTooEarly(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence))
-            return OutOfOrder(batch, "one with a lower sequence waits for the transaction coordinator");
+            return OutOfOrder(batch, "a batch with a lower sequence is waiting for the transaction coordinator");
         if (producer is null || producer.Epoch < 0)
         {
             // No state, because it expired or never was: any sequence is accepted. Only where each transaction has an
             // epoch of its own is it known that the first batch is number 0.
             return batch.IsTransactional && transaction.BumpsEpoch && batch.BaseSequence != 0
-                ? OutOfOrder(batch, "a transaction begins at sequence 0")
+                ? OutOfOrder(batch, "a transaction must start at sequence 0")
                 : default;
         }
         if (batch.ProducerEpoch > producer.Epoch)
-            return batch.BaseSequence == 0 ? default : OutOfOrder(batch, "a new epoch begins at sequence 0");
+            return batch.BaseSequence == 0 ? default : OutOfOrder(batch, "a new epoch must start at sequence 0");
         if (producer.HasOpenTransaction && !batch.IsTransactional)
             return new SequenceCheck(ErrorCode.InvalidTxnState,
-                $"{partition}: producer {batch.ProducerId} has an open transaction that this batch is not part of");
+                $"{partition}: producer {batch.ProducerId} has an open transaction, but this batch is not part of it");
         return batch.BaseSequence == RecordBatchHeader.AddSequence(producer.LastSequence, 1)
             ? default
-            : OutOfOrder(batch, $"the last one was {producer.LastSequence}");
+            : OutOfOrder(batch, $"the last sequence was {producer.LastSequence}");
     }
 
     /// <summary>Checks a marker that a transaction coordinator sent.</summary>
@@ -326,8 +326,8 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
     private string PathOf(long offset) => LogFileNames.For(_directory, offset, LogFileNames.Snapshot);
 
     private SequenceCheck StaleEpoch(in RecordBatchHeader batch, ProducerStateEntry producer) => new(
-        ErrorCode.InvalidProducerEpoch, $"{partition}: epoch {batch.ProducerEpoch} of producer {batch.ProducerId} " +
-        $"does not follow {producer.Epoch}, the newest that is known");
+        ErrorCode.InvalidProducerEpoch, $"{partition}: "
+        + $"epoch {batch.ProducerEpoch} of producer {batch.ProducerId} does not follow its latest epoch, {producer.Epoch}");
 
     private SequenceCheck OutOfOrder(in RecordBatchHeader batch, string why) => new(ErrorCode.OutOfOrderSequenceNumber,
         $"{partition}: sequence {batch.BaseSequence} of producer {batch.ProducerId}: {why}");

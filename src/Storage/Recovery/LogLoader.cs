@@ -147,17 +147,16 @@ internal sealed class LogLoader(LogLoadContext context)
     {
         if (nextOffset < context.RecoveryPoint)
             throw Lost(segments, nextOffset, OffsetCheckpoint.RecoveryPointFile,
-                $"although everything below {context.RecoveryPoint} was on disk before");
+                $"although all offsets below {context.RecoveryPoint} had been flushed to disk");
         if (context.WasCleanShutdown && nextOffset < context.LogStartOffset)
             throw Lost(segments, nextOffset, OffsetCheckpoint.LogStartFile,
-                $"although it was closed in order and begins at offset {context.LogStartOffset}");
+                $"although it was shut down cleanly with log start offset {context.LogStartOffset}");
     }
 
     private CorruptLogException Lost(List<LogSegment> segments, long nextOffset, string checkpoint, string although) =>
         new(segments.Count == 0 ? context.Path : segments[^1].File.Name,
-            $"the log ends at offset {nextOffset}, {although}. To get the records from another replica, move " +
-            $"{context.Path} away; to go on with what is here, remove the line of {context.Partition} from " +
-            $"{Path.Combine(context.LogDirectory.Path, checkpoint)}");
+            $"the log ends at offset {nextOffset}, {although}. To restore the records from another replica, move {context.Path} out of the log directory. "
+            + $"To continue with the remaining records, remove the line of {context.Partition} from {Path.Combine(context.LogDirectory.Path, checkpoint)}");
 
     // Nothing in the directory needs to be looked for.
     private LoadedLog CreateNew()
@@ -238,7 +237,7 @@ internal sealed class LogLoader(LogLoadContext context)
                 continue;
             if (entry.Length > int.MaxValue)
                 throw new CorruptLogException(LogFileNames.For(context.Path, baseOffset, LogFileNames.Log),
-                    $"{entry.Length} bytes; a segment has at most {int.MaxValue}");
+                    $"the file has {entry.Length} bytes, but a segment can have at most {int.MaxValue}");
             var digits = entry.Name[..^LogFileNames.Log.Length];
             var hasIndex = names.TryGetValue(digits + LogFileNames.OffsetIndex, out var index);
             var hasTimes = names.TryGetValue(digits + LogFileNames.TimeIndex, out var times);

@@ -55,7 +55,7 @@ public sealed class FileRecordsSlice : IRecordsSlice, IDisposable
         var count = _segment.Read(destination, position);
         if (count < destination.Length)
             throw new CorruptLogException(
-                _segment.Name, $"only {count} of {destination.Length} bytes at {position} are there");
+                _segment.Name, $"only {count} of {destination.Length} bytes could be read at position {position}");
     }
 
     /// <summary>The records, for a response that holds them until it is sent. While open files are scarce a small slice is copied and

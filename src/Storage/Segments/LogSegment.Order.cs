@@ -41,5 +41,5 @@ internal sealed partial class LogSegment
         isDense ? batch.BaseOffset == previous + 1 : batch.BaseOffset > previous;
 
     private CorruptLogException OutOfOrder(int position, long previous) => Corrupt(
-        position, $"no batch that continues offset {previous} is here or behind");
+        position, $"no batch at or after this position continues offset {previous}");
 }

@@ -240,8 +240,8 @@ internal sealed partial class LogSegment
             _bytesSinceIndexEntry += scanner.Current.SizeInBytes;
         }
         return scanner.NextPosition == _size ? next : throw new CorruptLogException(_file.Name,
-            $"the batch at {scanner.NextPosition} of {_size} bytes is damaged, but the log was closed in order; " +
-            $"delete {CleanShutdownFile.FileName} in the log directory to cut the log there");
+            $"the batch at {scanner.NextPosition} of {_size} bytes is corrupt, although the log was shut down cleanly. "
+            + $"To truncate the log there, delete {CleanShutdownFile.FileName} in the log directory");
     }
 
     /// <summary>Cuts the segment in front of the batch that holds <paramref name="offset"/>.</summary>

@@ -36,8 +36,8 @@ internal sealed class DirectoryMount(IFileSystem files, string root, bool initia
     private void Initialize()
     {
         if (_seen || !initialize || !IsNew())
-            throw new RemoteStorageException($"{root} holds no file {Marker}, so it is not the directory of remote storage: "
-                + "is its share mounted on this machine? For a directory that shall become one, make that file");
+            throw new RemoteStorageException($"{root} does not contain the marker file {Marker}. "
+                + "Check that the remote storage share is mounted on this machine. To use a new directory for remote storage, create that file");
         files.CreateDirectory(root);
         using (var marker = files.OpenFile(Path.Combine(root, Marker), FileOpening.ExistingOrNew))
         {

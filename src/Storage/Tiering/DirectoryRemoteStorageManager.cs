@@ -49,7 +49,7 @@ public sealed class DirectoryRemoteStorageManager : IRemoteStorageManager
             using var file = OpenCopy(path);
             var count = file.Read(wanted.Span, startPosition);
             return count == wanted.Length ? count : throw new RemoteStorageException(
-                $"{path} ends after {startPosition + count} of {metadata.SegmentSizeInBytes} bytes: it was changed by someone");
+                $"{path} ends after {startPosition + count} of {metadata.SegmentSizeInBytes} bytes: another process has modified it");
         }));
     }
 
@@ -64,7 +64,7 @@ public sealed class DirectoryRemoteStorageManager : IRemoteStorageManager
             cancellation.ThrowIfCancellationRequested();
             // Without the copy nothing is known of its transactions: only a copy can say that it has no such index.
             if (index == RemoteIndexType.Transaction && !_files.DirectoryExists(PathOf(metadata)))
-                throw new RemoteStorageException($"There is no copy {PathOf(metadata)}, so its transactions are not known");
+                throw new RemoteStorageException($"The remote segment {PathOf(metadata)} does not exist, so its transactions are unknown");
             return (ReadOnlyMemory<byte>)ReadAll(path);
         }));
     }
@@ -169,7 +169,7 @@ public sealed class DirectoryRemoteStorageManager : IRemoteStorageManager
         using var file = OpenCopy(path);
         var length = file.Length;
         if (length > AtomicFile.MaxBytes)
-            throw new RemoteStorageException($"{path} has {length} bytes, more than the {AtomicFile.MaxBytes} of an index");
+            throw new RemoteStorageException($"{path} has {length} bytes, more than the limit of {AtomicFile.MaxBytes} for an index");
         var content = new byte[length];
         var count = file.Read(content, 0);
         return count == length ? content
@@ -186,7 +186,7 @@ public sealed class DirectoryRemoteStorageManager : IRemoteStorageManager
         {
             // A share that went away in between must not be taken for a copy that is gone.
             _mount.Require();
-            throw new RemoteResourceNotFoundException($"There is no {path}", error);
+            throw new RemoteResourceNotFoundException($"{path} does not exist", error);
         }
     }
 

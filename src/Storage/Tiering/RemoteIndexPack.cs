@@ -56,7 +56,7 @@ public static class RemoteIndexPack
     public static RemoteIndexEntry Find(ReadOnlySpan<byte> table, RemoteIndexType index, string name)
     {
         if (!IsTable(table))
-            throw new RemoteStorageException($"{name} does not begin with a table of indexes: it is damaged");
+            throw new RemoteStorageException($"{name} is corrupt: it does not begin with a table of indexes");
         var position = TableBytes;
         for (var i = 0; ; i++)
         {
@@ -65,7 +65,7 @@ public static class RemoteIndexPack
             if (i < (int)index)
                 position += Math.Max(0, length);
             else if (length < 0)
-                throw new RemoteResourceNotFoundException($"{name} holds no {index} index");
+                throw new RemoteResourceNotFoundException($"{name} contains no {index} index");
             else
                 return new(position, length, BinaryPrimitives.ReadUInt32BigEndian(entry[sizeof(int)..]));
         }
@@ -77,7 +77,7 @@ public static class RemoteIndexPack
         && BinaryPrimitives.ReadUInt32BigEndian(table[^sizeof(uint)..]) == Crc32C.Compute(table[..^sizeof(uint)]);
 
     private static byte[] Read(IFileSystem files, string path) =>
-        AtomicFile.Read(files, path) ?? throw new RemoteStorageException($"There is no {path} to copy");
+        AtomicFile.Read(files, path) ?? throw new RemoteStorageException($"Cannot copy {path}, which does not exist");
 }
 
 /// <summary>Where an index lies in its pack.</summary>
@@ -91,6 +91,6 @@ public readonly record struct RemoteIndexEntry(int Position, int Length, uint Cr
     public void Verify(ReadOnlySpan<byte> content, string name)
     {
         if (content.Length != Length || Crc32C.Compute(content) != Crc)
-            throw new RemoteStorageException($"{name} at position {Position}: the index is damaged (its CRC-32C is wrong)");
+            throw new RemoteStorageException($"{name} at position {Position}: the index is corrupt (CRC-32C mismatch)");
     }
 }

@@ -37,7 +37,7 @@ internal sealed class AnswerCopy(Stream output, int maxBytes) : Stream
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
     public override void Write(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("answers are written asynchronously");
+        throw new NotSupportedException("responses must be written asynchronously");
 
     public override Task FlushAsync(CancellationToken cancellationToken) =>
         TryAsync(() => new ValueTask(output.FlushAsync(cancellationToken)));

@@ -36,7 +36,7 @@ internal sealed class IdempotencyMiddleware(RequestDelegate next, ApiOptions opt
     private async Task OnceAsync(HttpContext context, string key)
     {
         if (key.Length is 0 or > MaxKeyChars)
-            throw new ProblemException(StatusCodes.Status400BadRequest, $"{Header} has 1 to {MaxKeyChars} characters.");
+            throw new ProblemException(StatusCodes.Status400BadRequest, $"{Header} must have 1 to {MaxKeyChars} characters.");
         var body = (await JsonBody.ReadAllAsync(context)).ToArray();
         context.Request.Body = new MemoryStream(body);
         // The credentials are part of the key, and secret: only a digest is kept.
@@ -47,7 +47,7 @@ internal sealed class IdempotencyMiddleware(RequestDelegate next, ApiOptions opt
             await FirstAsync(context, own);
         else if (known.RequestDigest != own.RequestDigest)
             throw new ProblemException(StatusCodes.Status422UnprocessableEntity,
-                $"The {Header} was used with another body before.");
+                $"The {Header} was already used with a different body.");
         else
             await AgainAsync(context, known);
     }
@@ -83,8 +83,8 @@ internal sealed class IdempotencyMiddleware(RequestDelegate next, ApiOptions opt
             ?? throw new ProblemException(StatusCodes.Status409Conflict,
                 $"The first request with this {Header} failed; use another key.");
         if (answer.Body is null)
-            throw new ProblemException(StatusCodes.Status409Conflict, $"The first request with this {Header} was carried out,"
-                + $" but its answer had more than the {MaxAnswerBytes} bytes that are kept; use another key for another request.");
+            throw new ProblemException(StatusCodes.Status409Conflict, $"The first request with this {Header} was executed, "
+                + $"but its response exceeded the {MaxAnswerBytes} bytes that are cached. Use a new key for a new request.");
         context.Response.StatusCode = answer.Status;
         context.Response.ContentType = answer.ContentType;
         context.Response.Headers[ReplayedHeader] = "true";

@@ -68,7 +68,7 @@ internal sealed class BodyCodingMiddleware(RequestDelegate next)
             default:
                 context.Response.Headers.AcceptEncoding = Codings;
                 throw new ProblemException(StatusCodes.Status415UnsupportedMediaType,
-                    $"The Content-Encoding {coding} is not taken; {Codings} are, and bodies that are not compressed.");
+                    $"The Content-Encoding {coding} is not supported. Use {Codings}, or send the body uncompressed.");
         }
     }
 
@@ -91,7 +91,7 @@ internal sealed class BodyCodingMiddleware(RequestDelegate next)
     private static async Task<Stream> WideAsync(PipeReader body, string charset, CancellationToken cancellation) =>
         await BodyText.BeginAsync(body, cancellation) is var text && text != body ? text.AsStream()
             : throw new ProblemException(StatusCodes.Status415UnsupportedMediaType,
-                $"The Content-Type names the charset {charset}, but the body is not in it. Send UTF-8, and leave the charset out.");
+                $"The Content-Type declares the charset {charset}, but the body is not encoded in it. Send UTF-8, and omit the charset.");
 
     private static Encoding EncodingOf(string name)
     {
@@ -106,7 +106,7 @@ internal sealed class BodyCodingMiddleware(RequestDelegate next)
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
             throw new ProblemException(StatusCodes.Status415UnsupportedMediaType,
-                $"The charset {name} is not known; send UTF-8, or one such as ISO-8859-1 or windows-1252.");
+                $"The charset {name} is unknown. Send UTF-8, or use a charset such as ISO-8859-1 or windows-1252.");
         }
     }
 

@@ -31,6 +31,6 @@ internal sealed class ClientVersionMiddleware(RequestDelegate next, ILogger<Clie
 
 internal static partial class ClientVersionMessages
 {
-    [LoggerMessage(LogLevel.Information, "A client of the version {Version} at {Address}")]
+    [LoggerMessage(LogLevel.Information, "Client version {Version} at {Address}")]
     public static partial void ClientSeen(this ILogger logger, string version, IPAddress? address);
 }

@@ -21,7 +21,7 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
         if (origin is null)
             return next(context);
         if ((options.Authentication & SentUnasked) != 0 && ChangesSomething(context.Request) && !MayLogIn(origin, context.Request))
-            throw new ProblemException(40301, $"Pages of {origin} may not do this: name the origin in allow.origin.");
+            throw new ProblemException(40301, $"Cross-origin requests from {origin} are not allowed. Add the origin to allow.origin.");
         if (options.AllowedOrigins.Count == 0)
             return next(context);
         var headers = context.Response.Headers;

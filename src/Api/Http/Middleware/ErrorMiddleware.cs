@@ -74,7 +74,7 @@ internal sealed class ErrorMiddleware(RequestDelegate next, ILogger<ErrorMiddlew
         var id = context.TraceIdentifier;
         logger.RequestFailed(error, id, context.Request.Method, context.Request.Path.Value ?? "");
         return new ErrorResponse(StatusCodes.Status500InternalServerError,
-            $"An internal error was logged under the id {id}. Try again, and report the id if it persists.");
+            $"An internal error was logged under the id {id}. Retry, and report the id if it persists.");
     }
 
     // The parsed form of a body can be many times its size. A large body would fail again, so the client must not retry it unchanged.

@@ -18,7 +18,7 @@ internal sealed class RateLimits(ApiOptions options)
 
     /// <summary>The answer to a client that sends more.</summary>
     public static ProblemException Exceeded() => new(StatusCodes.Status429TooManyRequests,
-        "Too many requests: see RateLimit-Limit, and come again after Retry-After seconds.");
+        "Too many requests: the limit is in RateLimit-Limit. Retry after the number of seconds in Retry-After.");
 
     /// <summary>Takes one request from what the client may send in this second.</summary>
     /// <returns>False when nothing was left.</returns>

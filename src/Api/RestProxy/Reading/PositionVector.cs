@@ -33,7 +33,7 @@ internal sealed class PositionVector
                 || !int.TryParse(part.AsSpan(0, colon), NumberStyles.None, CultureInfo.InvariantCulture, out var id)
                 || !long.TryParse(part.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture,
                     out var next))
-                throw ProblemException.Invalid($"position '{part}': partitions and offsets are written 0:12,1:7.");
+                throw ProblemException.Invalid($"position '{part}': expected partition:offset pairs, such as 0:12,1:7.");
             vector._next[id] = next;
         }
         return vector;

@@ -64,7 +64,7 @@ internal sealed class RecordReader : IAsyncDisposable
                 start = end;
             if (start > end)
                 throw new ProblemException(40002,
-                    $"Offset {start} of {partition} is beyond the end, which is {end}.");
+                    $"Offset {start} of {partition} is beyond the log end offset, {end}.");
             position.Advance(partition.Partition, start);
         }
         var consumer = new KafkaConsumer(ConsumerOptions.From(gateway.Options) with

@@ -35,7 +35,7 @@ internal sealed class TopicDocument(RegistryReader registry, ApiOptions options)
         var document = new JsonObject
         {
             ["openapi"] = "3.1.1",
-            ["info"] = new JsonObject { ["title"] = "Platform: topics by their schemas", ["version"] = "1.0.0" },
+            ["info"] = new JsonObject { ["title"] = "Platform: typed topic endpoints", ["version"] = "1.0.0" },
             ["paths"] = _paths,
             ["components"] = new JsonObject { ["schemas"] = _schemas },
         };

@@ -18,7 +18,7 @@ internal static class TopicDocumentEndpoint
     {
         if (!log.Loaded.IsCompletedSuccessfully)
             throw new ProblemException(StatusCodes.Status503ServiceUnavailable,
-                "The schemas have not been read from Kafka yet. Try again shortly.");
+                "The schemas have not been loaded from Kafka yet. Retry shortly.");
         var topics = await gateway.Admin.ListTopicsAsync(includeInternal: false, context.RequestAborted);
         var selected = context.Request.Query["topic"].OfType<string>().ToHashSet(StringComparer.Ordinal);
         var names = topics.Select(topic => topic.Name).Where(name => selected.Count == 0 || selected.Contains(name)).ToList();

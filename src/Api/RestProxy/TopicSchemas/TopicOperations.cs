@@ -33,7 +33,7 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
         ("401", "Authentication failed."),
         ("403", "The caller is not authorized for the topic or its subjects."),
         ("404", "The topic or partition does not exist."),
-        ("422", "A parameter is invalid, or the record does not fit its schema."),
+        ("422", "A parameter is invalid, or the record does not match its schema."),
         ("default", "Any other error."),
     ];
 

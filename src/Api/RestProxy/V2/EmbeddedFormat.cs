@@ -79,7 +79,7 @@ internal static class EmbeddedFormats
         if (format == EmbeddedFormat.Json)
             return Print(given);
         return Base64Text.TryDecode(given, out var bytes) ? bytes
-            : throw new ProblemException(StatusCodes.Status400BadRequest, $"{where}: binary data is given as base64 text.");
+            : throw new ProblemException(StatusCodes.Status400BadRequest, $"{where}: binary data must be base64 text.");
     }
 
     private static byte[] Print(JsonElement data)

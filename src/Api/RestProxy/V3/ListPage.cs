@@ -47,5 +47,5 @@ internal sealed record ListPage(int? Size, ListKey? After, string Filter)
     private static ProblemException Invalid(string name, string value) => new(
         StatusCodes.Status400BadRequest, name == SizeName
             ? $"{name} '{value}': a number of at least 1 is expected."
-            : $"{name} '{value}': the token of metadata.next of the page before is expected.");
+            : $"{name} '{value}': the token from metadata.next of the previous page is expected.");
 }

@@ -58,8 +58,8 @@ internal sealed class RegistryAccess(Caller caller, CallerRights rights)
         if ((await rights.OfClusterAsync(cancellation)).Contains(needed))
             return;
         var topic = subject is null ? null : TopicOf(subject);
-        throw new ProblemException(40301, topic is null ? $"This needs the right to {needed} the cluster."
-            : $"The subject '{subject}' needs the right to {(changes ? "Write" : "Read or Write")} the topic '{topic}', which must be there, "
-                + $"or else to {needed} the cluster.");
+        throw new ProblemException(40301, topic is null ? $"Not authorized. This requires {needed} on the cluster."
+            : "Not authorized. "
+                + $"The subject '{subject}' requires {(changes ? "Write" : "Read or Write")} on the existing topic '{topic}', or {needed} on the cluster.");
     }
 }

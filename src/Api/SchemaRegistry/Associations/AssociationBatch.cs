@@ -41,7 +41,7 @@ internal sealed class AssociationBatch(RegistryReader registry, AssociationWrite
         var hasId = !string.IsNullOrEmpty(id);
         if (!hasId && (string.IsNullOrEmpty(name) || string.IsNullOrEmpty(space)))
             return new(AssociationProblems.Invalid(
-                "resourceId, or resourceName and resourceNamespace, must be given.").ToResponse(), null);
+                "resourceId, or resourceName and resourceNamespace, is required.").ToResponse(), null);
         var filter = new AssociationFilter(string.IsNullOrEmpty(request.ResourceType) ? Topic : request.ResourceType,
             request.AssociationTypes ?? [], request.Lifecycle);
         var found = associations.Where(one => filter.Shows(one)
@@ -59,5 +59,5 @@ internal sealed class AssociationBatch(RegistryReader registry, AssociationWrite
 
     private static IReadOnlyList<T> Requests<T>(IReadOnlyList<T?>? requests) where T : class =>
         requests is { Count: > 0 and <= MaxRequests } && !requests.Any(static one => one is null) ? (IReadOnlyList<T>)requests!
-            : throw AssociationProblems.Invalid($"\"requests\" must hold 1 to {MaxRequests} entries.");
+            : throw AssociationProblems.Invalid($"\"requests\" must contain 1 to {MaxRequests} entries.");
 }

@@ -14,26 +14,26 @@ internal static class AssociationEndpoints
         var all = registry.MapGroup("/associations").WithTags(Tag);
         all.MapPost("", (HttpContext http, AssociationWriter writer, bool? dryRun, string? context) =>
                 PutAsync(http, writer, mayChange: false, AssociationOptions.From(dryRun, context)))
-            .WithName("createAssociation").RunsAtLeader().Takes<AssociationRequest>().WithSummary("Bind subjects to a topic");
+            .WithName("createAssociation").RunsAtLeader().Takes<AssociationRequest>().WithSummary("Associate subjects with a topic");
         all.MapPut("", (HttpContext http, AssociationWriter writer, bool? dryRun, string? context) =>
                 PutAsync(http, writer, mayChange: true, AssociationOptions.From(dryRun, context)))
             .WithName("createOrUpdateAssociation").RunsAtLeader().Takes<AssociationRequest>()
-            .WithSummary("Bind subjects to a topic, or change how they are bound");
+            .WithSummary("Create or update the associations of a topic");
         all.MapPut("/resources/{resourceId}", (HttpContext http, AssociationWriter writer, string resourceId,
                 bool? dryRun, string? context) => PutAsync(http, writer, mayChange: true,
                 AssociationOptions.From(dryRun, context), PathSegment.Decode(resourceId)))
             .WithName("createOrUpdateAssociationByResourceId").RunsAtLeader().Takes<AssociationRequest>()
-            .WithSummary("Bind subjects to a topic, or change how they are bound; newer clients name it in the path");
+            .WithSummary("Create or update the associations of the topic in the path");
         // Any status but 200 and 404 stops serializers.
         all.MapGet("/resources/{resourceNamespace}/{resourceName}", OfName).WithName("getAssociationsByResource")
-            .WithSummary("Subjects that are bound to a topic, by its name");
+            .WithSummary("List the associations of a topic by its name");
         all.MapGet("/resources/{resourceId}", OfId).WithName("getAssociationsByResourceId")
-            .WithSummary("Subjects that are bound to a topic, by its id");
+            .WithSummary("List the associations of a topic by its id");
         all.MapDelete("/resources/{resourceId}", DeleteAsync).WithName("deleteAssociations").RunsAtLeader()
-            .WithSummary("End the associations of a topic; with cascadeLifecycle=true strongly bound subjects go with them")
+            .WithSummary("Delete the associations of a topic; cascadeLifecycle=true also deletes the subjects of STRONG associations")
             .Produces(StatusCodes.Status204NoContent);
         all.MapGet("/subjects/{subject}", OfSubject).WithName("getAssociationsBySubject")
-            .WithSummary("Topics that a subject is bound to");
+            .WithSummary("List the associations of a subject");
         MapBatches(registry);
         return registry;
     }
@@ -43,10 +43,10 @@ internal static class AssociationEndpoints
     {
         registry.MapPost("/associations:batchMutate", MutateAsync).WithName("mutateAssociations").WithTags(Tag)
             .RunsAtLeader().Takes<AssociationBatchRequest>()
-            .WithSummary("Make, change and end associations of many topics; each topic has an outcome of its own");
+            .WithSummary("Create, update and delete the associations of several topics, with a result for each topic");
         registry.MapPost("/associations:batchGet", GetAsync).WithName("batchGetAssociations").WithTags(Tag)
             .Takes<AssociationBatchGetRequest>()
-            .WithSummary("Subjects that are bound to many topics; with includeSchemas=true also their newest schemas");
+            .WithSummary("List the associations of several topics; includeSchemas=true adds their latest schemas");
     }
 
     private static async Task<RegistryAnswer<AssociationBatchResponse>> MutateAsync(
@@ -66,7 +66,7 @@ internal static class AssociationEndpoints
     {
         var request = await JsonBody.ReadAsync<AssociationRequest>(http);
         if (resourceId is not null && request.ResourceId is { } inBody && inBody != resourceId)
-            throw AssociationProblems.Invalid("resourceId differs in the path and the body.");
+            throw AssociationProblems.Invalid("resourceId in the body does not match the path.");
         request = request with { ResourceId = resourceId ?? request.ResourceId };
         return new(await writer.PutAsync(request, mayChange, how, http.RequestAborted));
     }

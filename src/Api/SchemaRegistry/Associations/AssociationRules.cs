@@ -15,7 +15,7 @@ internal static class AssociationRules
     {
         var operations = request.Associations!.Select(op => Complete(request, op!)).ToList();
         return operations.Where(op => op.Frozen is not null).DistinctBy(op => op.Frozen).Count() > 1
-            ? throw AssociationProblems.Invalid("The associations of a resource are all frozen, or none is.")
+            ? throw AssociationProblems.Invalid("Either all or none of the associations of a resource must be frozen.")
             : operations;
     }
 
@@ -23,7 +23,7 @@ internal static class AssociationRules
     {
         op = op with { OpType = op.OpType?.ToUpperInvariant() };
         if (op.OpType is not (AssociationOp.Create or AssociationOp.Upsert or AssociationOp.Delete))
-            throw AssociationProblems.Invalid($"opType '{op.OpType}': CREATE, UPSERT and DELETE are known.");
+            throw AssociationProblems.Invalid($"opType '{op.OpType}': use CREATE, UPSERT or DELETE.");
         op = op with { AssociationType = string.IsNullOrEmpty(op.AssociationType) ? Value : op.AssociationType };
         return op.OpType == AssociationOp.Delete ? op
             : WithSubject(op.Schema is null ? op : WithSchema(op), OwnSubject(request, op.AssociationType!));
@@ -49,7 +49,7 @@ internal static class AssociationRules
         if (string.IsNullOrEmpty(op.Subject) && op.OpType == AssociationOp.Create && op.Frozen != true)
             throw AssociationProblems.Invalid("subject must be given for an association that is not frozen.");
         if (op.Frozen == true && op.Subject is { Length: > 0 } other && other != own)
-            throw AssociationProblems.Invalid($"A frozen association is of the subject '{own}', not of '{other}'.");
+            throw AssociationProblems.Invalid($"A frozen association must use the subject '{own}', not '{other}'.");
         return op.Frozen == true ? op with { Subject = own } : op;
     }
 }

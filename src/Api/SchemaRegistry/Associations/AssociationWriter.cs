@@ -98,12 +98,12 @@ internal sealed class AssociationWriter(RegistryReader registry, RegistryWriter 
     private static void CheckResource(AssociationOpRequest request, bool dryRun)
     {
         if (request.Associations is not { Count: > 0 and <= MaxAssociations } ops || ops.Any(static op => op is null))
-            throw AssociationProblems.Invalid($"\"associations\" must hold 1 to {MaxAssociations} entries.");
+            throw AssociationProblems.Invalid($"\"associations\" must contain 1 to {MaxAssociations} entries.");
         if (string.IsNullOrEmpty(request.ResourceName) || string.IsNullOrEmpty(request.ResourceNamespace)
             || (string.IsNullOrEmpty(request.ResourceId) && !dryRun))
-            throw AssociationProblems.Invalid("resourceName, resourceNamespace and resourceId must be given.");
+            throw AssociationProblems.Invalid("resourceName, resourceNamespace and resourceId are required.");
         if (request.ResourceType is not (null or "" or Topic))
-            throw AssociationProblems.Invalid($"resourceType '{request.ResourceType}': only topic is known.");
+            throw AssociationProblems.Invalid($"resourceType '{request.ResourceType}': only topic is supported.");
         if (ops.DistinctBy(op => string.IsNullOrEmpty(op!.AssociationType) ? Value : op.AssociationType).Count() != ops.Count)
             throw AssociationProblems.Invalid("An associationType is given twice.");
     }
@@ -112,12 +112,12 @@ internal sealed class AssociationWriter(RegistryReader registry, RegistryWriter 
     {
         var type = info.AssociationType!;
         if (type is not ("key" or Value))
-            throw AssociationProblems.Invalid($"associationType '{type}': key and value are known.");
+            throw AssociationProblems.Invalid($"associationType '{type}': use key or value.");
         var known = Known(request.ResourceName!, request.ResourceNamespace!, type);
         var lifecycle = info.Lifecycle?.ToUpperInvariant() ?? known?.Lifecycle
             ?? (info.Schema is null ? Association.Weak : Association.Strong);
         if (lifecycle is not (Association.Strong or Association.Weak))
-            throw AssociationProblems.Invalid($"lifecycle '{info.Lifecycle}': STRONG and WEAK are known.");
+            throw AssociationProblems.Invalid($"lifecycle '{info.Lifecycle}': use STRONG or WEAK.");
         if (info.Schema is not null && lifecycle == Association.Weak)
             throw AssociationProblems.Invalid("A schema can be given for a STRONG association only.");
         var frozen = info.Frozen ?? known?.Frozen ?? false;

@@ -12,15 +12,14 @@ internal sealed record PolicyConflict(CompatibilityLevel Level, CompatibilityPol
 
     public string Pointer => "";
 
-    public string Fix => "Set compatibilityLevel to BACKWARD or FULL or the transitive form of one, or compatibilityPolicy to "
-        + "STRICT or LENIENT.";
+    public string Fix => "Set compatibilityLevel to BACKWARD, FULL or one of their transitive forms, or set compatibilityPolicy to STRICT or LENIENT.";
 
     /// <summary>The conflict in some rules, or null.</summary>
     public static PolicyConflict? In(CompatibilityRules rules) =>
         rules.Level.Allows(rules.Policy) ? null : new PolicyConflict(rules.Level, rules.Policy);
 
-    public string Explain(string reader, string writer) => $"The compatibilityPolicy {Policy} does not go with the "
-        + $"compatibilityLevel {Level}, because tables only go on with newer schemas";
+    public string Explain(string reader, string writer) => $"The compatibilityPolicy {Policy} cannot be combined with the compatibilityLevel {Level}, "
+        + "because tables require backward compatibility";
 
     public string Describe(string reader, string writer) =>
         $"{{errorType:\"{ErrorType}\", description:\"{Explain(reader, writer)}\"}}";

@@ -19,11 +19,11 @@ internal static class ReservedNames
         var version = previous?.Version ?? 0;
         return Of(previous?.Metadata).Except(reserved)
             .Select(name => new ReservedNameProblem($"RESERVED_{what}_REMOVED", name,
-                $"The name '{name}' is reserved in the old schema's metadata and not in those of the new one",
+                $"The name '{name}' is reserved in the old schema's metadata, but not in the new schema's",
                 $"Reserve '{name}' in {Property} again."))
             .Concat(reserved.Where(schema.Model.HasTopLevelField)
                 .Select(name => new ReservedNameProblem($"RESERVED_{what}_CONFLICTS_WITH_{what}", name,
-                    $"The new schema has a field of the reserved name '{name}'", $"Give the field '{name}' another name.")))
+                    $"The new schema has a field with the reserved name '{name}'", $"Rename the field '{name}'.")))
             .Select(problem => new CompatibilityProblem(version, IsForward: false, problem));
     }
 

@@ -10,16 +10,16 @@ internal static class ConfigEndpoints
     public static RouteGroupBuilder MapConfig(this RouteGroupBuilder registry)
     {
         var config = registry.MapGroup("/config").WithTags("Config (v1)");
-        config.MapGet("", GetGlobal).WithName("getTopLevelConfig").WithSummary("The settings that hold without others");
+        config.MapGet("", GetGlobal).WithName("getTopLevelConfig").WithSummary("Get the global config");
         config.MapPut("", SetGlobalAsync).WithName("updateTopLevelConfig").RunsAtLeader().Takes<ConfigRequest>()
-            .WithSummary("Change the settings that hold without others");
+            .WithSummary("Update the global config");
         config.MapDelete("", ResetGlobalAsync).WithName("deleteTopLevelConfig").RunsAtLeader()
-            .WithSummary("Return to the default settings");
-        config.MapGet("/{subject}", Get).WithName("getSubjectLevelConfig").WithSummary("The settings of a subject");
+            .WithSummary("Reset the global config to its defaults");
+        config.MapGet("/{subject}", Get).WithName("getSubjectLevelConfig").WithSummary("Get the config of a subject");
         config.MapPut("/{subject}", SetAsync).WithName("updateSubjectLevelConfig").RunsAtLeader().Takes<ConfigRequest>()
-            .WithSummary("Change the settings of a subject");
+            .WithSummary("Update the config of a subject");
         config.MapDelete("/{subject}", ResetAsync).WithName("deleteSubjectConfig").RunsAtLeader()
-            .WithSummary("Let the global settings hold for a subject again");
+            .WithSummary("Delete the config of a subject, so that the global config applies");
         return registry;
     }
 

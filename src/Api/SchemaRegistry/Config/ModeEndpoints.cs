@@ -11,16 +11,16 @@ internal static class ModeEndpoints
     public static RouteGroupBuilder MapModes(this RouteGroupBuilder registry)
     {
         var modes = registry.MapGroup("/mode").WithTags("Modes (v1)");
-        modes.MapGet("", GetGlobal).WithName("getTopLevelMode").WithSummary("The mode that holds without another");
+        modes.MapGet("", GetGlobal).WithName("getTopLevelMode").WithSummary("Get the global mode");
         modes.MapPut("", SetGlobalAsync).WithName("updateTopLevelMode").RunsAtLeader().Takes<ModeBody>()
-            .WithSummary("Set the mode that holds without another");
+            .WithSummary("Set the global mode");
         modes.MapDelete("", DeleteGlobalAsync).WithName("deleteGlobalMode").RunsAtLeader()
-            .WithSummary("Return to the default mode; with recursive=true also in every subject");
-        modes.MapGet("/{subject}", Get).WithName("getMode").WithSummary("The mode of a subject");
+            .WithSummary("Reset the global mode; recursive=true also resets the mode of every subject");
+        modes.MapGet("/{subject}", Get).WithName("getMode").WithSummary("Get the mode of a subject");
         modes.MapPut("/{subject}", SetAsync).WithName("updateMode").RunsAtLeader().Takes<ModeBody>()
             .WithSummary("Set the mode of a subject");
         modes.MapDelete("/{subject}", DeleteAsync).WithName("deleteSubjectMode").RunsAtLeader()
-            .WithSummary("Let the global mode hold for a subject again");
+            .WithSummary("Delete the mode of a subject, so that the global mode applies");
         return registry;
     }
 

@@ -10,8 +10,8 @@ internal static class ContextEndpoints
     public static RouteGroupBuilder MapContexts(this RouteGroupBuilder registry)
     {
         var contexts = registry.MapGroup("/contexts").WithTags("Contexts (v1)");
-        contexts.MapGet("", ListContexts).WithName("listContexts").WithSummary("Names of the contexts")
-            .WithDescription("Every path of the registry may begin with /contexts/{name}, and then means that context.");
+        contexts.MapGet("", ListContexts).WithName("listContexts").WithSummary("List contexts")
+            .WithDescription("Prefix any registry path with /contexts/{name} to apply it to that context.");
         contexts.MapDelete("/{context}", DeleteAsync).WithName("deleteContext").RunsAtLeader()
             .WithSummary("Delete an empty context").Produces(StatusCodes.Status204NoContent);
         return registry;

@@ -32,17 +32,17 @@ internal static class DestinationConfig
     public static string? Problem(IReadOnlyDictionary<string, string> config)
     {
         if (config.FirstOrDefault(one => one.Value.Contains(Hidden, StringComparison.Ordinal)) is { Key: { } hidden })
-            return $"{hidden} must be told again for another address";
+            return $"{hidden} must be provided again when the URL changes";
         if (Addresses(config) is not { Length: > 0 } urls || !urls.All(IsAddress))
-            return $"{Url} must hold the address of a registry, such as http://registry:8081";
+            return $"{Url} must be the URL of a schema registry, such as http://registry:8081";
         if ((Login(config, CredentialsSource) ?? "USER_INFO") is not ("USER_INFO" or "URL"))
             return $"{CredentialsSource} must be USER_INFO or URL";
         if ((Login(config, TokenSource) ?? "STATIC_TOKEN") is not "STATIC_TOKEN")
             return $"{TokenSource} must be STATIC_TOKEN, with the token in {Token}";
         if (config.GetValueOrDefault(TrustStoreType, "PEM") != "PEM" || config.GetValueOrDefault(KeyStoreType, "PEM") != "PEM"
             || config.Keys.Any(IsFile))
-            return $"certificates are taken as PEM in {TrustedCertificates} and {ClientCertificate} only, and no files are read";
-        return Trusted(config) is { Count: 0 } ? $"{TrustedCertificates} holds no certificate in PEM" : ClientProblem(config);
+            return $"certificates must be set as PEM text in {TrustedCertificates} and {ClientCertificate}; files are not supported";
+        return Trusted(config) is { Count: 0 } ? $"{TrustedCertificates} contains no PEM certificate" : ClientProblem(config);
     }
 
     /// <summary>The URLs, credentials and certificates for the destination.</summary>
@@ -118,7 +118,7 @@ internal static class DestinationConfig
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            return $"{ClientCertificate} and {ClientKey} hold no certificate in PEM with its key: {error.Message}";
+            return $"{ClientCertificate} and {ClientKey} do not contain a PEM certificate with its key: {error.Message}";
         }
     }
 

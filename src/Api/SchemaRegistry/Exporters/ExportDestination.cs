@@ -85,11 +85,11 @@ internal sealed class ExportDestination : IDisposable
         {
             // An operator has closed it on purpose.
             if (now.Text("mode") != nameof(RegistryMode.READWRITE))
-                throw new ExportException($"{now.Request} tells the mode {now.Text("mode")}: schemas are taken in IMPORT only");
+                throw new ExportException($"{now.Request} returned the mode {now.Text("mode")}, but exporting requires the mode IMPORT");
             var set = await CallAsync(HttpMethod.Put, mode, """{"mode":"IMPORT"}"""u8.ToArray(), cancellation);
             if (!set.IsOk)
-                throw new ExportException($"{set.Problem}. Schemas keep their ids only where they are imported: copy into a context "
-                    + "that holds no other subjects, or set its mode to IMPORT with force=true.");
+                throw new ExportException($"{set.Problem}. "
+                    + "Schemas keep their ids only in IMPORT mode: export into a context without other subjects, or set its mode to IMPORT with force=true.");
         }
         _prepared.Add(context);
     }
@@ -163,7 +163,7 @@ internal sealed class ExportDestination : IDisposable
         public int ErrorCode => Body.ValueKind == JsonValueKind.Object && Body.TryGetProperty("error_code", out var code)
             && code.TryGetInt32(out var number) ? number : 0;
 
-        public string Problem => $"{Request} was answered with {(ErrorCode > 0 ? ErrorCode : Status)}: {Text("message") ?? "no reason"}";
+        public string Problem => $"{Request} returned {(ErrorCode > 0 ? ErrorCode : Status)}: {Text("message") ?? "no reason"}";
 
         public string? Text(string name) => Body.ValueKind == JsonValueKind.Object && Body.TryGetProperty(name, out var value)
             && value.ValueKind == JsonValueKind.String ? value.GetString() : null;

@@ -47,12 +47,12 @@ internal static class ExporterChecks
     private static void CheckSubjects(IReadOnlyList<string> subjects, string format)
     {
         if (subjects.Count > MaxSubjects)
-            throw ExporterProblems.InvalidSubjects($"there may be {MaxSubjects}, not {subjects.Count}");
+            throw ExporterProblems.InvalidSubjects($"the limit is {MaxSubjects}, but there are {subjects.Count}");
         if (subjects.Any(static subject => subject.Length == 0 || subject.Any(char.IsControl)) || format.Any(char.IsControl))
-            throw ExporterProblems.InvalidSubjects("a name is empty or holds control characters");
+            throw ExporterProblems.InvalidSubjects("a name is empty or contains control characters");
         var isOne = subjects is [var only] && !only.Contains('*', StringComparison.Ordinal) && !only.EndsWith(':');
         if (!isOne && !format.Contains(ExportScope.Subject, StringComparison.Ordinal))
-            throw ExporterProblems.InvalidSubjects($"subjectRenameFormat needs {ExportScope.Subject}, or several get one name");
+            throw ExporterProblems.InvalidSubjects($"subjectRenameFormat must contain {ExportScope.Subject}, so that subject names stay unique");
     }
 
     // With its dot, as contexts are written.
@@ -60,7 +60,7 @@ internal static class ExporterChecks
     {
         var name = (context ?? "").Trim(':').TrimStart('.');
         return name.Length > 0 && name.All(IsNameChar) ? "." + name
-            : throw ExporterProblems.InvalidConfig($"{Custom} needs a context of letters, digits, dots, underscores and hyphens");
+            : throw ExporterProblems.InvalidConfig($"{Custom} needs a context name that consists of letters, digits, dots, underscores and hyphens");
     }
 
     private static bool IsNameChar(char one) => char.IsLetterOrDigit(one) || one is '.' or '_' or '-';

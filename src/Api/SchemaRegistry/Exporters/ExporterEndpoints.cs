@@ -11,16 +11,16 @@ internal static class ExporterEndpoints
         var exporters = registry.MapGroup("/exporters").WithTags("Exporters (v1)");
         exporters.AddEndpointFilter(static (context, next) => context.HttpContext.RequestServices
             .GetRequiredService<ExporterLog>().RunAsync(context.HttpContext, () => next(context)));
-        exporters.MapGet("", Names).WithName("listExporters").WithSummary("Names of the exporters");
+        exporters.MapGet("", Names).WithName("listExporters").WithSummary("List exporters");
         exporters.MapPost("", CreateAsync).WithName("registerExporter").RunsAtLeader().Takes<ExporterReference>()
-            .WithSummary("Copy schemas into another registry from now on")
+            .WithSummary("Create an exporter that continuously copies schemas to another registry")
             .WithDescription("The context at the destination is set to the mode IMPORT, so that schemas keep their ids.");
-        exporters.MapGet("/{name}", Get).WithName("getExporterInfoByName").WithSummary("What an exporter copies, and where to");
+        exporters.MapGet("/{name}", Get).WithName("getExporterInfoByName").WithSummary("Get an exporter");
         exporters.MapPut("/{name}", UpdateAsync).WithName("updateExporterInfo").RunsAtLeader().Takes<ExporterUpdateRequest>()
-            .WithSummary("Change a paused exporter")
-            .WithDescription("When it copies other subjects, or elsewhere, it begins with the first schema again.");
+            .WithSummary("Update a paused exporter")
+            .WithDescription("If its subjects or its destination change, the exporter restarts from the first schema.");
         exporters.MapDelete("/{name}", DeleteAsync).WithName("deleteExporter").RunsAtLeader()
-            .WithSummary("Remove an exporter; what it has copied stays").Produces(StatusCodes.Status204NoContent);
+            .WithSummary("Delete an exporter; the exported schemas are kept").Produces(StatusCodes.Status204NoContent);
         MapState(exporters);
         return registry;
     }
@@ -28,18 +28,18 @@ internal static class ExporterEndpoints
     private static void MapState(RouteGroupBuilder exporters)
     {
         exporters.MapGet("/{name}/status", Status).WithName("getExporterStatusByName")
-            .WithSummary("How far an exporter is, and what went wrong");
+            .WithSummary("Get the status of an exporter");
         exporters.MapGet("/{name}/config", Config).WithName("getExporterConfigByName")
-            .WithSummary("Where an exporter copies to; secrets are hidden");
+            .WithSummary("Get the destination config of an exporter, with secrets masked");
         exporters.MapPut("/{name}/config", SetConfigAsync).WithName("updateExporterConfigByName").RunsAtLeader()
-            .Takes<IReadOnlyDictionary<string, string>>().WithSummary("Change where an exporter copies to, and how it logs in")
-            .WithDescription("Secrets that come back as they were shown stay as they are.");
+            .Takes<IReadOnlyDictionary<string, string>>().WithSummary("Update the destination and credentials of an exporter")
+            .WithDescription("Secrets that are sent back masked remain unchanged.");
         exporters.MapPut("/{name}/pause", PauseAsync).WithName("pauseExporterByName").RunsAtLeader()
-            .WithSummary("Stop an exporter until it is resumed");
+            .WithSummary("Pause an exporter");
         exporters.MapPut("/{name}/resume", ResumeAsync).WithName("resumeExporterByName").RunsAtLeader()
-            .WithSummary("Let an exporter go on where it was");
+            .WithSummary("Resume an exporter");
         exporters.MapPut("/{name}/reset", ResetAsync).WithName("resetExporterByName").RunsAtLeader()
-            .WithSummary("Let a paused exporter begin with the first schema again");
+            .WithSummary("Reset a paused exporter to the first schema");
     }
 
     private static RegistryAnswer<IReadOnlyList<string>> Names(ExporterStore exporters) =>

@@ -42,6 +42,6 @@ internal sealed class ExporterLog(
 
 internal static partial class ExporterLogMessages
 {
-    [LoggerMessage(LogLevel.Warning, "A record of the topic of exporters at offset {Offset} cannot be read and is passed over")]
+    [LoggerMessage(LogLevel.Warning, "Skipped the unreadable record at offset {Offset} of the exporters topic")]
     public static partial void ExporterPassedOver(this ILogger logger, Exception error, long offset);
 }

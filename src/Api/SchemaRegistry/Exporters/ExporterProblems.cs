@@ -7,8 +7,8 @@ internal static class ExporterProblems
 {
     public static ProblemException NotFound(string name) => new(40450, $"Exporter '{name}' not found");
 
-    public static ProblemException InvalidName() => new(40950, "Missing or invalid exporter name: it has 1 to "
-        + $"{ExporterChecks.MaxNameChars} letters, digits, dots, underscores and hyphens");
+    public static ProblemException InvalidName() => new(40950, "Missing or invalid exporter name: "
+        + $"it must have 1 to {ExporterChecks.MaxNameChars} letters, digits, dots, underscores and hyphens");
 
     public static ProblemException InvalidConfig(string reason) => new(40951, $"Missing or invalid exporter config: {reason}");
 
@@ -23,5 +23,5 @@ internal static class ExporterProblems
     public static ProblemException NotPaused(string name) => new(40963, $"Exporter '{name}' is not paused: pause it first");
 
     public static ProblemException TooMany(int max) => new(40964,
-        string.Create(CultureInfo.InvariantCulture, $"Too many exporters: there are {max} already"));
+        string.Create(CultureInfo.InvariantCulture, $"Too many exporters: the limit is {max}"));
 }

@@ -104,6 +104,6 @@ internal sealed class ExporterRunner(
 
 internal static partial class ExporterRunnerMessages
 {
-    [LoggerMessage(LogLevel.Error, "The exporter {Exporter} stopped and is started again")]
+    [LoggerMessage(LogLevel.Error, "The exporter {Exporter} stopped and is being restarted")]
     public static partial void ExporterFailed(this ILogger logger, Exception error, string exporter);
 }

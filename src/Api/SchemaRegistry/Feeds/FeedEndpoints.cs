@@ -19,12 +19,12 @@ internal static class FeedEndpoints
     public static RouteGroupBuilder MapFeeds(this RouteGroupBuilder registry)
     {
         registry.MapGet("/changes", StreamChangesAsync).WithName("streamChanges").WithTags("Feeds")
-            .WithSummary("Changes as they happen, as Server-Sent Events")
-            .WithDescription("Last-Event-ID resumes after the last event that a client has seen.")
+            .WithSummary("Stream registry changes as Server-Sent Events")
+            .WithDescription("Last-Event-ID resumes after the last event that the client received.")
             .WithMetadata(new OwnMediaTypes(EventStream), new RefusesHead())
             .Produces<string>(StatusCodes.Status200OK, EventStream);
         registry.MapGet("/export", ExportAsync).WithName("exportSchemas").WithTags("Feeds")
-            .WithSummary("Every schema as a line of JSON, the referred before the referring")
+            .WithSummary("Export all schemas as JSON lines, with referenced schemas first")
             .WithDescription("Each line is a body for POST /subjects/{subject}/versions in IMPORT mode.")
             .WithMetadata(new OwnMediaTypes(NdJson))
             .Produces<string>(StatusCodes.Status200OK, NdJson);

@@ -11,36 +11,36 @@ internal static class DekEndpoints
     public static void MapDeks(RouteGroupBuilder keks)
     {
         var deks = keks.MapGroup("/{name}/deks");
-        deks.MapGet("", Subjects).WithName("getDekSubjects").WithSummary("Subjects that have a data encryption key");
+        deks.MapGet("", Subjects).WithName("getDekSubjects").WithSummary("List the subjects that have a data encryption key");
         deks.MapPost("", CreateAsync).WithName("createDek").Takes<CreateDekRequest>().RunsAtLeader()
-            .WithSummary("Keep a data encryption key, or make one under a shared key");
+            .WithSummary("Store a data encryption key, or generate one under a shared key encryption key");
         deks.MapPost("/{subject}", CreateAsync).WithName("createDekOfSubject").Takes<CreateDekRequest>().RunsAtLeader()
-            .WithSummary("Keep a data encryption key; newer clients name the subject in the path as well");
+            .WithSummary("Store a data encryption key for the subject in the path");
         deks.MapGet("/{subject}", (HttpContext context, KeyStore keys, KeySharing sharing, RegistryReader registry, string name,
                 string subject, string? algorithm, bool? deleted) =>
-            GetAsync(context, keys, sharing, registry, name, subject, "1", algorithm, deleted)).WithName("getDek").WithSummary("A data encryption key");
+            GetAsync(context, keys, sharing, registry, name, subject, "1", algorithm, deleted)).WithName("getDek").WithSummary("Get a data encryption key");
         deks.MapDelete("/{subject}", (HttpContext context, KeyStore keys, KeyWriter writer,
                 RegistryReader registry, string name, string subject, string? algorithm, bool? permanent) =>
             DeleteAsync(context, keys, writer, registry, name, subject, null, algorithm, permanent)).WithName("deleteDekVersions")
-            .RunsAtLeader().WithSummary("Delete all versions of a data encryption key, softly or for good")
+            .RunsAtLeader().WithSummary("Soft-delete or permanently delete all versions of a data encryption key")
             .Produces(StatusCodes.Status204NoContent);
         deks.MapPost("/{subject}/undelete", (HttpContext context, KeyWriter writer, RegistryReader registry, string name,
                 string subject, string? algorithm) => UndeleteAsync(context, writer, registry, name, subject, null, algorithm))
             .WithName("undeleteDekVersions").RunsAtLeader()
-            .WithSummary("Take back the deletion of a data encryption key").Produces(StatusCodes.Status204NoContent);
+            .WithSummary("Undelete a data encryption key").Produces(StatusCodes.Status204NoContent);
         MapVersions(deks.MapGroup("/{subject}/versions"));
     }
 
     private static void MapVersions(RouteGroupBuilder versions)
     {
-        versions.MapGet("", Versions).WithName("getDekVersions").WithSummary("Versions of a data encryption key");
+        versions.MapGet("", Versions).WithName("getDekVersions").WithSummary("List the versions of a data encryption key");
         versions.MapGet("/{version}", GetAsync).WithName("getDekByVersion")
-            .WithSummary("A version of a data encryption key, or the latest");
+            .WithSummary("Get a version of a data encryption key, or the latest");
         versions.MapDelete("/{version}", DeleteAsync).WithName("deleteDekVersion").RunsAtLeader()
-            .WithSummary("Delete a version of a data encryption key, softly or for good")
+            .WithSummary("Soft-delete or permanently delete a version of a data encryption key")
             .Produces(StatusCodes.Status204NoContent);
         versions.MapPost("/{version}/undelete", UndeleteAsync).WithName("undeleteDekVersion").RunsAtLeader()
-            .WithSummary("Take back the deletion of a version").Produces(StatusCodes.Status204NoContent);
+            .WithSummary("Undelete a version of a data encryption key").Produces(StatusCodes.Status204NoContent);
     }
 
     private static RegistryAnswer<IReadOnlyList<string>> Subjects(
@@ -60,7 +60,7 @@ internal static class DekEndpoints
         {
             var inPath = PathSegment.Decode(subject);
             if (request.Subject is { } inBody && SubjectNames.Qualify(SubjectNames.ContextOf(inPath), inBody) != inPath)
-                throw KeyProblems.Invalid("subject", "differs in the path and the body");
+                throw KeyProblems.Invalid("subject", "in the body does not match the path");
             request = request with { Subject = inPath };
         }
         KeyChecks.Subject(request.Subject);

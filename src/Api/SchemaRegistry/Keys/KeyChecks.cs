@@ -52,7 +52,7 @@ internal static class KeyChecks
     public static void Subject(string? subject)
     {
         if (string.IsNullOrEmpty(subject) || subject.Any(char.IsControl))
-            throw KeyProblems.Invalid("subject", "is missing or holds control characters");
+            throw KeyProblems.Invalid("subject", "is missing or contains control characters");
     }
 
     /// <summary>The algorithm with the name, or the default one for none. Throws 42271.</summary>

@@ -20,18 +20,18 @@ internal static class KeyEndpoints
 
     private static void MapKeks(RouteGroupBuilder keks)
     {
-        keks.MapGet("", Names).WithName("getKekNames").WithSummary("Names of the key encryption keys");
+        keks.MapGet("", Names).WithName("getKekNames").WithSummary("List key encryption keys");
         keks.MapPost("", CreateAsync).WithName("createKek").Takes<CreateKekRequest>().RunsAtLeader()
-            .WithSummary("Make a key encryption key known");
-        keks.MapGet("/{name}", Get).WithName("getKek").WithSummary("A key encryption key");
+            .WithSummary("Register a key encryption key");
+        keks.MapGet("/{name}", Get).WithName("getKek").WithSummary("Get a key encryption key");
         keks.MapPut("/{name}", UpdateAsync).WithName("putKek").Takes<UpdateKekRequest>().RunsAtLeader()
-            .WithSummary("Change a key encryption key");
+            .WithSummary("Update a key encryption key");
         keks.MapDelete("/{name}", DeleteAsync).WithName("deleteKek").RunsAtLeader()
-            .WithSummary("Delete a key encryption key, softly or for good").Produces(StatusCodes.Status204NoContent);
+            .WithSummary("Soft-delete or permanently delete a key encryption key").Produces(StatusCodes.Status204NoContent);
         keks.MapPost("/{name}/undelete", UndeleteAsync).WithName("undeleteKek").RunsAtLeader()
-            .WithSummary("Take back the deletion of a key encryption key").Produces(StatusCodes.Status204NoContent);
+            .WithSummary("Undelete a key encryption key").Produces(StatusCodes.Status204NoContent);
         keks.MapPost("/{name}/test", TestAsync).WithName("testKek")
-            .WithSummary("Try whether the registry may use a shared key encryption key");
+            .WithSummary("Test whether the registry can use a shared key encryption key");
     }
 
     private static RegistryAnswer<IReadOnlyList<string>> Names(

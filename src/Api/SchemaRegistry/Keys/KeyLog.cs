@@ -31,6 +31,6 @@ internal sealed class KeyLog(
 
 internal static partial class KeyLogMessages
 {
-    [LoggerMessage(LogLevel.Warning, "A record of the topic of keys at offset {Offset} cannot be read and is passed over")]
+    [LoggerMessage(LogLevel.Warning, "Skipped the unreadable record at offset {Offset} of the keys topic")]
     public static partial void KeyPassedOver(this ILogger logger, Exception error, long offset);
 }

@@ -72,8 +72,8 @@ internal sealed class KeyManagement(ApiOptions options, ILogger<KeyManagement> l
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new KmsException(string.Create(CultureInfo.InvariantCulture,
-                $"there was no answer within {_options.CallTimeout.TotalMilliseconds:0} ms"),
-                "Check that the registry reaches the service and finds credentials for it");
+                $"there was no response within {_options.CallTimeout.TotalMilliseconds:0} ms"),
+                "Check that the registry can reach the service and has credentials for it");
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class KeyManagement(ApiOptions options, ILogger<KeyManagement> l
         catch (Exception error) when (error is not (KmsException or OperationCanceledException))
         {
             // The clouds' libraries do not document all their exceptions.
-            throw new KmsException("the call failed", "Check the id of the key, the credentials and the way to the service", quote: error.Message);
+            throw new KmsException("the call failed", "Check the key id, the credentials and the connection to the service", quote: error.Message);
         }
         finally
         {
@@ -111,7 +111,7 @@ internal sealed class KeyManagement(ApiOptions options, ILogger<KeyManagement> l
         "gcp-kms" => GoogleKmsKey.Open(address, _http.Value),
         "hcvault" => VaultKmsKey.Open(address, _http.Value),
         "local-kms" => LocalKmsKey.Open(address),
-        _ => throw new KmsException("the registry does not know this kind of service",
+        _ => throw new KmsException("the registry does not support this KMS type",
             "Use aws-kms, azure-kms, gcp-kms, hcvault or local-kms, or let clients encrypt (shared: false)"),
     };
 
@@ -124,7 +124,7 @@ internal sealed class KeyManagement(ApiOptions options, ILogger<KeyManagement> l
 
 internal static partial class KeyManagementMessages
 {
-    [LoggerMessage(LogLevel.Warning, "{KmsType} did not {Verb} with {KmsKeyId} for the key {Kek}: {Said}")]
+    [LoggerMessage(LogLevel.Warning, "{KmsType} failed to {Verb} with {KmsKeyId} for the key {Kek}: {Said}")]
     public static partial void KmsFailed(
         this ILogger logger, string kmsType, string verb, string kmsKeyId, string kek, string said);
 }

@@ -22,17 +22,16 @@ internal static class KeyProblems
     public static ProblemException Invalid(string field, string reason) => new(42271, $"Invalid key: {field} {reason}");
 
     public static ProblemException Referenced(string name) =>
-        new(42272, $"There are keys that '{name}' encrypts: delete them first");
+        new(42272, $"Key '{name}' still encrypts data encryption keys: delete them first");
 
     /// <summary>A key management service did not encrypt or decrypt for the registry.</summary>
     public static ProblemException KmsFailed(StoredKek kek, string verb, string said, KmsException failure) =>
         new(failure.IsDenied ? 40370 : 50070,
-            $"{kek.KmsType} did not {verb} with '{kek.KmsKeyId}' for the key '{kek.Name}': {said}. {failure.Advice}.");
+            $"{kek.KmsType} failed to {verb} with '{kek.KmsKeyId}' for the key '{kek.Name}': {said}. {failure.Advice}.");
 
     /// <summary>What was encrypted did not come back the same.</summary>
     public static ProblemException NotReadBack(StoredKek kek) => new(50070,
-        $"{kek.KmsType} decrypts with '{kek.KmsKeyId}' something else than it encrypted for the key '{kek.Name}'. "
-        + "Nothing was kept; check the key at the service.");
+        $"{kek.KmsType} with '{kek.KmsKeyId}' did not decrypt the key '{kek.Name}' to its original value. Nothing was stored; check the key in the KMS.");
 
     /// <summary>There is nothing to decrypt: the record in the topic was written by somebody else.</summary>
     public static ProblemException NoMaterial(DekId dek) => new(50070,

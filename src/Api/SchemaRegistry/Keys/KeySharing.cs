@@ -13,7 +13,7 @@ internal sealed class KeySharing(KeyStore keys, KeyManagement services, Registry
     /// <summary>Tries whether the registry may encrypt and decrypt by a key. Throws 40370, 42271 and 50070.</summary>
     public Task TestAsync(StoredKek kek, CancellationToken cancellation) => kek.Shared
         ? EncryptAsync(kek, TinkKey.Generate(KeyChecks.DefaultAlgorithm), cancellation)
-        : throw KeyProblems.Invalid("shared", "is false: the registry has no use of this key");
+        : throw KeyProblems.Invalid("shared", "is false, so the registry cannot use this key");
 
     /// <summary>Makes a key, or encrypts the one that is known anew: by what the service uses now. Throws 40370 and 50070.</summary>
     public async Task<StoredDek> MakeAsync(StoredKek kek, StoredDek dek, StoredDek? known, CancellationToken cancellation)

@@ -17,7 +17,7 @@ internal static class TinkKey
             "AES256_GCM" => (3, 32),
             // Two keys: one for the synthetic nonce, one for the data.
             "AES256_SIV" => (2, 64),
-            _ => throw new ArgumentOutOfRangeException(nameof(algorithm), algorithm, "no algorithm of a data encryption key"),
+            _ => throw new ArgumentOutOfRangeException(nameof(algorithm), algorithm, "not a data encryption key algorithm"),
         };
         const int lengthDelimited = 2;
         return [(byte)(field << 3 | lengthDelimited), (byte)bytes, .. RandomNumberGenerator.GetBytes(bytes)];

@@ -20,7 +20,7 @@ internal sealed class AwsKmsKey : IKmsKey
         // The region becomes part of a host's name, so that nothing else may stand there.
         if (!Arn.TryParse(address.Id, out var arn) || arn.Service != "kms" || arn.Region.Length == 0
             || !arn.Region.All(static c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'))
-            throw new KmsException("this is no ARN of a key", "Use arn:aws:kms:<region>:<account>:key/<id> as kmsKeyId");
+            throw new KmsException("this is not the ARN of a key", "Use arn:aws:kms:<region>:<account>:key/<id> as kmsKeyId");
         var config = new AmazonKeyManagementServiceConfig { RegionEndpoint = RegionEndpoint.GetBySystemName(arn.Region) };
         if ((address.Options.Environment("AWS_ENDPOINT_URL_KMS") ?? address.Options.Environment("AWS_ENDPOINT_URL")) is { Length: > 0 } endpoint)
             (config.ServiceURL, config.AuthenticationRegion) = (endpoint, arn.Region);
@@ -73,9 +73,10 @@ internal sealed class AwsKmsKey : IKmsKey
     private static KmsException Failed(Exception error)
     {
         if (error is not AmazonServiceException { ErrorCode: { Length: > 0 } code })
-            return new KmsException("the service cannot be asked", "Check the registry's AWS credentials and its way to the service", quote: error.Message);
+            return new KmsException("the service cannot be reached", "Check the registry's AWS credentials and its "
+                + "connection to the service", quote: error.Message);
         var isDenied = code == "AccessDeniedException";
         return new KmsException(code, isDenied
-            ? "Allow kms:Encrypt and kms:Decrypt to the registry's identity" : "Check the key and the credentials", isDenied, error.Message);
+            ? "Grant kms:Encrypt and kms:Decrypt to the registry's identity" : "Check the key and the credentials", isDenied, error.Message);
     }
 }

@@ -41,7 +41,7 @@ internal sealed class AzureKmsKey : IKmsKey
         && key.UserInfo.Length == 0 && VaultDomains.Any(domain => key.Host.EndsWith(domain, StringComparison.OrdinalIgnoreCase))
         && key.AbsolutePath.Trim('/').Split('/') is ["keys", _] or ["keys", _, _]
             ? new AzureKmsKey(key, address)
-            : throw new KmsException("this is no key of a Key Vault",
+            : throw new KmsException("this is not the URL of a Key Vault key",
                 "Use https://<vault>.vault.azure.net/keys/<name>/<version> as kmsKeyId");
 
     public Task<byte[]> EncryptAsync(byte[] plaintext, CancellationToken cancellation) => CallAsync(async () =>
@@ -68,7 +68,7 @@ internal sealed class AzureKmsKey : IKmsKey
 
     private static string Header(string keyId) => keyId.Split('/')[^1] is { Length: VersionChars } version && version.All(char.IsAsciiHexDigit)
         ? $"{VersionMark}{version}:"
-        : throw new KmsException("it did not tell which version of the key it took", $"Unset {KmsProperties.AzureSaveKeyVersion}");
+        : throw new KmsException("the response does not contain the key version", $"Unset {KmsProperties.AzureSaveKeyVersion}");
 
     // What follows the mark goes into an address, so that only a version will do.
     private static string? Version(byte[] ciphertext)
@@ -88,11 +88,11 @@ internal sealed class AzureKmsKey : IKmsKey
         {
             var isDenied = error.Status is StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden;
             throw new KmsException($"{error.Status} {error.ErrorCode}", isDenied
-                ? "Give the registry's identity the role Key Vault Crypto User" : "Check the id of the key", isDenied, error.Message.Split('\n')[0]);
+                ? "Give the registry's identity the role Key Vault Crypto User" : "Check the key id", isDenied, error.Message.Split('\n')[0]);
         }
         catch (AuthenticationFailedException error)
         {
-            throw new KmsException("the registry got no token of Azure's",
+            throw new KmsException("the registry could not get an Azure access token",
                 "Set tenant.id, client.id and client.secret in kmsProps, or give the registry an identity", quote: error.Message);
         }
     }

@@ -22,7 +22,7 @@ internal sealed partial class GoogleKmsKey : IKmsKey
 
     public static GoogleKmsKey Open(KmsKeyAddress address, HttpClient http) => KeyName().IsMatch(address.Id)
         ? new GoogleKmsKey(address, http)
-        : throw new KmsException("this is no name of a key",
+        : throw new KmsException("this is not the resource name of a key",
             "Use projects/<project>/locations/<location>/keyRings/<ring>/cryptoKeys/<key> as kmsKeyId");
 
     public Task<byte[]> EncryptAsync(byte[] plaintext, CancellationToken cancellation) =>
@@ -51,7 +51,7 @@ internal sealed partial class GoogleKmsKey : IKmsKey
         }
         catch (Exception error) when (error is InvalidOperationException or TokenResponseException or HttpRequestException or ArgumentException)
         {
-            throw new KmsException("the registry got no token of Google's",
+            throw new KmsException("the registry could not get a Google access token",
                 "Set client.email and private.key in kmsProps, or GOOGLE_APPLICATION_CREDENTIALS in the registry's environment", quote: error.Message);
         }
     }

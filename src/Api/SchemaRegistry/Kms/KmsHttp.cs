@@ -38,7 +38,7 @@ internal static class KmsHttp
         catch (HttpRequestException error)
         {
             throw new KmsException($"{address.GetLeftPart(UriPartial.Authority)} cannot be reached",
-                "Check the address and that the registry reaches it", quote: error.Message);
+                "Check the URL, and that the registry can reach it", quote: error.Message);
         }
     }
 
@@ -53,15 +53,15 @@ internal static class KmsHttp
         }
         catch (Exception error) when (error is JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            throw new KmsException($"its answer has no {string.Join('.', path)}", "Check that the address is the service's");
+            throw new KmsException($"its response has no {string.Join('.', path)}", "Check that the URL points to the service");
         }
     }
 
     private static KmsException Failed(HttpStatusCode status, string text)
     {
         var isDenied = status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized;
-        return new KmsException($"it answered {(int)status}", isDenied
+        return new KmsException($"it returned {(int)status}", isDenied
             ? "Allow the registry to encrypt and decrypt with this key, or set other credentials"
-            : "Check the id of the key", isDenied, text);
+            : "Check the key id", isDenied, text);
     }
 }

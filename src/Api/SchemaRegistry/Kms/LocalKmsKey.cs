@@ -41,7 +41,7 @@ internal sealed class LocalKmsKey : IKmsKey
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new KmsException("the key was encrypted by another secret, or is damaged", "Set the secret that it was encrypted by");
+            throw new KmsException("the key was encrypted with another secret, or is corrupt", "Set the secret that it was encrypted with");
         }
     }
 }

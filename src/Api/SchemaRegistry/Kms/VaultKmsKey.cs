@@ -32,10 +32,10 @@ internal sealed class VaultKmsKey : IKmsKey
         if (!Uri.TryCreate(text, UriKind.Absolute, out var key) || key.Scheme is not ("http" or "https")
             || key.UserInfo.Length > 0 || key.Query.Length > 0
             || key.AbsolutePath.Trim('/').Split('/') is not [_, .., "keys", _] path)
-            throw new KmsException("this is no address of a key", "Use http(s)://host:port/transit/keys/name as kmsKeyId");
+            throw new KmsException("this is not the URL of a key", "Use http(s)://host:port/transit/keys/name as kmsKeyId");
         return IsTrusted(key, address.Options) ? new VaultKmsKey(address, http, key, path) : throw new KmsException(
-            $"the registry calls no Vault at {key.GetLeftPart(UriPartial.Authority)}",
-            $"Name the address in {AddressVariable} or {TrustedVariable} in the registry's environment");
+            $"the registry is not allowed to call Vault at {key.GetLeftPart(UriPartial.Authority)}",
+            $"Add the URL to {AddressVariable} or {TrustedVariable} in the registry's environment");
     }
 
     // Who may write keys chooses the address: without this they could make the registry call anything inside its network, and

@@ -127,7 +127,7 @@ internal sealed class FencedLogWriter(
             catch (KafkaException error) when (error.Code
                 is ErrorCode.InvalidProducerEpoch or ErrorCode.ProducerFenced)
             {
-                throw new NotLeaderException($"Another registry writes {partition.Topic} now: {error.Message}");
+                throw new NotLeaderException($"Another registry is now the writer of {partition.Topic}: {error.Message}");
             }
             catch (KafkaException error) when (MayTryAgain(error.Code) || error.Code
                 is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.DuplicateSequenceNumber or ErrorCode.UnknownProducerId)

@@ -12,7 +12,7 @@ internal static class LeaderEndpoint
     public static RouteGroupBuilder MapLeader(this RouteGroupBuilder registry)
     {
         registry.MapGet("/v1/metadata/leader", Get).WithName("getLeader").WithTags("Server Metadata (v1)")
-            .WithSummary("Which registry of the cluster takes the writes");
+            .WithSummary("Get the leader, which is the registry instance that handles writes");
         return registry;
     }
 

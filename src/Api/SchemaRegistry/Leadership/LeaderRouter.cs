@@ -46,7 +46,7 @@ internal sealed class LeaderRouter(
     {
         election.Want();
         return await TryRunAsync(local) is (true, var result) ? result
-            : throw new ProblemException(StatusCodes.Status421MisdirectedRequest, "This registry does not lead.");
+            : throw new ProblemException(StatusCodes.Status421MisdirectedRequest, "This registry is not the leader.");
     }
 
     private static async ValueTask<(bool Done, T Result)> TryRunAsync<T>(Func<ValueTask<T>> run)
@@ -100,7 +100,7 @@ internal sealed class LeaderRouter(
         {
             // A deletion is not repeated: the second one would find nothing to delete, and say so.
             return mayRepeat ? (false, default!)
-                : throw new ProblemException(50003, $"The leader {to.Url} broke off the request: {error.Message}");
+                : throw new ProblemException(50003, $"The leader {to.Url} aborted the request: {error.Message}");
         }
     }
 
@@ -113,5 +113,5 @@ internal sealed class LeaderRouter(
     }
 
     private static ProblemException NoLeader() => new(50004,
-        $"No leader of the schema registries took the write within {LeaderWait.TotalSeconds} s. Try again.");
+        $"No schema registry leader accepted the write within {LeaderWait.TotalSeconds} s. Retry the request.");
 }

@@ -191,7 +191,7 @@ internal sealed class RegistryElection(
         using var limit = new CancellationTokenSource(LeaveTimeout, options.Time);
         try
         {
-            await Group.RemoveAsync([Group.MemberId], "the registry stops", limit.Token);
+            await Group.RemoveAsync([Group.MemberId], "the registry is stopping", limit.Token);
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
@@ -202,12 +202,12 @@ internal sealed class RegistryElection(
 
 internal static partial class ElectionLog
 {
-    [LoggerMessage(LogLevel.Information, "The schema registry at {Leader} leads (this one: {IsSelf})")]
+    [LoggerMessage(LogLevel.Information, "The schema registry at {Leader} is the leader (this instance: {IsSelf})")]
     public static partial void LeaderElected(this ILogger logger, string leader, bool isSelf);
 
     [LoggerMessage(LogLevel.Warning, "The schema registry at {Leader} refuses connections and was removed from its group")]
     public static partial void LeaderRemoved(this ILogger logger, string leader);
 
-    [LoggerMessage(LogLevel.Warning, "The election of the registry's leader is tried again")]
+    [LoggerMessage(LogLevel.Warning, "Retrying the election of the registry's leader")]
     public static partial void ElectionFailed(this ILogger logger, Exception error);
 }

@@ -59,7 +59,7 @@ internal sealed class RegistryGroup(KafkaCluster cluster, string groupId)
         Check(synced.ErrorCode, "sync");
         return RegistryAssignment.Decode(synced.Assignment)
             ?? throw new KafkaException(ErrorCode.InconsistentGroupProtocol,
-                $"group {groupId}: the assignment is not one of a schema registry");
+                $"group {groupId}: the assignment is not a schema registry assignment");
     }
 
     /// <summary>Tells the coordinator that the member is alive.</summary>

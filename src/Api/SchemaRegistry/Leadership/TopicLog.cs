@@ -31,7 +31,7 @@ internal abstract class TopicLog(
     {
         election.Want();
         if (!leadership.IsLeader)
-            throw new NotLeaderException("This registry does not lead.");
+            throw new NotLeaderException("This registry is not the leader.");
         if (_fencedReading == Reading && Options.Time.GetUtcNow() - _fencedAt < FenceLifetime)
             return;
         _writer ??= new FencedLogWriter(_cluster, Partition, fenceKey, Options.Time);
@@ -65,7 +65,7 @@ internal abstract class TopicLog(
     });
 
     private static KafkaException Lost() => new(ErrorCode.OffsetOutOfRange,
-        "it has lost records on which this change was decided. It is read anew; try again shortly.");
+        "it has lost records that this change depends on, and is being reloaded. Retry shortly.");
 
     public override void Dispose()
     {
@@ -110,7 +110,7 @@ internal abstract class TopicLog(
         catch (UncertainWriteException error)
         {
             _fencedAt = DateTimeOffset.MinValue;
-            throw new ProblemException(50002, $"The topic {Partition.Topic} did not take the write within "
+            throw new ProblemException(50002, $"The write to the topic {Partition.Topic} was not acknowledged within "
                 + $"{FencedLogWriter.DeliveryTimeout.TotalSeconds} s: {error.Message}");
         }
         catch (TimeoutException)

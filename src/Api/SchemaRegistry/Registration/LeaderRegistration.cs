@@ -38,7 +38,7 @@ internal sealed class LeaderRegistration(
         if (answer.Status != StatusCodes.Status200OK)
         {
             var error = JsonSerializer.Deserialize(answer.Body, ErrorJson.Default.ErrorResponse);
-            throw new ProblemException(error?.ErrorCode ?? 50003, error?.Message ?? "The leader gave no answer.");
+            throw new ProblemException(error?.ErrorCode ?? 50003, error?.Message ?? "The leader did not respond.");
         }
         var registered = JsonSerializer.Deserialize(answer.Body, SchemaJson.TypeOf<RegisterSchemaResponse>())!;
         return registry.Store.Find(subject, registered.Version) ?? new StoredSchema(subject, registered.Version,

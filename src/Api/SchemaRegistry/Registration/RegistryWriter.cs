@@ -294,7 +294,7 @@ internal sealed class RegistryWriter(RegistryReader registry, ISchemaLog log, Ap
         CheckNotReadOnly(subject);
         var isImport = registry.EffectiveMode(subject).TakesIds();
         if (isImport && id is not > 0)
-            throw RegistryProblems.NotPermitted($"Subject {subject} takes schemas of another registry: they must come with their ids");
+            throw RegistryProblems.NotPermitted($"Subject {subject} is in import mode, so schemas must be registered with their ids");
         if (!isImport && id > 0)
             throw RegistryProblems.NotPermitted($"Subject {subject} is not in import mode");
     }

@@ -30,7 +30,7 @@ internal sealed class SchemaParser(SchemaStore store)
         var type = SchemaTypes.OrDefault(schemaType);
         if (!_languages.ContainsKey(type))
             throw RegistryProblems.InvalidSchema(
-                $"the schema type '{type}' is unknown; known are {string.Join(", ", SchemaTypes.Supported)}");
+                $"the schema type '{type}' is unknown; use one of {string.Join(", ", SchemaTypes.Supported)}");
         if (string.IsNullOrWhiteSpace(text))
             throw RegistryProblems.InvalidSchema("the schema is empty");
         if (text.Length > SchemaLimits.MaxSchemaChars)
@@ -65,7 +65,7 @@ internal sealed class SchemaParser(SchemaStore store)
         try
         {
             return _languages.TryGetValue(SchemaTypes.OrDefault(schemaType), out var language) ? language.OpenTags(text)
-                : throw RegistryProblems.InvalidSchema($"schemas of the type {schemaType} cannot be read here");
+                : throw RegistryProblems.InvalidSchema($"schemas of type {schemaType} are not supported");
         }
         catch (SchemaParseException error)
         {
@@ -81,7 +81,7 @@ internal sealed class SchemaParser(SchemaStore store)
         ParseOptions options, string context)
     {
         if (!_languages.TryGetValue(type, out var language))
-            throw RegistryProblems.InvalidSchema($"schemas of the type {type} cannot be read here");
+            throw RegistryProblems.InvalidSchema($"schemas of type {type} are not supported");
         // Every producer sends its schema at every start. Avro's trees do not change once they are read; those of the
         // other languages, and what a reference means, may.
         var isKept = type == SchemaTypes.Avro && references.Count == 0;

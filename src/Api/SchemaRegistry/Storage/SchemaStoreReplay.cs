@@ -137,11 +137,11 @@ internal sealed class SchemaStoreReplay(
 internal static partial class SchemaReplayLog
 {
     [LoggerMessage(LogLevel.Warning,
-        "A record of the schemas topic with timestamp {TimestampMs} cannot be read and is passed over")]
+        "Skipped an unreadable record of the schemas topic with timestamp {TimestampMs}")]
     public static partial void RecordPassedOver(this ILogger logger, Exception error, long timestampMs);
 
-    [LoggerMessage(LogLevel.Error, "Version {Version} of the subject {Subject} is passed over: its id {Id} belongs to another schema, "
-        + "version {FirstVersion} of {FirstSubject}. Register it again to give it an id of its own")]
+    [LoggerMessage(LogLevel.Error, "Skipped version {Version} of the subject {Subject}: "
+        + "its id {Id} belongs to another schema, version {FirstVersion} of {FirstSubject}. Register it again to give it a new id")]
     public static partial void IdGivenTwice(
         this ILogger logger, string subject, int version, int id, string firstSubject, int firstVersion);
 }

@@ -20,7 +20,7 @@ internal sealed record CompatibilityReason(
 {
     public static CompatibilityReason From(CompatibilityProblem problem) => new(
         problem.Reason?.ErrorType ?? "SCHEMA_TYPE_CHANGED", problem.Reason?.Pointer ?? "", problem.Explanation,
-        problem.Reason?.Fix ?? "Keep the type of schema, or register under another subject.", problem.Version,
+        problem.Reason?.Fix ?? "Keep the schema type, or register under another subject.", problem.Version,
         problem.IsForward ? "FORWARD" : "BACKWARD");
 }
 

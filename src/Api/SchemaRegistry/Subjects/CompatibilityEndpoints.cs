@@ -13,11 +13,11 @@ internal static class CompatibilityEndpoints
     {
         var checks = registry.MapGroup("/compatibility/subjects/{subject}/versions").WithTags("Compatibility (v1)");
         checks.MapPost("/{version}", CheckVersionAsync).WithName("testCompatibilityBySubjectName")
-            .Takes<RegisterSchemaRequest>().WithSummary("Whether a schema is compatible with one version");
+            .Takes<RegisterSchemaRequest>().WithSummary("Test a schema's compatibility with one version");
         checks.MapPost("", CheckSubjectAsync).WithName("testCompatibilityForSubject")
-            .Takes<RegisterSchemaRequest>().WithSummary("Whether a schema is compatible as the subject's level asks");
+            .Takes<RegisterSchemaRequest>().WithSummary("Test a schema against the subject's compatibility level");
         registry.MapGet("/subjects/{subject}/diff/{from}/{to}", Diff).WithName("diffSchemaVersions")
-            .WithTags("Compatibility (v1)").WithSummary("What two versions of a subject cannot read of each other");
+            .WithTags("Compatibility (v1)").WithSummary("List the incompatibilities between two versions of a subject");
         return registry;
     }
 

@@ -10,20 +10,20 @@ internal static class SchemaEndpoints
     public static RouteGroupBuilder MapSchemas(this RouteGroupBuilder registry)
     {
         var schemas = registry.MapGroup("/schemas").WithTags("Schemas (v1)");
-        schemas.MapGet("", ListSchemas).WithName("getSchemas").WithSummary("All versions of all subjects");
-        schemas.MapGet("/types", ListTypes).WithName("getSchemaTypes").WithSummary("Types that can be registered");
-        schemas.MapGet("/ids/{id:int}", GetSchema).WithName("getSchema").WithSummary("The schema with an id")
+        schemas.MapGet("", ListSchemas).WithName("getSchemas").WithSummary("List the schemas of all subjects");
+        schemas.MapGet("/types", ListTypes).WithName("getSchemaTypes").WithSummary("List the supported schema types");
+        schemas.MapGet("/ids/{id:int}", GetSchema).WithName("getSchema").WithSummary("Get a schema by id")
             .Produces(StatusCodes.Status304NotModified);
         schemas.MapGet("/ids/{id:int}/schema", GetSchemaText).WithName("getSchemaTextById")
-            .WithSummary("The bare schema with an id");
+            .WithSummary("Get only the schema text by id");
         schemas.MapGet("/ids/{id:int}/subjects", GetSubjectsAsync).WithName("getSubjects")
-            .WithSummary("Subjects that hold the schema with an id");
+            .WithSummary("List the subjects that use a schema id");
         schemas.MapGet("/ids/{id:int}/versions", GetVersionsAsync).WithName("getVersions")
-            .WithSummary("Versions that hold the schema with an id");
+            .WithSummary("List the subject versions that use a schema id");
         schemas.MapGet("/guids/{guid:guid}", GetByGuid).WithName("getSchemaByGuid").Produces(StatusCodes.Status304NotModified)
-            .WithSummary("The schema with a GUID, which is the same in every registry");
+            .WithSummary("Get a schema by GUID, which is the same in every registry");
         schemas.MapGet("/guids/{guid:guid}/ids", GetIdsByGuid).WithName("getIdsByGuid")
-            .WithSummary("The id of a GUID in each context");
+            .WithSummary("List the schema ids of a GUID in each context");
         schemas.MapGet("/guids/{guid}", NoGuid).ExcludeFromDescription();
         schemas.MapGet("/guids/{guid}/ids", NoGuid).ExcludeFromDescription();
         return registry;

@@ -84,7 +84,7 @@ internal sealed class SchemaListQuery
     {
         if (Lifecycles?.FirstOrDefault(one => !Is(one, Unbound) && !Is(one, Association.Strong) && !Is(one, Association.Weak))
             is { } unknown)
-            throw AssociationProblems.Invalid($"lifecycle '{unknown}': STRONG, WEAK and NONE are known.");
+            throw AssociationProblems.Invalid($"lifecycle '{unknown}': use STRONG, WEAK or NONE.");
         var filter = new AssociationFilter(
             string.IsNullOrEmpty(ResourceType) ? null : ResourceType, AssociationTypes ?? [], Lifecycle: null);
         return associations.Where(filter.Shows).ToLookup(one => one.Subject, StringComparer.Ordinal);

@@ -11,19 +11,19 @@ internal static class SubjectEndpoints
     public static RouteGroupBuilder MapSubjects(this RouteGroupBuilder registry)
     {
         var subjects = registry.MapGroup("/subjects").WithTags("Subjects (v1)");
-        subjects.MapGet("", ListSubjects).WithName("list").WithSummary("Names of all subjects");
+        subjects.MapGet("", ListSubjects).WithName("list").WithSummary("List subjects");
         subjects.MapPost("/{subject}", LookUpAsync).WithName("lookUpSchemaUnderSubject").Takes<RegisterSchemaRequest>()
-            .WithSummary("Find the version of a subject that holds this schema");
+            .WithSummary("Look up a schema under a subject");
         subjects.MapGet("/{subject}/metadata", GetWithMetadata).WithName("getLatestWithMetadata")
-            .WithSummary("The latest version whose metadata have these properties");
+            .WithSummary("Get the latest version whose metadata has these properties");
         subjects.MapGet("/{subject}/versions", ListVersions).WithName("listVersions")
-            .WithSummary("Versions of a subject");
+            .WithSummary("List the versions of a subject");
         subjects.MapGet("/{subject}/versions/{version}", GetVersion).WithName("getSchemaByVersion").Produces(StatusCodes.Status304NotModified)
-            .WithSummary("One version of a subject; \"latest\" is the newest");
+            .WithSummary("Get a version of a subject, or \"latest\"");
         subjects.MapGet("/{subject}/versions/{version}/schema", GetVersionText).WithName("getSchemaOnly")
-            .WithSummary("The bare schema of a version");
+            .WithSummary("Get only the schema text of a version");
         subjects.MapGet("/{subject}/versions/{version}/referencedby", GetReferencedBy).WithName("getReferencedBy")
-            .WithSummary("Ids of the schemas that refer to a version");
+            .WithSummary("List the ids of the schemas that reference a version");
         subjects.MapSubjectWrites();
         return registry;
     }

@@ -14,15 +14,15 @@ internal static class SubjectWriteEndpoints
     {
         subjects.MapPost("/{subject}/versions", RegisterAsync).WithName("register").Takes<RegisterSchemaRequest>()
             .RunsAtLeader(answersKnown: true).WithError(MediaTypes.Registry, RegistryProblems.NotLatest("orders-value", latest: 4, expected: 3))
-            .WithSummary("Add a schema to a subject, or find the id that it already has")
-            .WithDescription("dry_run=true answers as if and changes nothing. If-Match: \"3\" registers only while "
-                + "version 3 is the latest, \"0\" only while there is none; otherwise 412.");
+            .WithSummary("Register a schema under a subject, or return its existing id")
+            .WithDescription("dry_run=true validates the request without registering. With If-Match: \"3\", "
+                + "the schema is registered only if version 3 is the latest, and with \"0\" only if there is no version. Otherwise the response is 412.");
         subjects.MapPost("/{subject}/versions/{version}/tags", ModifyTagsAsync).WithName("modifyTags")
-            .RunsAtLeader().Takes<ModifyTagsRequest>().WithSummary("Change tags, metadata and rules, as a new version");
+            .RunsAtLeader().Takes<ModifyTagsRequest>().WithSummary("Register a new version with changed tags, metadata and rules");
         subjects.MapDelete("/{subject}", DeleteSubjectAsync).WithName("deleteSubject").RunsAtLeader()
-            .WithSummary("Delete a subject: softly first, then with permanent=true for good");
+            .WithSummary("Soft-delete a subject, or permanently delete a soft-deleted one with permanent=true");
         subjects.MapDelete("/{subject}/versions/{version}", DeleteVersionAsync).WithName("deleteSchemaVersion").RunsAtLeader()
-            .WithSummary("Delete a version: softly first, then with permanent=true for good");
+            .WithSummary("Soft-delete a version, or permanently delete a soft-deleted one with permanent=true");
     }
 
     private static async Task<RegistryAnswer<RegisterSchemaResponse>> RegisterAsync(

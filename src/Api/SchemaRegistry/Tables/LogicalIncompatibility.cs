@@ -24,17 +24,17 @@ internal sealed record LogicalIncompatibility(
 
     public string Fix => Rule switch
     {
-        LogicalRule.EMPTY_STRUCT => "Give it a field.",
-        LogicalRule.FIELD_NAME_CASE_COLLISION => "Give one of the two another name.",
-        LogicalRule.CYCLIC_TYPE => "Refer to the other record by a key, or write out as many levels as are needed.",
+        LogicalRule.EMPTY_STRUCT => "Add a field.",
+        LogicalRule.FIELD_NAME_CASE_COLLISION => "Rename one of the two fields.",
+        LogicalRule.CYCLIC_TYPE => "Refer to the other record by a key, or expand it to a fixed depth.",
         LogicalRule.PRECISION_OUT_OF_RANGE or LogicalRule.SCALE_OUT_OF_RANGE or LogicalRule.LENGTH_OUT_OF_RANGE =>
             "Declare a size within the range.",
-        LogicalRule.UNREPRESENTABLE_TYPE => "Use a type that tables have.",
-        LogicalRule.REQUIRED_FIELD_ADDED => "Let the field be null, with null as its default.",
-        LogicalRule.FIELD_DELETED => "Let both schemas have the field.",
+        LogicalRule.UNREPRESENTABLE_TYPE => "Use a type that tables support.",
+        LogicalRule.REQUIRED_FIELD_ADDED => "Make the field nullable, with null as its default.",
+        LogicalRule.FIELD_DELETED => "Keep the field in both schemas.",
         LogicalRule.FIELD_REORDERED => "Keep the order of the fields.",
-        LogicalRule.FIELD_RENAMED => $"Keep the field '{Written}' as it was and add another one that may be null.",
-        LogicalRule.NULLABLE_TO_NON_NULLABLE => "Let it be null in both schemas.",
+        LogicalRule.FIELD_RENAMED => $"Keep the field '{Written}' unchanged, and add a new nullable field.",
+        LogicalRule.NULLABLE_TO_NON_NULLABLE => "Make it nullable in both schemas.",
         LogicalRule.NON_NULLABLE_DEFAULT_REMOVED => "Keep the default.",
         LogicalRule.ENUM_DELETED => "Keep all symbols.",
         LogicalRule.UNSUPPORTED_TYPE_CHANGE => "Keep the type, or widen it without loss: a larger integer, DOUBLE for FLOAT, "
@@ -56,11 +56,11 @@ internal sealed record LogicalIncompatibility(
     private string? ExplainAlone() => Rule switch
     {
         LogicalRule.EMPTY_STRUCT => $"{Column} has no fields, and a table needs one",
-        LogicalRule.FIELD_NAME_CASE_COLLISION => $"The fields '{Written}' and '{Read}' of {Column} differ in nothing but case",
-        LogicalRule.CYCLIC_TYPE => $"{Column} holds itself, which a column cannot",
-        LogicalRule.PRECISION_OUT_OF_RANGE => $"{Column} is {Written}, and a DECIMAL has 1 to {LogicalValidity.MaxDigits} digits",
-        LogicalRule.SCALE_OUT_OF_RANGE => $"{Column} is {Written}, and the scale is between 0 and the precision",
-        LogicalRule.LENGTH_OUT_OF_RANGE => $"{Column} is {Written}, which holds nothing",
+        LogicalRule.FIELD_NAME_CASE_COLLISION => $"The fields '{Written}' and '{Read}' of {Column} differ only in case",
+        LogicalRule.CYCLIC_TYPE => $"{Column} is recursive, which tables do not support",
+        LogicalRule.PRECISION_OUT_OF_RANGE => $"{Column} is {Written}, but a DECIMAL must have 1 to {LogicalValidity.MaxDigits} digits",
+        LogicalRule.SCALE_OUT_OF_RANGE => $"{Column} is {Written}, but the scale must be between 0 and the precision",
+        LogicalRule.LENGTH_OUT_OF_RANGE => $"{Column} is {Written}, which cannot hold a value",
         LogicalRule.UNREPRESENTABLE_TYPE => $"{Column} cannot be in a table: {Written}",
         _ => null,
     };
@@ -71,7 +71,7 @@ internal sealed record LogicalIncompatibility(
             $"The {reader} schema requires {Column}, for which rows of the {writer} schema have no value",
         LogicalRule.FIELD_DELETED => $"The {reader} schema lacks {Column} of the {writer} schema",
         LogicalRule.FIELD_REORDERED =>
-            $"{Column} stands after '{Written}' in the {reader} schema and before it in the {writer} schema",
+            $"{Column} comes after '{Written}' in the {reader} schema and before it in the {writer} schema",
         LogicalRule.FIELD_RENAMED => $"{Column} of the {reader} schema is called '{Written}' in the {writer} schema",
         LogicalRule.NULLABLE_TO_NON_NULLABLE => $"{Column} may be null in the {writer} schema, but not in the {reader} schema",
         LogicalRule.NON_NULLABLE_DEFAULT_REMOVED =>

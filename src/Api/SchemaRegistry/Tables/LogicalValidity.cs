@@ -77,7 +77,7 @@ internal sealed class LogicalValidity
                 break;
             case LogicalKind.TIMESTAMP or LogicalKind.TIMESTAMP_LTZ when type.Precision > MaxIcebergSecondDigits:
             case LogicalKind.VARIANT:
-                Add(LogicalRule.UNREPRESENTABLE_TYPE, path, Iceberg, $"Iceberg's tables have {type} since format 3");
+                Add(LogicalRule.UNREPRESENTABLE_TYPE, path, Iceberg, $"Iceberg tables support {type} only from format version 3");
                 break;
             case LogicalKind.CHAR or LogicalKind.BINARY when type.Length < 1:
             case LogicalKind.VARCHAR or LogicalKind.VARBINARY when type.Length < 0:

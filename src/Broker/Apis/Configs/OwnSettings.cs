@@ -22,6 +22,6 @@ internal sealed class OwnSettings(NodeConfig node)
             return CordonedDirectories.Problem(BrokerConfigs.CordonedLogDirs.Parse(value), node.LogDirs) is { } problem ? $"{name} {problem}" : null;
         var key = ListenerSettings.KeyOf(name);
         return (key == BrokerConfigs.SslKeystoreLocation || key == BrokerConfigs.SslTruststoreLocation) && !File.Exists(value)
-            ? $"{name} names {value}, which broker {_name} does not have or may not read" : null;
+            ? $"{name} refers to {value}, which does not exist on broker {_name} or is not readable" : null;
     }
 }

@@ -21,8 +21,8 @@ internal sealed class ProduceHandler(
     private const short FirstVersionWithZstd = 7;
     private const short FirstVersionWithHints = 10;
     private const string AdminClientId = "__admin_client";
-    private const string Doubt = "This broker has not heard from the controller lately: another one may lead the partition by now.";
-    private const string Early = "This broker leads the partition for a short time, and what comes before these records may still be on its way.";
+    private const string Doubt = "This broker has had no recent contact with the controller, so another broker may be the leader by now.";
+    private const string Early = "This broker has only just become the leader, and earlier batches of this producer may still be in flight.";
     private readonly LeaderHints _hints = new(replicas, metadata);
 
     public ValueTask<ProduceResponse?> HandleAsync(ProduceRequest request, RequestContext context)
@@ -190,15 +190,15 @@ internal sealed class ProduceHandler(
         Partition partition, ProduceRequest request, RecordsData records, RequestContext context)
     {
         if (InternalTopics.IsInternal(partition.Id.Topic) && context.ClientId != AdminClientId)
-            return (ErrorCode.InvalidTopicException, $"{partition.Id.Topic} is an internal topic, which only brokers write");
+            return (ErrorCode.InvalidTopicException, $"{partition.Id.Topic} is an internal topic; clients cannot produce to it");
         if (records.SizeInBytes < RecordBatchHeader.Size)
-            return (ErrorCode.CorruptMessage, $"{records.SizeInBytes} bytes of records are shorter than a batch's header");
+            return (ErrorCode.CorruptMessage, $"{records.SizeInBytes} bytes of records are shorter than a batch header");
         var batch = RecordBatchHeader.Read(records.Memory.Span);
         // Whoever may write to a topic must not add to the transactions of others: the right to do so is asked for by the id.
         if (batch.IsTransactional && request.TransactionalId is null)
-            return (ErrorCode.TransactionalIdAuthorizationFailed, "records of a transaction need its transactional id");
+            return (ErrorCode.TransactionalIdAuthorizationFailed, "transactional records require a transactional id");
         if (batch.Compression == CompressionType.Zstd && context.ApiVersion < FirstVersionWithZstd)
-            return (ErrorCode.UnsupportedCompressionType, $"zstd needs Produce version {FirstVersionWithZstd} or newer (KIP-110)");
+            return (ErrorCode.UnsupportedCompressionType, $"zstd requires Produce version {FirstVersionWithZstd} or later (KIP-110)");
         return null;
     }
 

@@ -40,10 +40,10 @@ internal sealed class FindCoordinatorHandler(
     private FindCoordinatorResponse.Coordinator Find(string key, sbyte keyType, string listenerName)
     {
         if (TopicOf(keyType) is not { } topic)
-            return Failed(key, ErrorCode.InvalidRequest, $"this broker has no coordinators of key type {keyType}");
+            return Failed(key, ErrorCode.InvalidRequest, $"this broker has no coordinator for key type {keyType}");
 
         if (keyType == ShareKey && key.Split(':') is not [{ Length: > 0 }, _, ..])
-            return Failed(key, ErrorCode.InvalidRequest, $"'{key}' is no share partition: group:topicId:partition expected");
+            return Failed(key, ErrorCode.InvalidRequest, $"'{key}' is not a share partition key; expected group:topicId:partition");
 
         // An empty key has a coordinator, too: there are consumers that store offsets without a name.
         var current = image();
@@ -57,7 +57,7 @@ internal sealed class FindCoordinatorHandler(
         if (current.Topics.Find(partition) is not { HasLeader: true } registration
             || current.Cluster.Broker(registration.Leader) is not { Fenced: false } leader
             || leader.EndPointOf(listenerName) is not { } endPoint)
-            return Failed(key, ErrorCode.CoordinatorNotAvailable, $"{partition} has no leader that can be reached");
+            return Failed(key, ErrorCode.CoordinatorNotAvailable, $"{partition} has no reachable leader");
         return new FindCoordinatorResponse.Coordinator
         {
             Key = key,

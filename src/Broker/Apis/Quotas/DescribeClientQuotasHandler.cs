@@ -42,11 +42,11 @@ internal sealed class DescribeClientQuotasHandler(MetadataCache metadata)
     private static string? Problem(DescribeClientQuotasRequest request)
     {
         if (request.Components.DistinctBy(component => component.EntityType).Count() < request.Components.Count)
-            return "a kind of entity is named twice";
+            return "an entity type appears twice";
         foreach (var component in request.Components)
         {
             if (component.EntityType is not (QuotaEntity.UserType or QuotaEntity.ClientIdType or QuotaEntity.IpType))
-                return $"'{component.EntityType}' is no kind of entity; there are user, client-id and ip";
+                return $"'{component.EntityType}' is not an entity type; use user, client-id or ip";
             if (component.MatchType is < Exact or > Any || component.MatchType == Exact != component.Match is not null)
                 return $"the filter of {component.EntityType} has match type {component.MatchType} and "
                     + (component.Match is null ? "no name" : "a name");

@@ -8,5 +8,5 @@ internal sealed class SaslAuthenticateHandler : IApiHandler<SaslAuthenticateRequ
 {
     public async ValueTask<SaslAuthenticateResponse?> HandleAsync(SaslAuthenticateRequest request, RequestContext context) =>
         context.Connection.Login is SaslLogin login ? await login.AuthenticateAsync(request.AuthBytes)
-            : new SaslAuthenticateResponse { ErrorCode = ErrorCode.IllegalSaslState, ErrorMessage = "this listener has no SASL" };
+            : new SaslAuthenticateResponse { ErrorCode = ErrorCode.IllegalSaslState, ErrorMessage = "SASL is not enabled on this listener" };
 }

@@ -15,7 +15,7 @@ internal sealed class ShareAcknowledgeHandler(SharePartitions shares, ShareAckno
         if (request is not { GroupId.Length: > 0, MemberId.Length: > 0 })
             return request.ToError(ErrorCode.InvalidRequest, "GroupId and MemberId must be set.");
         if (request.ShareSessionEpoch == ShareSessions.Opens)
-            return request.ToError(ErrorCode.InvalidShareSessionEpoch, "Only ShareFetch opens a session.");
+            return request.ToError(ErrorCode.InvalidShareSessionEpoch, "Only a ShareFetch request can open a share session.");
         var error = shares.Sessions.Begin(request.GroupId, request.MemberId, request.ShareSessionEpoch, context.Aborted, out var session);
         if (error != ErrorCode.None)
             return request.ToError(error, error.Describe());

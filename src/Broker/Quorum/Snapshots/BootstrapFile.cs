@@ -32,7 +32,7 @@ internal static class BootstrapFile
         }
         catch (Exception error) when (error is CorruptRecordException or ProtocolException or FormatException)
         {
-            throw new LogDirectoryException($"the cluster cannot begin with {path}: {error.Message}");
+            throw new LogDirectoryException($"cannot bootstrap the cluster from {path}: {error.Message}");
         }
     }
 

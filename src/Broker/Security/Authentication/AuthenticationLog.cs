@@ -14,24 +14,25 @@ internal static partial class AuthenticationLog
             logger.CertificateKept(listener, change.OldExpiry, change.Error);
     }
 
-    [LoggerMessage(LogLevel.Warning, "No keys from {Provider}, which signs the tokens of OAUTHBEARER; {Known} are known from before: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "Cannot load the OAUTHBEARER signing keys from {Provider}; {Known} cached keys remain in use: {Reason}")]
     public static partial void KeysNotRead(this ILogger logger, Uri provider, int known, string reason);
 
-    [LoggerMessage(LogLevel.Information, "{Client} is refused with its token: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "Rejected the token of {Client}: {Reason}")]
     public static partial void TokenRefused(this ILogger logger, string client, string reason);
 
-    [LoggerMessage(LogLevel.Information, "{Client} is refused with its Kerberos ticket: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "Rejected the Kerberos ticket of {Client}: {Reason}")]
     public static partial void TicketRefused(this ILogger logger, string client, string reason);
 
-    [LoggerMessage(LogLevel.Error, "{Listener} goes on with its old certificates: those that its settings name now cannot be used: {Reason}")]
+    [LoggerMessage(LogLevel.Error, "{Listener} keeps its old certificates, because the newly configured ones cannot be used: {Reason}")]
     public static partial void StoresKept(this ILogger logger, string listener, string reason);
 
     [LoggerMessage(LogLevel.Error, "The certificate for {Listener} expired at {Expiry}, so clients will reject it. Replace it in the keystore")]
     public static partial void CertificateExpired(this ILogger logger, string listener, DateTimeOffset? expiry);
 
-    [LoggerMessage(LogLevel.Information, "{Listener} has new certificates: the old one was good until {OldExpiry}, the new one is until {NewExpiry}")]
+    [LoggerMessage(LogLevel.Information, "{Listener} has new certificates: "
+        + "the old one was valid until {OldExpiry}, and the new one is valid until {NewExpiry}")]
     private static partial void CertificateReplaced(this ILogger logger, string listener, DateTimeOffset? oldExpiry, DateTimeOffset? newExpiry);
 
-    [LoggerMessage(LogLevel.Error, "{Listener} goes on with its old certificate, good until {OldExpiry}, as the new one cannot be used: {Reason}")]
+    [LoggerMessage(LogLevel.Error, "{Listener} keeps its old certificate, valid until {OldExpiry}, because the new one cannot be used: {Reason}")]
     private static partial void CertificateKept(this ILogger logger, string listener, DateTimeOffset? oldExpiry, string reason);
 }

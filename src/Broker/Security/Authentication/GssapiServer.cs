@@ -12,7 +12,7 @@ namespace Platform.Broker.Security.Authentication;
 /// <param name="onRefused">Hears why a ticket will not do, which the client does not.</param>
 internal sealed class GssapiServer(KerberosNames names, Action<string> onRefused) : ISaslServer
 {
-    private const string Refusal = "the Kerberos ticket cannot be used here; the log of the broker says why";
+    private const string Refusal = "the Kerberos ticket was rejected; see the broker's log for the reason";
 
     // Whoever connects may send a token. Files are read and locked for it, so that it gets a thread, but not as many as there are clients.
     private static readonly SemaphoreSlim Turns = new(Environment.ProcessorCount);
@@ -58,7 +58,7 @@ internal sealed class GssapiServer(KerberosNames names, Action<string> onRefused
             Stage.Ticket => Accept(token),
             Stage.Acknowledgement => Offer(),
             Stage.Layer => Finish(token),
-            _ => SaslStep.Failed("GSSAPI has ended"),
+            _ => SaslStep.Failed("the GSSAPI exchange is already complete"),
         };
         if (step.State == SaslState.Continue)
             return step;
@@ -92,19 +92,19 @@ internal sealed class GssapiServer(KerberosNames names, Action<string> onRefused
     {
         var choice = new ArrayBufferWriter<byte>();
         if (_context.Unwrap(token, choice, out _) != NegotiateAuthenticationStatusCode.Completed)
-            return Refused("its last token was changed on its way");
+            return Refused("the final token failed its integrity check");
         if (GssapiLayer.Problem(choice.WrittenSpan) is { } problem)
             return SaslStep.Failed(problem);
         var principal = _context.RemoteIdentity.Name!;
         return names.Map(principal) is { } user ? SaslStep.Done(user, []) with { EndsInSilence = true }
-            : Refused($"no rule of {BrokerConfigs.SaslKerberosPrincipalToLocalRules.Name} makes a user of {principal}; "
-                + "DEFAULT takes those of this machine's realm alone");
+            : Refused($"no rule of {BrokerConfigs.SaslKerberosPrincipalToLocalRules.Name} maps {principal} to a user; "
+                + "DEFAULT applies only to the default realm");
     }
 
     private static string WithHint(string reason) =>
-        reason.Contains("Clock skew", StringComparison.Ordinal) ? $"{reason}: set the clocks of the client and this node (NTP)"
+        reason.Contains("Clock skew", StringComparison.Ordinal) ? $"{reason}: synchronize the clocks of the client and this node (NTP)"
         : reason.Contains("not found in keytab", StringComparison.Ordinal)
-            ? $"{reason}: the client asked for another service or realm (its sasl.kerberos.service.name), or the keytab is old" : reason;
+            ? $"{reason}: the client requested another service or realm (check its sasl.kerberos.service.name), or the keytab is outdated" : reason;
 
     private SaslStep Refused(string reason)
     {

@@ -38,10 +38,10 @@ internal sealed class KerberosService
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new FormatException($"the keytab cannot be read, which the user of this process must be able to: {e.Message}", e);
+            throw new FormatException($"the keytab cannot be read; check that the user of this process has access to it: {e.Message}", e);
         }
         if (Interlocked.CompareExchange(ref _keytabOfProcess, keytab, null) is { } other && other != keytab)
-            throw new FormatException($"a node has one keytab, and {other} is in use: put the keys of {keytab} into it (ktutil)");
+            throw new FormatException($"a node can use only one keytab, and {other} is already in use: merge the keys of {keytab} into it (ktutil)");
         KerberosLibrary.UseKeytab(keytab);
     }
 }

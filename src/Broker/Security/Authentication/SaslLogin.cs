@@ -29,11 +29,11 @@ internal sealed class SaslLogin(LoginMechanisms mechanisms, ConnectionContext co
         if (api is ApiKey.SaslHandshake or ApiKey.SaslAuthenticate)
             return;
         if (!IsDone && (api != ApiKey.ApiVersions || _server is not null))
-            throw new ProtocolException($"it asked for {api} before it had logged in; clients need security.protocol=SASL_SSL or SASL_PLAINTEXT here");
+            throw new ProtocolException($"it sent {api} before authenticating; this listener requires security.protocol=SASL_SSL or SASL_PLAINTEXT");
         if (NowMs > _endsAtMs)
         {
             counts.AddExpired();
-            throw new ProtocolException("its session has ended and it did not log in again");
+            throw new ProtocolException("its session expired without reauthentication");
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class SaslLogin(LoginMechanisms mechanisms, ConnectionContext co
             : (_server = mechanisms.Begin(mechanism, new LoginTrait(connection.ClientHost, IsBare: version == 0))) is null ? ErrorCode.UnsupportedSaslMechanism
             : ErrorCode.None;
         if (error != ErrorCode.None)
-            await RefuseAsync($"it asked for the mechanism {mechanism}, which cannot be used {(IsDone || _server is not null ? "now" : "here")}");
+            await RefuseAsync($"it requested the mechanism {mechanism}, which cannot be used {(IsDone || _server is not null ? "now" : "here")}");
         (_mechanism, _takesBareTokens) = (mechanism, version == 0);
         return new SaslHandshakeResponse { ErrorCode = error, Mechanisms = [.. mechanisms.Names] };
     }
@@ -55,8 +55,8 @@ internal sealed class SaslLogin(LoginMechanisms mechanisms, ConnectionContext co
     {
         if (_server is null)
         {
-            await RefuseAsync("it sent a token before it chose a mechanism");
-            return new() { ErrorCode = ErrorCode.IllegalSaslState, ErrorMessage = "SaslHandshake comes first" };
+            await RefuseAsync("it sent a token before selecting a mechanism");
+            return new() { ErrorCode = ErrorCode.IllegalSaslState, ErrorMessage = "SaslHandshake must be sent first" };
         }
         var step = await TakeAsync(token);
         if (step.State == SaslState.Failed)
@@ -92,7 +92,7 @@ internal sealed class SaslLogin(LoginMechanisms mechanisms, ConnectionContext co
         _server = null;
         var principal = $"User:{step.Principal}";
         if (IsDone && principal != connection.Principal)
-            return new SaslStep(SaslState.Failed, [], Error: "a connection stays with the user who opened it");
+            return new SaslStep(SaslState.Failed, [], Error: "the principal cannot change during reauthentication");
         (connection.Principal, connection.IsByToken) = (principal, step.IsByToken);
         IsDone = true;
         counts.Add(succeeded: true);

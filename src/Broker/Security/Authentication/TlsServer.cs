@@ -38,7 +38,7 @@ internal sealed class TlsServer
         _mapping = PrincipalMapping.Parse(settings.Get(BrokerConfigs.SslPrincipalMappingRules));
         string? StoreConfig(string name) => settings.Resolve(name, ConfigProviders.Resolve);
         var ownKey = StoreSettings.OwnKey(StoreConfig) ?? throw new FormatException(
-            $"{settings.Listener} is encrypted and needs a certificate with its key: set {BrokerConfigs.SslKeystoreLocation.Name}");
+            $"{settings.Listener} uses TLS and needs a certificate with its private key: set {BrokerConfigs.SslKeystoreLocation.Name}");
         _certificates = new CertificateSource(ownKey, StoreSettings.Trusted(StoreConfig), time,
             change => logger.Tell(settings.Listener, change));
         if (SecondsLeft <= 0)
@@ -77,7 +77,7 @@ internal sealed class TlsServer
         if (verdict.Problem is not null)
             return new CertificateLogin(verdict.Problem, null, _time, counts);
         if (_mapping.Map(verdict.Name!) is not { } user)
-            return new CertificateLogin($"no rule of {BrokerConfigs.SslPrincipalMappingRules.Name} fits {verdict.Name}", null, _time, counts);
+            return new CertificateLogin($"no rule of {BrokerConfigs.SslPrincipalMappingRules.Name} matches {verdict.Name}", null, _time, counts);
         connection.Principal = $"User:{user}";
         return new CertificateLogin(null, verdict.ExpiresAt, _time, counts);
     }
@@ -103,7 +103,7 @@ internal sealed class TlsServer
     }
 
     private static string Explain(Exception error) => error.InnerException is null && error.Message.Contains("frame", StringComparison.Ordinal)
-        ? "the client does not speak TLS, but this listener does; set security.protocol=SSL or SASL_SSL"
+        ? "the client does not use TLS, but this listener requires it; set security.protocol=SSL or SASL_SSL"
         : $"the TLS handshake failed: {(error.InnerException ?? error).Message}";
 
     private sealed class CertificateVerdict
@@ -112,7 +112,7 @@ internal sealed class TlsServer
 
         public DateTimeOffset? ExpiresAt { get; private set; }
 
-        public string? Problem { get; private set; } = "it shows no certificate";
+        public string? Problem { get; private set; } = "it presented no certificate";
 
         public void Set(X509Certificate2? certificate, string? problem)
         {

@@ -46,7 +46,7 @@ internal sealed class ItemGuard<TRequest, TResponse, TItem>(
         foreach (var failure in failures)
         {
             if (response is null || failure is null)
-                throw new UnansweredRequestException($"{context.ApiKey} is refused in part and has no place for an error");
+                throw new UnansweredRequestException($"{context.ApiKey} is partly denied, and its response has no error field");
             merge(response, failure);
         }
         return response;

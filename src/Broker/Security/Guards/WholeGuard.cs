@@ -21,7 +21,7 @@ internal sealed class WholeGuard<TRequest, TResponse>(Authorizer authorizer, Fun
             return next.HandleAsync(request, context);
         var code = all[^1].Refusal;
         var response = next.Fail(request, code, code.Describe())
-            ?? throw new UnansweredRequestException($"{context.ApiKey} is refused and has no place for an error");
+            ?? throw new UnansweredRequestException($"{context.ApiKey} is denied, and its response has no error field");
         // Version 0 has errors only for partitions. Later versions also fail the call as a whole.
         if (response is ElectLeadersResponse election)
             election.ErrorCode = context.ApiVersion >= 1 ? code : ErrorCode.None;

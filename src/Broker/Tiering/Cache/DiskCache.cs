@@ -37,7 +37,7 @@ internal sealed class DiskCache(
         {
             if (Read(PathOf(name)) is { } content)
                 return content;
-            Told(null, $"{PathOf(name)} is damaged and is read from remote storage again");
+            Told(null, $"{PathOf(name)} is corrupt and will be read from remote storage again");
         }
         catch (Exception error) when (IsOfDisk(error))
         {

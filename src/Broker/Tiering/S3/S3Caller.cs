@@ -60,7 +60,7 @@ internal sealed class S3Caller(
         }
         catch (Exception error) when (limit.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
-            throw new TimeoutException($"no answer within {settings.RequestTimeout.TotalMilliseconds:0} ms", error);
+            throw new TimeoutException($"no response within {settings.RequestTimeout.TotalMilliseconds:0} ms", error);
         }
     }
 

@@ -55,7 +55,7 @@ internal static class S3Failures
             return told;
         var what = $"{asked} s3://{settings.Bucket}{(key is null ? "" : "/" + key)} at {settings.Address}";
         return IsMissing(error, NoSuchKey)
-            ? new RemoteResourceNotFoundException($"{what}: there is no such object", error)
+            ? new RemoteResourceNotFoundException($"{what}: the object does not exist", error)
             : new RemoteStorageException($"{what} failed: {Why(error, settings)}", error);
     }
 
@@ -67,8 +67,8 @@ internal static class S3Failures
         AmazonServiceException { StatusCode: not 0 } answer => Answer(answer, settings),
         TimeoutException => $"{error.Message} ({BrokerConfigs.S3RequestTimeoutMs.Name})",
         _ when settings.AccessKeyId is null && IsOfCredentials(error) =>
-            $"no credentials were found: {error.Message}; set {BrokerConfigs.S3AccessKeyId.Name} and "
-            + $"{BrokerConfigs.S3SecretAccessKey.Name}, or what Amazon's tools read",
+            $"no credentials were found: {error.Message}; "
+            + $"set {BrokerConfigs.S3AccessKeyId.Name} and {BrokerConfigs.S3SecretAccessKey.Name}, or configure the AWS default credential chain",
         _ when Innermost(error) is SocketException or HttpRequestException =>
             $"the service cannot be reached: {Innermost(error).Message}; "
             + $"check {BrokerConfigs.S3EndpointUrl.Name} and the network",
@@ -79,20 +79,20 @@ internal static class S3Failures
 
     private static string Answer(AmazonServiceException answer, S3Settings settings) => answer.ErrorCode switch
     {
-        NoSuchBucket => $"there is no bucket {settings.Bucket}; make it, or correct {BrokerConfigs.S3BucketName.Name}",
+        NoSuchBucket => $"bucket {settings.Bucket} does not exist; create it, or correct {BrokerConfigs.S3BucketName.Name}",
         "AccessDenied" or "AllAccessDisabled" or "AccountProblem" => $"access is denied ({answer.Message}); the credentials "
             + "need s3:PutObject, s3:GetObject, s3:DeleteObject, s3:AbortMultipartUpload and "
             + "s3:ListBucketMultipartUploads for it",
-        "InvalidAccessKeyId" => $"the access key is not known; check {BrokerConfigs.S3AccessKeyId.Name}",
+        "InvalidAccessKeyId" => $"the access key is unknown; check {BrokerConfigs.S3AccessKeyId.Name}",
         "SignatureDoesNotMatch" => $"the signature is wrong; check {BrokerConfigs.S3SecretAccessKey.Name} and "
             + BrokerConfigs.S3Region.Name,
-        "ExpiredToken" or "InvalidToken" => $"the temporary credentials have ended ({answer.Message})",
+        "ExpiredToken" or "InvalidToken" => $"the temporary credentials have expired ({answer.Message})",
         "RequestTimeTooSkewed" or "RequestExpired" =>
-            "this machine's clock differs from the service's by more than it allows; set it, best by NTP",
+            "this machine's clock differs too much from the service's; synchronize it with NTP",
         "PermanentRedirect" or "AuthorizationHeaderMalformed" or "IllegalLocationConstraintException" =>
             $"the bucket is in another region ({answer.Message}); set {BrokerConfigs.S3Region.Name}",
         "InvalidObjectState" => $"the object is archived and must be restored first ({BrokerConfigs.S3StorageClass.Name})",
-        InvalidRange => "the object ends before the bytes that it should hold: it was changed by someone else",
+        InvalidRange => "the object is shorter than expected: another process has modified it",
         _ => $"{(int)answer.StatusCode} {answer.ErrorCode}: {answer.Message}",
     };
 

@@ -50,7 +50,7 @@ internal sealed class S3RemoteStorageManager : IRemoteStorageManager
         catch (IOException error) when (error is not RemoteStorageException)
         {
             throw new RemoteStorageException(
-                $"reading {data.LogSegment} and its indexes to copy them failed: {error.Message}", error);
+                $"reading {data.LogSegment} and its indexes for the upload failed: {error.Message}", error);
         }
     }
 
@@ -141,8 +141,8 @@ internal sealed class S3RemoteStorageManager : IRemoteStorageManager
         var expected = string.Create(CultureInfo.InvariantCulture, $"bytes {position}-");
         var isWhole = response.HttpStatusCode == HttpStatusCode.OK && position == 0;
         if (!isWhole && response.ContentRange?.StartsWith(expected, StringComparison.Ordinal) != true)
-            throw new RemoteStorageException($"The service answered {(int)response.HttpStatusCode} with range "
-                + $"'{response.ContentRange}' where '{expected}…' was asked for: it does not serve ranges");
+            throw new RemoteStorageException($"The service returned {(int)response.HttpStatusCode} with range "
+                + $"'{response.ContentRange}' instead of '{expected}…': it does not support range requests");
     }
 
     private async Task<IReadOnlyList<string>> UploadsAsync(string key, CancellationToken cancellation)

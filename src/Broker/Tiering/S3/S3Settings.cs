@@ -79,15 +79,15 @@ internal sealed class S3Settings
     private static IEnumerable<ConfigProblem> Problems(BrokerConfig config, string? endpoint)
     {
         if (string.IsNullOrEmpty(config.Get(BrokerConfigs.S3BucketName)))
-            yield return new(BrokerConfigs.S3BucketName.Name, null, "must name the bucket that segments are copied to");
+            yield return new(BrokerConfigs.S3BucketName.Name, null, "must be set to the bucket for remote segments");
         if (endpoint is not null && !IsWebAddress(endpoint))
             yield return new(BrokerConfigs.S3EndpointUrl.Name, endpoint, "must be http://host:port or https://host:port");
         var hasSecret = config.Get(BrokerConfigs.S3SecretAccessKey) is not null;
         if (config.Get(BrokerConfigs.S3AccessKeyId) is null == hasSecret)
             yield return new((hasSecret ? BrokerConfigs.S3AccessKeyId : BrokerConfigs.S3SecretAccessKey).Name, null,
-                "is missing: id and secret of an access key belong together");
+                "is missing: the access key id and its secret must be set together");
         if (config.Get(BrokerConfigs.S3SessionToken) is not null && !hasSecret)
-            yield return new(BrokerConfigs.S3SessionToken.Name, null, "needs the access key that it belongs to");
+            yield return new(BrokerConfigs.S3SessionToken.Name, null, "requires an access key id and its secret");
         if (!config[BrokerConfigs.S3PayloadSigning] && endpoint?.StartsWith("http:", StringComparison.Ordinal) == true)
             yield return new(BrokerConfigs.S3PayloadSigning.Name, "false", $"needs https, but the endpoint is {endpoint}");
     }

@@ -68,7 +68,7 @@ internal sealed class S3Upload(
 
     private async Task<string> BeginAsync(string key, CancellationToken cancellation)
     {
-        var response = await caller.CallAsync("beginning to upload", key, (client, token) =>
+        var response = await caller.CallAsync("starting the upload of", key, (client, token) =>
             client.InitiateMultipartUploadAsync(new InitiateMultipartUploadRequest
             {
                 BucketName = settings.Bucket,

@@ -29,7 +29,7 @@ internal sealed class SegmentStream(IStorageFile file, long start, long length) 
         var count = file.Read(buffer[..wanted], start + _position);
         if (count < wanted)
             throw new RemoteStorageException(
-                $"A segment that is copied ends after {start + _position + count} bytes, but promised {start + length}");
+                $"The segment being uploaded ends after {start + _position + count} bytes instead of {start + length}");
         _position += count;
         return count;
     }

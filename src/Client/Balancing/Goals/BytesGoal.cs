@@ -43,7 +43,7 @@ internal sealed class BytesGoal : IBalanceGoal
 
     private static void Swap(PlacementDraft draft, int from, int to, (TopicPartition Large, TopicPartition? Small) swap)
     {
-        var why = $"broker {from} holds {Sizes.InWords(draft.BytesOf(from))}, broker {to} "
+        var why = $"broker {from} stores {Sizes.InWords(draft.BytesOf(from))}, broker {to} "
             + Sizes.InWords(draft.BytesOf(to));
         draft.Replace(swap.Large, from, to, why);
         if (swap.Small is { } small)

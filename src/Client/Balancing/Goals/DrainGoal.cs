@@ -16,12 +16,12 @@ internal sealed class DrainGoal : IBalanceGoal
                 stuck += TryMove(draft, broker, partition) ? 0 : 1;
             }
             if (stuck > 0)
-                draft.Problems.Add($"{stuck} partitions must stay on broker {broker.Id}, because every other broker that "
-                    + "takes replicas holds them already: add a broker, or give them fewer replicas with Kafka's kafka-reassign-partitions");
+                draft.Problems.Add($"{stuck} partitions must stay on broker {broker.Id}, because every other eligible broker already hosts them. "
+                    + "Add a broker, or lower their replication factor with kafka-reassign-partitions");
             // Such a move would wait for ever.
             if (atRest[false].Any())
-                draft.Problems.Add($"{atRest[false].Count()} partitions must stay on broker {broker.Id}, because no broker that "
-                    + "holds them is live: start one of those first");
+                draft.Problems.Add($"{atRest[false].Count()} partitions must stay on broker {broker.Id}, because none of their replicas is online. "
+                    + "Start one of their brokers first");
         }
     }
 
@@ -31,8 +31,7 @@ internal sealed class DrainGoal : IBalanceGoal
             return false;
         var rack = to.Rack is null ? "" : $" in rack {to.Rack}";
         draft.Replace(partition, from.Id, to.Id,
-            $"broker {from.Id} is drained; broker {to.Id}{rack} has the fewest replicas ({draft.HeldBy(to.Id).Count}) "
-            + "of those that may take it");
+            $"broker {from.Id} is being drained; broker {to.Id}{rack} has the fewest replicas ({draft.HeldBy(to.Id).Count}) among the eligible brokers");
         return true;
     }
 

@@ -13,7 +13,7 @@ internal sealed class RackGoal : IBalanceGoal
             // Each turn puts one replica into a rack that had none, so that there are no more turns than replicas.
             while (Crowded(draft, partition) is { } from && Free(draft, partition) is { } to && draft.HasRoom(partition))
                 draft.Replace(partition, from.Id, to.Id,
-                    $"rack {from.Rack} holds more than one of its replicas, rack {to.Rack} none");
+                    $"rack {from.Rack} has more than one of its replicas, and rack {to.Rack} has none");
         }
     }
 

@@ -56,5 +56,5 @@ public static class PartitionAssignors
     public static IPartitionAssignor ByName(string name) =>
         new[] { Range, RoundRobin, Sticky, CooperativeSticky }.FirstOrDefault(assignor => assignor.Name == name)
         ?? throw new ArgumentException(
-            $"'{name}' is no assignor: range, roundrobin, sticky and cooperative-sticky are");
+            $"'{name}' is not an assignor; use range, roundrobin, sticky or cooperative-sticky");
 }

@@ -25,7 +25,7 @@ internal sealed class GssapiClient(NegotiateAuthentication context, byte[] first
     /// says.</summary>
     /// <exception cref="KafkaException">The server wants one.</exception>
     public static byte[] Choice(ReadOnlySpan<byte> offer) => offer.Length >= 4 && (offer[0] & NoLayer) != 0 ? [NoLayer, 0, 0, 0]
-        : throw Refused("it wants to encrypt by Kerberos, which Kafka has no use for");
+        : throw Refused("it requires a Kerberos security layer, which Kafka does not use");
 
     private byte[] Continue(ReadOnlySpan<byte> challenge)
     {
@@ -40,11 +40,11 @@ internal sealed class GssapiClient(NegotiateAuthentication context, byte[] first
         using var ended = context;
         var (plain, wrapped) = (new ArrayBufferWriter<byte>(), new ArrayBufferWriter<byte>());
         if (context.Unwrap(offer, plain, out _) != NegotiateAuthenticationStatusCode.Completed)
-            throw Refused("its last token was changed on its way");
+            throw Refused("its final token failed the integrity check");
         context.Wrap(Choice(plain.WrittenSpan), wrapped, requestEncryption: false, out _);
         return wrapped.WrittenSpan.ToArray();
     }
 
     private static KafkaException Refused(string why) =>
-        new(ErrorCode.SaslAuthenticationFailed, $"the broker is not trusted with this login: {why}");
+        new(ErrorCode.SaslAuthenticationFailed, $"the broker failed mutual authentication: {why}");
 }

@@ -45,7 +45,7 @@ internal sealed class KerberosTickets
             throw new KafkaException(ErrorCode.SaslAuthenticationFailed, $"the keytab of {_principal} cannot be read: {e.Message}", e);
         }
         if (KerberosLibrary.FillCache(_cache!, _principal!, keytab) is { } problem)
-            throw KerberosCredential.Failed($"no ticket for {_principal} with the keytab {keytab} (klist -k shows whose keys it has)",
-                problem == NoKey ? "it has no key of that name" : problem);
+            throw KerberosCredential.Failed($"no ticket for {_principal} with the keytab {keytab} (klist -k lists its principals)",
+                problem == NoKey ? "it has no key for that principal" : problem);
     }
 }

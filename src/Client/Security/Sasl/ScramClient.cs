@@ -33,11 +33,11 @@ internal sealed class ScramClient(HashAlgorithmName hash, string user, string pa
     private byte[] Prove(string challenge)
     {
         if (challenge.Split(',') is not [['r', '=', .. var nonces], ['s', '=', .. var salt], ['i', '=', .. var iterations], ..])
-            throw Refused("its challenge means nothing");
+            throw Refused("its challenge is malformed");
         if (!nonces.StartsWith(nonce, StringComparison.Ordinal) || nonces.Length == nonce.Length)
-            throw Refused("its challenge belongs to another login");
+            throw Refused("the nonce of its challenge does not match");
         if (!int.TryParse(iterations, NumberStyles.None, CultureInfo.InvariantCulture, out var rounds) || rounds is < MinIterations or > MaxIterations)
-            throw Refused($"it asks for {iterations} iterations; {MinIterations} to {MaxIterations} are accepted");
+            throw Refused($"it requests {iterations} iterations, outside the range {MinIterations} to {MaxIterations}");
         var salted = Rfc2898DeriveBytes.Pbkdf2(password, Base64(salt), rounds, hash, hash == HashAlgorithmName.SHA512 ? 64 : 32);
         var last = $"c=biws,r={nonces}";
         var signed = Encoding.UTF8.GetBytes($"{_first},{challenge},{last}");
@@ -51,16 +51,16 @@ internal sealed class ScramClient(HashAlgorithmName hash, string user, string pa
         return [.. clientKey.Zip(signature, (one, other) => (byte)(one ^ other))];
     }
 
-    private byte[]? Verify(string last) => last.Split(',')[0] == _expected ? null : throw Refused("it does not know the password either");
+    private byte[]? Verify(string last) => last.Split(',')[0] == _expected ? null : throw Refused("its server signature is wrong");
 
     private static byte[] Base64(string text)
     {
         var bytes = new byte[text.Length];
-        return Convert.TryFromBase64String(text, bytes, out var length) ? bytes[..length] : throw Refused("its salt means nothing");
+        return Convert.TryFromBase64String(text, bytes, out var length) ? bytes[..length] : throw Refused("its salt is malformed");
     }
 
     private byte[] Sign(byte[] key, ReadOnlySpan<byte> text) => CryptographicOperations.HmacData(hash, key, text);
 
     private static KafkaException Refused(string why) =>
-        new(ErrorCode.SaslAuthenticationFailed, $"the broker is not trusted with this login: {why}");
+        new(ErrorCode.SaslAuthenticationFailed, $"the broker failed mutual authentication: {why}");
 }

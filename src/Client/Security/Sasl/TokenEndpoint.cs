@@ -23,7 +23,7 @@ internal sealed class TokenEndpoint(
         {
             using var answer = await http.SendAsync(Request(), cancellation);
             var text = await answer.Content.ReadAsStringAsync(cancellation);
-            return answer.IsSuccessStatusCode ? Keep(text) : throw Refused($"it answers {(int)answer.StatusCode}{ErrorIn(text)}");
+            return answer.IsSuccessStatusCode ? Keep(text) : throw Refused($"it returned {(int)answer.StatusCode}{ErrorIn(text)}");
         }
         catch (HttpRequestException e)
         {
@@ -48,7 +48,7 @@ internal sealed class TokenEndpoint(
     {
         var (token, life) = (Read(answer, "access_token"), Read(answer, "expires_in"));
         if (token is null)
-            throw Refused("its answer has no access_token");
+            throw Refused("its response has no access_token");
         var lifeMs = long.TryParse(life, out var seconds) ? seconds * 1000 : 0;
         _token = new(token, time.SteadyMs() + (long)(lifeMs * ShareOfLife));
         return token;

@@ -23,7 +23,7 @@ internal sealed class ListenerCheck(
         {
             if (used.TryGetValue(endPoint.Port, out var other) && SameFamily(other.Host, endPoint.Host))
                 parser.Problem(BrokerConfigs.Listeners, _listenersText,
-                    $"{other} and {endPoint} have the same port; give each listener a port of its own");
+                    $"{other} and {endPoint} use the same port; each listener needs its own port");
             used.TryAdd(endPoint.Port, endPoint);
         }
     }
@@ -38,7 +38,7 @@ internal sealed class ListenerCheck(
         if (names.Count == 0)
         {
             parser.Problem(BrokerConfigs.ControllerListenerNames, null,
-                "must be set to the listener that reaches the controller, such as CONTROLLER");
+                "must be set to the name of the controller listener, such as CONTROLLER");
             return;
         }
         var missing = names.FirstOrDefault(name => !listeners.All.Any(endPoint => endPoint.ListenerName == name));
@@ -47,14 +47,13 @@ internal sealed class ListenerCheck(
                 $"a controller must listen on {missing}; add {missing}://:9093 to {BrokerConfigs.Listeners.Name}");
         if (!node.IsController && listeners.Controller.FirstOrDefault() is { } extra)
             parser.Problem(BrokerConfigs.Listeners, _listenersText,
-                $"{extra} belongs to the controller, which is not among process.roles; remove it");
+                $"{extra} is a controller listener, but process.roles does not include controller; remove it");
         if (node.IsBroker && !listeners.Broker.Any())
             parser.Problem(BrokerConfigs.Listeners, _listenersText,
-                "a broker needs a listener that is not among controller.listener.names, such as PLAINTEXT://:9092");
+                "a broker needs a listener that is not in controller.listener.names, such as PLAINTEXT://:9092");
         if (!node.IsBroker && listeners.Broker.FirstOrDefault() is { } brokers)
             parser.Problem(BrokerConfigs.Listeners, _listenersText,
-                $"{brokers} is for a broker, which is not among process.roles; remove it or add it to "
-                + "controller.listener.names");
+                $"{brokers} is a broker listener, but process.roles does not include broker; remove it or add it to controller.listener.names");
     }
 
     private void CheckAdvertised()
@@ -63,14 +62,13 @@ internal sealed class ListenerCheck(
         foreach (var endPoint in stated.Where(own =>
             listeners.All.All(other => other.ListenerName != own.ListenerName)))
             parser.Problem(BrokerConfigs.AdvertisedListeners, text,
-                $"listener {endPoint.ListenerName} is not in {BrokerConfigs.Listeners.Name}={_listenersText}; only "
-                + "those can be advertised");
+                $"listener {endPoint.ListenerName} cannot be advertised, because it is not in {BrokerConfigs.Listeners.Name}={_listenersText}");
         // What the controller listens on is told by the list of voters, so that only clients' listeners matter here.
         foreach (var endPoint in listeners.Advertised.Where(endPoint =>
             endPoint.Host is "0.0.0.0" or "::" && !listeners.IsController(endPoint.ListenerName)))
             parser.Problem(BrokerConfigs.AdvertisedListeners, text,
-                $"{endPoint} cannot be reached by clients; advertise the name or address by which they find this "
-                + $"machine, such as {endPoint.ListenerName}://localhost:{endPoint.Port}");
+                $"{endPoint} cannot be reached by clients; "
+                + $"advertise a routable host name or address, such as {endPoint.ListenerName}://localhost:{endPoint.Port}");
     }
 
     private void CheckInterBroker()
@@ -81,7 +79,7 @@ internal sealed class ListenerCheck(
             parser.Problem(key, listeners.InterBrokerName,
                 $"set either this or {BrokerConfigs.SecurityInterBrokerProtocol.Name}");
         else if (listeners.IsController(listeners.InterBrokerName))
-            parser.Problem(key, listeners.InterBrokerName, "is a listener of the controller; brokers need another one");
+            parser.Problem(key, listeners.InterBrokerName, "is a controller listener; inter-broker traffic needs a different listener");
         else if (listeners.Broker.All(endPoint => endPoint.ListenerName != listeners.InterBrokerName))
             parser.Problem(key, listeners.InterBrokerName,
                 $"is not a listener of this broker; set it to one of {Names()}");

@@ -14,7 +14,7 @@ internal sealed class ListenerParser(List<ConfigProblem> problems)
                 Problem(BrokerConfigs.ListenerSecurityProtocolMap, text,
                     $"'{entry}' must be NAME:PROTOCOL with one of {SecurityProtocols.Allowed}");
             else if (!map.TryAdd(parts[0].Trim().ToUpperInvariant(), protocol))
-                Problem(BrokerConfigs.ListenerSecurityProtocolMap, text, $"listener {parts[0].Trim()} is there twice");
+                Problem(BrokerConfigs.ListenerSecurityProtocolMap, text, $"listener {parts[0].Trim()} appears twice");
         }
         return map;
     }
@@ -38,10 +38,10 @@ internal sealed class ListenerParser(List<ConfigProblem> problems)
         SortedDictionary<string, SecurityProtocol> protocols)
     {
         if (!protocols.TryGetValue(name, out var protocol))
-            Problem(key, text, $"listener {name} has no security protocol; add {name}:PLAINTEXT or another to "
+            Problem(key, text, $"listener {name} has no security protocol; add an entry such as {name}:PLAINTEXT to "
                 + BrokerConfigs.ListenerSecurityProtocolMap.Name);
         else if (endPoints.Exists(other => other.ListenerName == name))
-            Problem(key, text, $"listener {name} is there twice; every listener needs a name of its own");
+            Problem(key, text, $"listener {name} appears twice; listener names must be unique");
         else
             endPoints.Add(new EndPoint(name, address.Host, address.Port, protocol));
     }

@@ -25,13 +25,13 @@ internal sealed class LoginCheck(BrokerConfig config, NodeConfig node, NodeListe
         var mechanisms = settings.Get(key);
         var text = string.Join(',', mechanisms);
         if (mechanisms.Count == 0 || mechanisms.Except(Known).Any() || mechanisms.Any(one => LacksKeytab(settings, one)))
-            parser.Problem(key, text, $"must name how clients log in at {settings.Listener}: {string.Join(", ", Known)}{KeytabHint(settings)}");
+            parser.Problem(key, text, $"must list the SASL mechanisms of listener {settings.Listener}: {string.Join(", ", Known)}{KeytabHint(settings)}");
         else if (listeners.IsController(settings.Listener) && mechanisms.Intersect(Scram).Any())
-            parser.Problem(key, text, $"has SCRAM at {settings.Listener}, whose users are in metadata that controllers must first agree on; "
-                + $"set listener.name.{settings.Listener.ToLowerInvariant()}.{key.Name}=PLAIN, or use SSL with client certificates");
+            parser.Problem(key, text, $"enables SCRAM on controller listener {settings.Listener}, but SCRAM credentials are unavailable until the "
+                + $"quorum has formed; set listener.name.{settings.Listener.ToLowerInvariant()}.{key.Name}=PLAIN, or use SSL with client certificates");
         else if (mechanisms.Contains(Plain) && !HasJaas(settings, Plain))
-            parser.Problem(key, text, $"has PLAIN at {settings.Listener}, but nobody to let in: set "
-                + $"{settings.NameOf(Plain, BrokerConfigs.SaslJaasConfig.Name)} with the users");
+            parser.Problem(key, text, $"enables PLAIN on listener {settings.Listener}, but no users are defined: "
+                + $"list them in {settings.NameOf(Plain, BrokerConfigs.SaslJaasConfig.Name)}");
         else if (mechanisms.Contains(OAuth))
             CheckTokens(settings);
     }
@@ -40,14 +40,14 @@ internal sealed class LoginCheck(BrokerConfig config, NodeConfig node, NodeListe
     private void CheckTokens(ListenerSettings settings)
     {
         if (settings.Get(BrokerConfigs.OAuthJwksEndpointUrl, OAuth) is null)
-            parser.Problem(BrokerConfigs.OAuthJwksEndpointUrl, null, "must say where the keys are by which tokens are checked");
+            parser.Problem(BrokerConfigs.OAuthJwksEndpointUrl, null, "must be set to the URL of the keys that verify tokens");
         if (settings.Get(BrokerConfigs.OAuthExpectedIssuer, OAuth) is null && !settings.Get(BrokerConfigs.OAuthAllowUnverifiedIssuer, OAuth))
-            parser.Problem(BrokerConfigs.OAuthExpectedIssuer, null, Missing("who makes the tokens", BrokerConfigs.OAuthAllowUnverifiedIssuer));
+            parser.Problem(BrokerConfigs.OAuthExpectedIssuer, null, Missing("the issuer of the tokens", BrokerConfigs.OAuthAllowUnverifiedIssuer));
         if (settings.Get(BrokerConfigs.OAuthExpectedAudience, OAuth).Count == 0 && !settings.Get(BrokerConfigs.OAuthAllowUnverifiedAudience, OAuth))
-            parser.Problem(BrokerConfigs.OAuthExpectedAudience, null, Missing("for whom tokens are made", BrokerConfigs.OAuthAllowUnverifiedAudience));
+            parser.Problem(BrokerConfigs.OAuthExpectedAudience, null, Missing("the audience of the tokens", BrokerConfigs.OAuthAllowUnverifiedAudience));
     }
 
-    private static string Missing(string what, ConfigKey optOut) => $"must say {what}; {optOut.Name}=true takes any";
+    private static string Missing(string what, ConfigKey optOut) => $"must be set to {what}; {optOut.Name}=true disables this check";
 
     // GSSAPI is also what holds when nothing is set: then nobody thought of Kerberos.
     private static bool LacksKeytab(ListenerSettings settings, string mechanism) => mechanism == Kerberos && !HasJaas(settings, Kerberos);
@@ -64,7 +64,8 @@ internal sealed class LoginCheck(BrokerConfig config, NodeConfig node, NodeListe
         var settings = new ListenerSettings(config, listener);
         var mechanism = config[key];
         if (!Known.Contains(mechanism) || LacksKeytab(settings, mechanism))
-            parser.Problem(key, mechanism, $"must be how this node logs in at {listener}: {string.Join(", ", Known)}{KeytabHint(settings)}");
+            parser.Problem(key, mechanism, $"must be the SASL mechanism that this node uses on listener {listener}: "
+                + $"{string.Join(", ", Known)}{KeytabHint(settings)}");
         else if (isHere && !settings.Get(BrokerConfigs.SaslEnabledMechanisms).Contains(mechanism))
             parser.Problem(key, mechanism, $"must be included in {BrokerConfigs.SaslEnabledMechanisms.Name} of {listener}");
         else if (mechanism != OAuth && !HasJaas(settings, mechanism))

@@ -9,21 +9,21 @@ internal static class AclChecks
     public static ApiError? Check(AclBinding rule)
     {
         if (rule.ResourceType is <= AclResourceType.Any or > AclResourceType.User)
-            return Invalid($"resource type {(sbyte)rule.ResourceType} is no kind that a rule can be about");
+            return Invalid($"resource type {(sbyte)rule.ResourceType} is not valid in an ACL");
         if (rule.PatternType is not (AclPatternType.Literal or AclPatternType.Prefixed))
-            return Invalid($"pattern type {(sbyte)rule.PatternType} is for filters; a rule is LITERAL or PREFIXED");
+            return Invalid($"pattern type {(sbyte)rule.PatternType} is valid only in filters; an ACL must be LITERAL or PREFIXED");
         if (rule.Operation is <= AclOperation.Any or > AclOperation.TwoPhaseCommit)
-            return Invalid($"operation {(sbyte)rule.Operation} is none that a rule can name");
+            return Invalid($"operation {(sbyte)rule.Operation} is not valid in an ACL");
         if (rule.Permission is not (AclPermission.Allow or AclPermission.Deny))
-            return Invalid($"permission {(sbyte)rule.Permission} is for filters; a rule says ALLOW or DENY");
+            return Invalid($"permission {(sbyte)rule.Permission} is valid only in filters; an ACL must be ALLOW or DENY");
         if (rule.ResourceName.Length == 0)
-            return Invalid("the name of the resource is empty; * stands for all names");
+            return Invalid("the resource name is empty; use * for all resources");
         if (rule.ResourceType == AclResourceType.Cluster && rule.ResourceName != AclBinding.ClusterName)
-            return Invalid($"the one resource of type CLUSTER is named {AclBinding.ClusterName}, not '{rule.ResourceName}'");
+            return Invalid($"the name of the CLUSTER resource must be {AclBinding.ClusterName}, not '{rule.ResourceName}'");
         if (rule.Principal.IndexOf(':', StringComparison.Ordinal) <= 0)
-            return Invalid($"'{rule.Principal}' is no principal: a type, a colon and a name, such as User:alice");
+            return Invalid($"'{rule.Principal}' is not a principal. Use type:name, such as User:alice");
         return rule.Host.Length == 0 || HostPattern.Parse(rule.Host) is null
-            ? Invalid($"'{rule.Host}' is no host: an address, a range such as 10.0.0.0/8, or * for all") : null;
+            ? Invalid($"'{rule.Host}' is not a valid host. Use an IP address, a range such as 10.0.0.0/8, or * for all hosts") : null;
     }
 
     /// <summary>What is wrong with a filter; null when nothing is.</summary>

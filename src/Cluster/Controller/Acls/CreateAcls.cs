@@ -16,7 +16,7 @@ public static class CreateAcls
             var rule = Rule(creation);
             var error = AclChecks.Check(rule) ?? (records.Count < ControllerLimits.MaxRecordsPerUserOperation ? null
                 : new ApiError(ErrorCode.PolicyViolation,
-                    $"a request adds at most {ControllerLimits.MaxRecordsPerUserOperation} rules"));
+                    $"a request can create at most {ControllerLimits.MaxRecordsPerUserOperation} ACLs"));
             if (error is null && known.Add(rule))
                 records.Add(AclsImage.Record(controller.NewTopicId(), rule));
             response.Results.Add(new() { ErrorCode = error?.Code ?? ErrorCode.None, ErrorMessage = error?.Message });

@@ -24,7 +24,7 @@ public static class DeleteAcls
             return new()
             {
                 ErrorCode = ErrorCode.PolicyViolation,
-                ErrorMessage = $"a request removes at most {ControllerLimits.MaxRecordsPerUserOperation} rules; use narrower filters",
+                ErrorMessage = $"a request can delete at most {ControllerLimits.MaxRecordsPerUserOperation} ACLs; use narrower filters",
             };
         deleted.UnionWith(matching.Select(rule => rule.Key));
         return new() { MatchingAcls = matching.ConvertAll(rule => Describe(rule.Value)) };

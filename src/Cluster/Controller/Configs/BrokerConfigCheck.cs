@@ -42,7 +42,7 @@ internal static class BrokerConfigCheck
             return key.Validate(value, out _) ? null : new ApiError(ErrorCode.InvalidRequest, key.Refusal(value));
         // Everybody who may read the metadata log could read it.
         if (ListenerSettings.KeyOf(name) is { IsSensitive: true })
-            return new ApiError(ErrorCode.InvalidRequest, $"{name} is a secret and cannot be stored in the cluster: set it in the node's own file");
+            return new ApiError(ErrorCode.InvalidRequest, $"{name} is a secret and cannot be stored in the cluster metadata. Set it in the node's config file");
         if (ListenerSettings.KeyOf(name) is { } staticKey && NeedsRestart(staticKey))
             return new ApiError(ErrorCode.InvalidRequest,
                 $"Cannot update these configs dynamically: [{name}]. Set it in the node's config file and restart the node");

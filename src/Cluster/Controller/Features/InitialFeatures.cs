@@ -64,9 +64,9 @@ public static class InitialFeatures
 
     private static string? Problem(string name, short level) =>
         !SupportedFeatures.All.TryGetValue(name, out var range)
-            ? $"there is no feature {name}; there are {string.Join(", ", SupportedFeatures.All.Keys)}"
+            ? $"feature {name} is unknown; the known features are {string.Join(", ", SupportedFeatures.All.Keys)}"
             : level < range.Min || level > range.Max
-            ? $"level {level} of {name} is not supported; {range.Min} to {range.Max} are" : null;
+            ? $"version {level} of {name} is not supported; the supported versions are {range.Min} to {range.Max}" : null;
 
     private static FeatureLevelRecord Level(string name, short level) => new() { Name = name, FeatureLevel = level };
 }

@@ -14,7 +14,7 @@ public static class UnregisterController
         if (id == controller.Config.Node.Id)
             return Refused(ErrorCode.InvalidRequest, $"controller {id} is the active controller; it cannot unregister itself");
         return controller.Voters.Contains(id)
-            ? Refused(ErrorCode.InvalidRequest, $"controller {id} has a vote; take it away first (RemoveRaftVoter)")
+            ? Refused(ErrorCode.InvalidRequest, $"controller {id} is a voter; remove it from the quorum first (RemoveRaftVoter)")
             : new([new UnregisterControllerRecord { ControllerId = id }], new());
     }
 

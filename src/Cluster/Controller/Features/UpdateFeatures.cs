@@ -63,11 +63,11 @@ public static class UpdateFeatures
     private static ApiError? Check(ControllerContext controller, Update update, Dictionary<string, short> levels)
     {
         if (!SupportedFeatures.All.TryGetValue(update.Feature, out var range))
-            return Refused($"this controller does not know such a feature; it knows "
+            return Refused("the feature is unknown to this controller; the known features are "
                 + string.Join(", ", SupportedFeatures.All.Keys));
         var (from, to) = (controller.Image.Features.LevelOf(update.Feature), update.MaxVersionLevel);
         if (to < range.Min || to > range.Max)
-            return Refused($"level {to} is not supported by this controller, which knows {range.Min} to {range.Max}");
+            return Refused($"version {to} is not supported by this controller, which supports {range.Min} to {range.Max}");
         return CheckNodes(controller.Image.Cluster, update) ?? CheckDirection(update, from, to)
             ?? CheckDependency(controller.Image.Features, update, levels);
     }
@@ -82,7 +82,7 @@ public static class UpdateFeatures
             if (update.MaxVersionLevel != 0 && !supports)
                 return Refused($"{node} does not support it; upgrade that node first, or unregister it");
             if (supports && (update.MaxVersionLevel < range.Min || update.MaxVersionLevel > range.Max))
-                return Refused($"{node} supports levels {range.Min} to {range.Max} only; upgrade that node first");
+                return Refused($"{node} supports only versions {range.Min} to {range.Max}; upgrade that node first");
         }
         return null;
     }
@@ -92,16 +92,16 @@ public static class UpdateFeatures
         // Version 0 of the request has a flag instead of the type.
         var type = update.AllowDowngrade ? UpgradeType.SafeDowngrade : (UpgradeType)update.UpgradeType;
         if (type is < UpgradeType.Upgrade or > UpgradeType.UnsafeDowngrade)
-            return Refused($"{update.UpgradeType} is no type of upgrade");
+            return Refused($"{update.UpgradeType} is not a valid upgrade type");
         if (to >= from)
             return null;
         if (type == UpgradeType.Upgrade)
-            return Refused($"level {to} is below {from}, which is in force; say that this is to be a downgrade");
+            return Refused($"version {to} is lower than the finalized version {from}; request a downgrade instead");
         if (update.Feature != MetadataVersion.FeatureName || !MetadataVersion.LosesMetadata(from, to))
             return null;
         return Refused(type == UpgradeType.UnsafeDowngrade
-            ? "unsafe downgrades of the metadata are not supported in this version"
-            : $"from {MetadataVersion.NameOf(from)} to {MetadataVersion.NameOf(to)} metadata might be lost");
+            ? "unsafe metadata downgrades are not supported in this version"
+            : $"a downgrade from {MetadataVersion.NameOf(from)} to {MetadataVersion.NameOf(to)} might lose metadata");
     }
 
     private static ApiError? CheckDependency(FeaturesImage features, Update update, Dictionary<string, short> levels)

@@ -17,7 +17,7 @@ public static class AlterClientQuotas
         {
             var entity = QuotaEntity.From(entry.Entity.Select(part => (part.EntityType, part.EntityName)));
             var error = Check(entity, entry) ?? (seen.Add(entity!) ? null
-                : new ApiError(ErrorCode.InvalidRequest, $"the request names {entity} more than once"));
+                : new ApiError(ErrorCode.InvalidRequest, $"the request contains {entity} more than once"));
             if (error is null)
                 records.AddRange(Records(controller.Image.ClientQuotas, entity!, entry));
             response.Entries.Add(new()
@@ -48,13 +48,13 @@ public static class AlterClientQuotas
     private static ApiError? Check(QuotaEntity? entity, Entry entry)
     {
         if (entity is null)
-            return Invalid("an entity is a user, a client-id, both, or an ip, each once");
+            return Invalid("an entity must be a user, a client-id, both, or an ip, and each type may appear only once");
         if (entity.Ip is not null && (entity.User is not null || entity.ClientId is not null))
-            return Invalid("a quota of an ip cannot be one of a user or a client-id, too");
+            return Invalid("an IP quota cannot be combined with a user or client-id");
         if (entity.Parts.Any(part => part.Name is { Length: 0 }))
-            return Invalid("a name is empty; leave it out for the default of all who are not named");
+            return Invalid("an entity name is empty; omit the name to select the default entity");
         if (entity.Ip is { } ip && ip != QuotaEntity.Default && !System.Net.IPAddress.TryParse(ip, out _))
-            return Invalid($"'{ip}' is no address");
+            return Invalid($"'{ip}' is not an IP address");
         var known = entity.Ip is null ? ClientQuotaKeys.OfClients : ClientQuotaKeys.OfAddresses;
         return entry.Ops.GroupBy(op => op.Key, StringComparer.Ordinal).Select(ops => CheckOp(ops.ToList(), known, entity))
             .FirstOrDefault(error => error is not null);
@@ -65,15 +65,15 @@ public static class AlterClientQuotas
     {
         var op = ops[0];
         if (ops.Count > 1)
-            return Invalid($"{op.Key} is named twice");
+            return Invalid($"{op.Key} appears twice");
         if (!known.Contains(op.Key))
-            return Invalid($"{op.Key} is no quota of {entity}; there are {string.Join(", ", known)}");
+            return Invalid($"{op.Key} is not a valid quota for {entity}; the valid quotas are {string.Join(", ", known)}");
         if (op.Remove)
             return null;
         if (!double.IsFinite(op.Value) || op.Value <= 0)
-            return Invalid($"{op.Key} must be more than 0");
+            return Invalid($"{op.Key} must be greater than 0");
         return ClientQuotaKeys.IsWhole(op.Key) && Math.Floor(op.Value) != op.Value
-            ? Invalid($"{op.Key} is a number of bytes and has no fractions") : null;
+            ? Invalid($"{op.Key} must be a whole number of bytes") : null;
     }
 
     private static ApiError Invalid(string message) => new(ErrorCode.InvalidRequest, message);

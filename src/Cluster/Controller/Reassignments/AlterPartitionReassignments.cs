@@ -51,8 +51,7 @@ public static class AlterPartitionReassignments
         var factor = partition.Replicas.Count - partition.AddingReplicas.Count;
         if (!mayChangeFactor && wanted.Count != factor)
             return new ApiError(ErrorCode.InvalidReplicationFactor,
-                $"{name} has {factor} replicas, which would become {wanted.Count}; the request says that the number "
-                + "must stay");
+                $"the replication factor of {name} would change from {factor} to {wanted.Count}, but the request does not allow a change");
         return NewPartition.CheckAssignment(cluster, name.Partition, wanted, wanted.Count);
     }
 
@@ -63,7 +62,7 @@ public static class AlterPartitionReassignments
             return new ApiError(ErrorCode.NoReassignmentInProgress, $"{name} is not being reassigned");
         if (!partition.Isr.Except(partition.AddingReplicas).Any())
             return new ApiError(ErrorCode.InvalidReplicaAssignment,
-                $"none of the replicas that {name} had before is in sync; going back would lose records");
+                $"cannot cancel the reassignment: none of the original replicas of {name} is in sync, so records would be lost");
         return Change(controller, name, partition, ReassignmentTarget.Cancelled(partition), records);
     }
 

@@ -77,7 +77,7 @@ public static class ElectLeaders
         if (image.Topics.Find(name) is not { } partition)
             return Failed(name, ErrorCode.UnknownTopicOrPartition, $"{name} does not exist");
         if (kind == ElectionKind.Preferred ? partition.Leader == partition.PreferredLeader : partition.HasLeader)
-            return Failed(name, ErrorCode.ElectionNotNeeded, $"{name} is led by broker {partition.Leader} already");
+            return Failed(name, ErrorCode.ElectionNotNeeded, $"{name} is already led by broker {partition.Leader}");
         var id = new TopicIdPartition(image.Topics.Find(name.Topic)!.Id, name);
         if (Build(controller, kind, id, partition) is not { } record)
             return kind == ElectionKind.Preferred

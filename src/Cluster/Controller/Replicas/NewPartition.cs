@@ -32,15 +32,15 @@ internal static class NewPartition
     {
         if (!Candidates(cluster).Any(broker => broker.IsActive))
             return new ApiError(ErrorCode.InvalidReplicationFactor, cluster.Brokers.Values.Any(broker => broker.IsActive)
-                ? "every active broker is cordoned (cordoned.log.dirs); undrain one, or start another"
-                : "no broker is active; start one and try again");
+                ? "every active broker is cordoned (cordoned.log.dirs); undrain a broker, or start another"
+                : "no broker is active; start one and retry");
         var brokers = Candidates(cluster).Count();
         var cordoned = cluster.Brokers.Count - brokers;
         return replicationFactor <= brokers ? null : new ApiError(ErrorCode.InvalidReplicationFactor,
             $"Unable to replicate the partition {replicationFactor} time(s): The target replication factor of {replicationFactor} "
             + $"cannot be reached because only {brokers} broker(s) are registered"
             + (cordoned > 0 ? $", besides {cordoned} whose log directories are cordoned" : "")
-            + "; start more brokers, or ask for fewer replicas");
+            + "; start more brokers, or use a lower replication factor");
     }
 
     /// <summary>Null when an assignment by hand is possible.</summary>
@@ -74,5 +74,5 @@ internal static class NewPartition
     /// <summary>May the client create or delete that many partitions now (KIP-599)?</summary>
     public static ApiError? CheckQuota(ControllerContext controller, int partitions) =>
         controller.Mutations.TryTake(partitions) ? null : new ApiError(ErrorCode.ThrottlingQuotaExceeded,
-            $"the quota controller_mutation_rate is used up; try again in {controller.Mutations.ThrottleMs} ms");
+            $"the controller_mutation_rate quota is exceeded; retry in {controller.Mutations.ThrottleMs} ms");
 }

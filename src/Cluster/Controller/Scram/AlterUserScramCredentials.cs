@@ -31,26 +31,26 @@ public static class AlterUserScramCredentials
     private static ApiError? Check(ScramImage scram, string user, List<Deletion> deletions, List<Upsertion> upsertions)
     {
         if (user.Length == 0)
-            return new(ErrorCode.UnacceptableCredential, "the name of the user is empty");
+            return new(ErrorCode.UnacceptableCredential, "the user name is empty");
         var mechanisms = deletions.Select(deletion => deletion.Mechanism)
             .Concat(upsertions.Select(upsertion => upsertion.Mechanism)).ToList();
         foreach (var mechanism in mechanisms)
             if (mechanism is not ((sbyte)ScramMechanism.Sha256 or (sbyte)ScramMechanism.Sha512))
-                return new(ErrorCode.UnsupportedSaslMechanism, $"mechanism {mechanism} is unknown; 1 is SCRAM-SHA-256, 2 SCRAM-SHA-512");
+                return new(ErrorCode.UnsupportedSaslMechanism, $"mechanism {mechanism} is unknown; use 1 for SCRAM-SHA-256 or 2 for SCRAM-SHA-512");
         if (mechanisms.Distinct().Count() < mechanisms.Count)
             return new(ErrorCode.DuplicateResource, $"the request changes a mechanism of user '{user}' more than once");
         foreach (var deletion in deletions)
             if (!scram.Of(user).ContainsKey((ScramMechanism)deletion.Mechanism))
-                return new(ErrorCode.ResourceNotFound, $"user '{user}' has no credential of mechanism {deletion.Mechanism}");
+                return new(ErrorCode.ResourceNotFound, $"user '{user}' has no credential for mechanism {deletion.Mechanism}");
         return upsertions.Select(Check).FirstOrDefault(error => error is not null);
     }
 
     private static ApiError? Check(Upsertion upsertion)
     {
         if (upsertion.Iterations < ScramKeys.MinIterations)
-            return new(ErrorCode.UnacceptableCredential, $"{upsertion.Iterations} iterations are too few; at least {ScramKeys.MinIterations}");
+            return new(ErrorCode.UnacceptableCredential, $"{upsertion.Iterations} iterations are too few; the minimum is {ScramKeys.MinIterations}");
         if (upsertion.Iterations > ScramKeys.MaxIterations)
-            return new(ErrorCode.UnacceptableCredential, $"{upsertion.Iterations} iterations are too many; at most {ScramKeys.MaxIterations}");
+            return new(ErrorCode.UnacceptableCredential, $"{upsertion.Iterations} iterations are too many; the maximum is {ScramKeys.MaxIterations}");
         if (upsertion.Salt.Length == 0)
             return new(ErrorCode.UnacceptableCredential, "the salt is empty");
         return upsertion.SaltedPassword.Length == 0

@@ -14,7 +14,7 @@ public static class DescribeUserScramCredentials
         return new()
         {
             Results = [.. names.Distinct(StringComparer.Ordinal).Select(name =>
-                repeated.Contains(name) ? Failed(name, ErrorCode.DuplicateResource, $"the request names user '{name}' more than once")
+                repeated.Contains(name) ? Failed(name, ErrorCode.DuplicateResource, $"the request contains user '{name}' more than once")
                 : scram.Of(name) is { IsEmpty: false } credentials ? Describe(name, credentials)
                 : Failed(name, ErrorCode.ResourceNotFound, $"user '{name}' has no SCRAM credentials"))],
         };

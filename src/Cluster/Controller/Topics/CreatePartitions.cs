@@ -37,8 +37,8 @@ public static class CreatePartitions
         if (topic is null)
             return new ApiError(ErrorCode.UnknownTopicOrPartition, $"topic '{target.Name}' does not exist");
         if (InternalTopics.IsInternal(target.Name))
-            return new ApiError(ErrorCode.InvalidPartitions, "a group or transaction is found by the number of partitions of this "
-                + "topic: with another one, committed offsets and open transactions would be lost");
+            return new ApiError(ErrorCode.InvalidPartitions, "the partition count of this internal topic cannot change: "
+                + "it maps groups and transactions to coordinators, so committed offsets and open transactions would be lost");
         var current = topic.Partitions.Count;
         if (target.Count <= current)
             return new ApiError(ErrorCode.InvalidPartitions, target.Count == current
@@ -49,7 +49,7 @@ public static class CreatePartitions
                 + $"At most {ControllerLimits.MaxPartitionsPerRequest} can be created at a time");
         if (topic.Partitions.Any(partition => partition.IsReassigning))
             return new ApiError(ErrorCode.ReassignmentInProgress,
-                "partitions of the topic are being reassigned; wait until that is done");
+                "partitions of the topic are being reassigned; retry when the reassignment has completed");
         var replicationFactor = topic.Partitions[0].Replicas.Count;
         return target.Assignments is { } assignments
             ? CheckAssignments(controller, target, assignments, current, replicationFactor)

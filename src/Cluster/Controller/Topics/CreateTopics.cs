@@ -43,7 +43,7 @@ public static class CreateTopics
             total += CountOf(controller, topic);
         return total <= ControllerLimits.MaxPartitionsPerRequest ? null : new ApiError(ErrorCode.PolicyViolation,
             "Excessively large number of partitions per request. "
-            + $"It asks for {total}; at most {ControllerLimits.MaxPartitionsPerRequest} can be created at a time");
+            + $"The request contains {total}; at most {ControllerLimits.MaxPartitionsPerRequest} can be created at a time");
     }
 
     private static int PartitionsOf(ControllerContext controller, Creatable topic) =>
@@ -64,7 +64,7 @@ public static class CreateTopics
             ?? planned.GetValueOrDefault(TopicNames.Plain(topic.Name));
         if (other is not null)
             return new ApiError(ErrorCode.InvalidTopicException,
-                $"Topic '{topic.Name}' collides with existing topic: {other}; in names of metrics '.' and '_' are the same");
+                $"Topic '{topic.Name}' collides with existing topic: {other}; metric names do not distinguish '.' from '_'");
         return CheckConfigs(controller, topic)
             ?? (topic.Assignments.Count > 0 ? CheckAssignments(controller, topic) : CheckCounts(controller, topic));
     }

@@ -7,12 +7,12 @@ public static class BalanceExplanation
 {
     private static readonly Rule<BalanceFacts>[] Rules =
     [
-        new(LeaderRules.BrokerAway, "every broker runs"),
-        new(LeaderRules.LedElsewhere, "every partition is led by the broker that should"),
-        new(LeaderRules.Moving, "no partition is on its way to another broker"),
-        new(LoadRules.HoldsMost, "copies are spread evenly"),
-        new(LoadRules.LargePartitions, "partitions are of like size"),
-        new(LoadRules.HotPartition, "no partition gets most of what is written"),
+        new(LeaderRules.BrokerAway, "every broker is running"),
+        new(LeaderRules.LedElsewhere, "every partition is led by its preferred leader"),
+        new(LeaderRules.Moving, "no reassignment is in progress"),
+        new(LoadRules.HoldsMost, "replicas are spread evenly"),
+        new(LoadRules.LargePartitions, "partitions are of similar size"),
+        new(LoadRules.HotPartition, "no partition receives most of the traffic"),
     ];
 
     /// <summary>Explains what is uneven; a single broker has nobody to share with.</summary>

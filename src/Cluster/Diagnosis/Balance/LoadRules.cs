@@ -25,11 +25,11 @@ internal static class LoadRules
         var all = up.Sum(static broker => broker.Copies);
         var mean = all / (double)up.Count;
         return most.Copies - least.Copies <= FewCopies || most.Copies < UnevenBy * mean ? null : new("holds-most",
-            $"Broker {most.Id} holds {Number(most.Copies)} of {Count(all, "copy", "copies")}, broker {least.Id} holds "
-            + $"{(least.Copies == 0 ? "none" : Number(least.Copies))}: partitions stay where they were made, also when brokers are added.",
-            "Start the plan on the page of moves: it spreads them gently.", Share: 1)
+            $"Broker {most.Id} hosts {Number(most.Copies)} of {Count(all, "replica")}, and broker {least.Id} hosts "
+            + $"{(least.Copies == 0 ? "none" : Number(least.Copies))}. Existing partitions are not reassigned automatically when brokers are added.",
+            "Start the plan on the Reassignments page. It spreads the replicas with a throttle.", Share: 1)
         {
-            Evidence = Each(up, "Copies at", static broker => Number(broker.Copies), Number(mean)),
+            Evidence = Each(up, "Replicas on", static broker => Number(broker.Copies), Number(mean)),
         };
     }
 
@@ -40,11 +40,11 @@ internal static class LoadRules
             return null;
         var (most, mean) = (up.MaxBy(static broker => broker.Bytes)!, up.Average(static broker => broker.Bytes!.Value));
         return most.Bytes - mean < FewBytes || most.Bytes < UnevenBy * mean ? null : new("large-partitions",
-            $"Broker {most.Id} has as many copies as others, but {Bytes(most.Bytes!.Value)} on its disks where {Bytes(mean)} are usual: "
-            + "some partitions are much larger.",
-            "Start the plan on the page of moves: it takes sizes into account.", Share: 1)
+            $"Broker {most.Id} hosts as many replicas as the others, but stores {Bytes(most.Bytes!.Value)} compared with an average of {Bytes(mean)}. "
+            + "Some partitions are much larger than others.",
+            "Start the plan on the Reassignments page. It takes partition sizes into account.", Share: 1)
         {
-            Evidence = Each(up, "On the disks of", static broker => Bytes(broker.Bytes!.Value), Bytes(mean)),
+            Evidence = Each(up, "Disk usage of", static broker => Bytes(broker.Bytes!.Value), Bytes(mean)),
         };
     }
 
@@ -56,11 +56,11 @@ internal static class LoadRules
             || most.WrittenPerSecond < Math.Max(FewRecords, UnevenBy * mean) || hot.WrittenPerSecond < MostOfIt * most.WrittenPerSecond)
             return null;
         return new("hot-partition",
-            $"{hot.Name} gets {Percent(hot.WrittenPerSecond / most.WrittenPerSecond)} of what is written to broker {most.Id}: "
-            + (hot.IsOnlyOne ? "its topic has no other partition." : "records with the same key all go there."),
-            hot.IsOnlyOne ? "Add partitions to the topic." : "Spread the key: a longer one, or none where order does not matter.", Share: 1)
+            $"{hot.Name} receives {Percent(hot.WrittenPerSecond / most.WrittenPerSecond)} of the records produced to broker {most.Id}: "
+            + (hot.IsOnlyOne ? "its topic has no other partition." : "all records with the same key go to one partition."),
+            hot.IsOnlyOne ? "Add partitions to the topic." : "Use a more specific key, or no key if order does not matter.", Share: 1)
         {
-            Evidence = Each(up, "Written to", static broker => Rate(broker.WrittenPerSecond), Rate(mean)),
+            Evidence = Each(up, "Produced to", static broker => Rate(broker.WrittenPerSecond), Rate(mean)),
         };
     }
 

@@ -9,12 +9,12 @@ public static class CopyExplanation
     private static readonly Rule<CopyFacts>[] Rules =
     [
         new(LostCopyRules.NoLeader, "every partition has a leader"),
-        new(LostCopyRules.BrokerDown, "every broker that holds one runs"),
-        new(LostCopyRules.BrokerSilent, "every broker that runs answers"),
+        new(LostCopyRules.BrokerDown, "every broker that hosts a replica is running"),
+        new(LostCopyRules.BrokerSilent, "every running broker responds"),
         new(LostCopyRules.DiskFailed, "no disk has failed"),
         new(SlowCopyRules.DiskFull, "no disk is full"),
-        new(SlowCopyRules.Throttled, "no throttle holds copies back"),
-        new(SlowCopyRules.BeingMade, "no move is under way"),
+        new(SlowCopyRules.Throttled, "no throttle limits replication"),
+        new(SlowCopyRules.BeingMade, "no reassignment is in progress"),
         new(SlowCopyRules.Behind, ""),
     ];
 

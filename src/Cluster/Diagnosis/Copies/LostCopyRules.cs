@@ -20,14 +20,14 @@ internal static class LostCopyRules
             + $"{Brokers(heirs)}, which {(one ? "has" : "have")} all records of {first.Name}, {(one ? "is" : "are")} {HowAre(facts, first, heirs)}.",
             Bring(facts, heirs) + Otherwise(facts, first, heirs), facts.Share(leaderless))
         {
-            Evidence = [new("Partitions without a leader", $"{leaderless.Count}", "0"), .. States(facts, first.Replicas)],
+            Evidence = [new("Offline partitions", $"{leaderless.Count}", "0"), .. States(facts, first.Replicas)],
         };
     }
 
     public static Cause? BrokerDown(CopyFacts facts) => Away(facts, CopyBrokerState.Down) is not var (brokers, partitions) ? null : new(
         "broker-down",
         $"{Sentence(Brokers(brokers))} {(brokers.Count == 1 ? "is" : "are")} down: {Lack(partitions)}.{CopyWords.Refusal(partitions)}",
-        $"Start {Brokers(brokers)} again; {(brokers.Count == 1 ? "it catches" : "they catch")} up by {(brokers.Count == 1 ? "itself" : "themselves")}.",
+        $"Restart {Brokers(brokers)}. {(brokers.Count == 1 ? "It catches" : "They catch")} up automatically.",
         facts.Share(partitions))
     {
         Evidence = [.. States(facts, brokers), .. CopyWords.InSync(partitions)],
@@ -35,9 +35,9 @@ internal static class LostCopyRules
 
     public static Cause? BrokerSilent(CopyFacts facts) => Away(facts, CopyBrokerState.Silent) is not var (brokers, partitions) ? null : new(
         "broker-silent",
-        $"{Sentence(Brokers(brokers))} {(brokers.Count == 1 ? "does" : "do")} not answer, although the cluster takes "
-        + $"{(brokers.Count == 1 ? "it" : "them")} for alive: {Lack(partitions)}.{CopyWords.Refusal(partitions)}",
-        "Look into its log, and restart it if it hangs. Check that this machine reaches it.", facts.Share(partitions))
+        $"{Sentence(Brokers(brokers))} {(brokers.Count == 1 ? "does" : "do")} not respond, "
+        + $"although the controller has not fenced {(brokers.Count == 1 ? "it" : "them")}: {Lack(partitions)}.{CopyWords.Refusal(partitions)}",
+        "Check the broker's log, and restart the broker if it hangs. Check that it is reachable from this machine.", facts.Share(partitions))
     {
         Evidence = [.. States(facts, brokers), .. CopyWords.InSync(partitions)],
     };
@@ -48,8 +48,9 @@ internal static class LostCopyRules
         if (lost.Count == 0)
             return null;
         List<int> brokers = [.. lost.SelectMany(static partition => partition.Failed).Distinct()];
-        return new("disk-failed", $"A disk of {Brokers(brokers)} has failed: {Lack(lost)}.{CopyWords.Refusal(lost)}",
-            "The broker's log names the directory. Replace the disk and restart the broker: it copies anew what was there.", facts.Share(lost))
+        return new("disk-failed", $"A log directory of {Brokers(brokers)} has failed: {Lack(lost)}.{CopyWords.Refusal(lost)}",
+            "The broker's log names the directory. Replace the disk and restart the broker. "
+            + "It then replicates the lost partitions from their leaders.", facts.Share(lost))
         {
             Evidence = [.. States(facts, brokers), .. CopyWords.InSync(lost)],
         };
@@ -66,30 +67,31 @@ internal static class LostCopyRules
         heirs.Select(facts.Broker).Max(static heir => heir.State) switch
         {
             CopyBrokerState.Down => "down",
-            CopyBrokerState.Silent => "not answering",
-            _ when heirs.Any(partition.Failed.Contains) => "without the disk that holds them",
+            CopyBrokerState.Silent => "not responding",
+            _ when heirs.Any(partition.Failed.Contains) => "affected by a failed log directory",
             _ => "not ready to lead",
         };
 
     private static string Bring(CopyFacts facts, IReadOnlyList<int> heirs) => heirs.All(id => facts.Broker(id).State == CopyBrokerState.Up)
-        ? $"Look into the log of {Brokers(heirs)}, unless this passes within seconds."
-        : $"Start {Brokers(heirs)}: then the partition is led again, and nothing is lost.";
+        ? $"If this lasts longer than a few seconds, check the log of {Brokers(heirs)}."
+        : $"Start {Brokers(heirs)}. The partition then gets a leader without data loss.";
 
     private static string Otherwise(CopyFacts facts, CopyPartition partition, IReadOnlyList<int> heirs)
     {
         var others = partition.Replicas.Except(heirs).Where(id => facts.Broker(id).State == CopyBrokerState.Up).ToList();
         return others.Count == 0 ? ""
-            : $" Only if that cannot be: an unclean election lets {Brokers(others)} lead, and loses what {(others.Count == 1 ? "it lacks" : "they lack")}.";
+            : $" If that is impossible, an unclean leader election lets {Brokers(others)} lead, "
+                + $"but loses the records that {(others.Count == 1 ? "it lacks" : "they lack")}.";
     }
 
     private static string Lack(IReadOnlyCollection<CopyPartition> partitions) =>
-        $"{Names(partitions.Select(static partition => partition.Name))} {(partitions.Count == 1 ? "lacks" : "lack")} a copy";
+        $"{Names(partitions.Select(static partition => partition.Name))} {(partitions.Count == 1 ? "is" : "are")} under-replicated";
 
     private static IEnumerable<Evidence> States(CopyFacts facts, IEnumerable<int> brokers) => brokers.Select(facts.Broker)
         .Select(static broker => new Evidence($"Broker {broker.Id}", broker.Story ?? broker.State switch
         {
             CopyBrokerState.Up => "runs",
-            CopyBrokerState.Silent => "does not answer",
+            CopyBrokerState.Silent => "not responding",
             _ => "down",
         }, "runs"));
 }

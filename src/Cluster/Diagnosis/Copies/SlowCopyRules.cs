@@ -12,12 +12,12 @@ internal static class SlowCopyRules
     {
         var owed = OwedCopies.Of(facts, static (_, broker) => broker.DiskUsed >= Full);
         return owed.IsEmpty ? null : new("disk-full",
-            $"A disk of {owed.Who} is full, and takes no more of {owed.What}.{CopyWords.Refusal(owed.Partitions)}",
-            "Lower the retention of the largest topics there, or give the broker a larger disk.", facts.Share(owed.Partitions))
+            $"A disk of {owed.Who} is full, so replication of {owed.What} has stopped.{CopyWords.Refusal(owed.Partitions)}",
+            "Lower the retention of the broker's largest topics, or give the broker a larger disk.", facts.Share(owed.Partitions))
         {
             Evidence =
             [
-                new("Its fullest disk", Percent(owed.Brokers.Max(static broker => broker.DiskUsed!.Value)), "below 85%"),
+                new("Highest disk usage", Percent(owed.Brokers.Max(static broker => broker.DiskUsed!.Value)), "below 85%"),
                 .. CopyWords.InSync(owed.Partitions),
             ],
         };
@@ -30,9 +30,9 @@ internal static class SlowCopyRules
             return null;
         var rate = owed.Brokers.Min(static broker => broker.BytesPerSecond!.Value);
         var rest = owed.LeftBytes > 0 && rate > 0
-            ? $": {Bytes(owed.LeftBytes)} are left, which takes {Time(TimeSpan.FromSeconds(owed.LeftBytes / (double)rate))}." : ".";
-        return new("throttled-copy", $"A throttle lets {owed.Who} copy {owed.What} at {Bytes(rate)} a second at most{rest}",
-            "Wait, or take the throttle away on the page of moves.", facts.Share(owed.Partitions))
+            ? $". The remaining {Bytes(owed.LeftBytes)} will take {Time(TimeSpan.FromSeconds(owed.LeftBytes / (double)rate))}." : ".";
+        return new("throttled-copy", $"Replication of {owed.What} to {owed.Who} is throttled to {Bytes(rate)}/s{rest}",
+            "Wait, or remove the throttle on the Reassignments page.", facts.Share(owed.Partitions))
         {
             Evidence = [new("Throttle", $"{Bytes(rate)}/s", "none"), .. owed.Progress],
         };
@@ -42,8 +42,8 @@ internal static class SlowCopyRules
     {
         var owed = OwedCopies.Of(facts, static (partition, broker) => partition.Adding.Contains(broker.Id)
             && broker.State == CopyBrokerState.Up && !IsThrottled(partition, broker));
-        return owed.IsEmpty ? null : new("being-made", $"A move copies {owed.What} to {owed.Who}, and nothing holds it back.",
-            $"Wait. If it does not go on, look into the log of {owed.Who}.", facts.Share(owed.Partitions))
+        return owed.IsEmpty ? null : new("being-made", $"A reassignment is replicating {owed.What} to {owed.Who} without a throttle.",
+            $"Wait. If the reassignment makes no progress, check the log of {owed.Who}.", facts.Share(owed.Partitions))
         {
             Evidence = [.. owed.Progress],
         };
@@ -54,9 +54,9 @@ internal static class SlowCopyRules
         var owed = OwedCopies.Of(facts, static (partition, broker) => broker is { State: CopyBrokerState.Up, DiskUsed: null or < Full }
             && !partition.Adding.Contains(broker.Id) && !partition.Failed.Contains(broker.Id) && !IsThrottled(partition, broker));
         return owed.IsEmpty ? null : new("copy-behind",
-            $"{Sentence(owed.Who)} {(owed.Brokers.Count == 1 ? "runs, and does" : "run, and do")} not keep up with the leader of {owed.What}."
+            $"{Sentence(owed.Who)} {(owed.Brokers.Count == 1 ? "is" : "are")} running but not keeping up with the leader of {owed.What}."
             + CopyWords.Refusal(owed.Partitions),
-            $"After a start that is usual, and passes. If it lasts, look into the log of {owed.Who}, at its disk, and at the network between the brokers.",
+            $"This is normal for a short time after a restart. If it persists, check the log and the disks of {owed.Who}, and the network between the brokers.",
             facts.Share(owed.Partitions))
         {
             Evidence = [.. owed.Stories, .. owed.Progress, .. CopyWords.InSync(owed.Partitions)],

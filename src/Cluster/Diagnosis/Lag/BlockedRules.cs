@@ -10,7 +10,7 @@ internal static class BlockedRules
     private static readonly TimeSpan LongTransaction = TimeSpan.FromSeconds(10);
 
     public static Cause? NoMembers(LagFacts facts) => facts.Members.Count > 0 || facts.CommitsWithoutMembers ? null : new(
-        "no-members", "No consumer is connected, so nothing is read.",
+        "no-members", "The group has no active consumers.",
         "Start its consumers, or delete the group if it is no longer used.", Share: 1)
     {
         Evidence = [new("Consumers", "0"), new("Waiting", Count(facts.Lag, "record")), new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable")],
@@ -21,10 +21,10 @@ internal static class BlockedRules
         var leaderless = facts.Partitions.Where(static partition => !partition.HasLeader && partition.Lag > 0).ToList();
         var names = Names(leaderless.Select(static partition => partition.Name));
         return leaderless.Count == 0 ? null : new(
-            "no-leader", $"{names} {(leaderless.Count == 1 ? "has" : "have")} no leader: nobody can read there.",
-            "Start a broker that holds a copy.", facts.Share(leaderless))
+            "no-leader", $"{names} {(leaderless.Count == 1 ? "has" : "have")} no leader, so consumers cannot fetch the records.",
+            "Start a broker that hosts a replica.", facts.Share(leaderless))
         {
-            Evidence = [new("Partitions without a leader", $"{leaderless.Count}", "0")],
+            Evidence = [new("Offline partitions", $"{leaderless.Count}", "0")],
         };
     }
 
@@ -38,13 +38,13 @@ internal static class BlockedRules
         var (worst, open) = held.Select(static partition => (partition, partition.Transaction!)).MaxBy(static pair => pair.Item2.Age);
         var name = open.TransactionalId is { } id ? $"Transaction {id}" : $"A transaction of producer {open.ProducerId}";
         return new("open-transaction",
-            $"{name} is open for {Time(open.Age)}: readers of committed records wait at offset {open.FirstOffset} of {worst.Name}.",
-            "Look after the application that writes it, or abort the transaction.", facts.Share(held))
+            $"{name} has been open for {Time(open.Age)}. Consumers with read_committed are blocked at offset {open.FirstOffset} of {worst.Name}.",
+            "Check the producing application, or abort the transaction.", facts.Share(held))
         {
             Evidence =
             [
                 new("Oldest open transaction", Time(open.Age), $"under {Time(LongTransaction)}"),
-                new("Partitions that wait for it", $"{held.Count} of {facts.Partitions.Count}", "0"),
+                new("Blocked partitions", $"{held.Count} of {facts.Partitions.Count}", "0"),
             ],
         };
     }
@@ -54,8 +54,8 @@ internal static class BlockedRules
         var unowned = facts.Partitions.Where(static partition => partition is { Owner: null, Lag: > 0 }).ToList();
         if (unowned.Count == 0 || facts.Members.Count == 0 || facts.State != "Stable")
             return null;
-        return new("unowned", $"No consumer of the group reads {Names(unowned.Select(static partition => partition.Name))}.",
-            "Check that its consumers subscribe to the topic; restart one that assigns itself partitions by number.", facts.Share(unowned))
+        return new("unowned", $"No consumer of the group is assigned {Names(unowned.Select(static partition => partition.Name))}.",
+            "Check that the consumers subscribe to the topic. Restart any consumer that assigns its partitions manually.", facts.Share(unowned))
         {
             Evidence = [new("Partitions without a consumer", $"{unowned.Count} of {facts.Partitions.Count}", "0")],
         };

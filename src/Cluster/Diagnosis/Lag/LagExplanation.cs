@@ -17,7 +17,7 @@ public static class LagExplanation
         new(TimelineRules.PoisonRecord, ""),
     ];
 
-    private static readonly Rule<LagFacts> Rebalancing = new(MemberRules.Rebalancing, "the group does not rebalance")
+    private static readonly Rule<LagFacts> Rebalancing = new(MemberRules.Rebalancing, "the group is not rebalancing")
     {
         IsInDoubt = static facts => TimelineRules.HasDropouts(facts) || TimelineRules.RecentRebalances(facts) > 0
             || facts.State is not ("Stable" or "Empty"),
@@ -25,18 +25,18 @@ public static class LagExplanation
 
     private static readonly Rule<LagFacts>[] Blocking =
     [
-        new(SpeedRules.Expiring, "no record expires unread") { IsInDoubt = static facts => !facts.IsRetentionKnown },
+        new(SpeedRules.Expiring, "no record expires before it is consumed") { IsInDoubt = static facts => !facts.IsRetentionKnown },
         .. Instability,
         new(BlockedRules.NoMembers, "consumers are connected"),
         new(BlockedRules.NoLeader, "every partition has a leader"),
-        new(BlockedRules.OpenTransaction, "no transaction holds readers back") { IsInDoubt = static facts => !facts.AreTransactionsKnown },
+        new(BlockedRules.OpenTransaction, "no open transaction blocks consumers") { IsInDoubt = static facts => !facts.AreTransactionsKnown },
         Rebalancing,
         new(BlockedRules.Unowned, "every partition has a consumer") { IsInDoubt = static facts => facts.Owned < facts.Partitions.Count },
-        new(MemberRules.Throttled, "no quota slows it down")
+        new(MemberRules.Throttled, "no quota throttles the consumers")
         {
             IsInDoubt = static facts => facts.Members.Count == 0 || facts.Members.Any(static member => member.ThrottleMs is null),
         },
-        new(StandstillRule.Stuck, "no partition stands still") { IsInDoubt = static facts => !StandstillRule.IsEverythingMoving(facts) },
+        new(StandstillRule.Stuck, "no partition is stalled") { IsInDoubt = static facts => !StandstillRule.IsEverythingMoving(facts) },
     ];
 
     private static readonly Rule<LagFacts>[] Rules =

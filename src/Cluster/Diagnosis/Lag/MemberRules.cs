@@ -26,10 +26,10 @@ internal static class MemberRules
         if (!isStuck && count < ManyRebalances)
             return null;
         return new("rebalancing",
-            isStuck ? $"The group rebalances for {Time(facts.StateAge)}, and reads nothing meanwhile."
-                : $"The group rebalanced {count} times in {Time(period)}; each time reading stops.",
-            isStuck ? "A consumer does not answer the group: restart the one whose log shows no poll."
-                : "Find the consumer that comes and goes. A longer max.poll.interval.ms, smaller polls or group.instance.id keep it in.",
+            isStuck ? $"The group has been rebalancing for {Time(facts.StateAge)}, and does not consume during the rebalance."
+                : $"The group rebalanced {count} times in {Time(period)}. Each rebalance interrupts consumption.",
+            isStuck ? "A consumer has not rejoined the group. Restart the consumer that has stopped polling."
+                : "Find the consumer that keeps leaving and rejoining. Raise its max.poll.interval.ms, lower max.poll.records, or set group.instance.id.",
             Share: 1)
         {
             Evidence = [new("Rebalances", $"{count} in {Time(period)}", "0"), new("State", facts.State, "Stable")],
@@ -53,11 +53,11 @@ internal static class MemberRules
             return null;
         var ids = throttled.Select(static member => member.Id).ToHashSet(StringComparer.Ordinal);
         return new("throttled",
-            $"A quota delays the requests of {throttled[0].Name} by {Number(throttled[0].ThrottleMs!.Value)} ms each.",
-            "Raise consumer_byte_rate or request_percentage of that user or client, or have it read less.",
+            $"A quota throttles each request of {throttled[0].Name} by {Number(throttled[0].ThrottleMs!.Value)} ms.",
+            "Raise consumer_byte_rate or request_percentage for that user or client id, or reduce its consumption.",
             facts.Share(facts.Partitions.Where(partition => partition.Owner is { } owner && ids.Contains(owner))))
         {
-            Evidence = [new("Consumers that a quota delays", $"{throttled.Count} of {facts.Members.Count}", "0")],
+            Evidence = [new("Throttled consumers", $"{throttled.Count} of {facts.Members.Count}", "0")],
         };
     }
 
@@ -73,10 +73,10 @@ internal static class MemberRules
         if (slowest.Speed * SlowerBy > others || facts.Share(slowest.Owned) < 1.0 / speeds.Count)
             return null;
         var name = facts.Members.FirstOrDefault(member => member.Id == slowest.Id)?.Name ?? slowest.Id;
-        return new("slow-member", $"{name} reads {Rate(slowest.Speed)}, the others {Rate(others)} each.",
-            "Compare its machine and version with the others'.", facts.Share(slowest.Owned))
+        return new("slow-member", $"{name} consumes {Rate(slowest.Speed)}, while the other consumers average {Rate(others)}.",
+            "Compare its host and version with those of the other consumers.", facts.Share(slowest.Owned))
         {
-            Evidence = [new("Its speed", Rate(slowest.Speed), Rate(others))],
+            Evidence = [new("Consume rate", Rate(slowest.Speed), Rate(others))],
         };
     }
 }

@@ -34,16 +34,16 @@ internal static class SpeedRules
         var isKeyless = hot.IsNextRecordKeyed == false;
         if (isKeyless && hot.LogSize < Median(facts.Partitions.Select(static partition => (double)partition.LogSize)) * HotBy)
             return null;
-        var times = usual < 1 ? "nearly all that is written" : $"{Number(hot.WrittenPerSecond / usual)} times what the others get";
-        var reason = isKeyless ? "its records have no key, so the producer chooses this partition" : "records with the same key all go there";
+        var times = usual < 1 ? "nearly all produced records" : $"{Number(hot.WrittenPerSecond / usual)} times as many records as the other partitions";
+        var reason = isKeyless ? "its records have no key, so the producer chooses this partition" : "all records with the same key go to one partition";
         var remedy = isKeyless ? "Check the producer's partitioner." : "Use a more specific key, or no key if order does not matter.";
-        return new("hot-partition", $"{hot.Name} gets {times}: {reason}.",
+        return new("hot-partition", $"{hot.Name} receives {times}: {reason}.",
             $"More consumers do not help, because only one can read the partition. {remedy}", facts.Share([hot]))
         {
             Evidence =
             [
-                new("Written to it", Rate(hot.WrittenPerSecond), Rate(usual)),
-                new("Its part of the lag", $"{facts.Share([hot]):0%}", $"{1.0 / facts.Partitions.Count:0%}"),
+                new("Produce rate", Rate(hot.WrittenPerSecond), Rate(usual)),
+                new("Share of the lag", $"{facts.Share([hot]):0%}", $"{1.0 / facts.Partitions.Count:0%}"),
             ],
         };
     }
@@ -58,7 +58,7 @@ internal static class SpeedRules
         if (double.IsInfinity(seconds))
             return null;
         return new("catching-up",
-            $"It reads {Rate(faster)} more than is written, and will have caught up in {Time(TimeSpan.FromSeconds(seconds))}.",
+            $"The group consumes {Rate(faster)} more than is produced, and will catch up in {Time(TimeSpan.FromSeconds(seconds))}.",
             "", Share: 1)
         {
             Evidence = Speeds(facts),
@@ -84,7 +84,7 @@ internal static class SpeedRules
     /// <summary>What was committed last is never all that was read.</summary>
     public static Cause? BetweenCommits(LagFacts facts) =>
         facts.Lag > facts.ReadPerSecond * NormalSeconds || facts.Partitions.Any(static partition => partition.StandsStill > LongStandstill) ? null : new(
-        "between-commits", $"Nothing is wrong: {Count(facts.Lag, "record")} came since the last commit.", "", Share: 1)
+        "between-commits", $"Nothing is wrong: {Count(facts.Lag, "record")} arrived since the last commit.", "", Share: 1)
         {
             Evidence = Speeds(facts),
         };
@@ -96,15 +96,15 @@ internal static class SpeedRules
         var soon = facts.Partitions.Where(static partition => partition.OldestUnread > partition.Retention * NearlyExpired).ToList();
         if (lost.Count + soon.Count == 0)
             return null;
-        var (which, next) = (lost.Count > 0 ? lost : soon, "Raise retention.ms of the topic now; it can go back when the group has caught up.");
+        var (which, next) = (lost.Count > 0 ? lost : soon, "Raise the topic's retention.ms now. You can lower it again when the group has caught up.");
         var names = Names(which.Select(static one => one.Name));
         return new("expiring",
             lost.Count > 0
-                ? $"Records of {names} expired before the group read them: {Number(lost.Sum(static one => one.Start - one.Committed))} offsets."
-                : $"Records of {names} expire soon: the next one to read is {Time(soon.Max(static one => one.OldestUnread)!.Value)} old.",
+                ? $"Records of {names} expired before the group consumed them: {Number(lost.Sum(static one => one.Start - one.Committed))} offsets."
+                : $"Records of {names} will expire soon: the oldest unconsumed record is {Time(soon.Max(static one => one.OldestUnread)!.Value)} old.",
             next, facts.Share(which))
         {
-            Evidence = [new("Partitions that lose records", $"{which.Count} of {facts.Partitions.Count}", "0")],
+            Evidence = [new("Affected partitions", $"{which.Count} of {facts.Partitions.Count}", "0")],
         };
     }
 
@@ -118,8 +118,8 @@ internal static class SpeedRules
         var isAlone = facts.Members.Count == 1;
         return new(isAtCeiling ? "at-the-ceiling" : "too-slow",
             $"{Count(facts.Members.Count, "consumer")} {(isAlone ? "reads" : "read")} {Rate(facts.ReadPerSecond)}, "
-            + $"and {Rate(facts.WrittenPerSecond)} are written.",
-            isAtCeiling ? "More consumers do not help, each partition has one: make them faster, or add partitions."
+            + $"but producers write {Rate(facts.WrittenPerSecond)}.",
+            isAtCeiling ? "More consumers do not help, because each partition already has its own. Speed up the consumers, or add partitions."
                 : $"Start more consumers: {(isAlone ? "one reads" : $"{facts.Members.Count} share")} {facts.Owned} partitions.",
             Share: 1)
         {
@@ -128,7 +128,7 @@ internal static class SpeedRules
     }
 
     private static Cause TooSlowWithoutMembers(LagFacts facts) => new("too-slow",
-        $"Consumers that use assign() commit {Rate(facts.ReadPerSecond)}, and {Rate(facts.WrittenPerSecond)} are produced.",
+        $"Consumers that use assign() commit {Rate(facts.ReadPerSecond)}, but producers write {Rate(facts.WrittenPerSecond)}.",
         "If the application commits only at checkpoints, compare its checkpoint interval with the time lag. Otherwise raise its parallelism.", Share: 1)
     {
         Evidence = Speeds(facts),

@@ -34,7 +34,7 @@ internal static class StandstillRule
         {
             Evidence =
             [
-                new("Longest standstill", Time(first.StandsStill), "a few seconds"),
+                new("Longest stall", Time(first.StandsStill), "a few seconds"),
                 new("Stalled partitions", $"{stuck.Count} of {(facts.CommitsWithoutMembers ? facts.Partitions.Count : facts.Owned)}", "0"),
                 .. SignsOf(reader),
             ],
@@ -46,22 +46,22 @@ internal static class StandstillRule
         && partition is { HasLeader: true, Lag: > 0, Transaction: null } && partition.StandsStill > longerThan)];
 
     private static (string Rule, string Answer, string Next) Everybody(LagFacts facts, LagPartition first) => ("stalled",
-        $"{Count(facts.Members.Count, "consumer")} {(facts.Members.Count == 1 ? "is connected and has" : "are connected and have")} "
-        + $"committed nothing for {Time(first.StandsStill)}.",
-        "Look into the consumers' logs: they are busy with something, fail again and again, or do not commit.");
+        $"{Count(facts.Members.Count, "consumer")} {(facts.Members.Count == 1 ? "is connected but has" : "are connected but have")} "
+        + $"committed no offsets for {Time(first.StandsStill)}.",
+        "Check the consumers' logs. They may be blocked, failing repeatedly, or not committing offsets.");
 
     private static (string Rule, string Answer, string Next) OneConsumer(LagMember reader, LagPartition first) => ("silent-member",
-        $"{reader.Name} has committed nothing for {Time(reader.SinceCommit ?? first.StandsStill)}, and is connected; others do commit.",
-        "Look into its log: it is busy with something, fails again and again, or does not commit. If it is stopped, others take over.");
+        $"{reader.Name} is connected but has committed no offsets for {Time(reader.SinceCommit ?? first.StandsStill)}, while other consumers are committing.",
+        "Check its log. It may be blocked, failing repeatedly, or not committing offsets. If you stop it, other consumers take over its partitions.");
 
     private static (string Rule, string Answer, string Next) OneRecord(LagMember? reader, LagPartition first) => ("stuck-partition",
-        $"{first.Name} stands still at offset {first.Committed} for {Time(first.StandsStill)} while others move: "
-        + $"{reader?.Name ?? "its consumer"} may fail at that record.",
-        "Open the record and the log of that consumer. To go on behind it, stop the group and reset the partition by one.");
+        $"{first.Name} has been stalled at offset {first.Committed} for {Time(first.StandsStill)} while other partitions advance: "
+        + $"{reader?.Name ?? "its consumer"} may be failing on that record.",
+        "Inspect the record and the consumer's log. To skip the record, stop the group and shift the partition's offset by 1.");
 
     private static IEnumerable<Evidence> SignsOf(LagMember? reader) => reader is not { IsHeard: true } ? [] :
     [
-        new("Last heartbeat of its consumer", $"{Time(reader.SinceHeartbeat!.Value)} ago", "a few seconds"),
-        new("Last commit of its consumer", reader.SinceCommit is { } ago ? $"{Time(ago)} ago" : "none", "a few seconds"),
+        new("Consumer's last heartbeat", $"{Time(reader.SinceHeartbeat!.Value)} ago", "a few seconds"),
+        new("Consumer's last commit", reader.SinceCommit is { } ago ? $"{Time(ago)} ago" : "none", "a few seconds"),
     ];
 }

@@ -18,13 +18,13 @@ internal static class TimelineRules
             events[^1].IsLatePoll || events.Count(static one => one.IsLatePoll) > 1);
         if (client?.FindLast(static one => one.IsLatePoll) is not { } last)
             return null;
-        return new("late-poll", $"{last.ClientId} took longer than max.poll.interval.ms between two polls, and lost its partitions.",
-            "Find what it is busy with. Lower max.poll.records so that it polls sooner, or raise max.poll.interval.ms.", Share: 1)
+        return new("late-poll", $"{last.ClientId} exceeded max.poll.interval.ms between two polls, and lost its partitions.",
+            "Find out why its processing is slow. Lower max.poll.records so that it polls sooner, or raise max.poll.interval.ms.", Share: 1)
         {
             Evidence =
             [
-                new("Late polls", $"{client.Count(static one => one.IsLatePoll)} in {Time(facts.Watched)}", "0"),
-                new($"{Time(last.Age)} ago it", last.What),
+                new("Poll timeouts", $"{client.Count(static one => one.IsLatePoll)} in {Time(facts.Watched)}", "0"),
+                new($"Last event, {Time(last.Age)} ago", last.What),
             ],
         };
     }
@@ -36,10 +36,10 @@ internal static class TimelineRules
         var last = events.FindLast(static one => one.IsDeparture)!;
         var returns = Returns(events);
         var name = events.TrueForAll(one => one.ClientId == last.ClientId) ? last.ClientId : $"A consumer (most recently {last.ClientId})";
-        return new("flapping-member", $"{name} dropped out and came back {returns} times in {Time(facts.Watched)}; each time partitions move.",
-            "Look into its log for restarts, crashes and slow polls. With a group.instance.id a short absence moves nothing.", Share: 1)
+        return new("flapping-member", $"{name} left and rejoined the group {returns} times in {Time(facts.Watched)}, causing a rebalance each time.",
+            "Check its log for restarts, crashes and slow polls. With group.instance.id, a short restart causes no rebalance.", Share: 1)
         {
-            Evidence = [new("Times that it came back", $"{returns}", "0"), new($"{Time(last.Age)} ago it", last.What)],
+            Evidence = [new("Rejoins", $"{returns}", "0"), new($"Last event, {Time(last.Age)} ago", last.What)],
         };
     }
 
@@ -60,7 +60,7 @@ internal static class TimelineRules
         var positions = Names(stalled.Select(static partition => $"{partition.Name} at offset {partition.Committed}"));
         return new("poison-record",
             $"A record may be crashing the consumer: it restarted {Returns(events)} times and has not passed {positions}.",
-            "Inspect the records from that offset and the consumer's log. To skip one, stop the group and reset the partition's offset by 1.",
+            "Inspect the records from that offset and the consumer's log. To skip one, stop the group and shift the partition's offset by 1.",
             Share: 1)
         {
             Evidence = [new("Stalled partitions", $"{stalled.Count} of {facts.Partitions.Count}", "0")],

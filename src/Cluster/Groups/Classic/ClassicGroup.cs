@@ -80,7 +80,7 @@ internal sealed partial class ClassicGroup(string groupId)
     public void TransitionTo(ClassicGroupState next, long nowMs)
     {
         if (!IsAllowed(State, next))
-            throw new InvalidOperationException($"group {GroupId} cannot go from {State} to {next}");
+            throw new InvalidOperationException($"group {GroupId} cannot transition from {State} to {next}");
         State = next;
         StateTimestampMs = nowMs;
     }

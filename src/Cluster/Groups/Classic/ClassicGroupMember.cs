@@ -69,5 +69,5 @@ internal sealed class ClassicGroupMember : IGroupMember
     /// <summary>The member's first choice among the candidates.</summary>
     public string Vote(Func<string, bool> isCandidate) =>
         Array.Find(Protocols, protocol => isCandidate(protocol.Name)).Name
-        ?? throw new InvalidOperationException($"member {MemberId} knows none of the protocols that all members know");
+        ?? throw new InvalidOperationException($"member {MemberId} supports none of the group's common protocols");
 }

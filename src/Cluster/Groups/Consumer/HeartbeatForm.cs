@@ -13,7 +13,7 @@ internal static class HeartbeatForm
     {
         if (!shard.Options.Protocols.Contains(ModernGroup.Consumer))
             return new(ErrorCode.UnsupportedVersion,
-                $"Consumer groups of KIP-848 are switched off: {BrokerConfigs.GroupCoordinatorRebalanceProtocols.Name} does not name them.");
+                $"The consumer group protocol (KIP-848) is disabled. Add consumer to {BrokerConfigs.GroupCoordinatorRebalanceProtocols.Name}.");
         if (request.ServerAssignor is { } assignor && !shard.Options.ConsumerAssignors.Contains(assignor))
             return new(ErrorCode.UnsupportedAssignor,
                 $"ServerAssignor {assignor} is not supported. Supported assignors: {string.Join(", ", shard.Options.ConsumerAssignors)}.");

@@ -59,7 +59,7 @@ internal static class ShareOffsets
                 {
                     TopicName = topic.TopicName,
                     ErrorCode = ErrorCode.UnknownTopicOrPartition,
-                    ErrorMessage = $"The group has no offsets of {topic.TopicName}.",
+                    ErrorMessage = $"The group has no offsets for {topic.TopicName}.",
                 });
         if (response.Responses.Exists(static topic => topic.ErrorCode == ErrorCode.None))
             call.Append(ShareRecords.Topics(request.GroupId, group!.Topics.Where(known => !response.Responses.Exists(topic => topic.TopicId == known.Id))));
@@ -72,7 +72,7 @@ internal static class ShareOffsets
 
     private static (ErrorCode, string)? Refuse(GroupShardState shard, string groupId, ShareGroup? group) =>
         group is null ? (ErrorCode.GroupIdNotFound, shard.WhyNot(ModernGroup.Share, groupId))
-        : group.HasMembers ? (ErrorCode.NonEmptyGroup, $"Group {groupId} has members: stop them first.")
+        : group.HasMembers ? (ErrorCode.NonEmptyGroup, $"Group {groupId} has active members. Stop them first.")
         : null;
 
     private static AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic Alter(

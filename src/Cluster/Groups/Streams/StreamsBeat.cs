@@ -44,8 +44,8 @@ internal sealed class StreamsBeat(GroupShardState shard, StreamsGroup group, Str
             call.Append(StreamsRecords.Topology(group.GroupId, told));
         }
         return told.Epoch < _topology.Epoch || StreamsTopology.IsSame(told, _topology) ? null : new(ErrorCode.InvalidRequest,
-            $"The group {group.GroupId} has another topology under the same epoch {told.Epoch}. To change the topology, stop all instances and "
-            + "use a new application.id, or delete the group, which also deletes its offsets.");
+            $"The group {group.GroupId} has a different topology with the same epoch {told.Epoch}. "
+            + "To change the topology, stop all instances and use a new application.id, or delete the group, which also deletes its offsets.");
     }
 
     // Nearly every heartbeat is of this kind.
@@ -146,14 +146,14 @@ internal sealed class StreamsBeat(GroupShardState shard, StreamsGroup group, Str
     {
         if (_topology is { } topology && member.TopologyEpoch < topology.Epoch)
             yield return Status(StreamsStatus.StaleTopology,
-                $"The member runs the topology of epoch {member.TopologyEpoch}, and the group that of {topology.Epoch}: start it with the new version.");
+                $"The member's topology epoch is {member.TopologyEpoch}, but the group's is {topology.Epoch}. Restart the member with the new topology.");
         if (plan?.Trouble is { } trouble)
             yield return Status(trouble.Status, trouble.Text);
         if (group.StoppedBy is { } stopper)
             yield return Status(StreamsStatus.ShutdownApplication,
                 $"Streams group member {stopper} encountered a fatal error and requested a shutdown for the entire application.");
         if (_isDelayed)
-            yield return Status(StreamsStatus.AssignmentDelayed, "The group is new and waits for more members (streams.initial.rebalance.delay.ms).");
+            yield return Status(StreamsStatus.AssignmentDelayed, "The group is new and is waiting for more members (streams.initial.rebalance.delay.ms).");
         var missingTags = _config[GroupConfigs.StreamsRackAwareAssignmentTags].Except(member.Tags.Select(static tag => tag.Key));
         // Clients that send version 0 do not know this status.
         if (call.Context.ApiVersion > 0 && missingTags.Any())

@@ -17,7 +17,7 @@ internal static class StreamsDescription
             (response.ErrorCode, response.ErrorMessage) = (ErrorCode.UnknownMemberId, $"Member {request.MemberId} is not a member of group {request.GroupId}.");
         else if (request.TopologyEpoch != group.Topology?.Epoch)
             (response.ErrorCode, response.ErrorMessage) =
-                (ErrorCode.StreamsInvalidTopologyEpoch, $"The group runs the topology of epoch {group.Topology?.Epoch}.");
+                (ErrorCode.StreamsInvalidTopologyEpoch, $"The group's topology epoch is {group.Topology?.Epoch}.");
         else
             group.Description = (request.TopologyEpoch, request.TopologyDescription);
         call.Respond(response);

@@ -11,7 +11,7 @@ internal static class StreamsForm
     {
         if (!shard.Options.Protocols.Contains(ModernGroup.Streams))
             return new(ErrorCode.UnsupportedVersion,
-                $"Streams groups of KIP-1071 are switched off: {BrokerConfigs.GroupCoordinatorRebalanceProtocols.Name} does not name them.");
+                $"The streams group protocol (KIP-1071) is disabled. Add streams to {BrokerConfigs.GroupCoordinatorRebalanceProtocols.Name}.");
         return Missing(request) is { } missing ? new(ErrorCode.InvalidRequest, missing)
             : request.Topology is { } topology && Wrong(topology) is { } wrong ? new(ErrorCode.StreamsInvalidTopology, wrong) : null;
     }
@@ -66,7 +66,7 @@ internal static class StreamsForm
                 return $"Changelog topic {changelog.Name} must have an undefined partition count, but it is set to {changelog.Partitions}.";
             else if (part.CopartitionGroups.Exists(group => group.SourceTopics.Exists(place => place < 0 || place >= part.SourceTopics.Count)
                 || group.RepartitionSourceTopics.Exists(place => place < 0 || place >= part.RepartitionSourceTopics.Count)))
-                return $"A copartition group of subtopology {part.SubtopologyId} names a topic that it does not have.";
+                return $"A copartition group of subtopology {part.SubtopologyId} refers to a topic that is not in the subtopology.";
         return topology.Subtopologies.DistinctBy(static part => part.SubtopologyId).Count() == topology.Subtopologies.Count ? null
             : "Two subtopologies have the same id.";
     }

@@ -72,7 +72,8 @@ internal sealed class TopologyPlan
         {
             var decided = left.Where(name => Writers(topology, name).All(part => Sources(part).All(_partitions.ContainsKey))).ToList();
             if (decided.Count == 0)
-                return (StreamsStatus.IncorrectlyPartitionedTopics, $"Nothing says how many partitions {string.Join(", ", left)} shall have.");
+                return (StreamsStatus.IncorrectlyPartitionedTopics, "The number of partitions of "
+                    + $"{string.Join(", ", left)} cannot be determined from the topology.");
             foreach (var name in decided)
                 _partitions[name] = Writers(topology, name).SelectMany(Sources).Select(source => _partitions[source]).DefaultIfEmpty(1).Max();
             left.ExceptWith(decided);
@@ -93,7 +94,7 @@ internal sealed class TopologyPlan
         var fixedCounts = names.Where(name => !flexible.Contains(name)).Select(name => _partitions[name]).Distinct().ToList();
         if (fixedCounts.Count > 1)
             return (StreamsStatus.IncorrectlyPartitionedTopics,
-                $"Topics that are joined have different numbers of partitions: {string.Join(", ", names.Select(name => $"{name} {_partitions[name]}"))}.");
+                $"Copartitioned topics have different numbers of partitions: {string.Join(", ", names.Select(name => $"{name} {_partitions[name]}"))}.");
         var count = fixedCounts.Count == 1 ? fixedCounts[0] : names.Select(name => _partitions[name]).DefaultIfEmpty(0).Max();
         foreach (var name in names)
             _partitions[name] = count;
@@ -107,7 +108,7 @@ internal sealed class TopologyPlan
             var tasks = _tasks[part.SubtopologyId] = Sources(part).Select(source => _partitions[source]).DefaultIfEmpty(0).Max();
             foreach (var changelog in part.StateChangelogTopics)
                 if (metadata.Find(changelog.Name) is { } there && there.Partitions != tasks)
-                    return (StreamsStatus.IncorrectlyPartitionedTopics, $"{changelog.Name} has {there.Partitions} partitions, and {tasks} are needed.");
+                    return (StreamsStatus.IncorrectlyPartitionedTopics, $"{changelog.Name} has {there.Partitions} partitions, but needs {tasks}.");
             AddMissing(part.StateChangelogTopics, metadata, (_, _) => tasks);
         }
         return Missing.Count == 0 ? null

@@ -25,7 +25,7 @@ public sealed class AclsDelta
     {
         HasChanges = true;
         if (!_rules.Remove(record.Id))
-            throw new InvalidMetadataException($"the access rule {record.Id} is removed and was not there");
+            throw new InvalidMetadataException($"cannot remove ACL {record.Id}, which does not exist");
     }
 
     internal AclsImage Apply() => HasChanges ? new AclsImage(_rules.ToImmutable()) : _image;

@@ -16,7 +16,7 @@ public sealed class ClientQuotasDelta
     internal void Replay(ClientQuotaRecord record)
     {
         var entity = QuotaEntity.From(record.Entity.Select(part => (part.EntityType, part.EntityName)))
-            ?? throw new InvalidMetadataException($"a quota {record.Key} is for no entity that there can be");
+            ?? throw new InvalidMetadataException($"quota {record.Key} has an invalid entity");
         var quotas = _changes.GetValueOrDefault(entity) ?? _image.Of(entity);
         _changes[entity] = record.Remove ? quotas.Remove(record.Key) : quotas.SetItem(record.Key, record.Value);
     }

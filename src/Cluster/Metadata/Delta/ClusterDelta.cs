@@ -51,10 +51,10 @@ public sealed class ClusterDelta
     {
         var broker = _brokers.TryGetValue(id, out var changed) ? changed : _image.Broker(id);
         if (broker is null)
-            throw new InvalidMetadataException($"a record is about broker {id}, which is not registered");
+            throw new InvalidMetadataException($"a metadata record refers to broker {id}, which is not registered");
         if (broker.Epoch != epoch)
             throw new InvalidMetadataException(
-                $"a record is about epoch {epoch} of broker {id}, which is in epoch {broker.Epoch}");
+                $"a metadata record refers to epoch {epoch} of broker {id}, whose epoch is {broker.Epoch}");
         return broker;
     }
 

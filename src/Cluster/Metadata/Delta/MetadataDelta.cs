@@ -72,7 +72,7 @@ public sealed class MetadataDelta(MetadataImage image)
                 // Nothing to keep: who reads the log hands over the records of a transaction once it has ended.
                 break;
             default:
-                throw new InvalidMetadataException($"{record.GetType().Name} cannot be kept by this version");
+                throw new InvalidMetadataException($"{record.GetType().Name} is not supported by this version");
         }
     }
 

@@ -43,7 +43,7 @@ public sealed class TopicDelta
     {
         var before = _changes.GetValueOrDefault(record.PartitionId) ?? Image.Partition(record.PartitionId)
             ?? throw new InvalidMetadataException(
-            $"a change is about {Name}-{record.PartitionId}, which does not exist");
+            $"a partition change refers to {Name}-{record.PartitionId}, which does not exist");
         Set(record.PartitionId, before.With(record));
     }
 

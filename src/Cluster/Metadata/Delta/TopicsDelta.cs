@@ -67,7 +67,7 @@ public sealed class TopicsDelta
         var changed = _changes.GetValueOrDefault(id);
         var before = Image.Find(id);
         var name = changed?.Name ?? before?.Name
-            ?? throw new InvalidMetadataException($"topic {id} is removed, but does not exist");
+            ?? throw new InvalidMetadataException($"cannot remove topic {id}, which does not exist");
         _changes.Remove(id);
         _names[name] = null;
         if (before is not null)
@@ -78,7 +78,7 @@ public sealed class TopicsDelta
     private void Create(TopicRecord record)
     {
         if (Exists(record.Name))
-            throw new InvalidMetadataException($"topic {record.Name} is created, but exists already");
+            throw new InvalidMetadataException($"cannot create topic {record.Name}, which already exists");
         var topic = new TopicDelta(new TopicImage(record.Name, record.TopicId, []));
         _changes[record.TopicId] = topic;
         _names[record.Name] = topic;
@@ -94,7 +94,7 @@ public sealed class TopicsDelta
         var before = _deleted.ContainsKey(id) ? null : Image.Find(id);
         var topic = new TopicDelta(before
             ?? throw new InvalidMetadataException(
-            $"a record is about a partition of topic {id}, which does not exist"));
+            $"a metadata record refers to a partition of topic {id}, which does not exist"));
         _changes[id] = topic;
         _names[topic.Name] = topic;
         return topic;

@@ -30,20 +30,20 @@ internal static class AddRaftVoterHandler
     {
         if (!RequestChecks.IsThisCluster(raft, request.ClusterId))
             return (ErrorCode.InconsistentClusterId,
-                $"the request is for cluster {request.ClusterId}, this is {raft.ClusterId}");
+                $"the request is for cluster {request.ClusterId}, but this is cluster {raft.ClusterId}");
         if (raft.Leading is not { } leader)
-            return (ErrorCode.NotLeaderOrFollower, "this node does not lead the quorum");
+            return (ErrorCode.NotLeaderOrFollower, "this node is not the quorum leader");
         if (request.VoterId < 0 || request.VoterDirectoryId == Uuid.Zero || request.Listeners.Count == 0)
-            return (ErrorCode.InvalidRequest, "a voter needs an id, the id of its directory and a listener");
+            return (ErrorCode.InvalidRequest, "a voter needs a node id, a directory id and a listener");
         if (raft.Voters.Find(request.VoterId) is { } known)
-            return (ErrorCode.DuplicateVoter, $"node {request.VoterId} is a voter already, with directory "
-                + $"{known.Key.DirectoryId}; when its disk was replaced, remove that voter first");
+            return (ErrorCode.DuplicateVoter, $"node {request.VoterId} is already a voter, with directory {known.Key.DirectoryId}. "
+                + "If its disk was replaced, remove that voter first");
         if (raft.Voters.Voters.Count == VoterSet.MaxVoters)
-            return (ErrorCode.InvalidRequest, $"a quorum has at most {VoterSet.MaxVoters} voters");
+            return (ErrorCode.InvalidRequest, $"a quorum can have at most {VoterSet.MaxVoters} voters");
         var key = new ReplicaKey(request.VoterId, request.VoterDirectoryId);
         return leader.Changes.WhyNotNow() ?? (leader.IsCaughtUp(key) ? null
-            : (ErrorCode.RequestTimedOut, $"node {key.Id} with directory {key.DirectoryId} does not follow the log, or "
-                + "has not caught up yet; start it with controller.quorum.bootstrap.servers and try again"));
+            : (ErrorCode.RequestTimedOut, $"node {key.Id} with directory {key.DirectoryId} is not fetching the metadata log, or has not caught up yet. "
+                + "Start it with controller.quorum.bootstrap.servers and retry"));
     }
 
     // Nodes talk on the listener that the leader uses, too.

@@ -22,19 +22,18 @@ internal static class RemoveRaftVoterHandler
     {
         if (!RequestChecks.IsThisCluster(raft, request.ClusterId))
             return (ErrorCode.InconsistentClusterId,
-                $"the request is for cluster {request.ClusterId}, this is {raft.ClusterId}");
+                $"the request is for cluster {request.ClusterId}, but this is cluster {raft.ClusterId}");
         if (raft.Leading is not { } leader)
-            return (ErrorCode.NotLeaderOrFollower, "this node does not lead the quorum");
+            return (ErrorCode.NotLeaderOrFollower, "this node is not the quorum leader");
         // Voters that the settings name have no directory that a request could name.
         if (!raft.IsReconfigurable)
             return leader.Changes.WhyNotNow();
         if (raft.Voters.Find(request.VoterId)?.Key != new ReplicaKey(request.VoterId, request.VoterDirectoryId))
-            return (ErrorCode.VoterNotFound, $"node {request.VoterId} with directory {request.VoterDirectoryId} is no "
-                + "voter; `platform quorum describe` shows who is");
+            return (ErrorCode.VoterNotFound, $"node {request.VoterId} with directory {request.VoterDirectoryId} is not a voter; "
+                + "`platform quorum describe` lists the voters");
         if (raft.Voters.Voters.Count == 1)
             return (ErrorCode.InvalidRequest,
-                $"node {request.VoterId} is the last voter: without it nobody could ever decide anything. Give another controller a "
-                + "vote first, with `platform quorum add-voter`");
+                $"node {request.VoterId} is the last voter and cannot be removed. Add another controller first with `platform quorum add-voter`");
         return leader.Changes.WhyNotNow();
     }
 }

@@ -20,9 +20,9 @@ internal static class UpgradeKRaftVersionHandler
     private static (ErrorCode Code, string Message)? Check(RaftContext raft, short level)
     {
         if (raft.Leading is not { } leader)
-            return (ErrorCode.NotLeaderOrFollower, "this node does not lead the quorum");
+            return (ErrorCode.NotLeaderOrFollower, "this node is not the quorum leader");
         return leader.Upgrade.WhyNot(level) ?? (leader.IsHighWatermarkKnown ? null
-            : (ErrorCode.RequestTimedOut, "the leader has not committed anything in its epoch yet; try again"));
+            : (ErrorCode.RequestTimedOut, "the leader has not committed a record in its epoch yet; retry"));
     }
 
     private static UpdateFeaturesResponse Answer(ErrorCode error, string? message) => new()

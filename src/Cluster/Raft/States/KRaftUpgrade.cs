@@ -16,16 +16,16 @@ internal sealed class KRaftUpgrade(RaftContext raft)
     internal (ErrorCode Code, string Message)? WhyNot(short level)
     {
         if (level is < 0 or > KRaftVersion.Latest)
-            return (ErrorCode.InvalidUpdateVersion, $"level {level} is not known; 0 to {KRaftVersion.Latest} are");
+            return (ErrorCode.InvalidUpdateVersion, $"version {level} is unknown; the supported versions are 0 to {KRaftVersion.Latest}");
         if (level < raft.KRaftVersion)
             return (ErrorCode.InvalidUpdateVersion,
-                $"level {level} is below {raft.KRaftVersion}, which is in force: voters that are in the log stay there");
+                $"version {level} is lower than the finalized version {raft.KRaftVersion}: a dynamic quorum cannot be downgraded");
         if (level == raft.KRaftVersion)
             return null;
         var silent = raft.Voters.Voters.Where(voter => Find(voter) is null).Select(voter => voter.Id).ToList();
         return silent.Count == 0 ? null : (ErrorCode.InvalidUpdateVersion,
-            $"voters [{string.Join(' ', silent)}] have not told the leader which log directory they have, or do not support "
-            + "voters in the log; start each of them with this version and try again");
+            $"voters [{string.Join(' ', silent)}] have not reported their directory id to the leader, or do not support dynamic quorums. "
+            + "Start each of them with this release and retry");
     }
 
     /// <summary>The fixed voters as they have told of themselves; only when nothing is in the way.</summary>

@@ -30,9 +30,8 @@ internal sealed class VoterChanges(RaftContext raft, LeaderState leader)
     internal (ErrorCode Code, string Message)? WhyNotNow()
     {
         if (!raft.IsReconfigurable)
-            return (ErrorCode.UnsupportedVersion, "the voters of this quorum are fixed by controller.quorum.voters "
-                + "(kraft.version 0); 'platform features upgrade --feature kraft.version=1' takes them into the log, where they "
-                + "can be changed");
+            return (ErrorCode.UnsupportedVersion, "this quorum is static (controller.quorum.voters, kraft.version 0). "
+                + "Run 'platform features upgrade --feature kraft.version=1' to make it dynamic before you change its voters");
         return WhyNotYet();
     }
 
@@ -79,17 +78,17 @@ internal sealed class VoterChanges(RaftContext raft, LeaderState leader)
     internal void OnLeft()
     {
         foreach (var held in _held.ToList())
-            Refuse(held, (ErrorCode.NotLeaderOrFollower, "the leader changed, and nothing was done; ask the new one"));
+            Refuse(held, (ErrorCode.NotLeaderOrFollower, "the leader changed before the change was applied; retry with the new leader"));
         if (_waiting is { } waiting)
-            Complete(waiting, ErrorCode.NotLeaderOrFollower, "the leader changed; ask the new one what became of it");
+            Complete(waiting, ErrorCode.NotLeaderOrFollower, "the leader changed, so the outcome is unknown; describe the quorum to check it");
     }
 
     private (ErrorCode Code, string Message)? WhyNotYet()
     {
         if (!leader.IsHighWatermarkKnown)
-            return (ErrorCode.RequestTimedOut, "the leader has not committed anything in its epoch yet; try again");
+            return (ErrorCode.RequestTimedOut, "the leader has not committed a record in its epoch yet; retry");
         return raft.Log.VotersOffset < raft.HighWatermark ? null
-            : (ErrorCode.RequestTimedOut, "another change of the voters is not committed yet; try again");
+            : (ErrorCode.RequestTimedOut, "another voter change is not committed yet; retry");
     }
 
     private Held TakeHeld(Held held)

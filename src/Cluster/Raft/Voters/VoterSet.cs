@@ -21,7 +21,7 @@ public sealed class VoterSet
     {
         _voters = [.. voters.OrderBy(voter => voter.Id)];
         if (_voters.Length is 0 or > MaxVoters)
-            throw new ArgumentException($"a quorum has 1 to {MaxVoters} voters, not {_voters.Length}", nameof(voters));
+            throw new ArgumentException($"a quorum must have 1 to {MaxVoters} voters, not {_voters.Length}", nameof(voters));
         for (var i = 1; i < _voters.Length; i++)
             if (_voters[i].Id == _voters[i - 1].Id)
                 throw new ArgumentException($"voter {_voters[i].Id} is listed twice", nameof(voters));
@@ -89,8 +89,8 @@ public sealed class VoterSet
             var voter = ParseVoter(entry[..colon]);
             return voter with { Key = voter.Key with { DirectoryId = directory } };
         }
-        throw new FormatException($"initial controllers: '{entry}' has no directory id; id@host:port:directoryId is "
-            + "expected, with an id as platform storage random-uuid prints it");
+        throw new FormatException($"initial controllers: '{entry}' has no directory id. "
+            + "Use id@host:port:directoryId, with an id from platform storage random-uuid");
     }
 
     private static Voter ParseVoter(string entry)
@@ -102,7 +102,7 @@ public sealed class VoterSet
             && port is >= 0 and <= ushort.MaxValue)
             return new Voter(ReplicaKey.Of(id), entry[(at + 1)..colon].Trim('[', ']'), port);
         throw new FormatException(
-            $"controller.quorum.voters: '{entry}' is no voter; id@host:port is expected, for example 1@localhost:9093");
+            $"controller.quorum.voters: '{entry}' is not a valid voter. Use id@host:port, for example 1@localhost:9093");
     }
 
     private static bool TryNumber(string text, out int number) =>

@@ -13,6 +13,7 @@ public static class GssapiLayer
     /// <summary>Why the client's choice will not do; null when it will. Behind it stands whom the client wants to act as, which counts for
     /// nothing: it is who its ticket says.</summary>
     public static string? Problem(ReadOnlySpan<byte> choice) =>
-        choice.Length < HeaderBytes ? $"the last token of GSSAPI has a layer and a size in {HeaderBytes} bytes; {choice.Length} were sent"
-        : choice[0] != None ? "GSSAPI is for the login alone here: encrypt by TLS (SASL_SSL), and let the client ask for no layer (auth)" : null;
+        choice.Length < HeaderBytes ? $"the final GSSAPI token must contain a security layer and a size in {HeaderBytes} bytes, but has {choice.Length} bytes"
+        : choice[0] != None ? "GSSAPI security layers are not supported. "
+            + "Set the client's quality of protection to auth, and use SASL_SSL for encryption" : null;
 }

@@ -33,7 +33,7 @@ public sealed class OAuthServer(Func<string, TokenVerdict> judge, bool isRaw) : 
     private SaslStep Check(string[] parts)
     {
         if (parts is not [var header, .. var pairs, "", ""] || header.Split(',') is not ["n", var authorizationId, ""])
-            throw new SaslRefusal("the token of OAUTHBEARER is n,,^Aauth=Bearer TOKEN^A^A");
+            throw new SaslRefusal("the OAUTHBEARER message must have the format n,,^Aauth=Bearer TOKEN^A^A");
         var bearer = Array.Find(pairs, pair => pair.StartsWith("auth=Bearer ", StringComparison.OrdinalIgnoreCase))
             ?? throw new SaslRefusal("OAUTHBEARER needs auth=Bearer TOKEN");
         var verdict = judge(bearer["auth=Bearer ".Length..].Trim());
@@ -42,6 +42,6 @@ public sealed class OAuthServer(Func<string, TokenVerdict> judge, bool isRaw) : 
         var reply = pairs.Contains($"{PrincipalExtension}true") ? SaslText.Write(PrincipalExtension + principal) : [];
         return authorizationId.Length == 0 || authorizationId == $"a={principal}"
             ? SaslStep.Done(principal, reply, verdict.EndsAtMs)
-            : SaslStep.Failed("the authorization id must be empty or the token's user: nobody acts for others");
+            : SaslStep.Failed("the authorization id must be empty or match the token's user; impersonation is not supported");
     }
 }

@@ -12,7 +12,7 @@ public sealed class PlainServer(Func<string, string?> passwords) : ISaslServer
     public SaslStep Step(ReadOnlySpan<byte> token)
     {
         if (_ended)
-            return SaslStep.Failed("PLAIN has a single token, and it was sent");
+            return SaslStep.Failed("unexpected token: the PLAIN exchange is already complete");
         _ended = true;
         try
         {
@@ -27,14 +27,14 @@ public sealed class PlainServer(Func<string, string?> passwords) : ISaslServer
     private SaslStep Check(string[] parts)
     {
         if (parts is not [var authorizationId, var user, var password])
-            throw new SaslRefusal($"PLAIN has three parts, divided by NUL: authorization id, user, password; {parts.Length} were sent");
+            throw new SaslRefusal($"a PLAIN token must have three parts separated by NUL (authorization id, user, password), but has {parts.Length}");
         if (user.Length == 0 || password.Length == 0)
-            throw new SaslRefusal($"PLAIN needs a {(user.Length == 0 ? "user" : "password")}; an empty one was sent");
+            throw new SaslRefusal($"the {(user.Length == 0 ? "user" : "password")} in the PLAIN token is empty");
         if (!Matches(password, passwords(user)))
             return SaslStep.Failed(SaslStep.WrongCredentials);
         return authorizationId.Length == 0 || authorizationId == user
             ? SaslStep.Done(user, [])
-            : SaslStep.Failed("the authorization id must be empty or the user itself: nobody acts for others");
+            : SaslStep.Failed("the authorization id must be empty or match the user name; impersonation is not supported");
     }
 
     // Hashes have one length, so that the time tells neither the password's nor whether there is a user.

@@ -16,7 +16,7 @@ internal static class SaslText
         }
         catch (DecoderFallbackException)
         {
-            throw new SaslRefusal("the token is no UTF-8 text");
+            throw new SaslRefusal("the token is not valid UTF-8");
         }
     }
 

@@ -8,7 +8,7 @@ internal sealed record ScramClientFinal(string Signed, string Header, string Non
     {
         var parts = text.Split(',');
         if (parts is not [var header, var nonce, .., var proof] || parts.Length < 3)
-            throw new SaslRefusal("the last token of SCRAM is c=HEADER,r=NONCES,p=PROOF");
+            throw new SaslRefusal("the final SCRAM message must have the format c=HEADER,r=NONCES,p=PROOF");
         var signed = text[..^(proof.Length + 1)];
         return new(signed, SaslText.Read(ScramValue.BytesOf(header, 'c')), ScramValue.Of(nonce, 'r'), ScramValue.BytesOf(proof, 'p'));
     }

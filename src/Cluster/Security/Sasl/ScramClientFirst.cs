@@ -8,14 +8,14 @@ internal sealed record ScramClientFirst(string Header, string Bare, string User,
     {
         var parts = text.Split(',', 3);
         if (parts is not [var binding, var authorizationId, var bare])
-            throw new SaslRefusal("the first token of SCRAM is n,,n=USER,r=NONCE");
+            throw new SaslRefusal("the first SCRAM message must have the format n,,n=USER,r=NONCE");
         if (binding != "n")
-            throw new SaslRefusal("channel binding is not offered: a token of SCRAM begins with n,");
+            throw new SaslRefusal("channel binding is not supported: the first SCRAM message must begin with n,");
         if (bare.Split(',') is not [var name, var nonce, .. var extensions])
-            throw new SaslRefusal("the first token of SCRAM has a user and a nonce: n=USER,r=NONCE");
+            throw new SaslRefusal("the first SCRAM message must contain a user and a nonce: n=USER,r=NONCE");
         var user = Unescaped(ScramValue.Of(name, 'n'));
         if (authorizationId.Length > 0 && Unescaped(ScramValue.Of(authorizationId, 'a')) != user)
-            throw new SaslRefusal("the authorization id must be empty or the user itself: nobody acts for others");
+            throw new SaslRefusal("the authorization id must be empty or match the user name; impersonation is not supported");
         return new(text[..^bare.Length], bare, user, ScramValue.Of(nonce, 'r'), extensions.Contains("tokenauth=true"));
     }
 
@@ -24,7 +24,7 @@ internal sealed record ScramClientFirst(string Header, string Bare, string User,
     {
         var plain = name.Replace("=2C", "_", StringComparison.Ordinal).Replace("=3D", "_", StringComparison.Ordinal);
         return plain.Contains('=', StringComparison.Ordinal)
-            ? throw new SaslRefusal("in a name for SCRAM , is written =2C and = is written =3D")
+            ? throw new SaslRefusal("a SCRAM user name must encode , as =2C and = as =3D")
             : name.Replace("=2C", ",", StringComparison.Ordinal).Replace("=3D", "=", StringComparison.Ordinal);
     }
 }

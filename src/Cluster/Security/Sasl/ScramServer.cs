@@ -28,7 +28,7 @@ public sealed class ScramServer(
     public SaslStep Step(ReadOnlySpan<byte> token)
     {
         if (_ended)
-            return SaslStep.Failed("SCRAM has two tokens, and they were sent");
+            return SaslStep.Failed("unexpected token: the SCRAM exchange is already complete");
         try
         {
             var text = SaslText.Read(token);
@@ -57,10 +57,10 @@ public sealed class ScramServer(
     private SaslStep Verify(ScramClientFirst first, ScramClientFinal final)
     {
         if (final.Header != first.Header)
-            throw new SaslRefusal("the last token of SCRAM repeats another header than the first one had");
+            throw new SaslRefusal("the header in the final SCRAM message does not match the first message");
         // librdkafka sends its own nonce twice before the server's one.
         if (!final.Nonce.StartsWith(first.Nonce, StringComparison.Ordinal) || !final.Nonce.EndsWith(serverNonce, StringComparison.Ordinal))
-            throw new SaslRefusal("the last token of SCRAM has other nonces than this login");
+            throw new SaslRefusal("the nonce in the final SCRAM message does not match this exchange");
         var signed = SaslText.Write($"{first.Bare},{_serverFirst},{final.Signed}");
         if (!ScramKeys.Proves(mechanism, _credential, signed, final.Proof) || _known is null)
             return SaslStep.Failed(SaslStep.WrongCredentials);

@@ -4,13 +4,13 @@ namespace Platform.Cluster.Security.Sasl;
 internal static class ScramValue
 {
     public static string Of(string part, char name) =>
-        part.Length > 2 && part[0] == name && part[1] == '=' ? part[2..] : throw new SaslRefusal($"a token of SCRAM lacks {name}=");
+        part.Length > 2 && part[0] == name && part[1] == '=' ? part[2..] : throw new SaslRefusal($"the SCRAM message lacks {name}=");
 
     public static byte[] BytesOf(string part, char name)
     {
         var text = Of(part, name);
         var bytes = new byte[text.Length];
         return Convert.TryFromBase64String(text, bytes, out var length) ? bytes[..length]
-            : throw new SaslRefusal($"{name}= in a token of SCRAM must be Base64");
+            : throw new SaslRefusal($"{name}= in a SCRAM message must be Base64");
     }
 }

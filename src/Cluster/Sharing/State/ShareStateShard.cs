@@ -33,7 +33,7 @@ public sealed class ShareStateShard : ICoordinatorShard
             case WriteShareGroupStateRequest write: Write(write, call); break;
             case DeleteShareGroupStateRequest delete: Delete(delete, call); break;
             case ReadShareGroupStateSummaryRequest summary: Summarize(summary, call); break;
-            default: throw new NotSupportedException($"share coordinators do not serve {request.ApiKey}");
+            default: throw new NotSupportedException($"the share coordinator does not handle {request.ApiKey} requests");
         }
         return call.ToResult();
     }

@@ -13,22 +13,22 @@ internal static class ConsumeCommand
     private const int FetchMaxBytes = 2 << 20;
 
     private static readonly Argument<string> Topic = new("topic") { Description = "Name of the topic." };
-    private static readonly Option<long?> MaxMessages = new("--max-messages", "-n") { Description = "End after this many records." };
+    private static readonly Option<long?> MaxMessages = new("--max-messages", "-n") { Description = "Exit after this many records." };
 
     private static readonly Option<bool> ToEnd = new("--to-end", "-e")
     {
-        Description = "End at the offsets that were the latest when the command started. Starts at the first record unless another start is given.",
+        Description = "Exit at the offsets that were the latest when the command started. Starts at the first record unless another start is specified.",
     };
 
-    private static readonly Option<string?> Group = new("--group", "-g") { Description = "Consume as a member of a group, and commit." };
+    private static readonly Option<string?> Group = new("--group", "-g") { Description = "Consume as a member of this consumer group, and commit offsets." };
     private static readonly Option<string?> ShareGroup = new("--share-group")
     {
-        Description = "Consume as a member of a share group: each record goes to one member, and is done when it is printed.",
+        Description = "Consume as a member of this share group. Each record is delivered to one member, and is accepted after it is printed.",
     };
 
     private static readonly Option<string> Protocol = new Option<string>("--group-protocol")
     {
-        Description = "Who hands out the partitions of --group: one of its members (classic) or the broker (consumer).",
+        Description = "Rebalance protocol for --group: classic (a member assigns the partitions) or consumer (the broker assigns them).",
         DefaultValueFactory = _ => Classic,
     }.AcceptOnlyFromAmong(Classic, "consumer");
 
@@ -37,9 +37,10 @@ internal static class ConsumeCommand
         Description = "read_committed hides aborted and open transactions. Default: read_committed with --to-end, otherwise read_uncommitted.",
     }.AcceptOnlyFromAmong(ReadCommitted, "read_uncommitted");
 
-    private static readonly Option<int?> Partition = new("--partition", "-p") { Description = "Only this partition." };
+    private static readonly Option<int?> Partition = new("--partition", "-p") { Description = "Consume only this partition." };
     private static readonly Option<string?> Format = new("--format", "-f") { Description = $"Template for each record: {RecordTemplate.Placeholders}." };
-    private static readonly Option<string?> KeySeparator = new("--key-separator", "-K") { Description = "Print the key and this text before the value." };
+    private static readonly Option<string?> KeySeparator = new("--key-separator", "-K") { Description = "Print the key before the value, "
+        + "with this separator." };
     private static readonly Option<bool> Decode = new("--decode") { Description = "Print Avro, Protobuf and JSON Schema keys and values as JSON." };
     private static readonly Option<FileInfo?> OutputFile = new("--output") { Description = "File to create or overwrite, instead of standard output." };
 
@@ -73,10 +74,10 @@ internal static class ConsumeCommand
         if (parsed.GetValue(StartOffsets.Offset) >= 0 && !parsed.Has(Partition))
             throw new CommandException("--offset needs --partition");
         if (parsed.Has(Group) && parsed.Has(Partition))
-            throw new CommandException("a member of a group is given its partitions: use either --group or --partition");
+            throw new CommandException("--group cannot be combined with --partition, because the group assigns the partitions");
         if (parsed.GetValue(ShareGroup) is { } shared && (parsed.Has(Group) || parsed.Has(Partition) || parsed.GetValue(StartOffsets.FromBeginning)))
-            throw new CommandException("--share-group goes with neither --group, --partition nor --from-beginning: such a group begins where "
-                + $"'platform configs alter --group {shared} --set share.auto.offset.reset=earliest' says");
+            throw new CommandException("--share-group cannot be combined with --group, --partition or --from-beginning. "
+                + $"To start at the first record, run 'platform configs alter --group {shared} --set share.auto.offset.reset=earliest'");
         parsed.AllowOneOf(StartOffsets.Last, StartOffsets.FromTime, StartOffsets.Offset, Group, ShareGroup);
         parsed.AllowOneOf(StartOffsets.Last, StartOffsets.FromTime, StartOffsets.FromBeginning);
         parsed.AllowOneOf(ShareGroup, ToEnd);

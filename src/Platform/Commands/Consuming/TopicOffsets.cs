@@ -16,7 +16,7 @@ internal sealed class TopicOffsets(AdminClient admin, List<TopicPartition> parti
         var all = (await admin.DescribeTopicAsync(topic, cancellation)).Partitions.Select(one => new TopicPartition(topic, one.Index)).ToList();
         var selected = all.FindAll(one => partition is null || one.Partition == partition);
         if (selected.Count == 0)
-            throw new CommandException($"{topic} has the partitions 0 to {all.Count - 1}, not {partition}");
+            throw new CommandException($"{topic} has partitions 0 to {all.Count - 1}, not {partition}");
         return new TopicOffsets(admin, selected, isolation == IsolationLevel.ReadCommitted);
     }
 

@@ -4,7 +4,7 @@ namespace Platform.Commands.Perf;
 internal static class PerfCommand
 {
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("perf", "Measure producing, consuming and latency.")
+    public static Command Create() => new("perf", "Measure producer throughput, consumer throughput and latency.")
     {
         PerfProduce.Create(), PerfConsume.Create(), PerfEndToEnd.Create(),
     };

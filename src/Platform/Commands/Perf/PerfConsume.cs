@@ -6,11 +6,11 @@ namespace Platform.Commands.Perf;
 /// <summary>`platform perf consume`: how fast a topic can be read from its beginning.</summary>
 internal static class PerfConsume
 {
-    private static readonly Argument<string> Topic = new("topic") { Description = "Topic to read." };
+    private static readonly Argument<string> Topic = new("topic") { Description = "Topic to consume from." };
     private static readonly Option<long> Records = new("--records", "-n") { DefaultValueFactory = _ => 1_000_000 };
 
     /// <summary>The verb.</summary>
-    public static Command Create() => ClientCommand.For("consume", "Measure consuming.", RunAsync, Topic, Records);
+    public static Command Create() => ClientCommand.For("consume", "Measure consumer throughput.", RunAsync, Topic, Records);
 
     private static async Task RunAsync(
         ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)

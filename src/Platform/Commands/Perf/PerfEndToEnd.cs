@@ -17,7 +17,7 @@ internal static class PerfEndToEnd
 
     /// <summary>The verb.</summary>
     public static Command Create() => ClientCommand.For(
-        "end-to-end", "Measure the way of single records.", RunAsync, Topic, Records, RecordSize, AcksOption);
+        "end-to-end", "Measure end-to-end latency, one record at a time.", RunAsync, Topic, Records, RecordSize, AcksOption);
 
     private static async Task RunAsync(
         ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)

@@ -7,17 +7,17 @@ namespace Platform.Commands.Perf;
 /// <summary>`platform perf produce`: how fast a topic takes records, and how long each waits for its acknowledgement.</summary>
 internal static class PerfProduce
 {
-    private static readonly Argument<string> Topic = new("topic") { Description = "Topic to write to." };
+    private static readonly Argument<string> Topic = new("topic") { Description = "Topic to produce to." };
     private static readonly Option<long> Records = new("--records", "-n") { DefaultValueFactory = _ => 1_000_000 };
     private static readonly Option<int> RecordSize = new("--record-size", "-s") { DefaultValueFactory = _ => 100 };
     private static readonly Option<long> Throughput = new("--throughput")
     {
-        Description = "Most records per second; 0 for as many as possible.",
+        Description = "Maximum records per second, or 0 for no limit.",
     };
 
     private static readonly Option<long> WarmupRecords = new("--warmup-records")
     {
-        Description = "How many of the first records the figures leave out.",
+        Description = "Number of initial records to exclude from the results.",
     };
 
     private static readonly Option<string> AcksOption = new("--acks") { DefaultValueFactory = _ => "all" };
@@ -27,18 +27,18 @@ internal static class PerfProduce
 
     private static readonly Option<int> Keys = new("--keys")
     {
-        Description = "How many different keys the records have, in turn: they spread records over all partitions; 0 for none.",
+        Description = "Number of distinct keys, used in rotation to spread records over the partitions. 0 sends no keys.",
     };
 
     /// <summary>The verb.</summary>
-    public static Command Create() => ClientCommand.For("produce", "Measure producing.", RunAsync,
+    public static Command Create() => ClientCommand.For("produce", "Measure producer throughput and latency.", RunAsync,
         Topic, Records, RecordSize, Throughput, WarmupRecords, AcksOption, Compression, BatchSize, LingerMs, Keys);
 
     private static async Task RunAsync(
         ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         if (parsed.GetValue(WarmupRecords) >= parsed.GetValue(Records))
-            throw new CommandException("--warmup-records must be less than --records: nothing would be left to measure");
+            throw new CommandException("--warmup-records must be less than --records");
         var settings = ProducerSettings.From(client, parsed.GetValue(AcksOption)!, parsed.GetValue(Compression)!) with
         {
             BatchSize = parsed.GetValue(BatchSize),

@@ -29,7 +29,7 @@ internal static class ProduceCommand
 
     private static readonly Option<string?> KeySeparator = new("--key-separator", "-K")
     {
-        Description = "What stands between key and value, such as : or \\t; without it lines have no key.",
+        Description = "Separator between key and value, such as : or \\t. Without it, records have no key.",
     };
 
     private static readonly Option<bool> Tombstones = new("--tombstones", "-Z") { Description = "Send the empty value of a line as null." };

@@ -22,7 +22,7 @@ internal sealed class RecordSender(ProducerOptions options, Deliveries deliverie
             if (_partitionCount == 0)
                 _partitionCount = (await _producer.TopicAsync(record.Topic, cancellation)).Partitions.Count;
             if (record.Partition >= _partitionCount)
-                throw InputError.At(line, $"{record.Topic} has the partitions 0 to {_partitionCount - 1}, not {record.Partition}. "
+                throw InputError.At(line, $"{record.Topic} has partitions 0 to {_partitionCount - 1}, not {record.Partition}. "
                     + "Add partitions, or use --repartition to assign records by key");
             // A broker rejects whole batches. A doubtful record goes alone, so that the error names its line and no later line is written.
             var goesAlone = _limits.MayReject(record);

@@ -39,7 +39,7 @@ internal static partial class ProfilesCommand
         ClientCommand.Local("show", "Print the properties of a profile, without secrets.", Show, Name),
         ClientCommand.Local("set", "Create or change a profile.", SetAsync,
             Name, Connection.BootstrapServer, Registry, Import, Set, Delete, User, PasswordFile, RegistryUser, RegistryPasswordFile),
-        ClientCommand.Local("use", "Select the profile for commands that get no address.", Use, OptionalName, None),
+        ClientCommand.Local("use", "Select the default profile, for commands without --bootstrap-server or --profile.", Use, OptionalName, None),
         ClientCommand.Local("delete", "Delete a profile.", Remove, Name),
     };
 
@@ -129,7 +129,7 @@ internal static partial class ProfilesCommand
     {
         var name = parsed.GetValue(OptionalName);
         if (name is null != parsed.GetValue(None))
-            throw new CommandException($"give either the name of a profile or {None.Name}");
+            throw new CommandException($"specify either the name of a profile or {None.Name}");
         var store = ProfileStore.OfUser;
         if (name is not null)
             store.Load(name);

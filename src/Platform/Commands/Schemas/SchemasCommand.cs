@@ -64,7 +64,7 @@ internal static class SchemasCommand
         var subject = parsed.GetValue(OptionalSubject);
         var id = parsed.GetValue(Id);
         if (subject is null == id is null)
-            throw new CommandException($"give either a subject or {Id.Name}");
+            throw new CommandException($"specify either a subject or {Id.Name}");
         parsed.Require(subject is not null, "a subject", Version, Deleted);
         var schema = subject is null
             ? await registry.GetSchemaAsync(new SchemaTag(id, null), cancellation: cancellation)
@@ -158,7 +158,7 @@ internal static class SchemasCommand
         var text = await SchemaFile.ReadAsync(path, cancellation);
         var type = parsed.GetValue(Type)?.ToUpperInvariant() ?? SchemaFile.DetectType(path, text);
         if (type is null)
-            throw new CommandException($"cannot detect the schema type of {path}. Give {Type.Name} avro, protobuf or json");
+            throw new CommandException($"cannot detect the schema type of {path}. Specify {Type.Name} avro, protobuf or json");
         if (!SchemaTypes.Supported.Contains(type))
             throw new CommandException($"{Type.Name} takes avro, protobuf or json, not '{parsed.GetValue(Type)}'");
         return new SchemaDraft(text, type, references);

@@ -26,7 +26,7 @@ internal static class ConsumeEndpoints
             .Produces<IReadOnlyList<ConsumedRecord>>(
                 StatusCodes.Status200OK, MediaTypes.Json, MediaTypes.KafkaV2Json, MediaTypes.KafkaV2Binary, MediaTypes.KafkaV2Avro,
                 MediaTypes.KafkaV2JsonSchema, MediaTypes.KafkaV2Protobuf)
-            .WithSummary("Read records: as soon as there are some, at the latest when the time is up");
+            .WithSummary("Fetch records, waiting until some are available or the timeout expires");
 
     private static async Task ReadAsync(HttpContext context, ConsumerInstances instances, ClusterGateway gateway,
         SchemaSerializer serializer, string group, string instance, int? timeout, long? max_bytes, string? fields)

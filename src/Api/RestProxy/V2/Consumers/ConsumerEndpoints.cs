@@ -18,17 +18,17 @@ internal static class ConsumerEndpoints
         v2.MapPost("/consumers/{group}", CreateAsync).WithName("createConsumerV2").WithTags(Tag)
             .TakesV2<CreateConsumerRequest>().WithSummary("Create a consumer instance in a group");
         var consumers = v2.MapGroup("").WithTags(Tag).RunsAtOwner();
-        consumers.MapDelete(InstancePath, DeleteAsync).WithName("deleteConsumerV2").WithSummary("Delete an instance");
+        consumers.MapDelete(InstancePath, DeleteAsync).WithName("deleteConsumerV2").WithSummary("Delete a consumer instance");
         consumers.MapPost(InstancePath + "/subscription", SubscribeAsync).WithName("subscribeV2")
-            .TakesV2<SubscriptionRequest>().WithSummary("Subscribe to topics, instead of earlier ones");
+            .TakesV2<SubscriptionRequest>().WithSummary("Subscribe to topics, replacing the current subscription");
         consumers.MapGet(InstancePath + "/subscription", GetSubscriptionAsync).WithName("getSubscriptionV2")
-            .WithSummary("The topics that an instance subscribes to");
+            .WithSummary("Get the subscription of a consumer instance");
         consumers.MapDelete(InstancePath + "/subscription", UnsubscribeAsync).WithName("unsubscribeV2")
-            .WithSummary("End the subscription");
+            .WithSummary("Unsubscribe from all topics");
         consumers.MapPost(InstancePath + "/assignments", AssignAsync).WithName("assignV2")
-            .TakesV2<PartitionList>().WithSummary("Read these partitions, without sharing them in the group");
+            .TakesV2<PartitionList>().WithSummary("Assign partitions manually");
         consumers.MapGet(InstancePath + "/assignments", GetAssignmentsAsync).WithName("getAssignmentsV2")
-            .WithSummary("The partitions that an instance reads");
+            .WithSummary("List the partitions assigned to a consumer instance");
     }
 
     /// <summary>Tells OpenAPI the body, and the router the media types that are taken.</summary>
@@ -64,7 +64,7 @@ internal static class ConsumerEndpoints
         var consumer = instances.Require(group, instance);
         var request = await JsonBody.ReadAsync<SubscriptionRequest>(context);
         if (request.Topics is not null && request.TopicPattern is not null)
-            throw V2Problems.IllegalState("topics and topic_pattern exclude each other.");
+            throw V2Problems.IllegalState("topics and topic_pattern are mutually exclusive.");
         await using var turn = await instances.EnterAsync(consumer, context);
         if (request.TopicPattern is { } text)
         {
@@ -75,7 +75,7 @@ internal static class ConsumerEndpoints
         else
         {
             if (request.Topics is not { Count: > 0 })
-                throw ProblemException.Invalid("\"topics\" or \"topic_pattern\" is needed.");
+                throw ProblemException.Invalid("\"topics\" or \"topic_pattern\" is required.");
             saver.RequireRoom(consumer, request.Topics, partitions: null);
             consumer.Subscribe(request.Topics, pattern: null);
         }

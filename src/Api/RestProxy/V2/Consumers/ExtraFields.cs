@@ -29,7 +29,7 @@ internal static class ExtraFieldNames
             {
                 "headers" => ExtraFields.Headers,
                 "timestamp" => ExtraFields.Timestamp,
-                _ => throw ProblemException.Invalid($"fields '{name}': headers and timestamp can be asked for."),
+                _ => throw ProblemException.Invalid($"fields '{name}': the allowed values are headers and timestamp."),
             };
         }
         return wanted;

@@ -40,7 +40,7 @@ internal sealed class InstanceRouter(ConsumerInstances instances, InstanceLog lo
             else if (context.Response.HasStarted)
                 return Results.Empty;
         }
-        throw new ProblemException(50302, $"Consumer instance '{key.Name}' is changing hands. Try again.");
+        throw new ProblemException(50302, $"Consumer instance '{key.Name}' is moving to another REST proxy. Retry the request.");
     }
 
     // An instance outlives tokens and passwords, and goes on with those that its owner shows.
@@ -87,7 +87,7 @@ internal sealed class InstanceRouter(ConsumerInstances instances, InstanceLog lo
             return true;
         if (context.Request.Headers.ContainsKey(OwnerClient.ForwardHeader))
             throw new ProblemException(StatusCodes.Status421MisdirectedRequest,
-                "This replica does not own the consumer instance.");
+                "This REST proxy does not own the consumer instance.");
         var outcome = await owners.TrySendAsync(state, context, body);
         if (outcome == ForwardOutcome.NotOwner)
             await log.RefreshAsync(context.RequestAborted);

@@ -17,16 +17,16 @@ internal static class PositionEndpoints
     {
         var consumers = v2.MapGroup("").WithTags(ConsumerEndpoints.Tag).RunsAtOwner();
         consumers.MapPost(Positions, SeekAsync).WithName("seekV2").TakesV2<SeekRequest>()
-            .WithSummary("Read on at offsets or times");
+            .WithSummary("Seek to offsets or timestamps");
         consumers.MapPost(Positions + "/beginning", SeekToBeginningAsync).WithName("seekToBeginningV2")
-            .TakesV2<PartitionList>().WithSummary("Read partitions from their start");
+            .TakesV2<PartitionList>().WithSummary("Seek to the beginning of partitions");
         consumers.MapPost(Positions + "/end", SeekToEndAsync).WithName("seekToEndV2").TakesV2<PartitionList>()
-            .WithSummary("Read partitions from their end");
+            .WithSummary("Seek to the end of partitions");
         consumers.MapPost(Offsets, CommitAsync).WithName("commitOffsetsV2").TakesV2<OffsetList>(isOptional: true)
-            .WithSummary("Commit what was delivered, or the offsets of the last records that were processed")
-            .WithDescription("async=true is taken from older clients; the answer comes when the group has the offsets all the same.");
+            .WithSummary("Commit all fetched records, or the offsets of the last processed records")
+            .WithDescription("async=true is accepted for older clients, but the response is always sent after the commit has completed.");
         consumers.MapGet(Offsets, GetCommittedAsync).WithName("getCommittedOffsetsV2")
-            .WithSummary("What the group has committed, for the partitions in the body or in the query");
+            .WithSummary("Get the committed offsets of the partitions in the body or the query");
     }
 
     private static async Task<NoContentAnswer> SeekAsync(
@@ -35,7 +35,7 @@ internal static class PositionEndpoints
         var consumer = instances.Require(group, instance);
         var request = await JsonBody.ReadAsync<SeekRequest>(context);
         if (request.Offsets?.FirstOrDefault(item => item.Offset < 0) is { } negative)
-            throw ProblemException.Invalid($"offset {negative.Offset} of {negative.ToTopicPartition()} is below 0.");
+            throw ProblemException.Invalid($"offset {negative.Offset} of {negative.ToTopicPartition()} is negative.");
         await using var turn = await instances.EnterAsync(consumer, context);
         var target = (request.Offsets ?? []).Select(item => (At: item.ToTopicPartition(), item.Offset)).ToList();
         foreach (var item in request.Timestamps ?? [])
@@ -117,7 +117,7 @@ internal static class PositionEndpoints
         {
             var partition = item.ToTopicPartition();
             if (item.Offset is < 0 or long.MaxValue)
-                throw ProblemException.Invalid($"offset {item.Offset} of {partition} is no offset of a record.");
+                throw ProblemException.Invalid($"offset {item.Offset} of {partition} is not a valid record offset.");
             // The group would be asked again and again for a minute, because the partition might be about to appear.
             if (!consumer.Assignment.Contains(partition))
                 await MetadataEndpoints.RequireAsync(gateway, item.Topic, item.Partition, cancellation);

@@ -159,7 +159,7 @@ internal sealed class RecordPage : IDisposable
             ?? throw new DataMismatchException("it does not begin with the id of a known schema that the caller may read");
         var schema = written.Schema;
         if (schema.SchemaType != _format.SchemaType())
-            throw new DataMismatchException($"its schema {schema.Id} is of the type {schema.SchemaType}");
+            throw new DataMismatchException($"its schema {schema.Id} has the type {schema.SchemaType}");
         using var writer = new Utf8JsonWriter(into, Options);
         _schemas.Deserialize(written, writer);
     }

@@ -105,7 +105,7 @@ internal sealed class ConsumerInstance : IRebalanceListener
     public void Assign(IReadOnlyList<TopicPartition> partitions)
     {
         if (_consumer.Subscription.Count > 0)
-            throw V2Problems.IllegalState("the instance subscribes to topics, so it cannot be assigned partitions.");
+            throw V2Problems.IllegalState("the instance is subscribed to topics, so it cannot be assigned partitions.");
         _isAssigned = true;
         _consumer.Assign(partitions);
         _deliveries.Drop(one => !partitions.Contains(one));
@@ -322,12 +322,11 @@ internal sealed class ConsumerInstance : IRebalanceListener
 
 internal static partial class ConsumerInstanceMessages
 {
-    [LoggerMessage(LogLevel.Warning, "What consumer instance {instance} of group {group} has delivered could not be committed; it "
-        + "reads on, and its next read commits again")]
+    [LoggerMessage(LogLevel.Warning, "The offsets of consumer instance {instance} of group {group} could not be committed. The next fetch retries the commit")]
     public static partial void DeliveredNotCommitted(this ILogger logger, Exception error, string group, string instance);
 
-    [LoggerMessage(LogLevel.Warning, "The new leader of {partition} lacks records before offset {position}, which were read already: "
-        + "consumer instance {instance} of group {group} goes on at {endOffset}")]
+    [LoggerMessage(LogLevel.Warning, "The log of {partition} was truncated below offset {position}, which was already consumed: "
+        + "consumer instance {instance} of group {group} resumes at {endOffset}")]
     public static partial void WentBack(
         this ILogger logger, TopicPartition partition, long position, long endOffset, string group, string instance);
 }

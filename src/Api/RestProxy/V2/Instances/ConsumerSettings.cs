@@ -50,8 +50,7 @@ internal sealed record ConsumerSettings(
         "avro" => EmbeddedFormat.Avro,
         "jsonschema" => EmbeddedFormat.JsonSchema,
         "protobuf" => EmbeddedFormat.Protobuf,
-        _ => throw ProblemException.Invalid($"Invalid format type. '{format}' is unknown; allowed are "
-            + "binary, json, avro, jsonschema and protobuf."),
+        _ => throw ProblemException.Invalid($"Invalid format type. '{format}' is unknown; use binary, json, avro, jsonschema or protobuf."),
     };
 
     private static AutoOffsetReset ResetOf(string? reset) => reset?.ToLowerInvariant() switch
@@ -60,6 +59,6 @@ internal sealed record ConsumerSettings(
         "earliest" or "smallest" => AutoOffsetReset.Earliest,
         "none" => AutoOffsetReset.None,
         _ => throw V2Problems.InvalidConsumerConfig(
-            $"auto.offset.reset is '{reset}'; allowed are earliest, latest and none"),
+            $"auto.offset.reset is '{reset}'; use earliest, latest or none"),
     };
 }

@@ -39,6 +39,6 @@ internal sealed class ConsumerSweeper(
 
 internal static partial class ConsumerSweeperMessages
 {
-    [LoggerMessage(LogLevel.Warning, "Forgotten consumer instances could not be removed; trying again")]
+    [LoggerMessage(LogLevel.Warning, "Expired consumer instances could not be removed; retrying")]
     public static partial void InstancesNotExpired(this ILogger logger, Exception error);
 }

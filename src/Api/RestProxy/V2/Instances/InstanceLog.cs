@@ -148,11 +148,11 @@ internal sealed class InstanceLog(
 internal static partial class InstanceLogMessages
 {
     [LoggerMessage(LogLevel.Warning,
-        "A record of the topic of consumer instances at offset {Offset} cannot be read and is passed over")]
+        "Skipped the unreadable record at offset {Offset} of the consumer instances topic")]
     public static partial void InstancePassedOver(this ILogger logger, long offset);
 
     [LoggerMessage(LogLevel.Warning,
-        "How consumer instance {Instance} of group {Group} stands was not written down; a restart now would repeat what "
-        + "it read since it was the last time")]
+        "The state of consumer instance {Instance} of group {Group} could not be saved. "
+        + "After a restart, it would receive the records since the last save again")]
     public static partial void InstanceNotSaved(this ILogger logger, Exception error, string group, string instance);
 }

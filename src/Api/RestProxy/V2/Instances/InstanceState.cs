@@ -35,8 +35,8 @@ internal sealed record InstanceState(
         if (bytes.Length > MaxBytes)
             bytes = Bytes(this with { Positions = null, Topics = Pattern is null ? Topics : [] });
         return bytes.Length <= MaxBytes ? bytes : throw ProblemException.Invalid(
-            $"What instance '{Settings.Name}' reads takes {bytes.Length} bytes to remember; at most {MaxBytes} are allowed: "
-            + "name fewer topics or partitions, or use a topic_pattern.");
+            $"The state of instance '{Settings.Name}' needs {bytes.Length} bytes, more than the limit of {MaxBytes}. "
+            + "Use fewer topics or partitions, or a topic_pattern.");
     }
 
     private static byte[] Bytes(InstanceState state) =>

@@ -24,7 +24,7 @@ internal sealed class TopicPattern
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
-            throw ProblemException.Invalid($"topic_pattern '{pattern}' cannot be used: {error.Message}");
+            throw ProblemException.Invalid($"topic_pattern '{pattern}' is invalid: {error.Message}");
         }
     }
 

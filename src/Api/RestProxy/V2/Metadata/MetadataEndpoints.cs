@@ -11,17 +11,17 @@ internal static class MetadataEndpoints
     public static void MapMetadata(this RouteGroupBuilder v2)
     {
         v2.MapGet("/brokers", ListBrokersAsync).WithName("listBrokersV2").WithTags("Broker (v2)")
-            .WithSummary("Ids of the live brokers");
+            .WithSummary("List the ids of the live brokers");
         var topics = v2.MapGroup("/topics").WithTags("Topic (v2)");
-        topics.MapGet("", ListTopicsAsync).WithName("listTopicsV2").WithSummary("Names of all topics");
+        topics.MapGet("", ListTopicsAsync).WithName("listTopicsV2").WithSummary("List topic names");
         topics.MapGet("/{topic}", GetTopicAsync).WithName("getTopicV2")
-            .WithSummary("A topic, its settings and partitions");
+            .WithSummary("Get a topic with its configs and partitions");
         topics.MapGet("/{topic}/partitions", ListPartitionsAsync).WithName("listPartitionsV2")
-            .WithSummary("Partitions of a topic");
+            .WithSummary("List the partitions of a topic");
         topics.MapGet("/{topic}/partitions/{partition:int}", GetPartitionAsync).WithName("getPartitionV2")
-            .WithSummary("One partition");
+            .WithSummary("Get a partition");
         topics.MapGet("/{topic}/partitions/{partition:int}/offsets", GetOffsetsAsync).WithName("getPartitionOffsetsV2")
-            .WithSummary("Start and end of a partition");
+            .WithSummary("Get the start and end offsets of a partition");
     }
 
     private static async Task<V2Answer<BrokerList>> ListBrokersAsync(ClusterGateway gateway,

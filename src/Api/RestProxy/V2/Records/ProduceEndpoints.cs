@@ -19,7 +19,7 @@ internal static class ProduceEndpoints
     {
         var topics = v2.MapGroup("/topics/{topic}").WithTags("Records (v2)");
         topics.MapPost("", ToTopicAsync).WithName("produceToTopicV2").TakesRecords()
-            .WithSummary("Produce records, which may each name a partition");
+            .WithSummary("Produce records to a topic");
         topics.MapPost("/partitions/{partition:int}", ToPartitionAsync).WithName("produceToPartitionV2").TakesRecords()
             .WithSummary("Produce records to one partition");
     }
@@ -65,9 +65,9 @@ internal static class ProduceEndpoints
     private static void Check(EmbeddedFormat format, ProduceRecordsRequest request, int? partition)
     {
         if (request.Records is not { Count: > 0 and <= MaxRecords } records)
-            throw ProblemException.Invalid($"\"records\" must hold 1 to {MaxRecords} records.");
+            throw ProblemException.Invalid($"\"records\" must contain 1 to {MaxRecords} records.");
         if (records.Any(item => item is null))
-            throw ProblemException.Invalid("\"records\" must not hold null.");
+            throw ProblemException.Invalid("\"records\" must not contain null.");
         if (records.Any(item => item!.Partition < 0) || partition < 0)
             throw ProblemException.Invalid("\"partition\" must be 0 or more.");
         RecordSchemas.Check(format, request);
@@ -78,7 +78,7 @@ internal static class ProduceEndpoints
     {
         var where = string.Create(CultureInfo.InvariantCulture, $"records[{index}]");
         if (partition is not null && item.Partition is not null)
-            throw ProblemException.Invalid($"{where}.partition: the path names the partition already.");
+            throw ProblemException.Invalid($"{where}.partition: the partition is already set by the path.");
         return new ProducerRecord(
             topic.Name, schemas.DecodeValue(item.Value, where + ".value"), schemas.DecodeKey(item.Key, where + ".key"))
         {
@@ -93,7 +93,7 @@ internal static class ProduceEndpoints
         RecordProducer producer, TopicMetadata topic, in ProducerRecord record, CancellationToken cancellation) =>
         record.Partition is { } partition && topic.Partition(partition) is null
             ? Task.FromException<RecordMetadata>(new KafkaException(
-                ErrorCode.UnknownTopicOrPartition, $"{topic.Name} has {topic.Partitions.Count} partitions, and none with the number {partition}"))
+                ErrorCode.UnknownTopicOrPartition, $"{topic.Name} has {topic.Partitions.Count} partitions, so partition {partition} does not exist"))
             : producer.SendAsync(record, cancellation).AsTask();
 
     private static async Task<ProducedOffset> AnswerAsync(Task<RecordMetadata> sent, RecordOutcomes? outcomes)

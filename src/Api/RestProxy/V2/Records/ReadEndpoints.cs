@@ -25,7 +25,7 @@ internal static class ReadEndpoints
             .Produces<IReadOnlyList<ConsumedRecord>>(
                 StatusCodes.Status200OK, MediaTypes.Json, MediaTypes.KafkaV2Binary, MediaTypes.KafkaV2Json, MediaTypes.KafkaV2Avro,
                 MediaTypes.KafkaV2JsonSchema, MediaTypes.KafkaV2Protobuf)
-            .WithSummary("Read records of a partition from an offset on, without a group")
+            .WithSummary("Read records of a partition from an offset, without a consumer group")
             .WithDescription("format (binary, json, avro, jsonschema or protobuf) takes precedence over the media type.");
 
     private static async Task ReadAsync(HttpContext context, ClusterGateway gateway, SchemaSerializer serializer,

@@ -29,15 +29,15 @@ internal sealed class RecordSchemas
         if (format.SchemaType() is null)
         {
             if (hasKey || hasValue)
-                throw ProblemException.Invalid("Schemas are for the formats avro, jsonschema and protobuf.");
+                throw ProblemException.Invalid("Schemas apply only to the formats avro, jsonschema and protobuf.");
         }
         else if (!hasKey && request.Records!.Any(record => IsGiven(record!.Key)))
         {
-            throw new ProblemException(42201, "Keys are given, but no schema for them.");
+            throw new ProblemException(42201, "The request contains keys, but no key schema.");
         }
         else if (!hasValue && request.Records!.Any(record => IsGiven(record!.Value)))
         {
-            throw new ProblemException(42202, "Values are given, but no schema for them.");
+            throw new ProblemException(42202, "The request contains values, but no value schema.");
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class RecordSchemas
         var found = id is { } known ? await serializer.ByIdAsync(known, subject: null, cancellation)
             : text is null ? null : await serializer.RegisterForRecordsAsync(subject, type, text, cancellation);
         return found is null || found.SchemaType == type ? found : throw new ProblemException(42205,
-            $"Invalid schema: the schema {found.Id} is of the type {found.SchemaType}, not {type}");
+            $"Invalid schema: the schema {found.Id} has the type {found.SchemaType}, not {type}");
     }
 
     private static bool IsGiven(JsonElement? data) =>

@@ -11,11 +11,11 @@ internal static class AclEndpoints
     public static void MapAcls(this RouteGroupBuilder v3)
     {
         var acls = v3.MapGroup("/{clusterId}").WithTags("ACL (v3)");
-        acls.MapGet("/acls", ListAsync).WithName("getKafkaAcls").WithSummary("Access rules, all or those that a filter matches");
-        acls.MapPost("/acls", CreateAsync).WithName("createKafkaAcls").Takes<CreateAclRequest>().WithSummary("Add an access rule");
-        acls.MapDelete("/acls", DeleteAsync).WithName("deleteKafkaAcls").WithSummary("Delete the access rules that a filter matches");
+        acls.MapGet("/acls", ListAsync).WithName("getKafkaAcls").WithSummary("List ACLs, optionally filtered");
+        acls.MapPost("/acls", CreateAsync).WithName("createKafkaAcls").Takes<CreateAclRequest>().WithSummary("Create an ACL");
+        acls.MapDelete("/acls", DeleteAsync).WithName("deleteKafkaAcls").WithSummary("Delete the ACLs that match a filter");
         acls.MapPost("/acls:batch", CreateBatchAsync).WithName("batchCreateKafkaAcls").Takes<BatchCreateAclRequest>()
-            .WithSummary("Add access rules");
+            .WithSummary("Create several ACLs");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaAclResource>>> ListAsync(

@@ -14,8 +14,8 @@ internal static class BrokerEndpoints
     public static void MapBrokers(this RouteGroupBuilder v3)
     {
         var brokers = v3.MapGroup("/{clusterId}/brokers").WithTags("Broker (v3)");
-        brokers.MapGet("", ListAsync).WithName("listKafkaBrokers").WithSummary("All live brokers");
-        brokers.MapGet("/{brokerId:int}", GetAsync).WithName("getKafkaBroker").WithSummary("One live broker");
+        brokers.MapGet("", ListAsync).WithName("listKafkaBrokers").WithSummary("List the live brokers");
+        brokers.MapGet("/{brokerId:int}", GetAsync).WithName("getKafkaBroker").WithSummary("Get a broker");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaBrokerResource>>> ListAsync(

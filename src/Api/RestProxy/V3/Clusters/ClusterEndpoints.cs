@@ -15,9 +15,9 @@ internal static class ClusterEndpoints
     {
         var clusters = v3.MapGroup("").WithTags("Cluster (v3)");
         clusters.MapGet("", ListAsync).WithName("listKafkaClusters")
-            .WithSummary("The cluster behind this proxy, as a list");
+            .WithSummary("List clusters (always the one cluster of this proxy)");
         clusters.MapGet("/{clusterId}", GetAsync).WithName("getKafkaCluster")
-            .WithSummary("The cluster behind this proxy");
+            .WithSummary("Get the cluster");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaClusterResource>>> ListAsync(

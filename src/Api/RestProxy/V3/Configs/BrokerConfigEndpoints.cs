@@ -11,17 +11,17 @@ internal static class BrokerConfigEndpoints
     {
         var brokers = v3.MapGroup("/{clusterId}/brokers").WithTags("Configs (v3)");
         brokers.MapGet("/-/configs", ListAllAsync).WithName("listKafkaAllBrokerConfigs")
-            .WithSummary("Settings of all brokers");
+            .WithSummary("List the configs of all brokers");
         brokers.MapGet("/{brokerId:int}/configs", ListAsync).WithName("listKafkaBrokerConfigs")
-            .WithSummary("Settings of a broker");
+            .WithSummary("List the configs of a broker");
         brokers.MapPost("/{brokerId:int}/configs:alter", AlterAsync).WithName("updateKafkaBrokerConfigBatch")
-            .Takes<AlterConfigsRequest>().WithSummary("Change several settings of a broker, all or none");
+            .Takes<AlterConfigsRequest>().WithSummary("Alter several configs of a broker atomically");
         brokers.MapGet("/{brokerId:int}/configs/{name}", GetAsync).WithName("getKafkaBrokerConfig")
-            .WithSummary("One setting of a broker");
+            .WithSummary("Get a broker config");
         brokers.MapPut("/{brokerId:int}/configs/{name}", SetAsync).WithName("updateKafkaBrokerConfig")
-            .Takes<UpdateConfigRequest>().WithSummary("Set one setting of a broker");
+            .Takes<UpdateConfigRequest>().WithSummary("Set a broker config");
         brokers.MapDelete("/{brokerId:int}/configs/{name}", ResetAsync).WithName("deleteKafkaBrokerConfig")
-            .WithSummary("Return a setting of a broker to its default");
+            .WithSummary("Reset a broker config to its default");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaConfigResource>>> ListAllAsync(

@@ -10,15 +10,15 @@ internal static class ClusterConfigEndpoints
     {
         var configs = v3.MapGroup("/{clusterId}").WithTags("Configs (v3)");
         configs.MapGet("/broker-configs", ListAsync).WithName("listKafkaClusterConfigs")
-            .WithSummary("Settings that all brokers share");
+            .WithSummary("List the cluster-wide broker configs");
         configs.MapPost("/broker-configs:alter", AlterAsync).WithName("updateKafkaClusterConfigs")
-            .Takes<AlterConfigsRequest>().WithSummary("Change several settings that all brokers share, all or none");
+            .Takes<AlterConfigsRequest>().WithSummary("Alter several cluster-wide broker configs atomically");
         configs.MapGet("/broker-configs/{name}", GetAsync).WithName("getKafkaClusterConfig")
-            .WithSummary("One setting that all brokers share");
+            .WithSummary("Get a cluster-wide broker config");
         configs.MapPut("/broker-configs/{name}", SetAsync).WithName("updateKafkaClusterConfig")
-            .Takes<UpdateConfigRequest>().WithSummary("Set one setting that all brokers share");
+            .Takes<UpdateConfigRequest>().WithSummary("Set a cluster-wide broker config");
         configs.MapDelete("/broker-configs/{name}", ResetAsync).WithName("deleteKafkaClusterConfig")
-            .WithSummary("Return a setting that all brokers share to its default");
+            .WithSummary("Reset a cluster-wide broker config to its default");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaConfigResource>>> ListAsync(

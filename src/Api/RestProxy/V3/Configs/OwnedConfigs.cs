@@ -41,13 +41,13 @@ internal sealed class OwnedConfigs(
     /// <summary>Makes the changes, all or none.</summary>
     public Task<NoContentAnswer> AlterAsync(AlterConfigsRequest request) => request.Data is { Count: > 0 }
         ? ChangeAsync([.. request.Data.Select(ToChange)], request.ValidateOnly)
-        : throw ProblemException.Invalid("\"data\" is missing or empty: name the settings to change.");
+        : throw ProblemException.Invalid("\"data\" is missing or empty: list the configs to change.");
 
     private static AlterConfig ToChange(AlterConfigItem item) => item.Operation?.ToUpperInvariant() switch
     {
         null or "SET" => new AlterConfig(item.Name, AlterConfigOperation.Set, item.Value),
         "DELETE" => AlterConfig.Delete(item.Name),
-        _ => throw ProblemException.Invalid($"operation '{item.Operation}' of '{item.Name}': allowed are SET and DELETE."),
+        _ => throw ProblemException.Invalid($"operation '{item.Operation}' of '{item.Name}': use SET or DELETE."),
     };
 
     private async Task<NoContentAnswer> ChangeAsync(IReadOnlyList<AlterConfig> changes, bool validateOnly)

@@ -10,21 +10,21 @@ internal static class TopicConfigEndpoints
     {
         var topics = v3.MapGroup("/{clusterId}/topics").WithTags("Configs (v3)");
         topics.MapGet("/-/configs", ListAllAsync).WithName("listKafkaAllTopicConfigs")
-            .WithSummary("Settings of all topics");
+            .WithSummary("List the configs of all topics");
         topics.MapPost("/-/configs:alter", AlterSeveralAsync).WithName("updateKafkaTopicsConfigBatch")
-            .Takes<AlterTopicConfigsRequest>().WithSummary("Change settings of several topics")
+            .Takes<AlterTopicConfigsRequest>().WithSummary("Alter the configs of several topics")
             .Produces(StatusCodes.Status204NoContent)
             .Produces<AlterTopicConfigsFailures>(StatusCodes.Status207MultiStatus, MediaTypes.Json);
         topics.MapGet("/{topicName}/configs", ListAsync).WithName("listKafkaTopicConfigs")
-            .WithSummary("Settings of a topic");
+            .WithSummary("List the configs of a topic");
         topics.MapPost("/{topicName}/configs:alter", AlterAsync).WithName("updateKafkaTopicConfigBatch")
-            .Takes<AlterConfigsRequest>().WithSummary("Change several settings of a topic, all or none");
+            .Takes<AlterConfigsRequest>().WithSummary("Alter several configs of a topic atomically");
         topics.MapGet("/{topicName}/configs/{name}", GetAsync).WithName("getKafkaTopicConfig")
-            .WithSummary("One setting of a topic");
+            .WithSummary("Get a topic config");
         topics.MapPut("/{topicName}/configs/{name}", SetAsync).WithName("updateKafkaTopicConfig")
-            .Takes<UpdateConfigRequest>().WithSummary("Set one setting of a topic");
+            .Takes<UpdateConfigRequest>().WithSummary("Set a topic config");
         topics.MapDelete("/{topicName}/configs/{name}", ResetAsync).WithName("deleteKafkaTopicConfig")
-            .WithSummary("Return a setting of a topic to its default");
+            .WithSummary("Reset a topic config to its default");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaConfigResource>>> ListAllAsync(

@@ -25,12 +25,12 @@ internal static class ConsumeEndpoints
         topic.MapGet("/records", (HttpContext context, ClusterGateway gateway, string clusterId, string topicName,
             [AsParameters] ConsumeParameters query) =>
             ReadAsync(context, gateway, clusterId, (topicName, null), query)).WithName("consumeRecords").Describe()
-            .WithSummary("Read records of all partitions of a topic, without a group");
+            .WithSummary("Read records from all partitions of a topic, without a consumer group");
         topic.MapGet("/partitions/{partitionId:int}/records",
             (HttpContext context, ClusterGateway gateway, string clusterId, string topicName, int partitionId,
             [AsParameters] ConsumeParameters query) =>
             ReadAsync(context, gateway, clusterId, (topicName, partitionId), query)).WithName("consumePartitionRecords")
-            .Describe().WithSummary("Read records of one partition from an offset or a time, without a group");
+            .Describe().WithSummary("Read records of a partition from an offset or a timestamp, without a consumer group");
     }
 
     /// <summary>Reads all partitions of a topic for a typed client.</summary>
@@ -41,11 +41,10 @@ internal static class ConsumeEndpoints
     private static RouteHandlerBuilder Describe(this RouteHandlerBuilder endpoint) => endpoint
         .WithMetadata(StreamTypes, new RefusesHead())
         .Produces<KafkaRecordList>(StatusCodes.Status200OK, MediaTypes.Json).Produces(StatusCodes.Status101SwitchingProtocols)
-        .WithDescription("offset is a number, earliest or latest; timestamp is in ms or ISO 8601; the formats are "
-            + "AUTO, BINARY, STRING and JSON. metadata.next is the next page. "
-            + "Accept: text/event-stream or application/x-ndjson streams KafkaRecord objects, and so does a WebSocket; the id of an event "
-            + "is the position after it, so that Last-Event-ID resumes. With group a stream is a member of that "
-            + "consumer group, which commits what was delivered.");
+        .WithDescription("offset is a number, earliest or latest. timestamp is in milliseconds or ISO 8601. The formats are AUTO, BINARY, "
+            + "STRING and JSON. metadata.next is the URL of the next page. To stream KafkaRecord objects, accept text/event-stream or "
+            + "application/x-ndjson, or open a WebSocket. The id of an event is the position after it, so Last-Event-ID resumes a stream. "
+            + "With group, the stream joins that consumer group and commits the records that it delivers.");
 
     private static async Task ReadAsync(HttpContext context, ClusterGateway gateway, string clusterId,
         (string Topic, int? Partition) place, ConsumeParameters parameters, RecordFormat? typedKeys = null)

@@ -52,7 +52,7 @@ internal sealed record ConsumeQuery(
     public static ConsumeQuery Read(ConsumeParameters query, string lastEventId, bool isStream)
     {
         if (query is { Offset.Length: > 0, Timestamp.Length: > 0 })
-            throw ProblemException.Invalid("offset and timestamp exclude each other.");
+            throw ProblemException.Invalid("offset and timestamp are mutually exclusive.");
         var start = query.Offset ?? "";
         var position = PositionVector.Parse(lastEventId.Length > 0 ? lastEventId : query.Position);
         var begin = new ReadStart(
@@ -71,9 +71,9 @@ internal sealed record ConsumeQuery(
         if (string.IsNullOrEmpty(query.Group))
             return null;
         if (!isStream)
-            throw ProblemException.Invalid("group: only a stream can be a member of a group; a page is read without one.");
+            throw ProblemException.Invalid("group: only a stream can join a consumer group. Request a stream, or omit group.");
         return query is { Timestamp.Length: > 0 } or { Position.Length: > 0 }
-            ? throw ProblemException.Invalid("group: a member begins where its group has committed, or at offset=earliest.")
+            ? throw ProblemException.Invalid("group: a member starts at the group's committed offsets. Only offset=earliest can be combined with it.")
             : query.Group;
     }
 

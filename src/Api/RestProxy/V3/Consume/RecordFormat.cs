@@ -20,7 +20,7 @@ internal static class RecordFormats
     /// <summary>Reads the name in a query; nothing means Auto.</summary>
     public static RecordFormat Parse(string? text) => string.IsNullOrEmpty(text) ? RecordFormat.Auto
         : Enum.TryParse<RecordFormat>(text, ignoreCase: true, out var format) && !char.IsAsciiDigit(text[0]) && format < RecordFormat.Typed ? format
-            : throw ProblemException.Invalid($"format '{text}': allowed are AUTO, BINARY, STRING and JSON.");
+            : throw ProblemException.Invalid($"format '{text}': use AUTO, BINARY, STRING or JSON.");
 
     /// <summary>
     /// The format that can show these bytes: the wished one, or base64 for what is no JSON or no text.

@@ -14,16 +14,16 @@ internal static class GroupEndpoints
     {
         var groups = v3.MapGroup("/{clusterId}/consumer-groups").WithTags("Consumer Group (v3)");
         groups.MapGet("", ListAsync).WithName("listKafkaConsumerGroups")
-            .WithSummary("Consumer groups, all or those that a filter shows");
-        groups.MapGet("/{groupId}", GetAsync).WithName("getKafkaConsumerGroup").WithSummary("One consumer group");
+            .WithSummary("List consumer groups, optionally filtered");
+        groups.MapGet("/{groupId}", GetAsync).WithName("getKafkaConsumerGroup").WithSummary("Get a consumer group");
         groups.MapGet("/{groupId}/consumers", ListConsumersAsync).WithName("listKafkaConsumers")
-            .WithSummary("Members of a group");
+            .WithSummary("List the members of a consumer group");
         groups.MapGet("/{groupId}/consumers/{consumerId}", GetConsumerAsync).WithName("getKafkaConsumer")
-            .WithSummary("One member of a group");
+            .WithSummary("Get a member of a consumer group");
         groups.MapGet("/{groupId}/consumers/{consumerId}/assignments", ListAssignmentsAsync)
-            .WithName("listKafkaConsumerAssignment").WithSummary("Partitions that a member reads");
+            .WithName("listKafkaConsumerAssignment").WithSummary("List the partitions assigned to a member");
         groups.MapGet("/{groupId}/consumers/{consumerId}/assignments/{topicName}/partitions/{partitionId:int}",
-            GetAssignmentAsync).WithName("getKafkaConsumerAssignment").WithSummary("One partition that a member reads");
+            GetAssignmentAsync).WithName("getKafkaConsumerAssignment").WithSummary("Get a partition assigned to a member");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaConsumerGroupResource>>> ListAsync(

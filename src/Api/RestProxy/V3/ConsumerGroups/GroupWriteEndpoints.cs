@@ -29,9 +29,9 @@ internal static class GroupWriteEndpoints
     {
         var group = v3.MapGroup("/{clusterId}/consumer-groups/{groupId}").WithTags("Consumer Group (v3)");
         group.MapDelete("", DeleteAsync).WithName("deleteKafkaConsumerGroup")
-            .WithSummary("Delete a group without members, and its offsets");
+            .WithSummary("Delete a consumer group that has no members, and its offsets");
         group.MapPost("/offsets:reset", ResetAsync).WithName("resetKafkaConsumerGroupOffsets")
-            .Takes<ResetOffsetsRequest>().WithSummary("Set where a group without members goes on");
+            .Takes<ResetOffsetsRequest>().WithSummary("Reset the offsets of a consumer group that has no members");
     }
 
     private static async Task<NoContentAnswer> DeleteAsync(
@@ -83,8 +83,7 @@ internal static class GroupWriteEndpoints
                 var found = await ListAsync(gateway, partitions, spec, cancellation);
                 return partitions.ToDictionary(one => one, one => found[one] >= 0 ? found[one] : ends[one]);
             default:
-                throw ProblemException.Invalid($"to '{request.To}': allowed are EARLIEST, LATEST, OFFSET with an offset, "
-                    + "and TIMESTAMP with a timestamp.");
+                throw ProblemException.Invalid($"to '{request.To}': use EARLIEST, LATEST, OFFSET with an offset, or TIMESTAMP with a timestamp.");
         }
     }
 

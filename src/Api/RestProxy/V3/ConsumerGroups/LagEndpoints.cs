@@ -13,11 +13,11 @@ internal static class LagEndpoints
     {
         var group = v3.MapGroup("/{clusterId}/consumer-groups/{groupId}").WithTags("Consumer Group (v3)");
         group.MapGet("/lags", ListAsync).WithName("listKafkaConsumerLags")
-            .WithSummary("Lag of a group in each partition");
+            .WithSummary("List the consumer lag of a group by partition");
         group.MapGet("/lags/{topicName}/partitions/{partitionId:int}", GetAsync).WithName("getKafkaConsumerLag")
-            .WithSummary("Lag of a group in one partition");
+            .WithSummary("Get the consumer lag of a group in one partition");
         group.MapGet("/lag-summary", SummariseAsync).WithName("getKafkaConsumerGroupLagSummary")
-            .WithSummary("Lag of a group in total, and where it is largest");
+            .WithSummary("Get the total and the maximum consumer lag of a group");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaConsumerLagResource>>> ListAsync(

@@ -24,10 +24,10 @@ internal static class PartitionEndpoints
     public static void MapPartitions(this RouteGroupBuilder v3)
     {
         var partitions = v3.MapGroup("/{clusterId}/topics/{topicName}/partitions").WithTags("Partition (v3)");
-        partitions.MapGet("", ListAsync).WithName("listKafkaPartitions").WithSummary("All partitions of a topic");
-        partitions.MapGet("/{partitionId:int}", GetAsync).WithName("getKafkaPartition").WithSummary("One partition");
+        partitions.MapGet("", ListAsync).WithName("listKafkaPartitions").WithSummary("List the partitions of a topic");
+        partitions.MapGet("/{partitionId:int}", GetAsync).WithName("getKafkaPartition").WithSummary("Get a partition");
         partitions.MapGet("/{partitionId:int}/offset", GetOffsetsAsync).WithName("listKafkaPartitionOffsets")
-            .WithSummary("Start and end of a partition");
+            .WithSummary("Get the start and end offsets of a partition");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaPartitionResource>>> ListAsync(
@@ -53,7 +53,7 @@ internal static class PartitionEndpoints
     {
         if (offset_type is not (null or "" or BothOffsets))
             throw new ProblemException(
-                StatusCodes.Status400BadRequest, $"offset_type '{offset_type}': {BothOffsets} is known.");
+                StatusCodes.Status400BadRequest, $"offset_type '{offset_type}': only {BothOffsets} is supported.");
         var links = await ResourceLinks.ForAsync(context, gateway, clusterId);
         var (topic, partition) = await RequireAsync(gateway, topicName, partitionId, context.RequestAborted);
         var key = new TopicPartition(topic.Name, partition.Index);

@@ -21,17 +21,17 @@ internal static class ReassignmentEndpoints
         var topics = v3.MapGroup("/{clusterId}/topics").WithTags("Partition (v3)");
         topics.MapGet("/-/partitions/-/reassignment", (HttpContext context, ClusterGateway gateway, string clusterId) =>
             ListAsync(context, gateway, clusterId, null)).WithName("listKafkaAllReassignments")
-            .WithSummary("All moves that are under way");
+            .WithSummary("List all partition reassignments in progress");
         topics.MapGet("/{topicName}/partitions/-/reassignment", (HttpContext context, ClusterGateway gateway,
             string clusterId, string topicName) => ListAsync(context, gateway, clusterId, topicName))
-            .WithName("listKafkaReassignments").WithSummary("Moves of a topic's partitions that are under way");
+            .WithName("listKafkaReassignments").WithSummary("List the partition reassignments of a topic");
         topics.MapGet("/{topicName}/partitions/{partitionId:int}/reassignment", GetAsync)
-            .WithName("getKafkaReassignment").WithSummary("The move of a partition");
+            .WithName("getKafkaReassignment").WithSummary("Get the reassignment of a partition");
         topics.MapPut("/{topicName}/partitions/{partitionId:int}/reassignment", StartAsync)
             .WithName("startKafkaReassignment").Takes<ReassignPartitionRequest>()
-            .WithSummary("Move a partition to other brokers");
+            .WithSummary("Reassign a partition to other brokers");
         topics.MapDelete("/{topicName}/partitions/{partitionId:int}/reassignment", CancelAsync)
-            .WithName("cancelKafkaReassignment").WithSummary("Stop the move of a partition");
+            .WithName("cancelKafkaReassignment").WithSummary("Cancel the reassignment of a partition");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaReassignmentResource>>> ListAsync(

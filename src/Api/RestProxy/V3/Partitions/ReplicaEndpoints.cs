@@ -16,11 +16,11 @@ internal static class ReplicaEndpoints
     {
         var all = v3.MapGroup("/{clusterId}").WithTags("Replica (v3)");
         var replicas = all.MapGroup("/topics/{topicName}/partitions/{partitionId:int}/replicas");
-        replicas.MapGet("", ListAsync).WithName("listKafkaReplicas").WithSummary("Replicas of a partition");
+        replicas.MapGet("", ListAsync).WithName("listKafkaReplicas").WithSummary("List the replicas of a partition");
         replicas.MapGet("/{brokerId:int}", GetAsync).WithName("getKafkaReplica")
-            .WithSummary("One replica of a partition");
+            .WithSummary("Get a replica of a partition");
         all.MapGet("/brokers/{brokerId:int}/partition-replicas", ListOfBrokerAsync)
-            .WithName("listKafkaBrokerPartitionReplicas").WithSummary("Replicas that a broker holds");
+            .WithName("listKafkaBrokerPartitionReplicas").WithSummary("List the replicas on a broker");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaReplicaResource>>> ListAsync(

@@ -34,7 +34,7 @@ internal static class BatchEndpoints
         v3.MapPost("/{clusterId}/topics/{topicName}/records:batch", ProduceAsync).WithName("produceRecordsBatch")
             .WithTags("Records (v3)").Takes<ProduceBatchRequest>()
             .Produces<ProduceBatchResponse>(StatusCodes.Status207MultiStatus, MediaTypes.Json)
-            .WithSummary("Produce several records at once, each with an id and an outcome");
+            .WithSummary("Produce a batch of records, with a result for each record id");
 
     private static async Task ProduceAsync(HttpContext context, ClusterGateway gateway, RecordProducer producer,
         SchemaSerializer serializer, ApiOptions options, string clusterId, string topicName)
@@ -63,7 +63,7 @@ internal static class BatchEndpoints
     {
         if (body.ValueKind != JsonValueKind.Object || !body.TryGetProperty("entries", out var entries)
             || entries.ValueKind != JsonValueKind.Array || entries.GetArrayLength() < 1 || entries.GetArrayLength() > most)
-            throw new ProblemException(BatchError, $"\"entries\" must hold 1 to {most} records.");
+            throw new ProblemException(BatchError, $"\"entries\" must contain 1 to {most} records.");
         JsonBody.RequireDistinctFields(body);
         var found = new List<(string, JsonElement)>();
         var ids = new HashSet<string>(StringComparer.Ordinal);
@@ -71,7 +71,7 @@ internal static class BatchEndpoints
         {
             if (entry.ValueKind != JsonValueKind.Object || !entry.TryGetProperty("id", out var id)
                 || id.ValueKind != JsonValueKind.String || id.GetString() is not { Length: > 0 and <= MaxIdChars } text)
-                throw new ProblemException(BatchError, $"Each entry has an \"id\" of 1 to {MaxIdChars} characters.");
+                throw new ProblemException(BatchError, $"Each entry needs an \"id\" of 1 to {MaxIdChars} characters.");
             if (!ids.Add(text))
                 throw new ProblemException(BatchError, $"The id '{text}' is given twice.");
             found.Add((text, entry));

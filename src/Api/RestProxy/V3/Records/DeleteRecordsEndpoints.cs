@@ -39,7 +39,7 @@ internal static class DeleteRecordsEndpoints
                 throw ProblemException.Invalid($"partition {item.PartitionId}: one offset of 0 or more, or -1, is expected.");
         }
         if (before.Count == 0)
-            throw ProblemException.Invalid("\"data\" is empty: name the partitions.");
+            throw ProblemException.Invalid("\"data\" is empty: list the partitions.");
         var deleted = await gateway.Admin.DeleteRecordsAsync(before, context.RequestAborted);
         return new(new DeleteRecordsResponse([.. deleted.OrderBy(one => one.Key.Partition).Select(one =>
             one.Value.Error == ErrorCode.None

@@ -42,7 +42,7 @@ internal static class PlainData
             if (Base64Text.TryDecode(data, out var bytes))
                 return Copy(bytes);
         }
-        throw ProblemException.Invalid($"{field}: binary data is given as base64 text.");
+        throw ProblemException.Invalid($"{field}: binary data must be base64 text.");
     }
 
     private static PooledBuffer? TryDecode(ReadOnlySpan<byte> base64)
@@ -62,7 +62,7 @@ internal static class PlainData
     private static PooledBuffer Text(string field, JsonElement data)
     {
         if (data.ValueKind != JsonValueKind.String)
-            throw ProblemException.Invalid($"{field}: the data of type STRING is a JSON string.");
+            throw ProblemException.Invalid($"{field}: data of type STRING must be a JSON string.");
         // Text without escapes is written as it came, without being a string of three times the size in between.
         if (Raw(data) is { IsEmpty: false } raw && Utf8.IsValid(raw))
             return Copy(raw);
@@ -72,8 +72,8 @@ internal static class PlainData
         }
         catch (InvalidOperationException)
         {
-            throw ProblemException.Invalid($"{field}: the text is not valid Unicode: it has half of a surrogate pair, such as \\ud83d, or bytes "
-                + "that are not UTF-8. The type JSON takes the former.");
+            throw ProblemException.Invalid($"{field}: the text is not valid Unicode: "
+                + "it contains an unpaired surrogate, such as \\ud83d, or bytes that are not UTF-8. The type JSON accepts unpaired surrogates.");
         }
     }
 

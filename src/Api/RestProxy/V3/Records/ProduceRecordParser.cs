@@ -71,7 +71,7 @@ internal static class ProduceRecordParser
     public static ParsedRecord Parse(JsonElement json, string? besides = null)
     {
         if (json.ValueKind != JsonValueKind.Object)
-            throw ProblemException.Invalid($"A record is a JSON object, not {json.ValueKind}.");
+            throw ProblemException.Invalid($"A record must be a JSON object, not {json.ValueKind}.");
         var record = new ParsedRecord(null, [], null, null, null);
         Fields given = 0;
         foreach (var member in json.EnumerateObject())
@@ -137,7 +137,7 @@ internal static class ProduceRecordParser
     {
         if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty("name", out var name)
             || name.ValueKind != JsonValueKind.String)
-            throw ProblemException.Invalid("headers: each is an object with a \"name\" and, in base64, a \"value\".");
+            throw ProblemException.Invalid("headers: each header must be an object with a \"name\" and a base64 \"value\".");
         foreach (var member in value.EnumerateObject())
         {
             if (!member.NameEquals("name"u8) && !member.NameEquals("value"u8))
@@ -173,7 +173,7 @@ internal static class ProduceRecordParser
         var plain = type is "STRING" or "JSON" or "BINARY" ? type : type?.ToUpperInvariant();
         var isPlain = plain is "BINARY" or "STRING" or "JSON";
         if (isPlain && choice is not null)
-            throw ProblemException.Invalid($"{field}: the type {type} has no schema; leave the schema's fields out.");
+            throw ProblemException.Invalid($"{field}: the type {type} has no schema; omit the schema fields.");
         return isPlain ? PlainData.Encode(field, plain!, data) : (choice ?? new SchemaChoice(field)).Pending(type, data);
     }
 
@@ -185,7 +185,7 @@ internal static class ProduceRecordParser
         foreach (var member in value.EnumerateObject())
         {
             if (member.NameEquals("data"u8) && member.Value.ValueKind != JsonValueKind.Null)
-                throw ProblemException.Invalid($"{field}: data and raw exclude each other. Remove raw to write data.");
+                throw ProblemException.Invalid($"{field}: data and raw are mutually exclusive. Remove raw to write data.");
             if (member.Name is not ("raw" or "data" or "error" or "type" or "schema_id" or "message"))
                 throw Unrecognized(member.Name);
         }
@@ -210,7 +210,7 @@ internal static class ProduceRecordParser
 
     private static byte[] Base64(string field, JsonElement data) =>
         Base64Text.TryDecode(data, out var bytes) ? bytes
-            : throw ProblemException.Invalid($"{field}: binary data is given as base64 text.");
+            : throw ProblemException.Invalid($"{field}: binary data must be base64 text.");
 
     private static bool IsSchemaField(string name) =>
         name is "subject" or "subject_name_strategy" or "schema_id" or "schema_version" or "schema" or "message";

@@ -15,7 +15,7 @@ internal static class RecordEndpoints
             .WithTags("Records (v3)").Takes<ProduceRequest>()
             .Produces<ProduceResponse>(StatusCodes.Status200OK, MediaTypes.Json)
             .WithSummary(
-                "Produce one record, or any number of them as concatenated JSON objects; each is answered in turn");
+                "Produce one record, or a stream of concatenated JSON records with one response for each");
 
     private static async Task ProduceAsync(HttpContext context, ClusterGateway gateway, RecordProducer producer,
         SchemaSerializer serializer, StreamLimits limits, string clusterId, string topicName)

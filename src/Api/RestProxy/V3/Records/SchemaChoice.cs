@@ -48,16 +48,15 @@ internal sealed class SchemaChoice(string field)
             "AVRO" => SchemaTypes.Avro,
             "JSONSCHEMA" => SchemaTypes.Json,
             "PROTOBUF" => SchemaTypes.Protobuf,
-            _ => throw ProblemException.Invalid($"{field}.type: '{type}' is unknown; allowed are "
-                + "BINARY, STRING, JSON, AVRO, JSONSCHEMA and PROTOBUF."),
+            _ => throw ProblemException.Invalid($"{field}.type: '{type}' is unknown; use BINARY, STRING, JSON, AVRO, JSONSCHEMA or PROTOBUF."),
         };
         if ((_id is null ? 0 : 1) + (_version is null ? 0 : 1) + (_text is null ? 0 : 1) > 1)
-            throw ProblemException.Invalid($"{field}: schema_id, schema_version and schema exclude each other.");
+            throw ProblemException.Invalid($"{field}: schema_id, schema_version and schema are mutually exclusive.");
         if (_subject is not null && _strategy is not null)
-            throw ProblemException.Invalid($"{field}: subject and subject_name_strategy exclude each other.");
+            throw ProblemException.Invalid($"{field}: subject and subject_name_strategy are mutually exclusive.");
         if (schemaType is not null && _text is null && _id is null && _version is null)
             throw ProblemException.Invalid($"{field}: the type {type} needs schema, schema_id or schema_version; "
-                + "leave the type out to use the latest schema of the subject.");
+                + "omit the type to use the latest schema of the subject.");
         if (_text is not null && schemaType is null)
             throw ProblemException.Invalid($"{field}: the schema's type is missing.");
         var isNull = data.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null;
@@ -78,8 +77,7 @@ internal sealed class SchemaChoice(string field)
             null or "TOPIC_NAME" => TopicName(topic),
             "RECORD_NAME" => NameIn(serializer, type!),
             "TOPIC_RECORD_NAME" => $"{topic}-{NameIn(serializer, type!)}",
-            _ => throw ProblemException.Invalid($"{field}.subject_name_strategy: '{_strategy}' is unknown; allowed are "
-                + "TOPIC_NAME, RECORD_NAME and TOPIC_RECORD_NAME."),
+            _ => throw ProblemException.Invalid($"{field}.subject_name_strategy: '{_strategy}' is unknown; use TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME."),
         };
         return await serializer.RegisterForRecordsAsync(subject, type!, _text, cancellation);
     }
@@ -113,7 +111,7 @@ internal sealed record SchemaData(SchemaChoice Choice, string? Type, JsonElement
         var schema = await Choice.FindAsync(serializer, topic, Type, cancellation);
         var type = schema.SchemaType == SchemaTypes.Json ? "JSONSCHEMA" : schema.SchemaType;
         if (Type is not null && Type != schema.SchemaType)
-            throw ProblemException.Invalid($"{where}.type: the schema {schema.Id} has the type {type}. Correct the type, or leave it out.");
+            throw ProblemException.Invalid($"{where}.type: the schema {schema.Id} has the type {type}. Correct the type, or omit it.");
         ReadOnlyMemory<byte>? bytes = null;
         if (Data is { } data)
             bytes = serializer.Serialize(schema, data, where, isTyped, Choice.Message);

@@ -12,10 +12,10 @@ internal static class TopicEndpoints
     {
         var topics = v3.MapGroup("/{clusterId}/topics").WithTags("Topic (v3)");
         topics.MapGet("", ListAsync).WithName("listKafkaTopics")
-            .WithSummary("All topics, or those whose names have a prefix or a part");
+            .WithSummary("List topics, optionally filtered by a prefix or a substring of the name");
         topics.MapPost("", CreateAsync).WithName("createKafkaTopic").Takes<CreateTopicRequest>()
-            .WithSummary("Create a topic, or with validate_only check whether it could be");
-        topics.MapGet("/{topicName}", GetAsync).WithName("getKafkaTopic").WithSummary("One topic");
+            .WithSummary("Create a topic, or only validate the request with validate_only");
+        topics.MapGet("/{topicName}", GetAsync).WithName("getKafkaTopic").WithSummary("Get a topic");
         topics.MapPatch("/{topicName}", UpdateAsync).WithName("updatePartitionCountKafkaTopic")
             .Takes<UpdatePartitionCountRequest>().WithSummary("Add partitions to a topic");
         topics.MapDelete("/{topicName}", DeleteAsync).WithName("deleteKafkaTopic")
@@ -105,7 +105,7 @@ internal static class TopicEndpoints
         foreach (var config in request.Configs ?? [])
         {
             if (!configs.TryAdd(config.Name, config.Value))
-                throw ProblemException.Invalid($"The setting '{config.Name}' is given twice.");
+                throw ProblemException.Invalid($"The config '{config.Name}' is given twice.");
         }
         return configs;
     }

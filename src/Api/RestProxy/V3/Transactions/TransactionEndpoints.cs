@@ -22,7 +22,7 @@ internal static class TransactionEndpoints
     public static void MapTransactions(this RouteGroupBuilder v3) =>
         v3.MapPost("/{clusterId}/transactions", RunAsync).WithName("commitTransaction")
             .WithTags("Transactions (v3)").Takes<TransactionRequest>()
-            .WithSummary("Write records to any topics and commit offsets of consumer groups, all of it or nothing");
+            .WithSummary("Produce records and commit consumer group offsets in one transaction");
 
     private static async Task<V3Answer<TransactionResponse>> RunAsync(HttpContext context, ClusterGateway gateway,
         RecordProducer metadata, SchemaSerializer serializer, TransactionalProducers producers, string clusterId)
@@ -33,7 +33,7 @@ internal static class TransactionEndpoints
         var records = await RecordsAsync(body.RootElement, metadata, serializer, context.RequestAborted);
         var offsets = Offsets(body.RootElement);
         if (records.Count + offsets.Count == 0)
-            throw ProblemException.Invalid("The transaction is empty: give \"records\", \"offsets\", or both.");
+            throw ProblemException.Invalid("The transaction is empty: specify \"records\", \"offsets\", or both.");
         var written = await producers.UseAsync(
             producer => CommitAsync(producer, records, offsets, context.RequestAborted), context.RequestAborted);
         return new(new TransactionResponse(links.ClusterId, [.. written.Select(one => new TransactionRecordResponse(
@@ -92,7 +92,7 @@ internal static class TransactionEndpoints
         }
         catch (JsonException error)
         {
-            throw new ProblemException(StatusCodes.Status400BadRequest, $"The body is no JSON: {error.Message}");
+            throw new ProblemException(StatusCodes.Status400BadRequest, $"The body is not valid JSON: {error.Message}");
         }
     }
 

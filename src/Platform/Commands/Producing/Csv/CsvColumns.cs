@@ -35,8 +35,8 @@ internal sealed class CsvColumns
             {
                 if (index == KeyIndex)
                     continue;
-                throw Error($"the schema has no field for the column '{Excerpt(name)}'. Its fields are {List(type.Fields.Select(one => one.Name))}. "
-                    + "Rename the column, or give --ignore-column");
+                throw Error($"the schema has no field for the column '{Excerpt(name)}'. "
+                    + $"Its fields are {List(type.Fields.Select(one => one.Name))}. Rename the column, or use --ignore-column");
             }
             if (!names.Add(field?.Name ?? name))
                 throw Error($"the column '{Excerpt(name)}' appears twice");
@@ -70,7 +70,7 @@ internal sealed class CsvColumns
             if (string.IsNullOrWhiteSpace(row.Cells[index]) || (index < _names.Length && _names[index].Length > 0))
                 continue;
             throw InputError.At(row.Line, $"cell {index + 1} ('{Excerpt(row.Cells[index])}') has no column name on line {_header.Line}. "
-                + "Quote cells that contain the delimiter, name the column, or give --header-line");
+                + "Quote cells that contain the delimiter, name the column, or use --header-line");
         }
         if (_names.Length > 1 && row.Cells.AsSpan().SequenceEqual(_header.Cells))
             throw InputError.At(row.Line, "the header row is repeated. Load each file separately");

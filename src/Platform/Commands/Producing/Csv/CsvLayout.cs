@@ -44,7 +44,7 @@ internal sealed record CsvLayout(char Delimiter, List<CsvRow> Above, CsvRow Head
             return options.HeaderLine is { } line ? throw InputError.At(line, "there is no header row on this line") : null;
         var ranked = layouts.OrderByDescending(layout => layout.Score).ToList();
         if (ranked is [var best, var second, ..] && best.Score == second.Score && best.Score.IsSplit)
-            throw InputError.At(best.Header.Line, $"the delimiter may be '{best.Delimiter}' or '{second.Delimiter}'. Give --delimiter");
+            throw InputError.At(best.Header.Line, $"the delimiter may be '{best.Delimiter}' or '{second.Delimiter}'. Specify --delimiter");
         if (options.HeaderLine is null && ranked[0].KnownNames == 0)
             ranked[0].CheckGuessedHeader();
         return ranked[0];
@@ -79,7 +79,7 @@ internal sealed record CsvLayout(char Delimiter, List<CsvRow> Above, CsvRow Head
     // Without known names, a wrong guess would silently turn a record into column names.
     private void CheckGuessedHeader()
     {
-        const string Advice = "Give --header-line, and --delimiter if the delimiter is wrong";
+        const string Advice = "Specify --header-line, and --delimiter if the delimiter is wrong";
         if (Array.Find(Header.Cells, cell => BigDecimal.TryParse(cell.Trim().Replace(',', '.'), out _)) is { } number)
             throw InputError.At(Header.Line, $"this does not look like a header row, because it contains the number {number}. {Advice}");
         // Spreadsheets pad a title with delimiters, and people leave a blank line below it. Anything else may be a table of one column.

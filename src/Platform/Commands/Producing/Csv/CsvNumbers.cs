@@ -31,7 +31,7 @@ internal sealed partial class CsvNumbers(char? chosen, char delimiter)
         if (_separator is null && used == '.' && delimiter == ',')
             return text;
         if (_separator is null)
-            throw Error(text, $"may have a decimal or a thousands separator. Give --decimal-separator {used} or save numbers without a thousands separator");
+            throw Error(text, $"may have a decimal or a thousands separator. Specify --decimal-separator {used} or save numbers without a thousands separator");
         if (used != _separator)
             throw Error(text, $"contains '{used}', but the decimal separator of this file is '{_separator}'. Save numbers without a thousands separator");
         return text.Replace(',', '.');

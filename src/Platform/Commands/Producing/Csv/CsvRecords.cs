@@ -122,7 +122,7 @@ internal sealed class CsvRecords
         {
             _hasWarnedOfComma = true;
             _context.Warn($"{Place(row, index)}: \"{DataMismatchException.Excerpt(cell)}\" seems to have a decimal comma, and is sent as this text. "
-                + "Give --decimal-separator , to send a decimal point, or --value-subject to send numbers");
+                + "Specify --decimal-separator , to send a decimal point, or --value-subject to send numbers");
         }
         return cell;
     }

@@ -27,7 +27,7 @@ internal static class ViewerEndpoints
         v3.MapPost("/{clusterId}/internal/topics/{topicName}/partitions/-/records:consume_guarantee_progress", ReadAsync)
             .WithName("consumeRecordsWithProgress").WithTags("Records (v3)").Takes<ViewRecordsRequest>()
             .Produces<ViewRecordsResponse>(StatusCodes.Status200OK, MediaTypes.Json)
-            .WithSummary("Read records of a topic for a viewer of messages, at least one of each partition that has some")
+            .WithSummary("Read records for a message viewer, at least one from each non-empty partition")
             .WithDescription("return_raw_base64_records=true leaves the decoding to the viewer.");
 
     private static async Task ReadAsync(HttpContext context, ClusterGateway gateway, SchemaSerializer serializer,
@@ -61,7 +61,7 @@ internal static class ViewerEndpoints
         if (offsets is not { Count: > 0 })
             return [.. topic.Partitions.Select(one => new TopicPartition(topic.Name, one.Index))];
         if (offsets.FirstOrDefault(one => one.Offset < 0) is { } wrong)
-            throw ProblemException.Invalid($"offsets: {wrong.Offset} of partition {wrong.PartitionId} is below 0.");
+            throw ProblemException.Invalid($"offsets: {wrong.Offset} of partition {wrong.PartitionId} is negative.");
         if (offsets.DistinctBy(one => one.PartitionId).Count() < offsets.Count)
             throw ProblemException.Invalid("offsets: a partition is given twice.");
         return [.. offsets.Select(one => topic.Partition(one.PartitionId) is null ? throw V3Problems.NotFound()
