@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
-# Installs Platform for this machine, or brings an installed one up to date. No root needed.
+# Installs or updates Platform on this machine. It does not require root.
 #
 #   install.sh SOURCE [--prefix DIR]
 #
-# SOURCE  a package (Platform.VERSION.nupkg or platform_VERSION_ARCH.deb), a folder with one,
-#         or a git repository: any address or path that git knows, with #BRANCH or #TAG behind it if wanted
-# DIR     gets bin/platform and lib/platform; /usr/local for root, ~/.local for everybody else
+# SOURCE  a package (Platform.VERSION.nupkg or platform_VERSION_ARCH.deb), a directory that contains one,
+#         or the URL or path of a git repository, optionally followed by #BRANCH or #TAG
+# DIR     receives bin/platform and lib/platform. Default: /usr/local for root, ~/.local for other users
 set -euo pipefail
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false
 
 fail() { echo "error: $1" >&2; exit "${2:-1}"; }
-usage() { fail "$1; use: install.sh SOURCE [--prefix DIR], where SOURCE is a package, a folder with one, or a git address" 2; }
+usage() { fail "$1; use: install.sh SOURCE [--prefix DIR], where SOURCE is a package, a directory that contains one, or a git URL" 2; }
 
 need_dotnet() {
-  command -v dotnet >/dev/null || fail "the .NET 10 SDK is needed and there is no command dotnet: install it from \
-https://dotnet.microsoft.com/download/dotnet/10.0, or take the Debian package of Platform, which brings its own runtime"
+  command -v dotnet >/dev/null || fail "the .NET 10 SDK is needed, but the dotnet command was not found: install it from \
+https://dotnet.microsoft.com/download/dotnet/10.0, or use the Debian package of Platform, which includes the runtime"
   dotnet --list-sdks | grep -q '^1[0-9]\.' || fail "the .NET 10 SDK is needed; $(command -v dotnet) has: \
 $(dotnet --list-sdks | cut -d' ' -f1 | paste -sd' ' | grep . || echo 'no SDK, only runtimes')"
 }
@@ -31,16 +31,16 @@ from_tool_package() {
 }
 
 from_debian_package() {
-  command -v dpkg-deb >/dev/null || fail "$1 is unpacked by dpkg-deb, which this machine does not have; take the .nupkg"
-  dpkg-deb -x "$1" "$work/deb" || fail "$1 is no Debian package that can be read"
-  [ -x "$work/deb/usr/lib/platform/platform" ] || fail "$1 holds no Platform"
+  command -v dpkg-deb >/dev/null || fail "dpkg-deb is needed to unpack $1, but was not found; use the .nupkg instead"
+  dpkg-deb -x "$1" "$work/deb" || fail "$1 is not a valid Debian package"
+  [ -x "$work/deb/usr/lib/platform/platform" ] || fail "$1 does not contain Platform"
   cp -R "$work/deb/usr/lib/platform/." "$release"
   program=$release/platform
 }
 
 from_git() {
   local address=$1 reference=HEAD machine
-  command -v git >/dev/null || fail "git is needed to get $1, and there is no command git"
+  command -v git >/dev/null || fail "git is needed to fetch $1, but the git command was not found"
   need_dotnet
   if [ ! -e "$address" ] && [[ $address == *'#'* ]]; then
     reference=${address##*#} address=${address%#*}
@@ -48,9 +48,9 @@ from_git() {
   [ ! -d "$address" ] || address=$(cd "$address" && pwd)
   git init -q "$work/source"
   git -C "$work/source" fetch -q --depth 1 -- "$address" "$reference" \
-    || fail "git cannot get ${reference/#HEAD/the newest commit} of $address, see above; is it a repository, or a folder with a package?"
+    || fail "git cannot fetch ${reference/#HEAD/the latest commit} of $address, see above. SOURCE must be a repository, or a directory that contains a package"
   git -C "$work/source" checkout -q FETCH_HEAD
-  [ -f "$work/source/src/Platform/Platform.csproj" ] || fail "$address is a repository, but not of Platform"
+  [ -f "$work/source/src/Platform/Platform.csproj" ] || fail "$address is not a Platform repository"
   echo "building $(git -C "$work/source" log -1 --format='%h, %s'); this takes a minute or two"
   cd "$work/source"
   machine=$(dotnet --info | sed -n 's/^ *RID: *//p')
@@ -70,7 +70,7 @@ fill_release() {
   [ ! -d "$source" ] || package=$(package_in "$source")
   source=${package:-$source}
   case $source in
-    *.nupkg | *.deb) [ -f "$source" ] || fail "there is no file $source"; source=$(realpath "$source") ;;
+    *.nupkg | *.deb) [ -f "$source" ] || fail "the file $source does not exist"; source=$(realpath "$source") ;;
   esac
   case $source in
     *.nupkg) from_tool_package "$source" ;;
@@ -88,7 +88,7 @@ write_command() {
     runtime=$(dotnet --list-runtimes 2>/dev/null | sed -n 's|^Microsoft.NETCore.App 10.*\[\(.*\)/shared/.*|\1|p' | tail -n 1)
     printf '#!/bin/sh\n# Written by install.sh of Platform\nDOTNET_ROOT=${DOTNET_ROOT:-%q} exec %q "$@"\n' "$runtime" "$program" >"$command.new"
     chmod +x "$command.new"
-    "$command.new" --version >"$work/log" 2>&1 || { cat "$work/log" >&2; rm "$command.new"; fail "what was installed does not run on this machine, see above"; }
+    "$command.new" --version >"$work/log" 2>&1 || { cat "$work/log" >&2; rm "$command.new"; fail "the installed program does not run on this machine, see above"; }
   fi
   mv -fT "$command.new" "$command"
 }
@@ -97,10 +97,10 @@ is_ours() { [[ $(readlink "$1") == ../lib/platform/* ]] || grep -qs 'Written by 
 
 make_folders() {
   mkdir -p "$prefix/bin" "$home" 2>/dev/null && [ -w "$prefix/bin" ] && [ -w "$home" ] \
-    || fail "$prefix cannot be written by $(id -un); name a folder of your own: --prefix ~/.local"
+    || fail "$prefix is not writable by $(id -un); choose another directory, such as --prefix ~/.local"
   prefix=$(cd "$prefix" && pwd) home=$prefix/lib/platform
   [ ! -e "$prefix/bin/platform" ] || is_ours "$prefix/bin/platform" \
-    || fail "$prefix/bin/platform is there already and was not installed by this script; remove it, or take another --prefix"
+    || fail "$prefix/bin/platform already exists and was not installed by this script; remove it, or use another --prefix"
 }
 
 # All of it is read before anything runs, so that a script that changes meanwhile does no harm.
@@ -108,11 +108,11 @@ main() {
   source= prefix=
   while [ $# -gt 0 ]; do
     case $1 in
-      --prefix) [ -n "${2:-}" ] || usage "--prefix names no folder"; prefix=$2; shift ;;
+      --prefix) [ -n "${2:-}" ] || usage "--prefix needs a directory"; prefix=$2; shift ;;
       --prefix=?*) prefix=${1#*=} ;;
       -h | --help) sed -n '2,/^set /{s/^# \{0,1\}//p}' "$0"; exit ;;
       -*) usage "unknown option $1" ;;
-      *) [ -z "$source" ] || usage "one SOURCE is enough, '$source' and '$1' were given"; source=$1 ;;
+      *) [ -z "$source" ] || usage "only one SOURCE is allowed, but '$source' and '$1' were given"; source=$1 ;;
     esac
     shift
   done
@@ -134,7 +134,7 @@ main() {
   find "$home" -mindepth 1 -maxdepth 1 -type d | sort | head -n -2 | xargs -r -d '\n' rm -rf
 
   echo "installed platform $("$prefix/bin/platform" --version) as $prefix/bin/platform; start it with: platform dev"
-  [ "$(command -v platform)" = "$prefix/bin/platform" ] || echo "note: the command \`platform\` is found only with PATH=$prefix/bin:\$PATH"
+  [ "$(command -v platform)" = "$prefix/bin/platform" ] || echo "note: to run \`platform\` by name, set PATH=$prefix/bin:\$PATH"
 }
 
 main "$@"; exit

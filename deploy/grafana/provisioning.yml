@@ -1,4 +1,4 @@
-# For /etc/grafana/provisioning/dashboards; the boards lie in the folder that `path` names.
+# Copy this file to /etc/grafana/provisioning/dashboards, and the Grafana dashboards to the directory in `path`.
 apiVersion: 1
 providers:
   - name: platform

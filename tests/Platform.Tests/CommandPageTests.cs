@@ -27,10 +27,10 @@ public sealed class CommandPageTests
         var page = new StringBuilder("""
             # Commands
 
-            *Made from the commands in `src/Platform/Commands` by `CommandPageTests`; run it with `REWRITE=1` after a change.*
+            *Generated from the commands in `src/Platform/Commands` by `CommandPageTests`. Run it with `REWRITE=1` after a change.*
 
-            `platform COMMAND --help` says the same in a terminal. Exit codes: 0 done, 1 failed, also in part, 2 wrong use or settings,
-            130 stopped by Ctrl-C before it was done.
+            `platform COMMAND --help` prints the same information. The exit code is 0 for success, 1 for a full or partial failure,
+            2 for invalid arguments or configs, and 130 if Ctrl-C interrupted the command.
 
             """.ReplaceLineEndings("\n"));
         foreach (var verb in Visible(Root.Subcommands))

@@ -5,7 +5,7 @@ using Platform.Api.Http;
 
 namespace Platform.Api.Hosting;
 
-/// <summary>State of the process in a word, and why it is not ready.</summary>
+/// <summary>The status of the process, and the reason if it is not ready.</summary>
 internal sealed record HealthResponse(
     [property: JsonPropertyName("status")] string Status,
     [property: JsonPropertyName("reason"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Reason);

@@ -1,6 +1,6 @@
 namespace Platform.Api.Http;
 
-/// <summary>The JSON object without members.</summary>
+/// <summary>An empty JSON object.</summary>
 internal sealed record Empty
 {
     public static Empty Value { get; } = new();

@@ -3,10 +3,9 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Platform.Api.Http;
 
-/// <summary>The body of every error on all three surfaces.</summary>
-/// <param name="ErrorCode">Confluent's code: the HTTP status, or the status followed by two digits that tell
-/// more.</param>
-/// <param name="Message">What was wrong, where, and what to do.</param>
+/// <summary>The body of every error response.</summary>
+/// <param name="ErrorCode">Confluent's error code: the HTTP status, optionally followed by two more digits.</param>
+/// <param name="Message">A description of the error and its remedy.</param>
 internal sealed record ErrorResponse(
     [property: JsonPropertyName("error_code")] int ErrorCode,
     [property: JsonPropertyName("message")] string Message);

@@ -21,7 +21,7 @@ public sealed partial record ClusterEventGroup(ClusterEventView First, IReadOnly
 
     private string Noun => First.Kind.StartsWith("Topic", StringComparison.Ordinal) ? "topic"
         : First.Kind.StartsWith("Group", StringComparison.Ordinal) ? Group
-        : First.Kind.StartsWith("Setting", StringComparison.Ordinal) ? "setting" : "partition";
+        : First.Kind.StartsWith("Setting", StringComparison.Ordinal) ? "config" : "partition";
 
     /// <summary>Joins events that differ in their partition only and came within seconds; the oldest first.</summary>
     /// <param name="events">Events, the oldest first.</param>

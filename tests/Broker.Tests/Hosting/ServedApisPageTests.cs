@@ -29,10 +29,10 @@ public sealed class ServedApisPageTests
         var page = new StringBuilder("""
             # Served APIs
 
-            *Made from the answer of a node by `ServedApisPageTests`; run it with `REWRITE=1` after a change.*
+            *Generated from a node's ApiVersions response by `ServedApisPageTests`. Run it with `REWRITE=1` after a change.*
 
-            What a node answers to ApiVersions, on the listeners of its brokers and of its controllers. Clients choose their versions from it
-            by themselves. What each API is for and what its messages hold: [protocol.md](protocol.md).
+            The table lists the API versions that a node advertises on its broker and controller listeners. Clients negotiate versions
+            automatically. [protocol.md](protocol.md) describes each API.
 
             | key | API | broker | controller |
             |--:|--|--|--|

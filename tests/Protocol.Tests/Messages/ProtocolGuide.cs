@@ -17,7 +17,7 @@ internal static class ProtocolGuide
         ## The schema language
 
         ```
-        api 12 Heartbeat  versions 0-4  flexible 4+  on broker  # Tells the group coordinator that a member is alive.
+        api 12 Heartbeat  versions 0-4  flexible 4+  on broker  # Keeps a member's session alive.
 
         request
           groupId          string       0+              # Id of the group.
@@ -38,22 +38,22 @@ internal static class ProtocolGuide
         - **Header line**: `api NUMBER Name`, or for anything else `record`, `key`, `value` (with `type NUMBER`), `data` or
           `header`; then `versions LOW-HIGH`, `flexible FROM+` or `flexible none`, for an API `on broker, controller`, and
           `unstable` when the highest version is still changing: it is served only with `unstable.api.versions.enable`.
-        - **Field line**: name, type, versions, attributes. Two spaces of indentation a level. Text behind `#` is
+        - **Field line**: name, type, versions, attributes. Indent by two spaces per level. Text after `#` is
           documentation: it appears in the editor on the generated property.
         - **Types**: `bool` `int8` `int16` `uint16` `int32` `uint32` `int64` `float64` `uuid` `string` `bytes` `records`
           `error` (an int16 that becomes an `ErrorCode`), the name of a struct, and `[]` in front of any of them for a list.
-          A `?` behind the type allows null in all versions; `nullable 2+` only in some.
+          A `?` after the type allows null in all versions; `nullable 2+` only in some.
         - **Versions**: `3+`, `0-4` or `none`. In other versions the field is not on the wire. Writing a value other than
           the default in such a version is an error, unless the field is `ignorable`, which drops it.
-        - **`= value`** is the default: what the property holds when nobody sets it or when the version lacks it. Without
-          it: zero, false, an empty string, list or struct.
+        - **`= value`** is the default: the value of a property that is not set, or that the version lacks. Without
+          it, the default is zero, false, or an empty string, list or struct.
         - **`tag N`**: the field is written as a tagged field (KIP-482), `tag N 3+` only from version 3 on.
         - **`key`**: the field identifies its element in the list. **`rigid`**: the field keeps fixed-width lengths in
           flexible versions; only the client id of the request header does.
         - **Flexible versions** write lengths as unsigned varints of length + 1 and end every struct with tagged fields.
           Readers skip tags that they do not know.
 
-        What the parser refuses, it reports as a compiler error with file and line.
+        The parser reports schema errors as compiler errors with file and line.
 
 
         """;
@@ -64,9 +64,9 @@ internal static class ProtocolGuide
         var text = new StringBuilder(Introduction);
         var apis = all.Where(s => s.Kind == SchemaKind.Api).OrderBy(s => s.Type).ToList();
         text.Append($"## The {apis.Count} APIs\n\n");
-        text.Append("[apis.md](apis.md) has those that brokers and controllers serve. A version in parentheses may\n");
+        text.Append("[apis.md](apis.md) lists the APIs that brokers and controllers serve. A version in parentheses may\n");
         text.Append("still change: brokers serve it only with `unstable.api.versions.enable`.\n\n");
-        text.Append("| key | name | versions | flexible from | what it does |\n|---:|---|---|---|---|\n");
+        text.Append("| key | name | versions | flexible from | description |\n|---:|---|---|---|---|\n");
         foreach (var api in apis)
             text.Append($"| {api.Type} | {api.Name} | {Versions(api)} | {Flexible(api)} | {api.Doc} |\n");
         AppendRecords(text, "Records of the metadata log", all.Where(s => s.Kind == SchemaKind.Record));
@@ -78,7 +78,7 @@ internal static class ProtocolGuide
 
     private static void AppendRecords(StringBuilder text, string title, IEnumerable<SchemaModel> records)
     {
-        text.Append($"\n## {title}\n\n| type | name | versions | flexible from | what it is |\n|---:|---|---|---|---|\n");
+        text.Append($"\n## {title}\n\n| type | name | versions | flexible from | description |\n|---:|---|---|---|---|\n");
         foreach (var record in records.OrderBy(r => r.Type).ThenBy(r => r.Name, StringComparer.Ordinal))
         {
             var type = record.Type < 0 ? "" : record.Type.ToString();

@@ -1,14 +1,14 @@
 namespace Platform.Api.RestProxy.V3;
 
-/// <summary>Where a resource is.</summary>
-/// <param name="Self">Its address.</param>
-/// <param name="ResourceName">Its name as a Confluent resource name (crn).</param>
+/// <summary>The URL and name of a resource.</summary>
+/// <param name="Self">The URL of the resource.</param>
+/// <param name="ResourceName">The Confluent resource name (CRN).</param>
 internal sealed record ResourceMetadata(string Self, string ResourceName);
 
-/// <summary>Where a list is, and where its next page is; null when there is none.</summary>
+/// <summary>The URL of a list, and the URL of its next page or null.</summary>
 internal sealed record ListMetadata(string Self, string? Next);
 
-/// <summary>The address of something related.</summary>
+/// <summary>The URL of a related resource.</summary>
 internal sealed record Relationship(string Related);
 
 /// <summary>A list of resources, sorted by name or number.</summary>

@@ -3,10 +3,7 @@ using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Config;
 
-/// <summary>
-/// Settings to change: what is absent stays, what is null is cleared. Requests say compatibility, answers
-/// compatibilityLevel; both are taken.
-/// </summary>
+/// <summary>The configs to change. An absent field is unchanged, and null clears it. compatibilityLevel is accepted as an alias of compatibility.</summary>
 internal sealed record ConfigRequest(
     string? Compatibility = null, string? Alias = null, string? AliasForDeks = null, bool? Normalize = null,
     bool? ValidateFields = null, bool? ValidateNewSchemas = null, bool? ValidateRules = null,
@@ -19,5 +16,5 @@ internal sealed record ConfigRequest(
         config.DefaultRuleSet, config.OverrideRuleSet);
 }
 
-/// <summary>Mode of a subject or of all, in requests and answers.</summary>
+/// <summary>The mode of a subject, or the global mode.</summary>
 internal sealed record ModeBody(string? Mode);

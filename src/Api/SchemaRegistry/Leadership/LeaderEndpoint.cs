@@ -2,9 +2,9 @@ using System.Text.Json.Serialization;
 
 namespace Platform.Api.SchemaRegistry.Leadership;
 
-/// <summary>Who leads the registries of the cluster.</summary>
-/// <param name="Leader">Base address of the leader; absent while there is none.</param>
-/// <param name="IsLeader">The registry that answers is the leader.</param>
+/// <summary>The leader of the schema registry instances.</summary>
+/// <param name="Leader">The base URL of the leader. Absent while there is no leader.</param>
+/// <param name="IsLeader">Whether this instance is the leader.</param>
 internal sealed record LeaderResponse(string? Leader, [property: JsonPropertyName("is_leader")] bool IsLeader);
 
 internal static class LeaderEndpoint

@@ -149,7 +149,7 @@ internal sealed class RegistryElection(
     {
         var isLeader = assignment.LeaderMemberId is not null && assignment.LeaderMemberId == Group.MemberId;
         if (leadership.Leader?.Url != assignment.Leader?.Url)
-            logger.LeaderElected(assignment.Leader?.Url ?? "nobody", isLeader);
+            logger.LeaderElected(assignment.Leader?.Url ?? "(none)", isLeader);
         leadership.Set(assignment.Leader, isLeader);
     }
 

@@ -8,7 +8,7 @@ internal sealed record SchemaByIdResponse(
     string? Subject, int? Version, Guid Guid, string SchemaType, IReadOnlyList<SchemaReference>? References,
     SchemaMetadata? Metadata, RuleSet? RuleSet, string Schema, int? MaxId, long Ts)
 {
-    /// <summary>Tagged records and fields, when they were asked for.</summary>
+    /// <summary>The tagged records and fields. Present only if requested.</summary>
     public IReadOnlyList<SchemaTags>? SchemaTags { get; init; }
 
     public static SchemaByIdResponse From(StoredSchema schema, string text, bool withSubject, int? maxId) => new(
@@ -17,8 +17,8 @@ internal sealed record SchemaByIdResponse(
         schema.TimestampMs);
 }
 
-/// <summary>An id and the context in which it is one.</summary>
+/// <summary>A schema id and its context.</summary>
 internal sealed record ContextId(string Context, int Id);
 
-/// <summary>Where a schema is used.</summary>
+/// <summary>A subject version that uses a schema.</summary>
 internal sealed record SubjectVersion(string Subject, int Version);

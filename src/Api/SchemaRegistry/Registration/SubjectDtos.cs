@@ -6,16 +6,16 @@ using Platform.Serialization.Schemas;
 namespace Platform.Api.SchemaRegistry.Registration;
 
 /// <summary>A schema to register, look up or check.</summary>
-/// <param name="Schema">The text; of Protobuf also a FileDescriptorProto in base64.</param>
-/// <param name="SchemaType">AVRO, JSON or PROTOBUF; AVRO when absent.</param>
-/// <param name="References">Schemas that it uses.</param>
-/// <param name="Metadata">What it says about itself.</param>
+/// <param name="Schema">The schema text. For Protobuf, a FileDescriptorProto in base64 is also accepted.</param>
+/// <param name="SchemaType">AVRO, JSON or PROTOBUF. The default is AVRO.</param>
+/// <param name="References">The schemas that this schema references.</param>
+/// <param name="Metadata">The metadata of the schema.</param>
 /// <param name="RuleSet">Rules for serializers.</param>
-/// <param name="Version">The version that it must get; only in IMPORT mode another one than the next.</param>
-/// <param name="Id">The id that it must get; only in IMPORT mode.</param>
+/// <param name="Version">The version to assign. Outside IMPORT mode, it must be the next version.</param>
+/// <param name="Id">The id to assign. Allowed only in IMPORT mode.</param>
 /// <param name="SchemaTagsToAdd">Tags to write into the schema before it is registered.</param>
-/// <param name="SchemaTagsToRemove">Tags to take out of it.</param>
-/// <param name="PropagateSchemaTags">Take over the tags of the latest version, where its parts are still there.</param>
+/// <param name="SchemaTagsToRemove">Tags to remove from the schema.</param>
+/// <param name="PropagateSchemaTags">Copy the tags of the latest version to the records and fields that still exist.</param>
 internal sealed record RegisterSchemaRequest(
     string? Schema, string? SchemaType = null, IReadOnlyList<SchemaReference>? References = null,
     SchemaMetadata? Metadata = null, RuleSet? RuleSet = null, int? Version = null, int? Id = null,
@@ -27,7 +27,7 @@ internal sealed record RegisterSchemaRequest(
         SchemaTagsToAdd is { Count: > 0 } || SchemaTagsToRemove is { Count: > 0 } || PropagateSchemaTags == true;
 }
 
-/// <summary>What was registered. Older clients read the id, newer ones the GUID as well.</summary>
+/// <summary>The registered schema, with its id and GUID.</summary>
 internal sealed record RegisterSchemaResponse(
     int Id, int Version, Guid Guid, string SchemaType, IReadOnlyList<SchemaReference>? References,
     SchemaMetadata? Metadata, RuleSet? RuleSet, string Schema, long Ts)
@@ -42,13 +42,13 @@ internal sealed record SubjectSchemaResponse(
     string Subject, int Version, int Id, Guid Guid, string SchemaType, IReadOnlyList<SchemaReference>? References,
     SchemaMetadata? Metadata, RuleSet? RuleSet, string Schema, bool? Deleted, long Ts)
 {
-    /// <summary>Tagged records and fields, when they were asked for.</summary>
+    /// <summary>The tagged records and fields. Present only if requested.</summary>
     public IReadOnlyList<SchemaTags>? SchemaTags { get; init; }
 
-    /// <summary>Other names of the subject, when a list was asked for them.</summary>
+    /// <summary>The aliases of the subject. Present only if requested.</summary>
     public IReadOnlyList<string>? Aliases { get; init; }
 
-    /// <summary>Topics that the subject is bound to, when a list was asked for some kind of them.</summary>
+    /// <summary>The associations of the subject. Present only if requested.</summary>
     public IReadOnlyList<Association>? Associations { get; init; }
 
     public static SubjectSchemaResponse From(StoredSchema schema) => From(schema, schema.Text);
@@ -60,7 +60,7 @@ internal sealed record SubjectSchemaResponse(
         schema.Deleted ? true : null, schema.TimestampMs);
 }
 
-/// <summary>Tags, metadata and rules to change; the schema with them becomes a new version.</summary>
+/// <summary>Changes to tags, metadata and rules, which are registered as a new version.</summary>
 internal sealed record ModifyTagsRequest(
     int? NewVersion = null, IReadOnlyList<SchemaTags>? TagsToAdd = null, IReadOnlyList<SchemaTags>? TagsToRemove = null,
     SchemaMetadata? Metadata = null, RuleSet? RuleSet = null, RuleSet? RulesToMerge = null,

@@ -2,16 +2,16 @@ using System.Text.Json.Serialization;
 
 namespace Platform.Api.SchemaRegistry.Storage;
 
-/// <summary>A subject that is bound to a resource, such as the values of a topic.</summary>
+/// <summary>An association between a subject and a resource, such as the values of a topic.</summary>
 /// <param name="Subject">The subject.</param>
-/// <param name="Guid">Identity of the association.</param>
+/// <param name="Guid">The unique id of the association.</param>
 /// <param name="ResourceName">Name of the resource: the topic.</param>
-/// <param name="ResourceNamespace">Where the name is unique: the Kafka cluster.</param>
-/// <param name="ResourceId">Identity of the resource, which a new one of the same name does not have.</param>
+/// <param name="ResourceNamespace">The namespace of the resource name, which is the Kafka cluster.</param>
+/// <param name="ResourceId">The unique id of the resource. A recreated resource with the same name has a different id.</param>
 /// <param name="ResourceType">topic.</param>
 /// <param name="AssociationType">key or value.</param>
-/// <param name="Lifecycle">STRONG: the subject goes with the resource, and belongs to no other; or WEAK.</param>
-/// <param name="Frozen">It cannot be changed until it is unfrozen.</param>
+/// <param name="Lifecycle">STRONG or WEAK. A STRONG subject belongs only to this resource, and can be deleted with it.</param>
+/// <param name="Frozen">Whether the association is protected from changes.</param>
 internal sealed record Association(
     [property: JsonPropertyName("subject")] string Subject,
     [property: JsonPropertyName("guid")] string Guid,

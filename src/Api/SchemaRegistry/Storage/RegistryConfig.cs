@@ -5,10 +5,8 @@ using Platform.Serialization.Schemas;
 
 namespace Platform.Api.SchemaRegistry.Storage;
 
-/// <summary>
-/// Settings of a subject, of a context or of all; what is null is decided further out. Also the value of a CONFIG
-/// record of the schemas topic, where the subject is filled in.
-/// </summary>
+/// <summary>The config of a subject, of a context, or the global config. A null field is inherited from the enclosing scope. It is also the
+/// value of a CONFIG record in the schemas topic, which includes the subject.</summary>
 internal sealed record RegistryConfig
 {
     [JsonPropertyName("subject"), JsonPropertyOrder(-2)]
@@ -17,11 +15,11 @@ internal sealed record RegistryConfig
     [JsonPropertyName("compatibilityLevel"), JsonPropertyOrder(-1)]
     public string? CompatibilityLevel { get; init; }
 
-    /// <summary>The subject that is meant when this one is named.</summary>
+    /// <summary>The subject that this subject is an alias of.</summary>
     [JsonPropertyName("alias")]
     public string? Alias { get; init; }
 
-    /// <summary>The subject whose data encryption keys are meant when those of this one are asked for.</summary>
+    /// <summary>The subject whose data encryption keys this subject uses.</summary>
     [JsonPropertyName("aliasForDeks")]
     public string? AliasForDeks { get; init; }
 
@@ -40,7 +38,7 @@ internal sealed record RegistryConfig
     [JsonPropertyName("compatibilityPolicy")]
     public string? CompatibilityPolicy { get; init; }
 
-    /// <summary>Name of a property of the metadata; only versions with the same value are compared.</summary>
+    /// <summary>The name of a metadata property. Only versions with the same value of that property are compared.</summary>
     [JsonPropertyName("compatibilityGroup")]
     public string? CompatibilityGroup { get; init; }
 

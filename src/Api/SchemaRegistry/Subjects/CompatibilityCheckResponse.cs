@@ -3,18 +3,18 @@ using Platform.Api.SchemaRegistry.Compatibility;
 
 namespace Platform.Api.SchemaRegistry.Subjects;
 
-/// <summary>Outcome of a check; the messages are there when the client asked for verbose=true.</summary>
+/// <summary>The result of a compatibility check. The messages are present only with verbose=true.</summary>
 internal sealed record CompatibilityCheckResponse(
     [property: JsonPropertyName("is_compatible")] bool IsCompatible, IReadOnlyList<string>? Messages,
     IReadOnlyList<CompatibilityReason>? Reasons = null);
 
-/// <summary>A reason in fields: what, where, why, and what may be done.</summary>
-/// <param name="ErrorType">Name of the reason.</param>
-/// <param name="Pointer">Place in the schema.</param>
-/// <param name="Explanation">A sentence.</param>
-/// <param name="Fix">What the author of the new schema may do.</param>
-/// <param name="Version">The earlier version that does not fit.</param>
-/// <param name="Direction">BACKWARD when the new schema cannot read, FORWARD when the old one cannot.</param>
+/// <summary>An incompatibility, with its type, location, explanation and remedy.</summary>
+/// <param name="ErrorType">The type of the incompatibility.</param>
+/// <param name="Pointer">The location in the schema.</param>
+/// <param name="Explanation">A description of the incompatibility.</param>
+/// <param name="Fix">A suggested change to the new schema.</param>
+/// <param name="Version">The earlier version that is incompatible.</param>
+/// <param name="Direction">BACKWARD if the new schema cannot read old data, and FORWARD if the old schema cannot read new data.</param>
 internal sealed record CompatibilityReason(
     string ErrorType, string Pointer, string Explanation, string Fix, int Version, string Direction)
 {
@@ -24,7 +24,7 @@ internal sealed record CompatibilityReason(
         problem.IsForward ? "FORWARD" : "BACKWARD");
 }
 
-/// <summary>How a version differs from another: what each cannot read of the other.</summary>
+/// <summary>The incompatibilities between two versions, in both directions.</summary>
 internal sealed record SchemaDiffResponse(
     string Subject, int From, int To,
     [property: JsonPropertyName("is_backward_compatible")] bool IsBackwardCompatible,

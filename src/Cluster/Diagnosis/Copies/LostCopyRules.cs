@@ -90,8 +90,8 @@ internal static class LostCopyRules
     private static IEnumerable<Evidence> States(CopyFacts facts, IEnumerable<int> brokers) => brokers.Select(facts.Broker)
         .Select(static broker => new Evidence($"Broker {broker.Id}", broker.Story ?? broker.State switch
         {
-            CopyBrokerState.Up => "runs",
+            CopyBrokerState.Up => "running",
             CopyBrokerState.Silent => "not responding",
             _ => "down",
-        }, "runs"));
+        }, "running"));
 }

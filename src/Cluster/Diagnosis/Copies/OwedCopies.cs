@@ -28,7 +28,7 @@ internal sealed class OwedCopies
     /// <summary>How much the copy lacks that lacks most.</summary>
     public IEnumerable<Evidence> Progress => _copies.Select(static copy => (copy.Partition, copy.Broker.Id, Left: copy.Partition.LeftAt(copy.Broker.Id)))
         .Where(static copy => copy.Left is not null).OrderByDescending(static copy => copy.Left).Take(1)
-        .Select(static copy => new Evidence($"{copy.Partition.Name} on broker {copy.Id}", $"{Words.Bytes(copy.Left!.Value)} left to replicate", "nothing"));
+        .Select(static copy => new Evidence($"{copy.Partition.Name} on broker {copy.Id}", $"{Words.Bytes(copy.Left!.Value)} left to replicate", "0 B"));
 
     /// <summary>What a leader told of them.</summary>
     public IEnumerable<Evidence> Stories => Partitions.Select(static partition => partition.Story).OfType<string>().Take(1)

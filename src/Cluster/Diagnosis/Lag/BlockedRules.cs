@@ -13,7 +13,7 @@ internal static class BlockedRules
         "no-members", "The group has no active consumers.",
         "Start its consumers, or delete the group if it is no longer used.", Share: 1)
     {
-        Evidence = [new("Consumers", "0"), new("Waiting", Count(facts.Lag, "record")), new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable")],
+        Evidence = [new("Consumers", "0"), new("Lag", Count(facts.Lag, "record")), new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable")],
     };
 
     public static Cause? NoLeader(LagFacts facts)

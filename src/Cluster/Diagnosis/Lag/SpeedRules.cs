@@ -135,7 +135,7 @@ internal static class SpeedRules
     };
 
     private static Evidence[] Speeds(LagFacts facts) =>
-        [new("Read", Rate(facts.ReadPerSecond)), new("Written", Rate(facts.WrittenPerSecond)), new("Waiting", Count(facts.Lag, "record"))];
+        [new("Consume rate", Rate(facts.ReadPerSecond)), new("Produce rate", Rate(facts.WrittenPerSecond)), new("Lag", Count(facts.Lag, "record"))];
 
     private static double Median(IEnumerable<double> values)
     {

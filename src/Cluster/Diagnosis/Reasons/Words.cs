@@ -17,7 +17,7 @@ public static class Words
 
     /// <summary>"0.5 a second", "1,200 a second".</summary>
     public static string Rate(double perSecond) => perSecond is > 0 and < 10
-        ? perSecond.ToString("0.#", CultureInfo.InvariantCulture) + " a second" : $"{Number(perSecond)} records/s";
+        ? perSecond.ToString("0.#", CultureInfo.InvariantCulture) + " records/s" : $"{Number(perSecond)} records/s";
 
     /// <summary>Bytes in binary units: "950 B", "12.3 MiB".</summary>
     public static string Bytes(double bytes)

@@ -9,10 +9,8 @@ internal sealed record ProduceRecordsRequest(
     IReadOnlyList<ProduceRecordItem?>? Records, string? KeySchema = null, int? KeySchemaId = null,
     string? ValueSchema = null, int? ValueSchemaId = null);
 
-/// <summary>
-/// One record. The partition may only be given when the path has none. Headers and the time, in ms since 1970, are more
-/// than the reference product takes. Topic and offset are ignored, so that a consumed record can be produced again unchanged.
-/// </summary>
+/// <summary>A record to produce. The partition is allowed only if the path has none. Headers and the timestamp, in milliseconds since 1970,
+/// extend Confluent's API. Topic and offset are ignored, so that a consumed record can be produced again unchanged.</summary>
 internal sealed record ProduceRecordItem(
     JsonElement? Key = null, JsonElement? Value = null, int? Partition = null, IReadOnlyList<V2Header>? Headers = null,
     long? Timestamp = null, string? Topic = null, long? Offset = null);
@@ -20,11 +18,11 @@ internal sealed record ProduceRecordItem(
 /// <summary>A header; its value is base64 or null.</summary>
 internal sealed record V2Header(string Key, byte[]? Value = null);
 
-/// <summary>What became of the records, in the order of the request.</summary>
+/// <summary>The result for each record, in the order of the request.</summary>
 internal sealed record ProduceRecordsResponse(
     IReadOnlyList<ProducedOffset> Offsets, int? KeySchemaId = null, int? ValueSchemaId = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] int? ErrorCode = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Message = null);
 
-/// <summary>Where a record is, or why it was refused.</summary>
+/// <summary>The partition and offset of a record, or the reason why it was rejected.</summary>
 internal sealed record ProducedOffset(int? Partition, long? Offset, int? ErrorCode, string? Error);

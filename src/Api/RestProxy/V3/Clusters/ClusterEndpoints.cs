@@ -2,7 +2,7 @@ using Platform.Api.Kafka;
 
 namespace Platform.Api.RestProxy.V3.Clusters;
 
-/// <summary>The cluster and where its parts are.</summary>
+/// <summary>The cluster, with links to its resources.</summary>
 internal sealed record KafkaClusterResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, Relationship? Controller, Relationship Acls,
     Relationship Brokers, Relationship BrokerConfigs, Relationship ConsumerGroups, Relationship Topics,

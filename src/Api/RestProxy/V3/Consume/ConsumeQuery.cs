@@ -73,7 +73,7 @@ internal sealed record ConsumeQuery(
         if (!isStream)
             throw ProblemException.Invalid("group: only a stream can join a consumer group. Request a stream, or omit group.");
         return query is { Timestamp.Length: > 0 } or { Position.Length: > 0 }
-            ? throw ProblemException.Invalid("group: a member starts at the group's committed offsets. Only offset=earliest can be combined with it.")
+            ? throw ProblemException.Invalid("group: a member starts at the committed offsets or at offset=earliest, not at a timestamp or position.")
             : query.Group;
     }
 

@@ -1,10 +1,10 @@
 namespace Platform.Api.RestProxy.V3.Consume;
 
-/// <summary>Records that were read, and where the next ones are.</summary>
+/// <summary>A page of records, with the position of the next page.</summary>
 internal sealed record KafkaRecordList(
     string Kind, ListMetadata Metadata, string Position, IReadOnlyList<KafkaRecord> Data);
 
-/// <summary>A record. Key and value have the form in which they are produced.</summary>
+/// <summary>A record. The key and value have the same format as in a produce request.</summary>
 internal sealed record KafkaRecord(
     string TopicName, int PartitionId, long Offset, DateTimeOffset Timestamp, string TimestampType,
     IReadOnlyList<KafkaRecordHeader> Headers, KafkaRecordData? Key, KafkaRecordData? Value);

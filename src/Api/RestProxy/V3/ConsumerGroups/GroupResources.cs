@@ -11,17 +11,17 @@ internal sealed record KafkaConsumerResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, string ConsumerGroupId, string ConsumerId,
     string? InstanceId, string ClientId, Relationship Assignments);
 
-/// <summary>A partition that a member reads.</summary>
+/// <summary>A partition that is assigned to a member.</summary>
 internal sealed record KafkaConsumerAssignmentResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, string ConsumerGroupId, string ConsumerId,
     string TopicName, int PartitionId, Relationship Partition, Relationship Lag);
 
-/// <summary>How far a group is behind in a partition, in records.</summary>
+/// <summary>The consumer lag of a group in one partition, in records.</summary>
 internal sealed record KafkaConsumerLagResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, string ConsumerGroupId, string TopicName, int PartitionId,
     long CurrentOffset, long LogEndOffset, long Lag, string ConsumerId, string? InstanceId, string ClientId);
 
-/// <summary>How far a group is behind, in total and where most.</summary>
+/// <summary>The total and the maximum consumer lag of a group.</summary>
 internal sealed record KafkaLagSummaryResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, string ConsumerGroupId, string MaxLagConsumerId,
     string? MaxLagInstanceId, string MaxLagClientId, string MaxLagTopicName, int MaxLagPartitionId, long MaxLag,

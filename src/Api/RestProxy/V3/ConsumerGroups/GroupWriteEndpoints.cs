@@ -5,18 +5,18 @@ using Platform.Client.Admin;
 
 namespace Platform.Api.RestProxy.V3.ConsumerGroups;
 
-/// <summary>Where a group is to go on; the group must have no members.</summary>
+/// <summary>The offsets to reset a group to. The group must have no members.</summary>
 /// <param name="TopicName">The topic.</param>
 /// <param name="To">EARLIEST, LATEST, OFFSET or TIMESTAMP.</param>
-/// <param name="PartitionIds">Partitions, or all of the topic when absent.</param>
+/// <param name="PartitionIds">The partitions to reset. The default is all partitions of the topic.</param>
 /// <param name="Offset">For OFFSET.</param>
-/// <param name="Timestamp">For TIMESTAMP: the first record from then on, or the end.</param>
-/// <param name="ValidateOnly">Answer as if, but change nothing.</param>
+/// <param name="Timestamp">For TIMESTAMP: selects the first record at or after this time, or the log end offset if there is none.</param>
+/// <param name="ValidateOnly">Validate the request without applying it.</param>
 internal sealed record ResetOffsetsRequest(
     string TopicName, string To, IReadOnlyList<int>? PartitionIds = null, long? Offset = null,
     DateTimeOffset? Timestamp = null, bool ValidateOnly = false);
 
-/// <summary>The offset of a partition before and after.</summary>
+/// <summary>The offset of a partition before and after the reset.</summary>
 internal sealed record ResetOffset(string TopicName, int PartitionId, long? PreviousOffset, long Offset);
 
 /// <summary>The offsets that were set.</summary>

@@ -11,7 +11,7 @@ internal sealed record KafkaPartitionResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, string TopicName, int PartitionId, Relationship? Leader,
     Relationship Replicas, Relationship Reassignment);
 
-/// <summary>Start and end of a partition.</summary>
+/// <summary>The start and end offsets of a partition.</summary>
 internal sealed record KafkaPartitionOffsets(
     string Kind, ResourceMetadata Metadata, string ClusterId, string TopicName, int PartitionId, long EarliestOffset,
     long LatestOffset);

@@ -5,12 +5,12 @@ using Platform.Client.Admin;
 
 namespace Platform.Api.RestProxy.V3.Partitions;
 
-/// <summary>A partition that moves to other brokers.</summary>
+/// <summary>A partition reassignment in progress.</summary>
 internal sealed record KafkaReassignmentResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, string TopicName, int PartitionId,
     IReadOnlyList<int> AddingReplicas, IReadOnlyList<int> RemovingReplicas, Relationship Replicas);
 
-/// <summary>The brokers that are to hold a partition, the preferred leader first.</summary>
+/// <summary>The target replicas of a partition, with the preferred leader first.</summary>
 internal sealed record ReassignPartitionRequest(IReadOnlyList<int> Replicas);
 
 /// <summary>Moves of partitions that are under way.</summary>

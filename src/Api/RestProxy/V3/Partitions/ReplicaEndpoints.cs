@@ -4,7 +4,7 @@ using Platform.Client.Metadata;
 
 namespace Platform.Api.RestProxy.V3.Partitions;
 
-/// <summary>A copy of a partition on a broker.</summary>
+/// <summary>A replica of a partition.</summary>
 internal sealed record KafkaReplicaResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, string TopicName, int PartitionId, int BrokerId,
     bool IsLeader, bool IsInSync, Relationship Broker);

@@ -9,7 +9,7 @@ using Platform.Client.Producing;
 
 namespace Platform.Api.RestProxy.V3.Records;
 
-/// <summary>Records to produce, each under an id of the client's.</summary>
+/// <summary>Records to produce, each with an id that the client chooses.</summary>
 internal sealed record ProduceBatchRequest(IReadOnlyList<ProduceBatchEntry> Entries);
 
 /// <summary>A record of a batch; its id has 1 to 80 characters and is unique in the batch.</summary>
@@ -17,11 +17,11 @@ internal sealed record ProduceBatchEntry(
     string Id, int? PartitionId = null, IReadOnlyList<ProduceHeader>? Headers = null, ProduceData? Key = null,
     ProduceData? Value = null, DateTimeOffset? Timestamp = null);
 
-/// <summary>What became of the records of a batch.</summary>
+/// <summary>The result for each record of a batch.</summary>
 internal sealed record ProduceBatchResponse(
     IReadOnlyList<ProduceResponse> Successes, IReadOnlyList<ProduceBatchFailure> Failures);
 
-/// <summary>A record that was refused.</summary>
+/// <summary>A record that was rejected.</summary>
 internal sealed record ProduceBatchFailure(string Id, int ErrorCode, string Message);
 
 /// <summary>Producing a batch: always 207, each record with its own outcome.</summary>

@@ -4,16 +4,16 @@ using Platform.Api.RestProxy.V3.Topics;
 
 namespace Platform.Api.RestProxy.V3.Records;
 
-/// <summary>Up to where records are to be deleted.</summary>
+/// <summary>The offsets before which to delete records.</summary>
 internal sealed record DeleteRecordsRequest(IReadOnlyList<DeleteRecordsItem> Data);
 
-/// <summary>Everything below the offset goes; -1 means everything there is.</summary>
+/// <summary>Deletes all records before the offset. -1 deletes all records.</summary>
 internal sealed record DeleteRecordsItem(int PartitionId, long Offset);
 
-/// <summary>Where the partitions begin now.</summary>
+/// <summary>The new log start offsets of the partitions.</summary>
 internal sealed record DeleteRecordsResponse(IReadOnlyList<DeletedRecords> Data);
 
-/// <summary>Where a partition begins now, or why nothing was deleted.</summary>
+/// <summary>The new log start offset of a partition, or the reason why nothing was deleted.</summary>
 internal sealed record DeletedRecords(int PartitionId, long? LowWatermark, int? ErrorCode, string? Message);
 
 /// <summary>Deleting records from the start of partitions; the reference product has none of it.</summary>

@@ -2,7 +2,7 @@ using Platform.Api.RestProxy.V3.Records;
 
 namespace Platform.Api.RestProxy.V3.Transactions;
 
-/// <summary>Records and offsets that take effect together, or not at all.</summary>
+/// <summary>Records and offsets that are committed atomically.</summary>
 internal sealed record TransactionRequest(
     IReadOnlyList<TransactionRecord>? Records = null, IReadOnlyList<TransactionOffset>? Offsets = null);
 
@@ -11,12 +11,12 @@ internal sealed record TransactionRecord(
     string TopicName, int? PartitionId = null, IReadOnlyList<ProduceHeader>? Headers = null, ProduceData? Key = null,
     ProduceData? Value = null, DateTimeOffset? Timestamp = null);
 
-/// <summary>The next offset that a consumer group reads of a partition.</summary>
+/// <summary>The offset to commit for a consumer group, which is the next record to consume.</summary>
 internal sealed record TransactionOffset(
     string ConsumerGroupId, string TopicName, int PartitionId, long Offset, string? Metadata = null);
 
-/// <summary>Where the records of a committed transaction are, in the order of the request.</summary>
+/// <summary>The partitions and offsets of the committed records, in the order of the request.</summary>
 internal sealed record TransactionResponse(string ClusterId, IReadOnlyList<TransactionRecordResponse> Records);
 
-/// <summary>Where a record is.</summary>
+/// <summary>The partition and offset of a record.</summary>
 internal sealed record TransactionRecordResponse(string TopicName, int PartitionId, long Offset);

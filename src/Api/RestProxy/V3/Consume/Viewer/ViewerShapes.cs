@@ -1,9 +1,7 @@
 namespace Platform.Api.RestProxy.V3.Consume.Viewer;
 
-/// <summary>
-/// Where a viewer of messages reads on, and how much. With offsets only their partitions are read; without them all, from the
-/// beginning, from a time in ms since 1970, or from the end.
-/// </summary>
+/// <summary>The positions and limits for a message viewer. With offsets, only the listed partitions are read. Otherwise all partitions are read
+/// from the beginning, from a timestamp in milliseconds since 1970, or from the end.</summary>
 internal sealed record ViewRecordsRequest(
     IReadOnlyList<ViewOffset>? Offsets = null, bool? FromBeginning = null, long? Timestamp = null,
     int? MaxPollRecords = null, int? MessageMaxBytes = null, long? FetchMaxBytes = null);
@@ -15,12 +13,10 @@ internal sealed record ViewOffset(int PartitionId, long Offset);
 internal sealed record ViewRecordsResponse(
     string ClusterId, string TopicName, IReadOnlyList<ViewPartition> PartitionDataList);
 
-/// <summary>Records of a partition, and the offset that the next request names.</summary>
+/// <summary>The records of a partition, and the offset for the next request.</summary>
 internal sealed record ViewPartition(int PartitionId, long NextOffset, IReadOnlyList<ViewRecord> Records);
 
-/// <summary>
-/// A record. Key and value are JSON or text; what is neither, or does not fit its schema, is {"__raw__": base64}.
-/// </summary>
+/// <summary>A record. The key and value are JSON or text. Other data, and data that does not match its schema, is {"__raw__": base64}.</summary>
 internal sealed record ViewRecord(
     int PartitionId, long Offset, long Timestamp, string TimestampType, IReadOnlyList<ViewHeader> Headers,
     JsonElement? Key, JsonElement? Value, string? KeyDecodingError, string? ValueDecodingError,
@@ -29,5 +25,5 @@ internal sealed record ViewRecord(
 /// <summary>A header; its value is base64.</summary>
 internal sealed record ViewHeader(string Key, byte[]? Value);
 
-/// <summary>What was left out because it is larger than message_max_bytes.</summary>
+/// <summary>The parts of a record that were omitted because they exceed message_max_bytes.</summary>
 internal sealed record ViewExceeded(bool Key, bool Value);
