@@ -86,10 +86,10 @@ public sealed class BrokenDiskTests : IDisposable
 
         await File.WriteAllTextAsync(Rule, rule);
         await CreateAsync(broker, "late");
-        await broker.UntilLineAsync("late-0 could not take the role");
+        await broker.UntilLineAsync("late-0 failed to become leader or follower");
         File.Delete(Rule);
 
-        await broker.UntilLineAsync("late-0 could take its role");
+        await broker.UntilLineAsync("late-0 became leader or follower");
         Assert.Null(await FillAsync(broker, "late", limit: 1000));
         Assert.False(broker.Lines.Any(line => line.Contains("is offline", StringComparison.Ordinal)), error);
     }

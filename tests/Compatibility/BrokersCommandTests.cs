@@ -10,7 +10,7 @@ public sealed class BrokersCommandTests(PlatformFixture fixture) : IClassFixture
         var brokers = await RunAsync("list");
 
         Assert.Equal(2, refused.ExitCode);
-        Assert.Contains("broker 1 is live", refused.Errors);
+        Assert.Contains("broker 1 is running", refused.Errors);
         Assert.DoesNotContain("offline", brokers.Output);
     }
 
@@ -20,7 +20,7 @@ public sealed class BrokersCommandTests(PlatformFixture fixture) : IClassFixture
         var refused = await RunAsync("drain", "9");
 
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("there is no broker 9", refused.Errors);
+        Assert.Contains("broker 9 does not exist", refused.Errors);
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class BrokersCommandTests(PlatformFixture fixture) : IClassFixture
         await RunAsync("undrain", "1");
 
         Assert.Equal(1, drained.ExitCode);
-        Assert.Contains("broker 1 still holds", drained.Errors);
+        Assert.Contains("broker 1 still hosts", drained.Errors);
         Assert.Contains("stays-0", drained.Errors);
     }
 

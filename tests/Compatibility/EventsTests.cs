@@ -9,7 +9,7 @@ public sealed class EventsTests(PlatformFixture fixture) : IClassFixture<Platfor
         var (exitCode, output, errors) = await ClientScript.PlatformAsync("events", "-b", fixture.Platform.BootstrapServers);
 
         Assert.True(exitCode == 0, errors);
-        Assert.Contains("broker 1 serves: it has caught up with the metadata", output);
+        Assert.Contains("broker 1 was unfenced: it has caught up with the metadata log", output);
     }
 
     [Fact]

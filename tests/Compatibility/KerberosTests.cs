@@ -78,7 +78,7 @@ public sealed class KerberosCluster : IAsyncLifetime
 [Trait("Suite", "Slow")]
 public sealed class KerberosTests(KerberosCluster cluster) : IClassFixture<KerberosCluster>
 {
-    private const string Refusal = "the log of the broker says why";
+    private const string Refusal = "see the broker's log for the reason";
     private static readonly string[] Kcat =
         ["-X", "security.protocol=SASL_PLAINTEXT", "-X", "sasl.mechanism=GSSAPI", "-X", "sasl.kerberos.kinit.cmd=true", "-b"];
 
@@ -161,7 +161,7 @@ public sealed class KerberosTests(KerberosCluster cluster) : IClassFixture<Kerbe
 
         Assert.Equal(1, exitCode);
         Assert.Contains(Refusal, output, StringComparison.Ordinal);
-        Assert.Contains(cluster.Lines, line => line.Contains("Clock skew too great: set the clocks", StringComparison.Ordinal));
+        Assert.Contains(cluster.Lines, line => line.Contains("Clock skew too great: synchronize the clocks", StringComparison.Ordinal));
     }
 
     [Theory]

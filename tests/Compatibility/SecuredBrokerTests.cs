@@ -51,7 +51,7 @@ public sealed class SecuredBrokerTests(SecuredBroker broker) : IClassFixture<Sec
 
         await RefusalAsync(eve, "topics", "describe", Name);
 
-        var line = await broker.UntilLineAsync("may not Describe Topic eve");
+        var line = await broker.UntilLineAsync("is denied Describe on Topic eve");
         Assert.Contains(@"User:eve fail: forged \x1b[2J from", line, StringComparison.Ordinal);
         Assert.DoesNotContain(broker.Lines, static line => line.StartsWith("fail: ", StringComparison.Ordinal) || line.Contains('\u001b'));
     }

@@ -31,7 +31,7 @@ public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<Secure
         var (exitCode, _, errors) = await RunAsync(kafka.SaslSsl, Login("SCRAM-SHA-512", "scram.Scram", "a guess"), "topics", "list");
 
         Assert.Equal(1, exitCode);
-        Assert.StartsWith($"error: {kafka.SaslSsl} refuses the login by SCRAM-SHA-512 as alice: Authentication failed during authentication", errors);
+        Assert.StartsWith($"error: {kafka.SaslSsl} rejected authentication with SCRAM-SHA-512 as alice: Authentication failed during authentication", errors);
         Assert.DoesNotContain("guess", errors);
     }
 
@@ -53,7 +53,7 @@ public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<Secure
         var nobody = kafka.ClientProperties("nobody.properties", "security.protocol=SSL");
 
         Assert.Equal(0, (await RunAsync(kafka.Ssl, alice, "topics", "list")).ExitCode);
-        Assert.Contains("refuses this client's certificate, or wants one", (await RunAsync(kafka.Ssl, nobody, "topics", "list")).Errors);
+        Assert.Contains("rejected this client's certificate, or requires one", (await RunAsync(kafka.Ssl, nobody, "topics", "list")).Errors);
     }
 
     private string Token(string address) => kafka.ClientProperties($"{Path.GetFileName(address)}.properties",

@@ -41,7 +41,7 @@ public sealed class SecurityTests : IAsyncLifetime
         Assert.Equal(0, added.ExitCode);
         Assert.Contains("User:alice may Read Group readers from *", added.Output);
         Assert.Equal(2, wrong.ExitCode);
-        Assert.Contains("'Fly' is none of", wrong.Errors);
+        Assert.Contains("'Fly' is not one of", wrong.Errors);
         Assert.Equal(3, listed.Output.Split("\"principal\":\"User:alice\"").Length - 1);
         Assert.Contains("Describe", deleted.Output);
         Assert.Contains("readers", left.Output);

@@ -78,11 +78,11 @@ public sealed class InstallTests : IDisposable
 
         Assert.Equal((2, "error: SOURCE is missing"), await RefusalAsync());
         Assert.Equal((2, "error: unknown option --prefx"), await RefusalAsync("--prefx"));
-        Assert.Equal((1, "error: there is no file absent.nupkg"), await RefusalAsync("absent.nupkg", "--prefix", Path.Combine(_folder, "new")));
-        Assert.Equal((1, $"error: git cannot get the newest commit of {_folder}"), await RefusalAsync(_folder, "--prefix", Path.Combine(_folder, "new")));
-        Assert.Equal((1, $"error: {foreign}/bin/platform is there already and was not installed by this script"),
+        Assert.Equal((1, "error: the file absent.nupkg does not exist"), await RefusalAsync("absent.nupkg", "--prefix", Path.Combine(_folder, "new")));
+        Assert.Equal((1, $"error: git cannot fetch the latest commit of {_folder}"), await RefusalAsync(_folder, "--prefix", Path.Combine(_folder, "new")));
+        Assert.Equal((1, $"error: {foreign}/bin/platform already exists and was not installed by this script"),
             await RefusalAsync("absent.nupkg", "--prefix", foreign));
-        Assert.Equal((1, "error: /proc/1 cannot be written by " + Environment.UserName), await RefusalAsync("absent.nupkg", "--prefix", "/proc/1"));
+        Assert.Equal((1, "error: /proc/1 is not writable by " + Environment.UserName), await RefusalAsync("absent.nupkg", "--prefix", "/proc/1"));
     }
 
     [Fact]

@@ -164,11 +164,11 @@ public sealed class HttpSettingsTests
         Assert.Equal(
         [
             "prod.cluster.color=pink: must be one of blue, green, amber, red, violet, grey",
-            "prod.read.onyl=true: cannot be set for one alone; did you mean prod.read.only?",
+            "prod.read.onyl=true: cannot be set per cluster; did you mean prod.read.only?",
         ], wrong.Message.Split('\n')[..2]);
-        Assert.Contains("prod.rest.port=1: cannot be set for one alone; what can: bootstrap.servers, command.config, cluster.color",
+        Assert.Contains("prod.rest.port=1: cannot be set per cluster; these configs can: bootstrap.servers, command.config, cluster.color",
             wrong.Message, StringComparison.Ordinal);
-        Assert.Equal("prod.bootstrap.servers: is missing: name brokers of the cluster as host:port", missing.Message);
+        Assert.Equal("prod.bootstrap.servers: is missing. Set it to the cluster's brokers, as host:port", missing.Message);
         Assert.StartsWith("clusters=prod,Prod: must be names", twice.Message, StringComparison.Ordinal);
     }
 

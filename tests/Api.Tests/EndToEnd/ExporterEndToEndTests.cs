@@ -156,8 +156,8 @@ public sealed class ExporterEndToEndTests(ExportingCluster source, ApiFixture de
 
         var failing = await UntilStatusAsync("taken", "ERROR");
 
-        Assert.Contains("was answered with 42205", failing, StringComparison.Ordinal);
-        Assert.Contains("copy into a context that holds no other subjects", failing, StringComparison.Ordinal);
+        Assert.Contains("returned 42205", failing, StringComparison.Ordinal);
+        Assert.Contains("export into a context without other subjects", failing, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -155,8 +155,8 @@ public sealed class SharedKeysTests(ClusterFixture cluster) : IClassFixture<Clus
         var read = await Call(HttpMethod.Get, "/changed/deks/s");
 
         Assert.Equal((500, 50070), (read.Status, read.ErrorCode()));
-        Assert.Equal("local-kms did not decrypt with 'any' for the key 'changed': the key was encrypted by another secret, or is damaged. "
-            + "Set the secret that it was encrypted by.", read.Body.GetProperty("message").GetString());
+        Assert.Equal("local-kms failed to decrypt with 'any' for the key 'changed': the key was encrypted with another secret, or is corrupt. "
+            + "Set the secret that it was encrypted with.", read.Body.GetProperty("message").GetString());
     }
 
     private async Task<WebApplication> StartOtherAsync()

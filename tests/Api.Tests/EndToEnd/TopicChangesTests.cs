@@ -92,7 +92,7 @@ public sealed class TopicChangesTests(ClusterFixture cluster) : IClassFixture<Cl
         var first = await cluster.PostAsync("/topics/shrunk", records, V2Json);
         var again = await cluster.PostAsync("/topics/shrunk", records, V2Json);
 
-        Assert.Contains("shrunk-1 does not exist any more", first.Body.Text(), StringComparison.Ordinal);
+        Assert.Contains("shrunk-1 no longer exists", first.Body.Text(), StringComparison.Ordinal);
         Assert.DoesNotContain("\"error\":\"", again.Body.Text(), StringComparison.Ordinal);
     }
 

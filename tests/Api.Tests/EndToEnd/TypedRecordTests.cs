@@ -148,7 +148,7 @@ public sealed class TypedRecordTests(ClusterFixture cluster) : IClassFixture<Clu
 
     [Theory]
     [InlineData("""{"value":{}}""", "To write a tombstone")]
-    [InlineData("""{"value":{"data":1,"raw":"AA=="}}""", "data and raw exclude each other")]
+    [InlineData("""{"value":{"data":1,"raw":"AA=="}}""", "data and raw are mutually exclusive")]
     [InlineData("""{"value":{"data":1,"message":"p.Other"}}""", "no Protobuf message 'p.Other'")]
     public async Task An_unclear_value_is_rejected(string record, string message)
     {

@@ -71,7 +71,7 @@ public sealed class V2EndToEndTests(ClusterFixture cluster) : IClassFixture<Clus
 
         Assert.Equal("""
             {"offsets":[{"partition":0,"offset":0,"error_code":null,"error":null},
-            """.Trim() + """{"partition":null,"offset":null,"error_code":50003,"error":"narrow has 1 partitions, and none with the number 7"}],"""
+            """.Trim() + """{"partition":null,"offset":null,"error_code":50003,"error":"narrow has 1 partitions, so partition 7 does not exist"}],"""
             + """ "key_schema_id":null,"value_schema_id":null}""".TrimStart(), answer.Body.Text());
     }
 

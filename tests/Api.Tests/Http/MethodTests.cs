@@ -49,7 +49,7 @@ public sealed class MethodTests(ApiFixture api) : IClassFixture<ApiFixture>
 
     [Theory]
     [InlineData("/subjects?deleted=perhaps", "deleted is 'perhaps', but must be true or false.")]
-    [InlineData("/schemas?limit=many", "limit is 'many', but must be a whole number of 32 bits.")]
+    [InlineData("/schemas?limit=many", "limit is 'many', but must be a 32-bit integer.")]
     [InlineData("/config/s?defaultToGlobal=1", "defaultToGlobal is '1', but must be true or false.")]
     public async Task A_value_of_the_wrong_type_is_named(string path, string message)
     {

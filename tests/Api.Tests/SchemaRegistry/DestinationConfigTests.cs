@@ -37,7 +37,7 @@ public sealed class DestinationConfigTests
         var merged = DestinationConfig.WithSecretsOf(config, moved);
 
         Assert.DoesNotContain("me:letmein", merged.Values);
-        Assert.Contains("must be told again", DestinationConfig.Problem(merged), StringComparison.Ordinal);
+        Assert.Contains("must be provided again", DestinationConfig.Problem(merged), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -226,6 +226,6 @@ public sealed class RegistryFeaturesHttpTests(ApiFixture api) : IClassFixture<Ap
         Assert.Equal(400, wrong.ErrorCode());
         Assert.DoesNotContain("Platform.", wrong.Body.Text(), StringComparison.Ordinal);
         Assert.Equal(42204, forward.ErrorCode());
-        Assert.Contains("all subjects together", forward.Body.Text(), StringComparison.Ordinal);
+        Assert.Contains("only be set globally", forward.Body.Text(), StringComparison.Ordinal);
     }
 }

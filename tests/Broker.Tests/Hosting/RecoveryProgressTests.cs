@@ -46,7 +46,7 @@ public sealed class RecoveryProgressTests
         using var after = await Http.GetAsync($"http://{address}/health/ready");
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, during.StatusCode);
-        Assert.Equal("not ready: opening logs, 2 of 3 are open", await during.Content.ReadAsStringAsync());
+        Assert.Equal("not ready: loading logs, 2 of 3 loaded", await during.Content.ReadAsStringAsync());
         Assert.Equal(HttpStatusCode.OK, after.StatusCode);
     }
 

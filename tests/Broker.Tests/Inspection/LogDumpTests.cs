@@ -73,7 +73,7 @@ public sealed class LogDumpTests
 
         Assert.Equal(2, problems.Count);
         Assert.Contains("isvalid: false", problems[0].ToText());
-        Assert.Contains($"no whole batch begins at position {batch.Length}", problems[1].ToText());
+        Assert.Contains($"no complete batch starts at position {batch.Length}", problems[1].ToText());
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class LogDumpTests
         Write("t-0/00000000000000000010.timeindex", [0, 0, 0, 0, 0, 0, 3, 232, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 3, 231, 0, 0, 0, 1]);
 
         Assert.Equal(["offset: 11 position: 0", "offset: 15 position: 99",
-            "problem: /data/t-0/00000000000000000010.index: no batch that ends at offset 15 begins at position 99 of the log"],
+            "problem: /data/t-0/00000000000000000010.index: position 99 of the log is not the start of a batch that ends at offset 15"],
             Text("t-0/00000000000000000010.index").Skip(1));
         Assert.Equal(["timestamp: 1000 offset: 11", "timestamp: 999 offset: 11"],
             Lines("t-0/00000000000000000010.timeindex").Where(line => line.Kind == "timeIndexEntry").Select(line => line.ToText()));
@@ -192,7 +192,7 @@ public sealed class LogDumpTests
     {
         Write("notes.txt", "x"u8.ToArray());
 
-        Assert.Contains("of no known kind", Assert.Single(Lines("notes.txt"), line => line.IsProblem).ToText());
+        Assert.Contains("unknown file type", Assert.Single(Lines("notes.txt"), line => line.IsProblem).ToText());
         Assert.Throws<FileNotFoundException>(() => Lines("missing.log"));
     }
 

@@ -12,16 +12,16 @@ public sealed class RegistrationTests
     private readonly LogLines _log = new();
 
     [Theory]
-    [InlineData(ErrorCode.InconsistentClusterId, "format them with the id of the cluster")]
+    [InlineData(ErrorCode.InconsistentClusterId, "format empty log.dirs with its cluster id")]
     [InlineData(ErrorCode.InvalidRegistration, "another broker has registered one of its log directories")]
-    [InlineData(ErrorCode.UnsupportedVersion, "Start the release of the other nodes")]
+    [InlineData(ErrorCode.UnsupportedVersion, "Run the same release as the other nodes")]
     public async Task A_refusal_ends_the_start_and_says_what_to_do(ErrorCode error, string advice)
     {
         var broker = Broker(error);
 
         var refused = await Assert.ThrowsAsync<BrokerStartException>(() => broker.StartAsync(default));
 
-        Assert.StartsWith($"the controller refuses broker 2 ({error.KafkaName()}): ", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"the controller rejected broker 2 ({error.KafkaName()}): ", refused.Message, StringComparison.Ordinal);
         Assert.Contains(advice, refused.Message, StringComparison.Ordinal);
     }
 
@@ -34,7 +34,7 @@ public sealed class RegistrationTests
         await broker.StopBeatingAsync();
 
         Assert.True(broker.IsUnfenced);
-        Assert.Single(_log.Lines, line => line.Contains("give each a node.id and log.dirs of its own", StringComparison.Ordinal));
+        Assert.Single(_log.Lines, line => line.Contains("give each its own node.id and log.dirs", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class RegistrationTests
 
         await broker.StopAsync();
 
-        Assert.Contains(_log.Lines, line => line.Contains("another process has registered with its node.id since", StringComparison.Ordinal));
+        Assert.Contains(_log.Lines, line => line.Contains("another process has registered with the same node.id", StringComparison.Ordinal));
     }
 
     private BrokerLifecycleManager Broker(params ErrorCode[] answers) => new(

@@ -24,7 +24,7 @@ public sealed class MetadataReplayTests
     public void Records_of_an_aborted_transaction_never_count()
     {
         Replay(Level("before"), new BeginTransactionRecord(), Level("inside"));
-        Replay(new AbortTransactionRecord { Reason = "its controller ended" }, Level("later"));
+        Replay(new AbortTransactionRecord { Reason = "the controller stopped before" }, Level("later"));
 
         Assert.True(_replay.IsComplete);
         var image = _replay.TakeImage().Image;

@@ -32,9 +32,9 @@ public sealed class DuplicateNodeTests : IAsyncLifetime
         var error = await Assert.ThrowsAsync<BrokerStartException>(
             () => StartSecondAsync((_, cancellation) => ConnectAsync(Controller, cancellation)));
 
-        Assert.Contains("node.id 1 is taken", error.Message, StringComparison.Ordinal);
+        Assert.Contains("node.id 1 is already in use", error.Message, StringComparison.Ordinal);
         Assert.Contains($"{VotersHost}:9093", error.Message, StringComparison.Ordinal);
-        Assert.Contains("Give this process the node.id of its own entry", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Set node.id to this process's own entry", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class DuplicateNodeTests : IAsyncLifetime
         Volatile.Write(ref isBack, true);
 
         var error = await Assert.ThrowsAsync<BrokerStartException>(() => second.Failed.WaitAsync(Patience));
-        Assert.Contains("node.id 1 is taken", error.Message, StringComparison.Ordinal);
+        Assert.Contains("node.id 1 is already in use", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

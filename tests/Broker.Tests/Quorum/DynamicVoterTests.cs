@@ -98,10 +98,10 @@ public sealed class DynamicVoterTests
         var absent = await Assert.ThrowsAsync<KafkaException>(() =>
             admin.AddRaftVoterAsync(9, Uuid.Random(), [("CONTROLLER", "localhost", 1)]));
 
-        Assert.Equal((ErrorCode.InvalidRequest, true), (last.Code, last.Message.Contains("Give another controller a vote first")));
+        Assert.Equal((ErrorCode.InvalidRequest, true), (last.Code, last.Message.Contains("Add another controller first")));
         Assert.Equal(ErrorCode.VoterNotFound, other.Code);
         Assert.Equal((ErrorCode.DuplicateVoter, true), (twice.Code, twice.Message.Contains("remove that voter first")));
-        Assert.Equal((ErrorCode.RequestTimedOut, true), (absent.Code, absent.Message.Contains("does not follow the log")));
+        Assert.Equal((ErrorCode.RequestTimedOut, true), (absent.Code, absent.Message.Contains("is not fetching the metadata log")));
     }
 
     /// <summary>Such a voter counts for the majority and never votes: two of them, and the quorum does not survive a restart.</summary>
@@ -117,9 +117,9 @@ public sealed class DynamicVoterTests
         var another = await RefusedAsync(cluster.Controllers.Find(1)!.Value);
         var noController = await RefusedAsync(broker);
 
-        Assert.Equal((ErrorCode.RequestTimedOut, true), (nobody.Code, nobody.Message.Contains("nobody answers at 127.0.0.1")));
+        Assert.Equal((ErrorCode.RequestTimedOut, true), (nobody.Code, nobody.Message.Contains("is unreachable at 127.0.0.1")));
         Assert.Equal((ErrorCode.InvalidRequest, true), (another.Code, another.Message.Contains("is not node 2")));
-        Assert.Equal((ErrorCode.InvalidRequest, true), (noController.Code, noController.Message.Contains("no controller answers at")));
+        Assert.Equal((ErrorCode.InvalidRequest, true), (noController.Code, noController.Message.Contains("is not a controller listener")));
         Assert.Equal([1], (await admin.DescribeQuorumAsync()).Voters.Select(voter => voter.Id));
 
         Task<KafkaException> RefusedAsync(HostAndPort place) => Assert.ThrowsAsync<KafkaException>(() =>

@@ -24,9 +24,9 @@ public sealed class RefusalTests : IAsyncLifetime
         Assert.Equal(ErrorCode.InconsistentClusterId, Assert.IsType<FetchResponse>(answers[0]).ErrorCode);
         Assert.Equal(ErrorCode.InconsistentClusterId, Assert.IsType<VoteResponse>(answers[1]).ErrorCode);
         var told = Assert.Single(_log.Lines);
-        Assert.Contains("node 1 refuses this one (INCONSISTENT_CLUSTER_ID)", told, StringComparison.Ordinal);
+        Assert.Contains("node 1 rejected this node (INCONSISTENT_CLUSTER_ID)", told, StringComparison.Ordinal);
         Assert.Contains("belong to cluster elsewhere", told, StringComparison.Ordinal);
-        Assert.Contains("format them with the id of the cluster", told, StringComparison.Ordinal);
+        Assert.Contains("format empty log.dirs with its cluster id", told, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class RefusalTests : IAsyncLifetime
         var answer = Assert.Single(await AskAsync("", Candidature()));
 
         Assert.Equal(ErrorCode.InconsistentVoterSet, Assert.IsType<VoteResponse>(answer).Topics[0].Partitions[0].ErrorCode);
-        Assert.Contains("Give every node the same list", Assert.Single(_log.Lines), StringComparison.Ordinal);
+        Assert.Contains("Set the same list on every node", Assert.Single(_log.Lines), StringComparison.Ordinal);
         await ReplicatedTopic.CreateAsync(_cluster, "orders", replicas: 1);
     }
 

@@ -43,7 +43,7 @@ public sealed class AlterPartitionManagerTests : IAsyncDisposable
         (await _controller.NextAsync()).Answer(ErrorCode.None);
 
         Assert.Equal(ErrorCode.None, (await outcome).Error);
-        Assert.Contains("The controller did not confirm [1] as the in-sync replicas of topic-0: RequestTimedOut", _log.Lines);
+        Assert.Contains("The controller did not confirm [1] as the ISR of topic-0: RequestTimedOut", _log.Lines);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class AlterPartitionManagerTests : IAsyncDisposable
         (await _controller.NextAsync()).Answer(ErrorCode.None);
 
         await Task.WhenAll(answered);
-        await _log.UntilAsync("In-sync replicas of topic-1, topic-2, topic-3 and 997 more changed to [1]");
+        await _log.UntilAsync("The ISR of topic-1, topic-2, topic-3 and 997 more changed to [1]");
     }
 
     private Task<IsrAnswer> Submit(int partition)

@@ -123,7 +123,7 @@ public sealed class AlterReplicaLogDirsTests
         Break(to, DiskOperation.Write, DiskOperation.Flush);
         await ThrottleAsync(cluster, bytesPerSecond: 1 << 30);
         await WhenToldAsync(cluster,
-            $"{moved} stays in {from}: its move to {to} was given up, because that log directory is offline");
+            $"{moved} remains in {from}: its move to {to} was cancelled, because that log directory is offline");
         await topic.SendAsync(producer, 500, 500, moved.Partition);
 
         Assert.Equal(Enumerable.Range(0, 1000), (await topic.ReadAsync(1000, moved.Partition)).Select(record => record.Value));
@@ -143,8 +143,8 @@ public sealed class AlterReplicaLogDirsTests
         await topic.SendAsync(producer, 500, 500, moved.Partition);
 
         Assert.Equal(Enumerable.Range(0, 1000), (await topic.ReadAsync(1000, moved.Partition)).Select(record => record.Value));
-        await WhenToldAsync(cluster, $"{moved} is offline on this broker: {from} failed while it moved to {to}; repair {from} and "
-            + "start the broker again, and the move goes on");
+        await WhenToldAsync(cluster, $"{moved} is offline on this broker: {from} failed during the move to {to}. "
+            + $"Repair {from} and restart the broker to resume the move");
 
         await cluster.KillAsync(Mover);
         _disks[Mover].Fault = null;

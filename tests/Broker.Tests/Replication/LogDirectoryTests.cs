@@ -44,7 +44,7 @@ public sealed class LogDirectoryTests
         }
         Assert.Contains(Told(cluster), told => told.Kind == ClusterEventKind.LogDirectoryOffline);
         Assert.Contains(Told(cluster), told => told.Text.Contains(
-            "the log directory of broker 2 that holds it is offline", StringComparison.Ordinal));
+            "its log directory on broker 2 is offline", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -115,13 +115,13 @@ public sealed class LogDirectoryTests
         var topic = await ReplicatedTopic.CreateAsync(cluster, "late", Partitions, replicas: 1);
         await using var producer = cluster.Producer();
         var sending = SendAsync(topic, producer, first: 0, count: 5);
-        await WhenToldAsync(cluster, "cannot make late-");
+        await WhenToldAsync(cluster, "cannot create the replica of late-");
         _disks[Broken].Fault = null;
         await sending;
 
         for (var partition = 0; partition < Partitions; partition++)
             await AllIsThereAsync(topic, partition, count: 5);
-        await WhenToldAsync(cluster, "has made");
+        await WhenToldAsync(cluster, "has now created");
         Assert.All(cluster.Running[Broken].Logs.Directories, directory => Assert.Null(directory.Failure));
     }
 

@@ -66,7 +66,7 @@ public sealed class MissingDirectoryTests
 
         var refusal = await Assert.ThrowsAsync<LogDirectoryException>(() => cluster.StartAsync(1));
 
-        Assert.Contains("/metadata is not formatted, but should hold the metadata", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("metadata log directory /metadata is not formatted", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class MissingDirectoryTests
 
         var refusal = await Assert.ThrowsAsync<LogDirectoryException>(() => cluster.StartAsync(1));
 
-        Assert.Contains("/second holds partitions, but the metadata", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("/second contains partitions, but none of this node's directories contains the metadata", refusal.Message, StringComparison.Ordinal);
         cluster.Set(1, "log.dirs", Both);
         await cluster.StartAsync(1);
         await AllIsThereAsync(topic);
@@ -98,7 +98,7 @@ public sealed class MissingDirectoryTests
 
         var refusal = await Assert.ThrowsAsync<LogDirectoryException>(() => cluster.StartAsync(Broker));
 
-        Assert.Contains("/first holds partitions, but no meta.properties", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("/first contains partitions, but no meta.properties", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class MissingDirectoryTests
 
         foreach (var partition in inFirst)
             await topic.WhenAsync(p => p.LeaderId < 0, partition);
-        await WhenToldAsync(cluster, "lies in a log directory that this node had before and that is not there: /first");
+        await WhenToldAsync(cluster, "is stored in a log directory that is missing: /first");
         Assert.Empty(PartitionsIn(cluster, "/first"));
         await RestartAsync(cluster, Both);
 

@@ -68,7 +68,7 @@ public sealed class OutdatedLeaderTests
         await topic.WhenAsync(partition => partition.LeaderId == Broker);
 
         Assert.Contains(logging.Lines, line => line.StartsWith(
-            $"orders-0 holds records of epoch 100, and the metadata that has come so far only knows broker {Broker} as the leader",
+            $"orders-0 contains records of epoch 100, but the metadata has only reached broker {Broker} as the leader",
             StringComparison.Ordinal));
     }
 

@@ -55,7 +55,7 @@ public sealed class RebalanceThrottleTests
     // Producers wait from when the partition moves until the throttle has gone down for it; the run ends when it rises again.
     private void Steer(RebalanceProgress progress, CancellationTokenSource stop)
     {
-        _hasGivenWay |= progress.Complaint?.StartsWith("producers wait", StringComparison.Ordinal) == true;
+        _hasGivenWay |= progress.Complaint?.StartsWith("produce latency is", StringComparison.Ordinal) == true;
         if (_hasGivenWay && progress.BytesPerSecond > _rates[^1])
             stop.Cancel();
         _rates.Add(progress.BytesPerSecond);

@@ -46,7 +46,7 @@ public sealed class NodeLoginTests : IAsyncLifetime
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
 
         var starting = _cluster.StartAsync(2, enough.Token);
-        await log.UntilAsync("refuses the login by PLAIN as node: Authentication failed: wrong user or password");
+        await log.UntilAsync("rejected authentication with PLAIN as node: Authentication failed: wrong user or password");
         while (log.Lines.Count(static line => line.Contains("got no response", StringComparison.Ordinal)) < 5)
             await Task.Delay(10, limit.Token);
         await enough.CancelAsync();
@@ -62,7 +62,7 @@ public sealed class NodeLoginTests : IAsyncLifetime
 
         var refusal = await Assert.ThrowsAsync<KafkaException>(() => _cluster.StartAsync(2));
 
-        Assert.Contains("refuses the login by PLAIN as node: Authentication failed: wrong user or password", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("rejected authentication with PLAIN as node: Authentication failed: wrong user or password", refusal.Message, StringComparison.Ordinal);
     }
 
     private async Task<LogLines> TakeAwayPasswordAsync()

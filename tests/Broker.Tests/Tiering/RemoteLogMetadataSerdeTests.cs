@@ -64,7 +64,7 @@ public sealed class RemoteLogMetadataSerdeTests
     [Theory]
     [InlineData("02000000", "frame version 2")]
     [InlineData("01070000", "unknown type 7")]
-    [InlineData("01000900", "of version 9")]
+    [InlineData("01000900", "has version 9")]
     public void What_a_newer_node_wrote_is_refused_with_a_reason(string bytes, string reason)
     {
         var error = Assert.Throws<ProtocolException>(() => RemoteLogMetadataSerde.Read(Convert.FromHexString(bytes)));

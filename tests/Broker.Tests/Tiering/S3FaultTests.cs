@@ -47,9 +47,9 @@ public sealed class S3FaultTests(S3Fixture fixture) : S3TestBase(fixture)
             await storage.FetchLogSegmentAsync(Metadata(Size), 0, new byte[1], default));
 
         Assert.StartsWith("PUT of 100 bytes to s3://no-such-bucket/kafka/orders-", error.Message, StringComparison.Ordinal);
-        Assert.Contains("there is no bucket no-such-bucket", error.Message, StringComparison.Ordinal);
+        Assert.Contains("bucket no-such-bucket does not exist", error.Message, StringComparison.Ordinal);
         // A bucket that is missing is no proof that the copy is.
-        Assert.Contains("there is no bucket no-such-bucket", reading.Message, StringComparison.Ordinal);
+        Assert.Contains("bucket no-such-bucket does not exist", reading.Message, StringComparison.Ordinal);
         Assert.Equal(0, Counters.Retries);
     }
 
@@ -247,7 +247,7 @@ public sealed class S3FaultTests(S3Fixture fixture) : S3TestBase(fixture)
         var error = await Assert.ThrowsAsync<RemoteStorageException>(async () =>
             await storage.FetchLogSegmentAsync(metadata, 0, new byte[PartSize], default));
 
-        Assert.Contains("no answer within 500 ms (rsm.config.s3.request.timeout.ms)", error.Message, StringComparison.Ordinal);
+        Assert.Contains("no response within 500 ms (rsm.config.s3.request.timeout.ms)", error.Message, StringComparison.Ordinal);
         Assert.Equal(1, Counters.Retries);
     }
 
@@ -321,11 +321,11 @@ public sealed class S3FaultTests(S3Fixture fixture) : S3TestBase(fixture)
     }
 
     [Theory]
-    [InlineData("RequestTimeTooSkewed", 403, "set it, best by NTP")]
+    [InlineData("RequestTimeTooSkewed", 403, "synchronize it with NTP")]
     [InlineData("AccessDenied", 403, "need s3:PutObject")]
     [InlineData("InvalidAccessKeyId", 403, "check rsm.config.s3.access.key.id")]
     [InlineData("AuthorizationHeaderMalformed", 400, "set rsm.config.s3.region")]
-    [InlineData("ExpiredToken", 400, "temporary credentials have ended")]
+    [InlineData("ExpiredToken", 400, "temporary credentials have expired")]
     [InlineData("InvalidObjectState", 403, "rsm.config.s3.storage.class")]
     [InlineData("Curious", 418, "418 Curious: words of the service")]
     public void An_answer_is_told_with_what_to_do(string code, int status, string advice)

@@ -144,7 +144,7 @@ public sealed class S3RemoteStorageManagerTests(S3Fixture fixture) : S3TestBase(
 
         var damaged = await Assert.ThrowsAsync<RemoteStorageException>(async () => await storage.FetchIndexAsync(
             metadata with { CustomMetadata = custom }, RemoteIndexType.Offset, default));
-        Assert.Contains("CRC-32C is wrong", damaged.Message, StringComparison.Ordinal);
+        Assert.Contains("CRC-32C mismatch", damaged.Message, StringComparison.Ordinal);
         var noTable = await Assert.ThrowsAsync<RemoteStorageException>(async () =>
             await storage.FetchIndexAsync(metadata, RemoteIndexType.Offset, default));
         Assert.Contains("table of indexes", noTable.Message, StringComparison.Ordinal);
@@ -165,6 +165,6 @@ public sealed class S3RemoteStorageManagerTests(S3Fixture fixture) : S3TestBase(
             await storage.FetchLogSegmentAsync(metadata, 400, new byte[600], default));
         var behind = await Assert.ThrowsAsync<RemoteStorageException>(async () =>
             await storage.FetchLogSegmentAsync(metadata, 600, new byte[100], default));
-        Assert.Contains("ends before the bytes", behind.Message, StringComparison.Ordinal);
+        Assert.Contains("is shorter than expected", behind.Message, StringComparison.Ordinal);
     }
 }

@@ -172,7 +172,7 @@ public sealed class TieredFaultTests
         cluster.Set(1, enabled, "true");
         await cluster.StartAsync(1);
 
-        Assert.Contains("in remote storage: tiered.", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("with remote.storage.enable=true: tiered.", refused.Message, StringComparison.Ordinal);
         Assert.Equal(0, (await topic.OffsetAsync(OffsetSpec.Earliest)).Offset);
         Assert.Equal(Enumerable.Range(0, Count), await topic.ReadAsync(Count));
         Assert.Equal(copies, storage.Segments);

@@ -36,7 +36,7 @@ public sealed class TieredTopicsRefusalTests : IDisposable
         Publish(Setting("old", "remote.storage.enable", "true"));
 
         Assert.Collection(_log.Lines,
-            line => Assert.StartsWith("Topic new has remote.storage.enable=true, but remote.log.storage.system.enable is off", line),
+            line => Assert.StartsWith("Topic new has remote.storage.enable=true, but remote.log.storage.system.enable is false", line),
             line => Assert.StartsWith("Topic old ", line));
     }
 

@@ -9,9 +9,9 @@ public sealed class AdaptiveThrottleTests
     private readonly AdaptiveThrottle _throttle = new(1000, 100);
 
     [Theory]
-    [InlineData(1, 5, 30, "1 partitions are under-replicated, 0 were before")]
-    [InlineData(0, 90, 30, "brokers take 90 ms to answer, 5 ms before")]
-    [InlineData(0, 5, 61, "producers wait 61 ms, 30 ms before")]
+    [InlineData(1, 5, 30, "1 partitions are under-replicated, up from 0")]
+    [InlineData(0, 90, 30, "broker response time is 90 ms, up from 5 ms")]
+    [InlineData(0, 5, 61, "produce latency is 61 ms, up from 30 ms")]
     public void The_rate_is_halved_when_the_cluster_suffers(int underReplicated, double answerMs, double produceMs, string complaint)
     {
         Observe(Well, times: 3);
@@ -42,7 +42,7 @@ public sealed class AdaptiveThrottleTests
 
         _throttle.Observe(Well with { ProduceMs = 200 });
 
-        Assert.Equal("producers wait 200 ms, 30 ms before", _throttle.Complaint);
+        Assert.Equal("produce latency is 200 ms, up from 30 ms", _throttle.Complaint);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class AdaptiveThrottleTests
         var busierDay = Well with { ProduceMs = 100 };
         Observe(Well, times: 3);
         Observe(busierDay, times: 4 + AdaptiveThrottle.LooksToAccept);
-        Assert.Equal("producers wait 100 ms, 30 ms before", _throttle.Complaint);
+        Assert.Equal("produce latency is 100 ms, up from 30 ms", _throttle.Complaint);
 
         Observe(busierDay, times: 10);
 
@@ -87,7 +87,7 @@ public sealed class AdaptiveThrottleTests
 
         _throttle.Observe(new ClusterHealth(0, AnswerMs: 26));
 
-        Assert.Equal("brokers take 26 ms to answer, 5 ms before", _throttle.Complaint);
+        Assert.Equal("broker response time is 26 ms, up from 5 ms", _throttle.Complaint);
     }
 
     private void Observe(ClusterHealth health, int times)

@@ -37,7 +37,7 @@ public sealed class RebalancePlannerTests
         var plan = RebalancePlanner.Plan(state);
 
         Assert.Equal(2, plan.Moves.Count);
-        Assert.Contains("broker 1 holds 4 replicas, broker 2 only 0", plan.Moves[0].Reason);
+        Assert.Contains("broker 1 hosts 4 replicas, broker 2 only 0", plan.Moves[0].Reason);
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class RebalancePlannerTests
 
         Assert.Equal(0, plan.After.Single(load => load.Broker == 3).Replicas);
         Assert.Equal([[1, 4], [5, 2], [2, 4]], plan.Moves.Select(move => move.To));
-        Assert.All(plan.Moves, move => Assert.Contains("broker 3 is drained", move.Reason));
+        Assert.All(plan.Moves, move => Assert.Contains("broker 3 is being drained", move.Reason));
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class RebalancePlannerTests
         var plan = RebalancePlanner.Plan(state, new RebalanceSettings { DrainOnly = true });
 
         Assert.Equal([2, 1], plan.Moves.Single().To);
-        Assert.Contains("2 partitions must stay on broker 3, because no broker that holds them is live", plan.Problems.Single());
+        Assert.Contains("2 partitions must stay on broker 3, because none of their replicas is online", plan.Problems.Single());
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class BrokerConnectionTests
             .AsTask());
 
         Assert.Equal(ErrorCode.UnsupportedVersion, failure.Code);
-        Assert.Contains("the broker offers versions 90-99, this client needs 0-13", failure.Message);
+        Assert.Contains("the broker supports versions 90-99, but this client needs 0-13", failure.Message);
     }
 
     [Theory]

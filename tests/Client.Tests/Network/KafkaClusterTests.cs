@@ -93,8 +93,8 @@ public sealed class KafkaClusterTests
     }
 
     [Theory]
-    [InlineData("localhost", "host:port expected")]
-    [InlineData("localhost:0", "host:port expected")]
+    [InlineData("localhost", "expected host:port")]
+    [InlineData("localhost:0", "expected host:port")]
     [InlineData(" , ", "bootstrap.servers is empty")]
     public void A_wrong_address_is_refused_at_once(string bootstrap, string expected)
     {

@@ -35,7 +35,7 @@ public sealed class BrokerAddressTests
 
         var events = await new ClusterEventReader(admin).ReadAsync();
 
-        Assert.Equal(["broker 1 does not answer: platform.http.listener is no host:9644, which makes no address",
+        Assert.Equal(["broker 1 does not respond: platform.http.listener is no host:9644, which is not a valid address",
             "broker 2 has no platform.http.listener"], events.Missing);
     }
 }

@@ -25,7 +25,7 @@ public sealed class PreparedTransactionTests
     {
         var options = new ProducerOptions { BootstrapServers = "127.0.0.1:1", TransactionTwoPhaseCommitEnable = true };
 
-        Assert.Contains("needs transactional.id", Refusal(options));
+        Assert.Contains("requires transactional.id", Refusal(options));
         Assert.Contains("transaction.timeout.ms=5000", Refusal(options with { TransactionalId = "t", TransactionTimeoutMs = 5000 }));
     }
 

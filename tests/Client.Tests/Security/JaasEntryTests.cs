@@ -30,9 +30,9 @@ public sealed class JaasEntryTests
     [InlineData("required username=alice password=hush//1;", "the value of password needs quotes")]
     [InlineData("required username=alice password=1hush;", "the value of password needs quotes")]
     [InlineData("required username=alice@hush;", "the value of username needs quotes")]
-    [InlineData("required username=\"alice\" password=\"hush;", "the value of password has no \" at its end")]
+    [InlineData("required username=\"alice\" password=\"hush;", "the value of password has no closing \"")]
     [InlineData("required username=\"alice\" password \"hush\";", "'='")]
-    [InlineData("username=\"alice\" password=\"hush\";", "stands one of required")]
+    [InlineData("username=\"alice\" password=\"hush\";", "followed by one of required")]
     [InlineData("required; org.apache.kafka.common.security.plain.PlainLoginModule required;", "more than one login module")]
     [InlineData("", "required, after the login module is missing")]
     public void What_is_wrong_is_told_without_the_password(string rest, string reason)

@@ -51,10 +51,10 @@ public sealed class KeyStoreReaderTests
     [InlineData("-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----", "openssl pkcs8")]
     [InlineData("-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----", "no certificate")]
     [InlineData("\u00CE\u00CE\u00CE\u00CE", "JCEKS")]
-    [InlineData("\u00FE\u00ED\u00FE\u00ED\0\0\0\u0002", "JKS store is damaged")]
+    [InlineData("\u00FE\u00ED\u00FE\u00ED\0\0\0\u0002", "JKS store is corrupt")]
     [InlineData("0\u0080", "needs its password")]
-    [InlineData("alice=secret", "neither PEM nor PKCS12 nor JKS")]
-    [InlineData("", "neither PEM nor PKCS12 nor JKS")]
+    [InlineData("alice=secret", "not in PEM, PKCS12 or JKS format")]
+    [InlineData("", "not in PEM, PKCS12 or JKS format")]
     public void What_cannot_be_read_is_named(string store, string reason) => Refused(store, reason);
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class KeyStoreReaderTests
         var key = Own.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
 
         Refused(key, "no certificate for it");
-        Refused($"{key}\n{Authority.Certificate.ExportCertificatePem()}", "belongs to none of the certificates");
+        Refused($"{key}\n{Authority.Certificate.ExportCertificatePem()}", "matches none of the certificates");
     }
 
     [Fact]

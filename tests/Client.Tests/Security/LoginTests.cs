@@ -46,7 +46,7 @@ public sealed class LoginTests
         {
             var refusal = await Assert.ThrowsAsync<KafkaException>(attempt);
             Assert.Equal(ErrorCode.SaslAuthenticationFailed, refusal.Code);
-            Assert.Contains($"refuses the login by {mechanism} as {user}: {SaslStep.WrongCredentials}", refusal.Message);
+            Assert.Contains($"rejected authentication with {mechanism} as {user}: {SaslStep.WrongCredentials}", refusal.Message);
             Assert.DoesNotContain(password, refusal.ToString());
         }
         Assert.Equal(2, cluster.Received<SaslHandshakeRequest>().Count());
@@ -59,7 +59,7 @@ public sealed class LoginTests
 
         var refusal = await Assert.ThrowsAsync<KafkaException>(() => ConnectAsync(cluster, Security("PLAIN", "alice", "pass ü")));
 
-        Assert.Contains("it offers SCRAM-SHA-512", refusal.Message);
+        Assert.Contains("enables only SCRAM-SHA-512", refusal.Message);
     }
 
     [Fact]

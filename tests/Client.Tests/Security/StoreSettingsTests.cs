@@ -6,15 +6,15 @@ namespace Platform.Client.Tests.Security;
 public sealed class StoreSettingsTests
 {
     [Theory]
-    [InlineData("ssl.keystore.key=KEY", "go together: set both or none")]
-    [InlineData("ssl.keystore.certificate.chain=CHAIN", "go together: set both or none")]
+    [InlineData("ssl.keystore.key=KEY", "must be set together")]
+    [InlineData("ssl.keystore.certificate.chain=CHAIN", "must be set together")]
     [InlineData("ssl.keystore.key=KEY;ssl.keystore.certificate.chain=CHAIN;ssl.keystore.type=JKS", "set ssl.keystore.type=PEM, not JKS")]
-    [InlineData("ssl.keystore.key=KEY;ssl.keystore.certificate.chain=CHAIN;ssl.keystore.location=/a", "is given twice")]
+    [InlineData("ssl.keystore.key=KEY;ssl.keystore.certificate.chain=CHAIN;ssl.keystore.location=/a", "is set both as text and by")]
     [InlineData("ssl.keystore.password=hush", "ssl.keystore.location is not")]
     [InlineData("ssl.keystore.type=PEM;ssl.keystore.location=/a;ssl.keystore.password=hush", "a PEM store has no password")]
     [InlineData("ssl.truststore.location=", "ssl.truststore.location is empty")]
     [InlineData("ssl.truststore.password=hush", "ssl.truststore.location is not")]
-    [InlineData("ssl.truststore.certificates=CERT;ssl.truststore.location=/a", "is given twice")]
+    [InlineData("ssl.truststore.certificates=CERT;ssl.truststore.location=/a", "is set both as text and by")]
     public void Settings_that_contradict_each_other_are_refused(string settings, string reason)
     {
         var message = Assert.Throws<FormatException>(() => (StoreSettings.OwnKey(Value(settings)), StoreSettings.Trusted(Value(settings)))).Message;

@@ -50,7 +50,7 @@ public sealed class TlsTests
     [Fact]
     public async Task A_broker_that_nobody_vouches_for_is_refused() =>
         await IsRefused(Broker, Trusting(new TestAuthority("CN=Somebody else").Certificate),
-            "nobody in the trust store (ssl.truststore.location) signed it");
+            "it is not signed by a CA in the truststore (ssl.truststore.location)");
 
     [Fact]
     public async Task A_broker_that_only_claims_a_trusted_authority_is_refused() =>
@@ -58,7 +58,7 @@ public sealed class TlsTests
 
     [Fact]
     public async Task Without_a_trust_store_the_system_decides() =>
-        await IsRefused(Broker, new("client.id", "x"), "nobody in the trust store");
+        await IsRefused(Broker, new("client.id", "x"), "not signed by a CA in the truststore");
 
     [Fact]
     public async Task An_expired_certificate_is_refused() =>
@@ -68,7 +68,7 @@ public sealed class TlsTests
     public async Task A_certificate_for_another_host_is_refused_unless_the_check_is_off()
     {
         var other = Authority.Issue("CN=broker", "kafka.example");
-        await IsRefused(other, Trusting(Authority.Certificate), "its certificate (CN=broker) is not for 127.0.0.1");
+        await IsRefused(other, Trusting(Authority.Certificate), "its certificate (CN=broker) is not valid for 127.0.0.1");
 
         await using var cluster = Cluster(other);
         foreach (var off in new[] { "", "none" })
@@ -86,7 +86,7 @@ public sealed class TlsTests
         var onSecured = await Assert.ThrowsAsync<KafkaException>(() =>
             BrokerConnection.ConnectAsync(BrokerEndpoint.Parse(secured.BootstrapServers), new ClientOptions()));
 
-        Assert.Contains("does this port speak TLS?", onPlain.Message);
+        Assert.Contains("check that this port uses TLS", onPlain.Message);
         Assert.Contains("security.protocol", onSecured.Message);
     }
 

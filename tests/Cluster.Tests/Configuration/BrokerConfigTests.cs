@@ -109,7 +109,7 @@ public sealed class BrokerConfigTests
         Assert.Equal(
             ["my.plugin.secret has no effect: it is not a broker config; docs/configuration.md lists them all",
              "num.partitons has no effect: it is not a broker config; did you mean num.partitions?",
-             "retention.ms has no effect: it is a setting of topics; for all topics of this broker set log.retention.ms"],
+             "retention.ms has no effect: it is a topic config; to set the broker's default for all topics, use log.retention.ms"],
             warnings);
     }
 
@@ -132,10 +132,9 @@ public sealed class BrokerConfigTests
         Assert.Equal("zk:2181", config.Properties["zookeeper.connect"]);
         Assert.Equal(
             ["listener.name.plaintext.ssl.keymanager.algorithm has no effect: not supported by this broker",
-             "num.network.threads has no effect: connections share one thread a processor",
+             "num.network.threads has no effect: connections share one thread per CPU core",
              "ssl.keymanager.algorithm has no effect: not supported by this broker",
-             "zookeeper.connect has no effect: metadata lives in the controller quorum; "
-             + "set process.roles and controller.quorum.voters",
+             "zookeeper.connect has no effect: metadata is stored in the controller quorum; set process.roles and controller.quorum.voters",
              "these configs have no effect on this broker and can be removed: num.io.threads"], warnings);
     }
 
@@ -164,7 +163,7 @@ public sealed class BrokerConfigTests
 
     [Theory]
     [InlineData("", "process.roles: must be set to broker, controller or broker,controller")]
-    [InlineData("process.roles=broker", "node.id: must be set to the number of this node, at least 0")]
+    [InlineData("process.roles=broker", "node.id: must be set to the id of this node, at least 0")]
     public void A_node_needs_roles_and_a_number(string properties, string expected)
     {
         var error = Assert.Throws<ConfigException>(() => BrokerConfig.Parse(properties));

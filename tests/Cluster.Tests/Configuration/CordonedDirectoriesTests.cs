@@ -13,8 +13,8 @@ public sealed class CordonedDirectoriesTests
         Assert.Null(CordonedDirectories.Problem(cordoned, LogDirs));
 
     [Theory]
-    [InlineData("names /disk3, where this broker has no log directory; it has /disk1, /disk2/, and * stands for all", "/disk1", "/disk3")]
-    [InlineData("has * beside directories", "*", "/disk1")]
+    [InlineData("lists /disk3, which is not a log directory of this broker. Use /disk1, /disk2/, or * for all", "/disk1", "/disk3")]
+    [InlineData("cannot combine * with directories", "*", "/disk1")]
     public void Anything_else_is_refused_with_what_is_allowed(string reason, params string[] cordoned) =>
         Assert.StartsWith(reason, CordonedDirectories.Problem(cordoned, LogDirs));
 

@@ -41,33 +41,33 @@ public sealed class ListenerTests
     private const string Secured = "listener.security.protocol.map=SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT\ninter.broker.listener.name=SASL_SSL";
 
     [Theory]
-    [InlineData("PLAINTEXT://:9092,CONTROLLER://:9092", "", "have the same port; give each listener a port of its own")]
-    [InlineData("PLAINTEXT://:9092,PLAINTEXT://:9094,CONTROLLER://:9093", "", "listener PLAINTEXT is there twice")]
+    [InlineData("PLAINTEXT://:9092,CONTROLLER://:9092", "", "use the same port; each listener needs its own port")]
+    [InlineData("PLAINTEXT://:9092,PLAINTEXT://:9094,CONTROLLER://:9093", "", "listener PLAINTEXT appears twice")]
     [InlineData("INSIDE://:9092,CONTROLLER://:9093", "",
-        "listener INSIDE has no security protocol; add INSIDE:PLAINTEXT")]
+        "listener INSIDE has no security protocol; add an entry such as INSIDE:PLAINTEXT")]
     [InlineData("PLAINTEXT://:9092", "", "a controller must listen on CONTROLLER; add CONTROLLER://:9093 to listeners")]
-    [InlineData("CONTROLLER://:9093", "", "a broker needs a listener that is not among controller.listener.names")]
+    [InlineData("CONTROLLER://:9093", "", "a broker needs a listener that is not in controller.listener.names")]
     [InlineData("PLAINTEXT://:port,CONTROLLER://:9093", "", "'PLAINTEXT://:port' must be NAME://host:port")]
     [InlineData("PLAINTEXT:9092,CONTROLLER://:9093", "", "'PLAINTEXT:9092' must be NAME://host:port")]
     [InlineData("PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9093", "",
         "PLAINTEXT://0.0.0.0:9092 cannot be reached by clients")]
     [InlineData("PLAINTEXT://:9092,CONTROLLER://:9093", "advertised.listeners=SSL://a:1",
-    "listener SSL is not in listeners=")]
+    "listener SSL cannot be advertised, because it is not in listeners=")]
     [InlineData("PLAINTEXT://:9092,CONTROLLER://:9093", "inter.broker.listener.name=CONTROLLER",
-    "is a listener of the controller")]
+    "is a controller listener; inter-broker")]
     [InlineData("PLAINTEXT://:9092,CONTROLLER://:9093", "inter.broker.listener.name=X", "set it to one of PLAINTEXT")]
     [InlineData("PLAINTEXT://:9092,CONTROLLER://:9093", "process.roles=broker", "remove it")]
-    [InlineData("SASL_SSL://:9092,CONTROLLER://:9093", Secured, "GSSAPI: must name how clients log in at SASL_SSL: PLAIN, SCRAM-SHA-256")]
+    [InlineData("SASL_SSL://:9092,CONTROLLER://:9093", Secured, "GSSAPI: must list the SASL mechanisms of listener SASL_SSL: PLAIN, SCRAM-SHA-256")]
     [InlineData("SASL_SSL://:9092,CONTROLLER://:9093", $"{Secured}\nsasl.enabled.mechanisms=PLAIN",
-        "nobody to let in: set listener.name.sasl_ssl.plain.sasl.jaas.config")]
+        "no users are defined: list them in listener.name.sasl_ssl.plain.sasl.jaas.config")]
     [InlineData("SASL_SSL://:9092,CONTROLLER://:9093", $"{Secured}\nsasl.enabled.mechanisms=SCRAM-SHA-512\nsasl.mechanism.inter.broker.protocol=PLAIN",
         "PLAIN: must be included in sasl.enabled.mechanisms")]
     [InlineData("PLAINTEXT://:9092,CONTROLLER://:9093",
         "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL\nsasl.enabled.mechanisms=SCRAM-SHA-512",
-        "whose users are in metadata that controllers must first agree on")]
+        "SCRAM credentials are unavailable until the quorum has formed")]
     [InlineData("PLAINTEXT://:9092",
         "process.roles=broker\ncontroller.quorum.voters=2@a:1\nlistener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL",
-        "GSSAPI: must be how this node logs in at CONTROLLER")]
+        "GSSAPI: must be the SASL mechanism that this node uses on listener CONTROLLER")]
     [InlineData("PLAINTEXT://:9092,CONTROLLER://:9093", "controller.quorum.voters=2@a:1", "does not list node 1")]
     [InlineData("PLAINTEXT://:9092,CONTROLLER://:9093", "controller.quorum.voters=one@a:1", "must be id@host:port")]
     [InlineData("PLAINTEXT://:9092,CONTROLLER://:9093", "controller.quorum.voters=",

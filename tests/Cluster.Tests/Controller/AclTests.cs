@@ -14,7 +14,7 @@ public sealed class AclTests
         Assert.All(first.Results.Concat(second.Results), result => Assert.Equal(ErrorCode.None, result.ErrorCode));
         var rule = Assert.Single(_controller.Image.Acls.ById).Value;
         Assert.Equal("User:ann may Read Topic orders from *", rule.ToString());
-        Assert.Equal("User:ann may do everything with Topic names that begin with '*' from *",
+        Assert.Equal("User:ann may do everything with Topic names with the prefix '*' from *",
             (rule with { ResourceName = "*", PatternType = AclPatternType.Prefixed, Operation = AclOperation.All }).ToString());
     }
 

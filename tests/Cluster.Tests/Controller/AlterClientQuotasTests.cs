@@ -47,12 +47,12 @@ public sealed class AlterClientQuotasTests
     }
 
     [Theory]
-    [InlineData("producer_byte_rate", 0.0, "more than 0")]
-    [InlineData("producer_byte_rate", -1.0, "more than 0")]
-    [InlineData("producer_byte_rate", double.NaN, "more than 0")]
-    [InlineData("consumer_byte_rate", 1.5, "no fractions")]
-    [InlineData("connection_creation_rate", 1.0, "is no quota of")]
-    [InlineData("bytes", 1.0, "is no quota of")]
+    [InlineData("producer_byte_rate", 0.0, "greater than 0")]
+    [InlineData("producer_byte_rate", -1.0, "greater than 0")]
+    [InlineData("producer_byte_rate", double.NaN, "greater than 0")]
+    [InlineData("consumer_byte_rate", 1.5, "whole number of bytes")]
+    [InlineData("connection_creation_rate", 1.0, "is not a valid quota for")]
+    [InlineData("bytes", 1.0, "is not a valid quota for")]
     public void A_value_that_cannot_be_is_refused(string key, double value, string reason)
     {
         var answer = Alter([("user", "ann")], new() { Key = key, Value = value });

@@ -17,8 +17,8 @@ public sealed class InitialFeaturesTests
             .Select(feature => $"{feature.Name}={feature.FeatureLevel}")));
 
     [Theory]
-    [InlineData("no.such.feature=1", "there is no feature no.such.feature; there are eligible")]
-    [InlineData("metadata.version=99", "level 99 of metadata.version is not supported; 7 to 33 are")]
+    [InlineData("no.such.feature=1", "feature no.such.feature is unknown; the known features are eligible")]
+    [InlineData("metadata.version=99", "version 99 of metadata.version is not supported; the supported versions are 7 to 33")]
     [InlineData("metadata.version=21 eligible.leader.replicas.version=1", "needs metadata.version 23 or later, not 21")]
     public void What_cannot_be_is_refused_with_the_reason(string wanted, string reason) =>
         Assert.Contains(reason, Assert.Throws<FormatException>(() => InitialFeatures.Records(Levels(wanted))).Message);

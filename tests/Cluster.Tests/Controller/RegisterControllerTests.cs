@@ -28,7 +28,7 @@ public sealed class RegisterControllerTests
 
         Assert.Equal(ErrorCode.ControllerIdNotRegistered, Unregister(9).ErrorCode);
         Assert.Contains("active", Unregister(1).ErrorMessage);
-        Assert.Contains("has a vote", Unregister(2).ErrorMessage);
+        Assert.Contains("is a voter", Unregister(2).ErrorMessage);
         Assert.Equal(ErrorCode.None, Unregister(3).ErrorCode);
         Assert.Equal([1, 2], _controller.Image.Cluster.Controllers.Keys);
     }
@@ -58,7 +58,7 @@ public sealed class RegisterControllerTests
 
         var response = Update(2, type: 1);
 
-        Assert.Contains("controller 3 supports levels 0 to 1 only", response.ErrorMessage);
+        Assert.Contains("controller 3 supports only versions 0 to 1", response.ErrorMessage);
     }
 
     private UpdateFeaturesResponse Update(short level, sbyte type) => _controller.Run(context =>

@@ -107,7 +107,7 @@ public sealed class TopicOperationTests
         var error = Create(new TestController(brokers: 2), Topic("orders", partitions: 1, replicas: 3));
 
         Assert.Equal("Unable to replicate the partition 3 time(s): The target replication factor of 3 cannot be reached because "
-            + "only 2 broker(s) are registered; start more brokers, or ask for fewer replicas", error.ErrorMessage);
+            + "only 2 broker(s) are registered; start more brokers, or use a lower replication factor", error.ErrorMessage);
     }
 
     [Fact]
@@ -116,7 +116,7 @@ public sealed class TopicOperationTests
         var error = Create(new TestController(), Topic("orders"));
 
         Assert.Equal(ErrorCode.InvalidReplicationFactor, error.ErrorCode);
-        Assert.Equal("no broker is active; start one and try again", error.ErrorMessage);
+        Assert.Equal("no broker is active; start one and retry", error.ErrorMessage);
     }
 
     [Theory]

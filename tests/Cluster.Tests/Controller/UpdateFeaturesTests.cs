@@ -53,14 +53,14 @@ public sealed class UpdateFeaturesTests
     }
 
     [Theory]
-    [InlineData("metadata.version", 29, SafeDowngrade, "might be lost")]
+    [InlineData("metadata.version", 29, SafeDowngrade, "might lose metadata")]
     [InlineData("metadata.version", 29, UnsafeDowngrade, "not supported in this version")]
     [InlineData("metadata.version", 34, Upgrade, "not supported by this controller")]
     [InlineData("metadata.version", 0, UnsafeDowngrade, "not supported by this controller")]
     [InlineData("transaction.version", -1, UnsafeDowngrade, "not supported by this controller")]
-    [InlineData("transaction.version", 2, (sbyte)9, "no type of upgrade")]
+    [InlineData("transaction.version", 2, (sbyte)9, "not a valid upgrade type")]
     [InlineData("kraft.version", 2, Upgrade, "not supported by this controller")]
-    [InlineData("no.such.feature", 1, Upgrade, "does not know such a feature")]
+    [InlineData("no.such.feature", 1, Upgrade, "the feature is unknown")]
     public void What_cannot_be_is_refused_with_the_reason(string feature, short level, sbyte type, string reason)
     {
         var before = Features;
@@ -82,7 +82,7 @@ public sealed class UpdateFeaturesTests
 
         var response = Update(TransactionVersion.FeatureName, 2, Upgrade);
 
-        Assert.Contains("broker 7 supports levels 0 to 1 only", response.ErrorMessage);
+        Assert.Contains("broker 7 supports only versions 0 to 1", response.ErrorMessage);
         Assert.Equal(1, Features.LevelOf(TransactionVersion.FeatureName));
     }
 

@@ -14,7 +14,7 @@ public sealed class BalanceExplanationTests
         var explanation = BalanceExplanation.Of(new BalanceFacts { Brokers = [One, Two] });
 
         Assert.Empty(explanation.Causes);
-        Assert.Contains("copies are spread evenly", explanation.RuledOut);
+        Assert.Contains("replicas are spread evenly", explanation.RuledOut);
     }
 
     [Fact]
@@ -29,9 +29,9 @@ public sealed class BalanceExplanationTests
         var cause = Assert.Single(BalanceExplanation.Of(facts).Causes);
 
         Assert.Equal("led-elsewhere", cause.RuleId);
-        Assert.StartsWith("Broker 2 leads 0 of the 4 partitions that it should", cause.Answer, StringComparison.Ordinal);
+        Assert.StartsWith("Broker 2 leads 0 of the 4 partitions for which it is the preferred leader", cause.Answer, StringComparison.Ordinal);
         Assert.Contains(cause.Evidence, evidence => evidence.Value == "broker 2 started anew");
-        Assert.Contains(cause.Evidence, evidence => evidence is { Fact: "Partitions that broker 1 leads", Value: "8", Normal: "4" });
+        Assert.Contains(cause.Evidence, evidence => evidence is { Fact: "Partitions led by broker 1", Value: "8", Normal: "4" });
     }
 
     [Fact]
@@ -39,7 +39,7 @@ public sealed class BalanceExplanationTests
     {
         var facts = new BalanceFacts { Brokers = [One with { Leads = 8 }, Two with { IsUp = false, Leads = 0 }] };
 
-        Assert.Equal("Broker 2 is down, and the others do its work.", Assert.Single(BalanceExplanation.Of(facts).Causes).Answer);
+        Assert.Equal("Broker 2 is down, and the other brokers carry its load.", Assert.Single(BalanceExplanation.Of(facts).Causes).Answer);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class BalanceExplanationTests
         var cause = Assert.Single(BalanceExplanation.Of(facts).Causes);
 
         Assert.Equal("holds-most", cause.RuleId);
-        Assert.StartsWith("Broker 1 holds 12 of 12 copies, broker 2 holds none", cause.Answer, StringComparison.Ordinal);
+        Assert.StartsWith("Broker 1 hosts 12 of 12 replicas, and broker 2 hosts none", cause.Answer, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -59,12 +59,12 @@ public sealed class BalanceExplanationTests
         var facts = new BalanceFacts { Brokers = [One with { Copies = 12 }, Two with { Copies = 0 }], Moving = 6, BytesPerSecond = 1024 * 1024 };
 
         Assert.Equal(["moving", "holds-most"], BalanceExplanation.Of(facts).Causes.Select(cause => cause.RuleId));
-        Assert.Equal("6 partitions are on the way to other brokers, held to 1.00 MiB a second by a throttle.", BalanceExplanation.Of(facts).Causes[0].Answer);
+        Assert.Equal("6 partitions are being reassigned to other brokers, throttled to 1.00 MiB/s.", BalanceExplanation.Of(facts).Causes[0].Answer);
     }
 
     [Theory]
-    [InlineData(false, "orders-0 gets 90% of what is written to broker 1: records with the same key all go there.")]
-    [InlineData(true, "orders-0 gets 90% of what is written to broker 1: its topic has no other partition.")]
+    [InlineData(false, "orders-0 receives 90% of the records produced to broker 1: all records with the same key go to one partition.")]
+    [InlineData(true, "orders-0 receives 90% of the records produced to broker 1: its topic has no other partition.")]
     public void One_partition_that_gets_most_makes_its_leader_busy(bool isOnlyOne, string answer)
     {
         var busy = One with { WrittenPerSecond = 1_000, Busiest = new BusyPartition("orders-0", 900, isOnlyOne) };

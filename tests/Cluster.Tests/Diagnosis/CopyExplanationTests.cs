@@ -21,11 +21,11 @@ public sealed class CopyExplanationTests
         var explanation = CopyExplanation.Of(Facts([One, gone], Partition(0, inSync: [1])));
 
         var cause = Assert.Single(explanation.Causes);
-        Assert.Equal(("broker-down", "Broker 2 is down: orders-0 lacks a copy."), (cause.RuleId, cause.Answer));
-        Assert.Equal("Start broker 2 again; it catches up by itself.", cause.NextStep);
+        Assert.Equal(("broker-down", "Broker 2 is down: orders-0 is under-replicated."), (cause.RuleId, cause.Answer));
+        Assert.Equal("Restart broker 2. It catches up automatically.", cause.NextStep);
         Assert.Contains(cause.Evidence, evidence => evidence.Value == "broker 2 was asked to end");
         Assert.Contains("every partition has a leader", explanation.RuledOut);
-        Assert.DoesNotContain("every broker that holds one runs", explanation.RuledOut);
+        Assert.DoesNotContain("every broker that hosts a replica is running", explanation.RuledOut);
     }
 
     [Fact]
@@ -35,8 +35,8 @@ public sealed class CopyExplanationTests
 
         var cause = CopyExplanation.Of(facts).Causes[0];
 
-        Assert.Equal("Broker 2 is down: orders-0, orders-1 lack a copy. Writes with acks=all are refused to orders-0.", cause.Answer);
-        Assert.Contains(cause.Evidence, evidence => evidence is { Fact: "Copies of orders-0 in sync", Value: "1", Normal: "2, at least 2 for acks=all" });
+        Assert.Equal("Broker 2 is down: orders-0, orders-1 are under-replicated. Writes with acks=all are rejected for orders-0.", cause.Answer);
+        Assert.Contains(cause.Evidence, evidence => evidence is { Fact: "In-sync replicas of orders-0", Value: "1", Normal: "2, at least 2 for acks=all" });
     }
 
     [Fact]
@@ -46,13 +46,13 @@ public sealed class CopyExplanationTests
 
         var cause = Assert.Single(CopyExplanation.Of(Facts([One, Two], partition)).Causes);
 
-        Assert.Equal(("copy-behind", "Broker 2 runs, and does not keep up with the leader of orders-0."), (cause.RuleId, cause.Answer));
-        Assert.Equal(["it fetches nothing", "10.0 MiB left to copy", "1"], cause.Evidence.Select(evidence => evidence.Value));
+        Assert.Equal(("copy-behind", "Broker 2 is running but not keeping up with the leader of orders-0."), (cause.RuleId, cause.Answer));
+        Assert.Equal(["it fetches nothing", "10.0 MiB left to replicate", "1"], cause.Evidence.Select(evidence => evidence.Value));
     }
 
     [Theory]
-    [InlineData(0.97, false, "disk-full", "A disk of broker 2 is full, and takes no more of orders-0.")]
-    [InlineData(0.2, true, "disk-failed", "A disk of broker 2 has failed: orders-0 lacks a copy.")]
+    [InlineData(0.97, false, "disk-full", "A disk of broker 2 is full, so replication of orders-0 has stopped.")]
+    [InlineData(0.2, true, "disk-failed", "A log directory of broker 2 has failed: orders-0 is under-replicated.")]
     public void Disks_are_told_from_slow_brokers(double used, bool hasFailed, string rule, string answer)
     {
         var facts = Facts([One, Two with { DiskUsed = used }], Partition(0, inSync: [1]) with { Failed = hasFailed ? [2] : [] });
@@ -70,8 +70,8 @@ public sealed class CopyExplanationTests
         var cause = Assert.Single(CopyExplanation.Of(facts).Causes);
 
         Assert.Equal(("no-leader", "orders-0 has no leader: broker 1, which has all records of orders-0, is down."), (cause.RuleId, cause.Answer));
-        Assert.Equal("Start broker 1: then the partition is led again, and nothing is lost. "
-            + "Only if that cannot be: an unclean election lets broker 2 lead, and loses what it lacks.", cause.NextStep);
+        Assert.Equal("Start broker 1. The partition then gets a leader without data loss. "
+            + "If that is impossible, an unclean leader election lets broker 2 lead, but loses the records that it lacks.", cause.NextStep);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class CopyExplanationTests
 
         var cause = Assert.Single(CopyExplanation.Of(Facts([One, Two with { BytesPerSecond = MiB }], moving)).Causes);
 
-        Assert.Equal("A throttle lets broker 2 copy orders-0 at 1.00 MiB a second at most: 600 MiB are left, which takes 10 min.", cause.Answer);
+        Assert.Equal("Replication of orders-0 to broker 2 is throttled to 1.00 MiB/s. The remaining 600 MiB will take 10 min.", cause.Answer);
         Assert.Equal("being-made", CopyExplanation.Of(Facts([One, Two], moving)).Causes.Single().RuleId);
     }
 

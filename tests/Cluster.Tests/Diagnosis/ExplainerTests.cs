@@ -25,9 +25,9 @@ public sealed class ExplainerTests
 
         Assert.Equal(
         [
-            "broker 1 was fenced: the active controller heard no heartbeat of it for broker.session.timeout.ms",
-            "the leadership of orders-0 moved from broker 1 to broker 2: broker 1 is fenced, since the controller heard nothing of it",
-            "broker 1 left the ISR of orders-0 [2 3]: broker 1 is fenced, since the controller heard nothing of it",
+            "broker 1 was fenced: the active controller received no heartbeat from it within broker.session.timeout.ms",
+            "the leadership of orders-0 moved from broker 1 to broker 2: broker 1 is fenced because it missed its heartbeats",
+            "broker 1 left the ISR of orders-0 [2 3]: broker 1 is fenced because it missed its heartbeats",
         ], told);
     }
 
@@ -38,8 +38,8 @@ public sealed class ExplainerTests
 
         var told = Texts(() => _controller.Run(c => BrokerHeartbeat.Handle(c, _controller.Heartbeat(1, wantShutDown: true))));
 
-        Assert.Contains("broker 1 was asked to end, and hands over what it leads", told);
-        Assert.Contains("the leadership of orders-0 moved from broker 1 to broker 2: broker 1 shuts down", told);
+        Assert.Contains("broker 1 started a controlled shutdown and is handing over its leaderships", told);
+        Assert.Contains("the leadership of orders-0 moved from broker 1 to broker 2: broker 1 is shutting down", told);
     }
 
     [Fact]
@@ -49,7 +49,7 @@ public sealed class ExplainerTests
 
         var told = Texts(() => _controller.Run(c => BrokerHeartbeat.Handle(c, _controller.Heartbeat(1, wantShutDown: true))));
 
-        Assert.Contains("orders-0 has no leader: broker 1 shuts down, and no other of the ISR [1] can lead", told);
+        Assert.Contains("orders-0 has no leader: broker 1 is shutting down, and no other member of the ISR [1] is available", told);
     }
 
     [Fact]
@@ -61,8 +61,8 @@ public sealed class ExplainerTests
         var told = Texts(() => _controller.Replay(
             [Change(leader: 2, isr: [2], recovery: LeaderRecoveryState.Recovering)]));
 
-        Assert.Contains("Records that only they had are lost", told[0]);
-        Assert.Contains("nobody of the ISR [1] was left", told[0]);
+        Assert.Contains("Records that only the ISR had are lost", told[0]);
+        Assert.Contains("no member of the ISR [1] was available", told[0]);
     }
 
     /// <summary>When all were killed, nobody counts as in sync, and who led last is elected (KIP-966).</summary>
@@ -75,7 +75,7 @@ public sealed class ExplainerTests
         var told = Texts(() => _controller.Run(c => BrokerHeartbeat.Handle(c, _controller.Heartbeat(1))));
 
         Assert.Equal(LeaderRecoveryState.Recovering, _controller.Partition("orders", 0).LeaderRecoveryState);
-        Assert.Equal(["orders-0 is led again, by broker 1: it led last, and nobody is known to have more records"],
+        Assert.Equal(["orders-0 is online again with broker 1 as leader: it was the last leader, and no replica is known to have more records"],
             told.Where(text => text.Contains("orders-0")));
     }
 
@@ -109,9 +109,9 @@ public sealed class ExplainerTests
             TopicId = Topic(), PartitionId = 0, Replicas = [2, 3], AddingReplicas = [], RemovingReplicas = [], Isr = [2, 3], Leader = 2,
         }]));
 
-        Assert.Equal(["orders-0 moves from [1 2] to [2 3]: broker 3 copies it, then broker 1 will drop it"], began);
-        Assert.Contains("orders-0 has moved to [2 3]: all of its new replicas are in sync", ended);
-        Assert.Contains("the leadership of orders-0 moved from broker 1 to broker 2: the reassignment takes the partition away from broker 1", ended);
+        Assert.Equal(["orders-0 is being reassigned from [1 2] to [2 3]: adding broker 3, then removing broker 1"], began);
+        Assert.Contains("orders-0 was reassigned to [2 3]: all new replicas are in sync", ended);
+        Assert.Contains("the leadership of orders-0 moved from broker 1 to broker 2: the reassignment removes the replica on broker 1", ended);
     }
 
     [Fact]
@@ -132,8 +132,8 @@ public sealed class ExplainerTests
 
         var told = LagExplainer.Explain("orders-3", [lag], [1, 3], partitionEpoch: 9, bytesPerRecord: 1_000, NowMs);
 
-        Assert.Equal("broker 2 left the ISR of orders-3 [1 3]: it last caught up 31 s ago and is 70,000 records behind, "
-            + "fetching at 4 MB/s against 11 MB/s written", told.Text);
+        Assert.Equal("broker 2 left the ISR of orders-3 [1 3]: "
+            + "it last caught up 31 s ago and is 70,000 records behind, fetching 4 MB/s while producers write 11 MB/s", told.Text);
         Assert.True(told.IsFirstHand);
     }
 
@@ -158,9 +158,9 @@ public sealed class ExplainerTests
     }
 
     [Theory]
-    [InlineData(1, 4, 2, 5, "node 2 is the active controller since epoch 5: a majority elected it after node 1 (epoch 4)")]
-    [InlineData(1, 4, -1, 4, "node 3 lost touch with the active controller, node 1: no answer for controller.quorum.fetch.timeout.ms. "
-        + "It asks the other voters whether they hear it")]
+    [InlineData(1, 4, 2, 5, "node 2 is the active controller since epoch 5: a majority elected it to replace node 1 (epoch 4)")]
+    [InlineData(1, 4, -1, 4, "node 3 lost contact with the active controller, node 1: no response within controller.quorum.fetch.timeout.ms. "
+        + "It is starting a pre-vote")]
     [InlineData(-1, 4, 1, 5, "node 1 is the active controller since epoch 5: a majority of voters elected it")]
     public void Elections_of_the_quorum_are_told(int leader, int epoch, int nextLeader, int nextEpoch, string expected)
     {
@@ -200,8 +200,8 @@ public sealed class ExplainerTests
     [Fact]
     public void Topics_come_grow_and_go()
     {
-        Assert.Equal(["topic orders was created with 1 partition on 2 brokers each"], Texts(() => _controller.CreateTopic("orders", [1, 2])));
-        Assert.Equal(["topic orders has 3 partitions instead of 1: records with the same key may go elsewhere from now on"],
+        Assert.Equal(["topic orders was created with 1 partition and replication factor 2"], Texts(() => _controller.CreateTopic("orders", [1, 2])));
+        Assert.Equal(["topic orders now has 3 partitions instead of 1: keys may map to different partitions from now on"],
             Texts(() => _controller.Run(c => CreatePartitions.Handle(c, new() { Topics = [new() { Name = "orders", Count = 3, Assignments = null }] }))));
         Assert.Equal(["topic orders was deleted, with 3 partitions"],
             Texts(() => _controller.Run(c => DeleteTopics.Handle(c, new() { TopicNames = ["orders"] }))));
@@ -213,9 +213,9 @@ public sealed class ExplainerTests
         _controller.CreateTopic("orders", [1]);
 
         Assert.Equal(["retention.ms of topic orders was set to 1000"], Texts(() => Set(ConfigResourceType.Topic, "orders", "retention.ms", "1000")));
-        Assert.Equal(["retention.ms of topic orders was set to 2000, it was 1000"],
+        Assert.Equal(["retention.ms of topic orders was set to 2000 (previously 1000)"],
             Texts(() => Set(ConfigResourceType.Topic, "orders", "retention.ms", "2000")));
-        Assert.Equal(["retention.ms of topic orders was taken back to what holds without it, it was 2000"],
+        Assert.Equal(["retention.ms of topic orders was reset to its default (previously 2000)"],
             Texts(() => Set(ConfigResourceType.Topic, "orders", "retention.ms", null)));
         Assert.Equal(["ssl.keystore.password of broker 1 was set to [hidden]"],
             Texts(() => Set(ConfigResourceType.Broker, "1", "ssl.keystore.password", "secret")));

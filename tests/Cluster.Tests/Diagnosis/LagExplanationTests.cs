@@ -20,7 +20,7 @@ public sealed class LagExplanationTests
         var cause = Assert.Single(LagExplanation.Of(facts).Causes);
 
         Assert.Equal("no-members", cause.RuleId);
-        Assert.Equal("No consumer is connected, so nothing is read.", cause.Answer);
+        Assert.Equal("The group has no active consumers.", cause.Answer);
         Assert.Contains(cause.Evidence, evidence => evidence.Value == "500 records");
         Assert.Contains(cause.Evidence, evidence => evidence.Value == "Empty for 3 h");
     }
@@ -35,7 +35,7 @@ public sealed class LagExplanationTests
         var cause = LagExplanation.Of(facts).Causes[0];
 
         Assert.Equal("hot-partition", cause.RuleId);
-        Assert.Equal("orders-0 gets 50 times what the others get: records with the same key all go there.", cause.Answer);
+        Assert.Equal("orders-0 receives 50 times as many records as the other partitions: all records with the same key go to one partition.", cause.Answer);
         Assert.StartsWith("More consumers do not help", cause.NextStep, StringComparison.Ordinal);
     }
 
@@ -51,9 +51,9 @@ public sealed class LagExplanationTests
         var diagnosis = LagExplanation.Of(facts);
 
         Assert.Equal("open-transaction", diagnosis.Causes[0].RuleId);
-        Assert.Equal("Transaction payments-7 is open for 10 min: readers of committed records wait at offset 1000 of orders-0.",
+        Assert.Equal("Transaction payments-7 has been open for 10 min. Consumers with read_committed are blocked at offset 1000 of orders-0.",
             diagnosis.Causes[0].Answer);
-        Assert.Contains("no quota slows it down", diagnosis.RuledOut);
+        Assert.Contains("no quota throttles the consumers", diagnosis.RuledOut);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class LagExplanationTests
 
     [Theory]
     [InlineData(1, "too-slow", "Start more consumers: one reads 2 partitions.")]
-    [InlineData(2, "at-the-ceiling", "More consumers do not help, each partition has one: make them faster, or add partitions.")]
+    [InlineData(2, "at-the-ceiling", "More consumers do not help, because each partition already has its own. Speed up the consumers, or add partitions.")]
     public void A_group_that_reads_less_than_is_written_needs_consumers_only_where_they_find_work(int members, string rule, string next)
     {
         LagMember[] all = [Ann, Bob];
@@ -88,7 +88,8 @@ public sealed class LagExplanationTests
         var cause = LagExplanation.Of(facts).Causes[0];
 
         Assert.Equal("stuck-partition", cause.RuleId);
-        Assert.Contains("orders-0 stands still at offset 1000 for 4 min while others move: billing on 10.0.0.7", cause.Answer, StringComparison.Ordinal);
+        Assert.Contains("orders-0 has been stalled at offset 1000 for 4 min while other partitions advance: "
+            + "billing on 10.0.0.7", cause.Answer, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -109,8 +110,8 @@ public sealed class LagExplanationTests
         var cause = LagExplanation.Of(facts).Causes[0];
 
         Assert.Equal("silent-member", cause.RuleId);
-        Assert.Equal("billing on 10.0.0.7 has committed nothing for 5 min, and is connected; others do commit.", cause.Answer);
-        Assert.Contains(cause.Evidence, static evidence => evidence is { Fact: "Last heartbeat of its consumer", Value: "2 s ago" });
+        Assert.Equal("billing on 10.0.0.7 is connected but has committed no offsets for 5 min, while other consumers are committing.", cause.Answer);
+        Assert.Contains(cause.Evidence, static evidence => evidence is { Fact: "Consumer's last heartbeat", Value: "2 s ago" });
     }
 
     [Fact]
@@ -123,7 +124,7 @@ public sealed class LagExplanationTests
         var cause = LagExplanation.Of(facts).Causes[0];
 
         Assert.Equal("stuck-partition", cause.RuleId);
-        Assert.Contains(cause.Evidence, static evidence => evidence is { Fact: "Last commit of its consumer", Value: "4 s ago" });
+        Assert.Contains(cause.Evidence, static evidence => evidence is { Fact: "Consumer's last commit", Value: "4 s ago" });
     }
 
     [Fact]
@@ -135,7 +136,7 @@ public sealed class LagExplanationTests
     {
         var facts = Group([Ann], Partition(0, lag: 60_000, written: 100, read: 600));
 
-        Assert.Equal("It reads 500 a second more than is written, and will have caught up in 2 min.", LagExplanation.Of(facts).Causes[0].Answer);
+        Assert.Equal("The group consumes 500 records/s more than is produced, and will catch up in 2 min.", LagExplanation.Of(facts).Causes[0].Answer);
     }
 
     [Fact]
@@ -143,7 +144,7 @@ public sealed class LagExplanationTests
     {
         var facts = Group([Ann], Partition(0, lag: 60_000, written: 200, read: 600)) with { LagGrowth = 80 };
 
-        Assert.Equal("1 consumer reads 120 a second, and 200 a second are written.", LagExplanation.Of(facts).Causes[0].Answer);
+        Assert.Equal("1 consumer reads 120 records/s, but producers write 200 records/s.", LagExplanation.Of(facts).Causes[0].Answer);
     }
 
     [Fact]
@@ -152,7 +153,7 @@ public sealed class LagExplanationTests
         var facts = Group([Ann, Bob],
             Partition(0, lag: 9_000, written: 100, read: 10), Partition(1, lag: 1_000, written: 100, read: 90, owner: "m-2"));
 
-        Assert.Equal("billing on 10.0.0.7 reads 10 a second, the others 90 a second each.", LagExplanation.Of(facts).Causes[0].Answer);
+        Assert.Equal("billing on 10.0.0.7 consumes 10 records/s, while the other consumers average 90 records/s.", LagExplanation.Of(facts).Causes[0].Answer);
     }
 
     [Fact]
@@ -160,7 +161,7 @@ public sealed class LagExplanationTests
     {
         var facts = Group([Ann], Partition(0, lag: 5_000, written: 100, read: 50) with { Start = 1_200 });
 
-        Assert.Equal("Records of orders-0 expired before the group read them: 200 offsets.", LagExplanation.Of(facts).Causes[0].Answer);
+        Assert.Equal("Records of orders-0 expired before the group consumed them: 200 offsets.", LagExplanation.Of(facts).Causes[0].Answer);
     }
 
     [Fact]
@@ -168,7 +169,7 @@ public sealed class LagExplanationTests
     {
         var facts = Group([Ann], Partition(0, lag: 5_000, written: 100, read: 50)) with { Rebalances = 7, Watched = TimeSpan.FromMinutes(10) };
 
-        Assert.Equal("The group rebalanced 7 times in 10 min; each time reading stops.", LagExplanation.Of(facts).Causes[0].Answer);
+        Assert.Equal("The group rebalanced 7 times in 10 min. Each rebalance interrupts consumption.", LagExplanation.Of(facts).Causes[0].Answer);
     }
 
     [Theory]
@@ -185,8 +186,8 @@ public sealed class LagExplanationTests
     {
         var flapping = After(TimeSpan.FromSeconds(30), ["left", "joined", "left", "joined", "left", "joined"]);
 
-        Assert.DoesNotContain("the group does not rebalance", LagExplanation.Of(flapping).RuledOut);
-        Assert.Contains("the group does not rebalance", LagExplanation.Of(flapping with { Timeline = [] }).RuledOut);
+        Assert.DoesNotContain("the group is not rebalancing", LagExplanation.Of(flapping).RuledOut);
+        Assert.Contains("the group is not rebalancing", LagExplanation.Of(flapping with { Timeline = [] }).RuledOut);
     }
 
     [Fact]
@@ -270,7 +271,7 @@ public sealed class LagExplanationTests
     {
         var unknown = Group([], Partition(0, lag: 500, owner: null)) with { State = "Empty" };
 
-        Assert.Equal(["every partition has a leader", "the group does not rebalance"], LagExplanation.Of(unknown).RuledOut);
+        Assert.Equal(["every partition has a leader", "the group is not rebalancing"], LagExplanation.Of(unknown).RuledOut);
         Assert.Equal(4, LagExplanation.Of(unknown with { AreTransactionsKnown = true, IsRetentionKnown = true }).RuledOut.Count);
     }
 

@@ -153,14 +153,14 @@ public sealed class MetadataDeltaTests
     [Fact]
     public void Records_that_contradict_the_image_are_refused()
     {
-        Refused(Topic("orders", Id(9)), "topic orders is created, but exists already");
-        Refused(new RemoveTopicRecord { TopicId = Id(9) }, "is removed, but does not exist");
+        Refused(Topic("orders", Id(9)), "cannot create topic orders, which already exists");
+        Refused(new RemoveTopicRecord { TopicId = Id(9) }, "cannot remove topic");
         Refused(new PartitionChangeRecord { TopicId = Orders, PartitionId = 5 }, "orders-5, which does not exist");
         Refused(Partition(Id(9), 0, 1), "which does not exist");
         Refused(new UnregisterBrokerRecord { BrokerId = 9 }, "broker 9, which is not registered");
         Refused(new UnregisterBrokerRecord { BrokerId = 1, BrokerEpoch = 8 },
-            "epoch 8 of broker 1, which is in epoch 1");
-        Refused(new RemoveAccessControlEntryRecord { Id = Id(9) }, "is removed and was not there");
+            "epoch 8 of broker 1, whose epoch is 1");
+        Refused(new RemoveAccessControlEntryRecord { Id = Id(9) }, "cannot remove ACL");
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class HeldVoterChangeTests
         var late = Step(RaftInput.Tick.Instance, 3_600_000);
 
         Assert.Equal(ErrorCode.RequestTimedOut, late!.ErrorCode);
-        Assert.Contains("has not committed anything in its epoch yet", late.ErrorMessage);
+        Assert.Contains("has not committed a record in its epoch yet", late.ErrorMessage);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class SchemaIdValidatorTests
     [Theory]
     [InlineData("plain text"), InlineData(""), InlineData("\0\0\0")]
     public void A_record_that_no_serializer_has_written_is_refused(string value) => Assert.StartsWith(
-        "the value carries no schema id",
+        "the value has no schema id",
         Assert.Single(Check(Values, CompressionType.None, Encoding.UTF8.GetBytes(value))).Message);
 
     [Fact]

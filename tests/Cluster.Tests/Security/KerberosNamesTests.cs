@@ -41,13 +41,13 @@ public sealed class KerberosNamesTests
         Assert.Null(Map("RULE:[1:$1]s/(?=a).*a.*a.*a.*a.*a.*a.*a.*a.*a.*a.*a.*a.*!//,DEFAULT", $"{new string('a', 400)}@HERE"));
 
     [Theory]
-    [InlineData("default", "'default' is neither")]
-    [InlineData("RULE:[1:$1](a", "is neither")]
-    [InlineData("RULE:[:$1]", "is neither")]
-    [InlineData("RULE:[1:$1]/LU", "is neither")]
+    [InlineData("default", "'default' must be DEFAULT or")]
+    [InlineData("RULE:[1:$1](a", "must be DEFAULT or")]
+    [InlineData("RULE:[:$1]", "must be DEFAULT or")]
+    [InlineData("RULE:[1:$1]/LU", "must be DEFAULT or")]
     [InlineData("RULE:[1:$2]", "$1 to $1")]
     [InlineData("RULE:[1:$]", "$1 to $1")]
-    [InlineData("RULE:[1:$1]([)", "cannot be used")]
+    [InlineData("RULE:[1:$1]([)", "is invalid")]
     public void Rules_that_mean_nothing_are_refused(string rules, string reason) =>
         Assert.Contains(reason, Assert.Throws<FormatException>(() => Map(rules, "alice@HERE")).Message);
 

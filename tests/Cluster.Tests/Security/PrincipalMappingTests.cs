@@ -36,12 +36,12 @@ public sealed class PrincipalMappingTests
         Assert.Null(PrincipalMapping.Parse(rules).Map($"{new string('a', 40)}!"));
 
     [Theory]
-    [InlineData("rubbish", "'rubbish' is neither")]
-    [InlineData("default", "'default' is neither")]
-    [InlineData("DEFAULT RULE:a/b/", "'DEFAULT RULE:a/b/' is neither")]
+    [InlineData("rubbish", "'rubbish' must be DEFAULT or")]
+    [InlineData("default", "'default' must be DEFAULT or")]
+    [InlineData("DEFAULT RULE:a/b/", "'DEFAULT RULE:a/b/' must be DEFAULT or")]
     [InlineData("DEFAULT,RULE:^CN=(.*?),.*$/$1", "'RULE:^CN=(.*?),.*$/$1' is neither")]
-    [InlineData("RULE:a/b/LU", "is neither")]
-    [InlineData("RULE:(/b/", "cannot be used")]
+    [InlineData("RULE:a/b/LU", "must be DEFAULT or")]
+    [InlineData("RULE:(/b/", "is invalid")]
     [InlineData("", "there is no rule")]
     public void Rules_that_mean_nothing_are_refused(string rules, string reason) =>
         Assert.Contains(reason, Assert.Throws<FormatException>(() => PrincipalMapping.Parse(rules)).Message);

@@ -34,14 +34,14 @@ public sealed class ScramArgumentTests
     }
 
     [Theory]
-    [InlineData("SCRAM-MD5=[name=a,password=hush]", "begins with SCRAM-SHA-256= or SCRAM-SHA-512=")]
+    [InlineData("SCRAM-MD5=[name=a,password=hush]", "must begin with SCRAM-SHA-256= or SCRAM-SHA-512=")]
     [InlineData("SCRAM-SHA-256=name=a,password=hush", "in brackets")]
     [InlineData("SCRAM-SHA-256=[password=hush]", "needs name=USER")]
     [InlineData("SCRAM-SHA-256=[name=a]", "user a needs password=")]
-    [InlineData("SCRAM-SHA-256=[name=a,password=hush,hush]", "a password with a comma")]
+    [InlineData("SCRAM-SHA-256=[name=a,password=hush,hush]", "a password that contains a comma")]
     [InlineData("SCRAM-SHA-256=[name=a,password=hush,iterations=4095]", "must be 4096 to 16384, not 4095")]
     [InlineData("SCRAM-SHA-256=[name=a,password=hush,salt=?]", "salt of a SCRAM credential must be Base64")]
-    [InlineData($"SCRAM-SHA-256=[name=a,saltedpassword={SaltedPassword}]", "goes with the salt")]
+    [InlineData($"SCRAM-SHA-256=[name=a,saltedpassword={SaltedPassword}]", "requires its salt")]
     public void What_is_wrong_is_told_without_the_password(string argument, string reason)
     {
         var message = Assert.Throws<FormatException>(() => Parse(argument)).Message;

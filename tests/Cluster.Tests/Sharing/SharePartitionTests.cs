@@ -207,11 +207,11 @@ public sealed class SharePartitionTests
     }
 
     [Theory]
-    [InlineData(5, 4, new sbyte[] { 1 }, "no range")]
+    [InlineData(5, 4, new sbyte[] { 1 }, "not a valid range")]
     [InlineData(3, 9, new sbyte[] { 1 }, "must not overlap")]
-    [InlineData(5, 9, new sbyte[0], "Nothing is said")]
+    [InlineData(5, 9, new sbyte[0], "have no acknowledge type")]
     [InlineData(5, 9, new sbyte[] { 1, 1 }, "2 acknowledge types are given for 5 records")]
-    [InlineData(5, 9, new sbyte[] { 9 }, "not known")]
+    [InlineData(5, 9, new sbyte[] { 9 }, "is unknown")]
     [InlineData(5, 9, new sbyte[] { 4 }, "isRenewAck")]
     public void An_acknowledgement_that_makes_no_sense_is_refused_with_the_reason(long first, long last, sbyte[] verdicts, string reason) =>
         Assert.Contains(reason, new Acknowledgement(first, last, verdicts).Problem(after: 3, mayRenew: false), StringComparison.Ordinal);

@@ -100,7 +100,7 @@ public sealed class MalformedDataTests
     }
 
     [Theory]
-    [InlineData(0, "no frame begins")]
+    [InlineData(0, "no frame header")]
     [InlineData(4, "flags 61")]
     [InlineData(6, "header checksum")]
     public void Damaged_lz4_headers_are_named(int position, string expected)

@@ -29,7 +29,7 @@ public sealed class CorruptBatchTests
 
         Assert.Equal((0x01020304u, computed), (wrong.StoredCrc, wrong.ComputedCrc));
         Assert.Equal(
-            $"orders-0, offset 0: the batch says CRC-32C 01020304, but its bytes have {computed:x8}", wrong.Message);
+            $"orders-0, offset 0: the stored CRC-32C is 01020304, but the computed one is {computed:x8}", wrong.Message);
     }
 
     [Fact]
@@ -130,6 +130,6 @@ public sealed class CorruptBatchTests
         var wrong = Assert.Throws<CorruptRecordException>(
             () => batch.Records(maxDecompressedBytes: 1_000_000).Dispose());
 
-        Assert.Contains("larger than the 1000000 bytes that are allowed", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains("exceeds the limit of 1000000 bytes", wrong.Message, StringComparison.Ordinal);
     }
 }

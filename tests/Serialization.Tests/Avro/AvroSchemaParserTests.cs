@@ -36,7 +36,7 @@ public sealed class AvroSchemaParserTests
 
     [Theory]
     [InlineData("{", "not JSON")]
-    [InlineData("7", "a schema is a name, an object or an array")]
+    [InlineData("7", "a schema must be a name, an object or an array")]
     [InlineData("\"strin\"", "undefined name 'strin'")]
     [InlineData("""{"name":"x"}""", "\"type\" is missing")]
     [InlineData("""{"type":"array"}""", "\"items\" is missing")]
@@ -45,9 +45,9 @@ public sealed class AvroSchemaParserTests
     [InlineData("""{"type":"record","name":"x"}""", "no array \"fields\"")]
     [InlineData("""{"type":"enum","name":"e","symbols":["A","A"]}""", "symbol 'A' twice")]
     [InlineData("""{"type":"enum","name":"e","symbols":["A"],"default":"B"}""", "the default 'B' of enum 'e'")]
-    [InlineData("""{"type":"fixed","name":"f","size":-1}""", "fixed 'f' needs \"size\"")]
-    [InlineData("""["int","int"]""", "the union holds 'int' twice")]
-    [InlineData("""["int",["null"]]""", "may not hold another union")]
+    [InlineData("""{"type":"fixed","name":"f","size":-1}""", "fixed 'f' needs a non-negative \"size\"")]
+    [InlineData("""["int","int"]""", "the union contains 'int' twice")]
+    [InlineData("""["int",["null"]]""", "cannot directly contain another union")]
     [InlineData("""{"type":"string","type":"int"}""", "not JSON")]
     public void A_wrong_schema_is_refused_with_the_reason(string text, string reason) =>
         Assert.Contains(reason, Failure(text), StringComparison.Ordinal);

@@ -147,15 +147,15 @@ public sealed class JsonComparisonTests
         Assert.Equal(expected is null ? [] : [expected], Compare(original, update));
 
     [Theory]
-    [InlineData("""{"type":"strin"}""", "is no type")]
+    [InlineData("""{"type":"strin"}""", "is not a type")]
     [InlineData("""{"type":"string","maxLength":-1}""", "'#/maxLength' must be")]
     [InlineData("""{"properties":{"a":{"minimum":"x"}}}""", "'#/properties/a/minimum' must be a number")]
-    [InlineData("""{"pattern":"("}""", "no regular expression")]
-    [InlineData("""{"$ref":"#/definitions/none"}""", "\"#/definitions/none\" means nothing")]
-    [InlineData("""{"$ref":"http://example.org/x.json"}""", "means nothing")]
+    [InlineData("""{"pattern":"("}""", "not a valid regular expression")]
+    [InlineData("""{"$ref":"#/definitions/none"}""", "\"#/definitions/none\" cannot be resolved")]
+    [InlineData("""{"$ref":"http://example.org/x.json"}""", "cannot be resolved")]
     [InlineData("""{"anyOf":[]}""", "at least one schema")]
     [InlineData("""{"a":1,"a":2}""", "not JSON")]
-    [InlineData("7", "a schema is an object or a boolean")]
+    [InlineData("7", "a schema must be an object or a boolean")]
     public void What_is_wrong_is_said(string text, string reason)
     {
         var error = Assert.ThrowsAny<SchemaParseException>(() => Read(text));

@@ -122,11 +122,11 @@ public sealed class ProtobufLanguageTests
     }
 
     [Theory]
-    [InlineData("message A { string a = 1; int32 b = 1; }", "already taken")]
+    [InlineData("message A { string a = 1; int32 b = 1; }", "already used")]
     [InlineData("message A { string a = 1; string a = 2; }", "the name is given twice")]
     [InlineData("message A { Nothing a = 1; }", "\"Nothing\" is not defined")]
-    [InlineData("message A { string a = 0; }", "cannot be the number")]
-    [InlineData("message A { string a = 19500; }", "cannot be the number")]
+    [InlineData("message A { string a = 0; }", "is not a valid field number")]
+    [InlineData("message A { string a = 19500; }", "is not a valid field number")]
     [InlineData("message A { reserved 1; string a = 1; }", "is reserved")]
     [InlineData("message A { string a = 1 }", "line 1, column 26")]
     [InlineData("message A { map<double, string> a = 1; }", "cannot be the key")]
@@ -139,8 +139,8 @@ public sealed class ProtobufLanguageTests
     [InlineData("syntax = \"proto3\"; enum E { A = 1; }", "must be 0")]
     [InlineData("enum E { A = 1; B = 1; }", "allow_alias")]
     [InlineData("message A { } message A { }", "defined twice")]
-    [InlineData("/* open", "does not end")]
-    [InlineData("{\"type\":\"record\"}", "begins no statement")]
+    [InlineData("/* open", "unterminated comment")]
+    [InlineData("{\"type\":\"record\"}", "does not start a valid .proto statement")]
     public void What_is_wrong_is_said(string text, string reason)
     {
         var error = Assert.ThrowsAny<SchemaParseException>(() => Read(text));

@@ -31,11 +31,11 @@ public sealed class CheckpointTests
     }
 
     [Theory]
-    [InlineData("", "line 1 is no number")]
-    [InlineData("1\n0\n", "version 1 is not known")]
-    [InlineData("0\n2\na 0 1\n", "promises 2 entries, but the file ends after 1")]
+    [InlineData("", "line 1 is not a number")]
+    [InlineData("1\n0\n", "version 1 is not supported")]
+    [InlineData("0\n2\na 0 1\n", "declares 2 entries, but the file ends after 1")]
     [InlineData("0\n1\na 0\n", "line 3, 'a 0', is malformed")]
-    [InlineData("0\n1\na 0 1\nb 0 1\n", "the file holds more")]
+    [InlineData("0\n1\na 0 1\nb 0 1\n", "the file contains more")]
     public void A_malformed_checkpoint_is_refused_with_file_and_line(string content, string problem)
     {
         _files.WriteAllBytes("/data/c", Encoding.UTF8.GetBytes(content));

@@ -27,10 +27,10 @@ public sealed class MetaPropertiesTests
     }
 
     [Theory]
-    [InlineData("version=2\ncluster.id=c\nnode.id=3\n", "version is '2', but only 0 and 1 are known")]
+    [InlineData("version=2\ncluster.id=c\nnode.id=3\n", "version is '2', but only 0 and 1 are supported")]
     [InlineData("version=0\ncluster.id=c\n", "'broker.id' is missing")]
-    [InlineData("version=1\ncluster.id=c\nnode.id=three\n", "node.id is 'three', but must be a number from 0")]
-    [InlineData("version=1\ncluster.id=c\nnode.id=3\ndirectory.id=x\n", "directory.id is 'x', which is no id")]
+    [InlineData("version=1\ncluster.id=c\nnode.id=three\n", "node.id is 'three', but must be a non-negative number")]
+    [InlineData("version=1\ncluster.id=c\nnode.id=3\ndirectory.id=x\n", "directory.id is 'x', which is not a valid id")]
     public void What_is_wrong_is_named_with_its_file(string text, string problem)
     {
         Write(text);

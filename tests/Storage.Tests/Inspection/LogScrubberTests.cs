@@ -51,7 +51,7 @@ public sealed class LogScrubberTests
 
         Scrubber.ScrubAll(static _ => { });
 
-        Assert.Contains("no whole batch", Assert.Single(_told).Problem);
+        Assert.Contains("no complete batch", Assert.Single(_told).Problem);
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class ProducerStateTests
         var skipped = Send(sequence);
 
         Assert.Equal(ErrorCode.OutOfOrderSequenceNumber, skipped.Error);
-        Assert.Contains("the last one was 0", skipped.ErrorMessage, StringComparison.Ordinal);
+        Assert.Contains("the last sequence was 0", skipped.ErrorMessage, StringComparison.Ordinal);
         Assert.Equal(1, _harness.Log.LogEndOffset);
     }
 

@@ -119,7 +119,7 @@ public sealed class RecoveryTests
 
         var error = Assert.Throws<CorruptLogException>(harness.KillAndRestart);
 
-        Assert.Contains("where offset 3 should be", error.Message);
+        Assert.Contains("(offset 3) is corrupt", error.Message);
         Assert.Contains("recovery-point-offset-checkpoint", error.Message);
         Assert.Equal(before.Length, harness.Files.ReadAllBytes(FirstLog).Length);
         harness.RecoveryPoint = 0;

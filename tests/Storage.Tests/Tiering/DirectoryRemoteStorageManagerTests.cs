@@ -62,7 +62,7 @@ public sealed class DirectoryRemoteStorageManagerTests
         var error = await Assert.ThrowsAsync<RemoteStorageException>(async () => await storage.FetchIndexAsync(
             RemoteSegments.Metadata(Size, startOffset: 0), RemoteIndexType.Transaction, default));
 
-        Assert.Contains("transactions are not known", error.Message, StringComparison.Ordinal);
+        Assert.Contains("transactions are unknown", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -233,7 +233,7 @@ public sealed class DirectoryRemoteStorageManagerTests
         await Assert.ThrowsAsync<RemoteStorageException>(async () =>
             await storage.DeleteLogSegmentDataAsync(_metadata, default));
 
-        Assert.Contains("is its share mounted", reading.Message, StringComparison.Ordinal);
+        Assert.Contains("share is mounted on this machine", reading.Message, StringComparison.Ordinal);
         Assert.Empty(_files.List(Root));
     }
 

@@ -36,7 +36,7 @@ public static class LagExplanation
         {
             IsInDoubt = static facts => facts.Members.Count == 0 || facts.Members.Any(static member => member.ThrottleMs is null),
         },
-        new(StandstillRule.Stuck, "no partition is stalled") { IsInDoubt = static facts => !StandstillRule.IsEverythingMoving(facts) },
+        new(StandstillRule.Stuck, "no partition stands still") { IsInDoubt = static facts => !StandstillRule.IsEverythingMoving(facts) },
     ];
 
     private static readonly Rule<LagFacts>[] Rules =

@@ -36,7 +36,7 @@ internal static class TimelineRules
         var last = events.FindLast(static one => one.IsDeparture)!;
         var returns = Returns(events);
         var name = events.TrueForAll(one => one.ClientId == last.ClientId) ? last.ClientId : $"A consumer (most recently {last.ClientId})";
-        return new("flapping-member", $"{name} left and rejoined the group {returns} times in {Time(facts.Watched)}, causing a rebalance each time.",
+        return new("flapping-member", $"{name} dropped out and came back {returns} times in {Time(facts.Watched)}, causing a rebalance each time.",
             "Check its log for restarts, crashes and slow polls. With group.instance.id, a short restart causes no rebalance.", Share: 1)
         {
             Evidence = [new("Rejoins", $"{returns}", "0"), new($"Last event, {Time(last.Age)} ago", last.What)],

@@ -60,7 +60,7 @@ public sealed class ProduceRecordParserTests
     }
 
     [Theory]
-    [InlineData("[]", "A record is a JSON object")]
+    [InlineData("[]", "A record must be a JSON object")]
     [InlineData("""{"partiton_id":1}""", "Unrecognized field: partiton_id")]
     [InlineData("""{"partition_id":-1}""", "partition_id")]
     [InlineData("""{"timestamp":"yesterday"}""", "timestamp")]

@@ -90,7 +90,7 @@ public sealed class LogicalPolicyHttpTests(ApiFixture api) : IClassFixture<ApiFi
         };
 
         Assert.Equal(42203, together.ErrorCode());
-        Assert.Contains($"LOGICAL does not go with the compatibilityLevel {level}", together.Body.Text(), StringComparison.Ordinal);
+        Assert.Contains($"LOGICAL cannot be combined with the compatibilityLevel {level}", together.Body.Text(), StringComparison.Ordinal);
         Assert.Equal((200, 42203), (levelFirst[0].Status, levelFirst[1].ErrorCode()));
         Assert.Equal((200, 42203), (policyFirst[0].Status, policyFirst[1].ErrorCode()));
     }
@@ -109,7 +109,7 @@ public sealed class LogicalPolicyHttpTests(ApiFixture api) : IClassFixture<ApiFi
         var taken = await SendAsync("/subjects/inherits/versions", "AVRO", schema);
 
         Assert.Equal((409, 409, 200), (refused.Status, dry.Status, taken.Status));
-        Assert.Contains("LOGICAL does not go with the compatibilityLevel FORWARD", Message(refused), StringComparison.Ordinal);
+        Assert.Contains("LOGICAL cannot be combined with the compatibilityLevel FORWARD", Message(refused), StringComparison.Ordinal);
         Assert.Equal("POLICY_CONFLICTS_WITH_LEVEL", tried.Body.GetProperty("reasons")[0].GetProperty("errorType").GetString());
     }
 

@@ -44,14 +44,14 @@ public sealed class AwsKmsTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("AccessDeniedException", 40370, "Allow kms:Encrypt and kms:Decrypt to the registry's identity")]
+    [InlineData("AccessDeniedException", 40370, "Grant kms:Encrypt and kms:Decrypt to the registry's identity")]
     [InlineData("NotFoundException", 50070, "Check the key and the credentials")]
     public async Task A_refusal_says_what_the_service_said(string error, int code, string advice)
     {
         using var calls = new KmsCalls(Options());
         _error = error;
 
-        Assert.Equal((code, $"aws-kms did not encrypt with '{Arn}' for the key 'kek': {error}: told by the test. {advice}."),
+        Assert.Equal((code, $"aws-kms failed to encrypt with '{Arn}' for the key 'kek': {error}: told by the test. {advice}."),
             await calls.RefusalAsync(Kek(Arn)));
     }
 

@@ -73,7 +73,7 @@ public sealed class AzureKmsTests : IAsyncLifetime
         var (code, text) = await calls.RefusalAsync(Kek(id));
 
         Assert.Equal(50070, code);
-        Assert.Contains("this is no key of a Key Vault", text, StringComparison.Ordinal);
+        Assert.Contains("this is not the URL of a Key Vault key", text, StringComparison.Ordinal);
         Assert.Empty(_azure.Seen);
     }
 

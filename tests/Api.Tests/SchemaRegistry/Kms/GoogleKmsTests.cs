@@ -56,7 +56,7 @@ public sealed class GoogleKmsTests : IAsyncLifetime
         var (code, text) = await calls.RefusalAsync(Kek("projects/shop/../x:encrypt?", _account));
 
         Assert.Equal(50070, code);
-        Assert.Contains("this is no name of a key", text, StringComparison.Ordinal);
+        Assert.Contains("this is not the resource name of a key", text, StringComparison.Ordinal);
     }
 
     private static Platform.Api.SchemaRegistry.Keys.StoredKek Kek(string id, RSA account) => KmsCalls.Kek("gcp-kms", id,

@@ -25,7 +25,7 @@ public sealed class KmsLimitTests
         answers.Set();
 
         Assert.Equal(50070, code);
-        Assert.Contains("there was no answer within 50 ms. Check that the registry reaches the service", text, StringComparison.Ordinal);
+        Assert.Contains("there was no response within 50 ms. Check that the registry can reach the service", text, StringComparison.Ordinal);
     }
 
     [Fact]

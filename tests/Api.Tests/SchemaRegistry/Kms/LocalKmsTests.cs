@@ -38,7 +38,7 @@ public sealed class LocalKmsTests
 
         var (code, text) = await calls.RefusalAsync(KmsCalls.Kek("local-kms", "any"));
 
-        Assert.Equal((50070, "local-kms did not encrypt with 'any' for the key 'kek': there is no secret. "
+        Assert.Equal((50070, "local-kms failed to encrypt with 'any' for the key 'kek': there is no secret. "
             + "Set 'secret' in kmsProps, or LOCAL_SECRET in the registry's environment."), (code, text));
     }
 

@@ -55,17 +55,17 @@ public sealed class VaultKmsTests : IAsyncLifetime
 
         var (code, text) = await calls.RefusalAsync(KmsCalls.Kek("hcvault", Key, ("token.id", "stolen"), ("namespace", "ns")));
 
-        Assert.Equal((40370, $"hcvault did not encrypt with '{Key}' for the key 'kek': it answered 403: "
+        Assert.Equal((40370, $"hcvault failed to encrypt with '{Key}' for the key 'kek': it returned 403: "
             + """{"errors":["permission denied to ***"]}. Allow the registry to encrypt and decrypt with this key, or set other credentials."""),
             (code, text));
     }
 
     [Theory]
-    [InlineData("http://metadata.internal/latest/keys/x", "the registry calls no Vault at http://metadata.internal")]
-    [InlineData("https://vault.test:8200/transit/keys/x", "the registry calls no Vault at https://vault.test:8200")]
-    [InlineData("http://u:p@vault.test:8200/transit/keys/x", "this is no address of a key")]
-    [InlineData("http://vault.test:8200/sys/health", "this is no address of a key")]
-    [InlineData("file:///etc/keys/x", "this is no address of a key")]
+    [InlineData("http://metadata.internal/latest/keys/x", "the registry is not allowed to call Vault at http://metadata.internal")]
+    [InlineData("https://vault.test:8200/transit/keys/x", "the registry is not allowed to call Vault at https://vault.test:8200")]
+    [InlineData("http://u:p@vault.test:8200/transit/keys/x", "this is not the URL of a key")]
+    [InlineData("http://vault.test:8200/sys/health", "this is not the URL of a key")]
+    [InlineData("file:///etc/keys/x", "this is not the URL of a key")]
     public async Task Nothing_is_sent_to_an_address_that_the_operator_did_not_name(string id, string said)
     {
         using var calls = new KmsCalls(Trusting(("VAULT_TOKEN", "good")));

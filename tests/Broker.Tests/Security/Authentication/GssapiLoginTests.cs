@@ -27,7 +27,7 @@ public sealed class GssapiLoginTests : IAsyncLifetime
         var login = await _client.AskAsync(new SaslAuthenticateRequest { AuthBytes = Convert.FromHexString(token) }, 2);
 
         Assert.Equal(ErrorCode.SaslAuthenticationFailed, login.ErrorCode);
-        Assert.Equal("Authentication failed: the Kerberos ticket cannot be used here; the log of the broker says why", login.ErrorMessage);
+        Assert.Equal("Authentication failed: the Kerberos ticket was rejected; see the broker's log for the reason", login.ErrorMessage);
         Assert.True(await _client.IsClosedAsync());
     }
 
@@ -44,7 +44,7 @@ public sealed class GssapiLoginTests : IAsyncLifetime
     [Theory]
     [InlineData($"{Module} keyTab=\"/no/such/keytab\";", "'/no/such/keytab'")]
     [InlineData("org.apache.kafka.common.security.plain.PlainLoginModule required;", "gssapi.sasl.jaas.config needs Krb5LoginModule")]
-    [InlineData($"{Module};\nsasl.kerberos.principal.to.local.rules=alice", "'alice' is neither DEFAULT nor")]
+    [InlineData($"{Module};\nsasl.kerberos.principal.to.local.rules=alice", "'alice' must be DEFAULT or")]
     public void Settings_that_would_let_nobody_in_are_refused(string settings, string reason) => Assert.Contains(reason,
         Assert.Throws<FormatException>(() => new ProtectedListener($"{Kerberos}{settings}", usesTls: false, usesSasl: true)).Message, StringComparison.Ordinal);
 }

@@ -77,7 +77,7 @@ public sealed class OAuthLoginTests : IAsyncLifetime
         Assert.Equal(ErrorCode.None, (await LoginAsync(_first)).ErrorCode);
 
         provider.Dispose();
-        await _listener.Log.UntilAsync("1 are known from before");
+        await _listener.Log.UntilAsync("1 cached keys remain in use");
         Assert.Equal(ErrorCode.None, (await LoginAsync(_first)).ErrorCode);
     }
 

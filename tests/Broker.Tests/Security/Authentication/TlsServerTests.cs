@@ -50,12 +50,12 @@ public sealed class TlsServerTests : IDisposable
     }
 
     [Theory, Against(Attempt.BadCertificate)]
-    [InlineData("none at all", "it shows no certificate")]
-    [InlineData("of a stranger", "nobody in the trust store (ssl.truststore.location) signed it")]
-    [InlineData("signed by itself", "nobody in the trust store (ssl.truststore.location) signed it")]
+    [InlineData("none at all", "it presented no certificate")]
+    [InlineData("of a stranger", "it is not signed by a CA in the truststore (ssl.truststore.location)")]
+    [InlineData("signed by itself", "it is not signed by a CA in the truststore (ssl.truststore.location)")]
     [InlineData("expired", "it has expired")]
-    [InlineData("for servers only", "it was made for another use")]
-    [InlineData("that fits no rule", "no rule of ssl.principal.mapping.rules fits CN=alice,O=Other")]
+    [InlineData("for servers only", "its key usage does not allow this purpose")]
+    [InlineData("that fits no rule", "no rule of ssl.principal.mapping.rules matches CN=alice,O=Other")]
     public async Task A_client_whose_certificate_will_not_do_reads_so_in_the_answer_to_ApiVersions(string certificate, string reason)
     {
         await using var listener = Listen("ssl.client.auth=required\nssl.principal.mapping.rules=RULE:^CN=(.*?),O=Acme$/$1/");
@@ -91,10 +91,10 @@ public sealed class TlsServerTests : IDisposable
     }
 
     [Theory, Against(Attempt.WrongProtocol)]
-    [InlineData(true, "Kafka", "the client does not speak TLS, but this listener does")]
-    [InlineData(true, "HTTP", "the client does not speak TLS, but this listener does")]
-    [InlineData(false, "TLS", "the client speaks TLS, but this listener is PLAINTEXT")]
-    [InlineData(false, "HTTP", "the client speaks HTTP, but this is a Kafka port")]
+    [InlineData(true, "Kafka", "the client does not use TLS, but this listener requires it")]
+    [InlineData(true, "HTTP", "the client does not use TLS, but this listener requires it")]
+    [InlineData(false, "TLS", "the client uses TLS, but this listener is PLAINTEXT")]
+    [InlineData(false, "HTTP", "the client sent HTTP to a Kafka port")]
     public async Task Who_speaks_something_else_is_cut_off_and_the_log_names_the_mistake(bool usesTls, string spoken, string reason)
     {
         await using var listener = usesTls ? Listen("") : new ProtectedListener("", usesTls: false, usesSasl: false);
@@ -200,7 +200,7 @@ public sealed class TlsServerTests : IDisposable
         var kept = await CertificateOfAsync(listener.Port);
 
         Assert.Equal(("CN=next", "CN=next"), (taken, kept));
-        await listener.Log.UntilAsync("CLIENT goes on with its old certificate");
+        await listener.Log.UntilAsync("CLIENT keeps its old certificate");
         Assert.InRange(Assert.Single(listener.Logins.SecondsLeft).Value, 1, 3 * 24 * 60 * 60);
         await connected.AskAsync(new HeartbeatRequest(), 4);
     }

@@ -20,8 +20,8 @@ public sealed class GssapiLayerTests
     [InlineData(new byte[] { 2, 0, 255, 255 }, "SASL_SSL")]
     [InlineData(new byte[] { 4, 0, 255, 255 }, "SASL_SSL")]
     [InlineData(new byte[] { 5, 0, 255, 255 }, "SASL_SSL")]
-    [InlineData(new byte[] { 1, 0, 0 }, "3 were sent")]
-    [InlineData(new byte[0], "0 were sent")]
+    [InlineData(new byte[] { 1, 0, 0 }, "but has 3 bytes")]
+    [InlineData(new byte[0], "but has 0 bytes")]
     public void Another_layer_or_half_a_choice_is_refused(byte[] choice, string reason) =>
         Assert.Contains(reason, GssapiLayer.Problem(choice), StringComparison.Ordinal);
 }

@@ -74,11 +74,11 @@ public sealed class OAuthServerTests
 
     [Theory]
     [InlineData("n,a=alice,^auth=Bearer x^key=value^^", null)]
-    [InlineData("n,a=bob,^auth=Bearer x^^", "nobody acts for others")]
+    [InlineData("n,a=bob,^auth=Bearer x^^", "impersonation is not supported")]
     [InlineData("n,,^key=value^^", "needs auth=Bearer TOKEN")]
-    [InlineData("y,,^auth=Bearer x^^", "is n,,^Aauth")]
-    [InlineData("n,,^auth=Bearer x", "is n,,^Aauth")]
-    [InlineData("", "is n,,^Aauth")]
+    [InlineData("y,,^auth=Bearer x^^", "format n,,^Aauth")]
+    [InlineData("n,,^auth=Bearer x", "format n,,^Aauth")]
+    [InlineData("", "format n,,^Aauth")]
     public void The_frame_around_a_token_is_checked(string frame, string? reason)
     {
         var step = new OAuthServer(_ => new("alice", 1), isRaw: false).Step(Bytes(frame));

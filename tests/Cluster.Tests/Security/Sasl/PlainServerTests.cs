@@ -20,15 +20,15 @@ public sealed class PlainServerTests
     }
 
     [Fact, Against(Attempt.PasswordForSomebodyElse)]
-    public void Nobody_gets_in_as_somebody_else() => Refused("bob.alice.secret", "nobody acts for others");
+    public void Nobody_gets_in_as_somebody_else() => Refused("bob.alice.secret", "impersonation is not supported");
 
     [Theory, Against(Attempt.MisshapenPassword)]
-    [InlineData("alice.secret", "2 were sent")]
-    [InlineData(".alice.secret.", "4 were sent")]
-    [InlineData("..secret", "needs a user")]
-    [InlineData(".alice.", "needs a password")]
-    [InlineData(".nopassword.", "needs a password")]
-    [InlineData("", "1 were sent")]
+    [InlineData("alice.secret", "but has 2")]
+    [InlineData(".alice.secret.", "but has 4")]
+    [InlineData("..secret", "the user in the PLAIN token is empty")]
+    [InlineData(".alice.", "the password in the PLAIN token is empty")]
+    [InlineData(".nopassword.", "the password in the PLAIN token is empty")]
+    [InlineData("", "but has 1")]
     public void A_token_has_three_parts_with_a_user_and_a_password(string token, string reason) => Refused(token, reason);
 
     [Theory]

@@ -43,9 +43,9 @@ public sealed class ScramServerTests
         Login(Server(ScramMechanism.Sha256, "alice", "secret"), ScramMechanism.Sha256, "secret", "n,,n=alice,r=abc", "biws", again: "abc").State);
 
     [Theory, Against(Attempt.ForgedProof)]
-    [InlineData("c=biws,r=abc,p=", "other nonces")]
-    [InlineData("c=biws,r=abcdef,p=", "other nonces")]
-    [InlineData("c=eSws,r=NONCES,p=", "another header")]
+    [InlineData("c=biws,r=abc,p=", "the nonce in the final")]
+    [InlineData("c=biws,r=abcdef,p=", "the nonce in the final")]
+    [InlineData("c=eSws,r=NONCES,p=", "the header in the final")]
     [InlineData("c=?,r=NONCES,p=", "must be Base64")]
     public void The_last_token_repeats_the_header_and_both_nonces(string last, string reason)
     {
@@ -75,8 +75,8 @@ public sealed class ScramServerTests
     [Theory, Against(Attempt.ForgedProof)]
     [InlineData("p=tls-unique,,n=alice,r=abc", "channel binding")]
     [InlineData("y,,n=alice,r=abc", "channel binding")]
-    [InlineData("n,a=bob,n=alice,r=abc", "nobody acts for others")]
-    [InlineData("n,,n=al=ice,r=abc", "written =3D")]
+    [InlineData("n,a=bob,n=alice,r=abc", "impersonation is not supported")]
+    [InlineData("n,,n=al=ice,r=abc", "= as =3D")]
     [InlineData("n,,n=alice", "a nonce")]
     [InlineData("n,,m=must,n=alice,r=abc", "lacks n=")]
     [InlineData("n,,n=,r=abc", "lacks n=")]
