@@ -77,8 +77,8 @@ internal static class ApiDocumentation
         openApi.ShouldInclude = _ => true;
         openApi.AddDocumentTransformer((document, _, _) =>
         {
-            document.Info.Description = "Compatible with Confluent's APIs of the same name, with the same operation ids. "
-                + "Errors are {\"error_code\", \"message\"}.";
+            document.Info.Description =
+                "Compatible with Confluent's APIs of the same name, with the same operation ids. Errors are {\"error_code\", \"message\"}.";
             return Task.CompletedTask;
         });
         openApi.AddOperationTransformer((operation, context, _) =>

@@ -57,7 +57,7 @@ internal static partial class QuorumLog
     [LoggerMessage(LogLevel.Information, "Electing the preferred replicas as leaders of {Elections} partitions")]
     public static partial void LeadersRebalanced(this ILogger logger, int elections);
 
-    [LoggerMessage(LogLevel.Warning, "Unclean leader election for {Elections} offline partitions, as unclean.leader.election.enable allows. "
-        + "The new leaders may lack records")]
+    [LoggerMessage(LogLevel.Warning,
+        "Unclean leader election for {Elections} offline partitions, as unclean.leader.election.enable allows. The new leaders may lack records")]
     public static partial void LeaderlessElected(this ILogger logger, int elections);
 }

@@ -29,19 +29,19 @@ internal sealed class VoterAddition(ControllerLoop controller, string clusterId,
             using var connection =
                 await BrokerConnection.ConnectAsync(new BrokerEndpoint(newcomer.Host, newcomer.Port), options, late.Token);
             return await ReplicaProbe.IsAsync(connection, clusterId, newcomer.Key, late.Token) ? null
-                : Refuse(ErrorCode.InvalidRequest, $"the process at {place} is not node {newcomer.Id} with directory {newcomer.Key.DirectoryId}; "
-                    + "specify that node's controller listener");
+                : Refuse(ErrorCode.InvalidRequest,
+                    $"the process at {place} is not node {newcomer.Id} with directory {newcomer.Key.DirectoryId}; specify that node's controller listener");
         }
         catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
         {
-            return Refuse(ErrorCode.InvalidRequest, $"{place} is not a controller listener. "
-                + "A voter needs controller in its process.roles, and must be added with its controller listener");
+            return Refuse(ErrorCode.InvalidRequest,
+                $"{place} is not a controller listener. A voter needs controller in its process.roles, and must be added with its controller listener");
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
             var cause = error is KafkaException ? error.Message : $"no response within {limit.TotalMilliseconds:0} ms";
-            return Refuse(ErrorCode.RequestTimedOut, $"node {newcomer.Id} is unreachable at {place}, "
-                + $"and an unreachable voter could stall the quorum ({cause})");
+            return Refuse(ErrorCode.RequestTimedOut,
+                $"node {newcomer.Id} is unreachable at {place}, and an unreachable voter could stall the quorum ({cause})");
         }
     }
 

@@ -25,8 +25,8 @@ internal static partial class ReplicationLog
     [LoggerMessage(LogLevel.Error, "{Partition} failed to become leader or follower")]
     public static partial void RoleFailed(this ILogger logger, Exception error, TopicPartition partition);
 
-    [LoggerMessage(LogLevel.Warning, "{Partition} of topic id {TopicId} is no longer assigned to this broker: {Path} was renamed to {Stray}. "
-        + "Delete it if its records are not needed")]
+    [LoggerMessage(LogLevel.Warning,
+        "{Partition} of topic id {TopicId} is no longer assigned to this broker: {Path} was renamed to {Stray}. Delete it if its records are not needed")]
     public static partial void StrayLog(
         this ILogger logger, TopicPartition partition, Uuid topicId, string path, string stray);
 

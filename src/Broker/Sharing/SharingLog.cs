@@ -3,8 +3,8 @@ namespace Platform.Broker.Sharing;
 /// <summary>What share groups have to tell an operator.</summary>
 internal static partial class SharingLog
 {
-    [LoggerMessage(LogLevel.Warning, "Records {First} to {Last} of {Partition} were archived by group {Group} without being written to a dead-letter queue: "
-        + "{Reason}")]
+    [LoggerMessage(LogLevel.Warning,
+        "Records {First} to {Last} of {Partition} were archived by group {Group} without being written to a dead-letter queue: {Reason}")]
     public static partial void NoDeadLetterQueue(this ILogger logger, long first, long last, TopicPartition partition, string group, string reason);
 
     [LoggerMessage(LogLevel.Warning,

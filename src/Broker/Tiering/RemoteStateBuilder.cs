@@ -41,7 +41,7 @@ internal sealed class RemoteStateBuilder(RemoteLogContext context)
             throw new KafkaException(ErrorCode.KafkaStorageError,
                 $"the remote log metadata of {id.TopicPartition} is not loaded yet");
         return cache.Find(leader.EpochBefore, leader.LocalStart - 1)
-            ?? throw new KafkaException(ErrorCode.KafkaStorageError, $"the leader's local log of {id.TopicPartition} starts at offset {leader.LocalStart}, "
-                + "and no known remote segment ends before it");
+            ?? throw new KafkaException(ErrorCode.KafkaStorageError,
+                $"the leader's local log of {id.TopicPartition} starts at offset {leader.LocalStart}, and no known remote segment ends before it");
     }
 }

@@ -14,7 +14,7 @@ internal static partial class RemoteStorageLog
         + "Allow s3:ListBucketMultipartUploads, or add a lifecycle rule that aborts them. This is logged once: {Reason}")]
     public static partial void S3UploadsNotListed(this ILogger logger, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "The remote storage cache cannot use a file, and reads from remote storage instead: {What}. "
-        + "This is logged at most once a minute")]
+    [LoggerMessage(LogLevel.Warning,
+        "The remote storage cache cannot use a file, and reads from remote storage instead: {What}. This is logged at most once a minute")]
     public static partial void CacheFailed(this ILogger logger, Exception? error, string what);
 }

@@ -12,8 +12,8 @@ internal static partial class TieringLog
     public static partial void MetadataMalformed(
         this ILogger logger, TopicPartition metadata, long offset, string problem);
 
-    [LoggerMessage(LogLevel.Information, "{Metadata} at offset {Offset} is not a valid state transition for {Partition} and is ignored: "
-        + "another broker changed the state first")]
+    [LoggerMessage(LogLevel.Information,
+        "{Metadata} at offset {Offset} is not a valid state transition for {Partition} and is ignored: another broker changed the state first")]
     public static partial void MetadataContradicts(
         this ILogger logger, TopicPartition metadata, long offset, TopicPartition partition);
 
@@ -22,16 +22,16 @@ internal static partial class TieringLog
     public static partial void Copied(
         this ILogger logger, TopicPartition partition, long startOffset, long endOffset, int bytes);
 
-    [LoggerMessage(LogLevel.Warning, "{Partition}: {Task} failed {Failures} times in a row, retrying in {DelayMs} ms. "
-        + "Local segments are kept until they are in remote storage: {Reason}")]
+    [LoggerMessage(LogLevel.Warning,
+        "{Partition}: {Task} failed {Failures} times in a row, retrying in {DelayMs} ms. Local segments are kept until they are in remote storage: {Reason}")]
     public static partial void TaskFailed(
         this ILogger logger, TopicPartition partition, string task, int failures, long delayMs, string reason);
 
     [LoggerMessage(LogLevel.Information, "{Partition}: {Task} succeeded after {Failures} failures")]
     public static partial void TaskWorksAgain(this ILogger logger, TopicPartition partition, string task, int failures);
 
-    [LoggerMessage(LogLevel.Warning, "{Partition}: the failed upload of segment {StartOffset} could not be removed from remote storage yet, retrying later: "
-        + "{Reason}")]
+    [LoggerMessage(LogLevel.Warning,
+        "{Partition}: the failed upload of segment {StartOffset} could not be removed from remote storage yet, retrying later: {Reason}")]
     public static partial void LeftoverStays(
         this ILogger logger, TopicPartition partition, long startOffset, string reason);
 
@@ -46,8 +46,8 @@ internal static partial class TieringLog
     [LoggerMessage(LogLevel.Warning, "{Partition}: reading offset {Offset} from remote storage failed: {Reason}")]
     public static partial void ReadFailed(this ILogger logger, TopicPartition partition, long offset, string reason);
 
-    [LoggerMessage(LogLevel.Error, "{Partition}: "
-        + "offset {Offset} is neither on local disk nor in remote storage, although the log start offset is {LogStartOffset}")]
+    [LoggerMessage(LogLevel.Error,
+        "{Partition}: offset {Offset} is neither on local disk nor in remote storage, although the log start offset is {LogStartOffset}")]
     public static partial void NotFound(
         this ILogger logger, TopicPartition partition, long offset, long logStartOffset);
 
@@ -56,8 +56,8 @@ internal static partial class TieringLog
     public static partial void CustomMetadataTooLarge(
         this ILogger logger, TopicPartition partition, int bytes, int limit);
 
-    [LoggerMessage(LogLevel.Warning, "{Partition}: leader-epoch-checkpoint was corrupt; "
-        + "the leader epochs before offset {LocalStart} were restored from remote storage")]
+    [LoggerMessage(LogLevel.Warning,
+        "{Partition}: leader-epoch-checkpoint was corrupt; the leader epochs before offset {LocalStart} were restored from remote storage")]
     public static partial void EpochsRestored(this ILogger logger, TopicPartition partition, long localStart);
 
     [LoggerMessage(LogLevel.Information, "{Partition}: the local log starts at offset {LocalStart}; "

@@ -49,8 +49,8 @@ internal static class SaslSettings
         if (entry is null && keytab is null)
             return KerberosTickets.OfCache(null);
         return keytab is not null && principal is not null ? KerberosTickets.OfKeytab(principal, keytab)
-            : throw new FormatException("keytab authentication needs keyTab=\"...\" and principal=\"...\" in sasl.jaas.config, "
-                + "or sasl.kerberos.keytab and sasl.kerberos.principal");
+            : throw new FormatException(
+                "keytab authentication needs keyTab=\"...\" and principal=\"...\" in sasl.jaas.config, or sasl.kerberos.keytab and sasl.kerberos.principal");
     }
 
     private static bool IsOn(JaasEntry? entry, string option) => string.Equals(entry?[option], "true", StringComparison.OrdinalIgnoreCase);

@@ -84,8 +84,8 @@ public sealed class NodeConfig
         if (_problems.Count > 0)
             return;
         if (Voters.Count == 0 && BootstrapServers.Count == 0)
-            problems.Add(new(key, null, "must list the controllers as id@host:port, "
-                + $"unless {BrokerConfigs.ControllerQuorumBootstrapServers.Name} lists them as host:port"));
+            problems.Add(new(key, null,
+                $"must list the controllers as id@host:port, unless {BrokerConfigs.ControllerQuorumBootstrapServers.Name} lists them as host:port"));
         var isVoter = Voters.Any(voter => voter.NodeId == Id);
         if (Voters.Count > 0 && IsController && !isVoter)
             problems.Add(new(key, text, $"does not list node {Id}, which is a controller; add {Id}@host:port"));

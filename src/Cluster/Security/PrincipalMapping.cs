@@ -29,8 +29,8 @@ public sealed partial class PrincipalMapping
                 rules.Add(Compile(item));
             position += item.Length;
         }
-        return rules.Count > 0 ? new(rules) : throw new FormatException("there is no rule, so every certificate would be rejected; "
-            + "use DEFAULT to keep names unchanged");
+        return rules.Count > 0 ? new(rules) : throw new FormatException(
+            "there is no rule, so every certificate would be rejected; use DEFAULT to keep names unchanged");
     }
 
     /// <summary>The user's name; null when no rule fits, and so nobody of that name gets in.</summary>

@@ -110,8 +110,8 @@ internal static class BrokersCommand
         var id = parsed.GetValue(Id);
         // Kafka's request forgets a live broker, too, which then serves nobody until somebody restarts it.
         if ((await admin.DescribeClusterAsync(cancellation)).Brokers.Any(broker => broker.Id == id))
-            throw new CommandException($"broker {id} is running, and unregistering it would take it out of service until it restarts. "
-                + "Drain it and stop it first");
+            throw new CommandException(
+                $"broker {id} is running, and unregistering it would take it out of service until it restarts. Drain it and stop it first");
         await admin.UnregisterBrokerAsync(id, cancellation);
         output.Done($"broker {id} is unregistered", new { Broker = id });
     }

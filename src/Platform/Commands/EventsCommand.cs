@@ -6,8 +6,11 @@ namespace Platform.Commands;
 internal static class EventsCommand
 {
     private static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(1);
-    private static readonly Option<int> Last = new("--last", "-n") { Description = "Number of events to show. "
-        + "The latest is printed last.", DefaultValueFactory = _ => 50 };
+    private static readonly Option<int> Last = new("--last", "-n")
+    {
+        Description = "Number of events to show. The latest is printed last.",
+        DefaultValueFactory = _ => 50,
+    };
     private static readonly Option<string?> About = new("--about")
     {
         Description = "Only events about this subject, such as orders-3, 'broker 2' or 'quorum'.",

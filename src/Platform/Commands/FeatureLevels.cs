@@ -29,8 +29,8 @@ internal static class FeatureLevels
         if (parsed.GetValue(Release) is not { } release)
             return levels;
         var version = MetadataVersion.LevelOf(release)
-            ?? throw new CommandException($"{release} is not a release between "
-                + $"{MetadataVersion.NameOf(MetadataVersion.Minimum)} and {MetadataVersion.NameOf(MetadataVersion.Latest)}");
+            ?? throw new CommandException(
+                $"{release} is not a release between {MetadataVersion.NameOf(MetadataVersion.Minimum)} and {MetadataVersion.NameOf(MetadataVersion.Latest)}");
         return levels.TryAdd(MetadataVersion.FeatureName, version) ? levels
             : throw new CommandException($"--release-version already sets {MetadataVersion.FeatureName}; specify only one of them");
     }

@@ -13,8 +13,11 @@ namespace Platform.Commands;
 /// <summary>`platform storage`: gives log directories their identity before a node starts on them.</summary>
 internal static class StorageCommand
 {
-    private static readonly Option<string> ClusterId = new("--cluster-id", "-t") { Description = "Cluster id. "
-        + "It must be the same on all nodes.", Required = true };
+    private static readonly Option<string> ClusterId = new("--cluster-id", "-t")
+    {
+        Description = "Cluster id. It must be the same on all nodes.",
+        Required = true,
+    };
     private static readonly Option<string?> Properties = new("--config", "-c") { Description = "The node's server.properties." };
     private static readonly Option<string[]> Override = new("--override") { Description = "Config to set, as key=value; may be repeated." };
 

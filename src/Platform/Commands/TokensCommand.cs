@@ -9,8 +9,10 @@ internal static class TokensCommand
 
     private static readonly Option<string[]> Renewer = new("--renewer") { Description = "User that may renew the token; may be repeated." };
 
-    private static readonly Option<double?> Hours = new("--hours") { Description = "Lifetime of the token in hours. "
-        + "Default: the maximum that the cluster allows." };
+    private static readonly Option<double?> Hours = new("--hours")
+    {
+        Description = "Lifetime of the token in hours. Default: the maximum that the cluster allows.",
+    };
 
     /// <summary>The noun with its verbs.</summary>
     public static Command Create() => new("tokens", "List, create, renew and expire delegation tokens.")

@@ -151,8 +151,8 @@ internal ref struct AvroReader(ReadOnlySpan<byte> data)
 
     private static DataMismatchException Truncated() => new("the data ends too early");
 
-    private static DataMismatchException IndexOutOfRange(long index, int count) => new($"the data refers to branch or symbol {index}, "
-        + $"but there are only {count}");
+    private static DataMismatchException IndexOutOfRange(long index, int count) => new(
+        $"the data refers to branch or symbol {index}, but there are only {count}");
 
     private static DataMismatchException TooManyValues() =>
         new($"the record exceeds the limit of {ValueLimits.BaseValues} values plus {ValueLimits.ValuesPerByte} for each byte");

@@ -32,8 +32,8 @@ internal readonly record struct FollowerRecords
                     $"the batch at offset {header.BaseOffset} does not continue the log, which ends at {last + 1}");
             hasGaps |= first >= 0 && header.BaseOffset > last + 1;
             if (header.PartitionLeaderEpoch > leaderEpoch)
-                return Failed(ErrorCode.UnknownLeaderEpoch, $"the batch at offset {header.BaseOffset} has epoch {header.PartitionLeaderEpoch}, "
-                    + $"which is invalid for a leader of epoch {leaderEpoch}");
+                return Failed(ErrorCode.UnknownLeaderEpoch,
+                    $"the batch at offset {header.BaseOffset} has epoch {header.PartitionLeaderEpoch}, which is invalid for a leader of epoch {leaderEpoch}");
             first = first < 0 ? header.BaseOffset : first;
             last = header.LastOffset;
             maxTimestamp = Math.Max(maxTimestamp, header.MaxTimestamp);

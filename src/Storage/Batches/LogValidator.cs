@@ -154,8 +154,8 @@ internal static class LogValidator
         if (rewritten?.WrittenSpan.Length is { } size && CheckSize(size, size, config, origin) is { } tooLarge)
         {
             rewritten.Dispose();
-            return ValidatedRecords.Failed(tooLarge.Error, $"{tooLarge.Message}. "
-                + $"The broker recompressed it from {batch.Compression} to {codec} (compression.type)");
+            return ValidatedRecords.Failed(tooLarge.Error,
+                $"{tooLarge.Message}. The broker recompressed it from {batch.Compression} to {codec} (compression.type)");
         }
         var target = rewritten is null ? records : rewritten.WrittenSpan;
         var appendTime = config.TimestampType == TimestampType.LogAppendTime;

@@ -199,8 +199,8 @@ internal sealed class LogDirectoryState : IDisposable
     private static LogDirectoryState Open(IFileSystem files, string path, LogManagerOptions options)
     {
         if (!files.DirectoryExists(path) || MetaProperties.Read(files, path) is not { } properties)
-            throw new LogDirectoryException($"{path} is not formatted: it contains no {MetaProperties.FileName}. "
-                + "Format it with 'platform storage format', or correct log.dirs");
+            throw new LogDirectoryException(
+                $"{path} is not formatted: it contains no {MetaProperties.FileName}. Format it with 'platform storage format', or correct log.dirs");
         if (options.ClusterId is { } clusterId && properties.ClusterId != clusterId)
             throw new LogDirectoryException(
                 $"{path} belongs to cluster '{properties.ClusterId}', but this node belongs to cluster '{clusterId}': correct log.dirs or the cluster id");

@@ -326,8 +326,8 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
     private string PathOf(long offset) => LogFileNames.For(_directory, offset, LogFileNames.Snapshot);
 
     private SequenceCheck StaleEpoch(in RecordBatchHeader batch, ProducerStateEntry producer) => new(
-        ErrorCode.InvalidProducerEpoch, $"{partition}: "
-        + $"epoch {batch.ProducerEpoch} of producer {batch.ProducerId} does not follow its latest epoch, {producer.Epoch}");
+        ErrorCode.InvalidProducerEpoch,
+            $"{partition}: epoch {batch.ProducerEpoch} of producer {batch.ProducerId} does not follow its latest epoch, {producer.Epoch}");
 
     private SequenceCheck OutOfOrder(in RecordBatchHeader batch, string why) => new(ErrorCode.OutOfOrderSequenceNumber,
         $"{partition}: sequence {batch.BaseSequence} of producer {batch.ProducerId}: {why}");

@@ -143,8 +143,8 @@ public sealed class AlterReplicaLogDirsTests
         await topic.SendAsync(producer, 500, 500, moved.Partition);
 
         Assert.Equal(Enumerable.Range(0, 1000), (await topic.ReadAsync(1000, moved.Partition)).Select(record => record.Value));
-        await WhenToldAsync(cluster, $"{moved} is offline on this broker: {from} failed during the move to {to}. "
-            + $"Repair {from} and restart the broker to resume the move");
+        await WhenToldAsync(cluster,
+            $"{moved} is offline on this broker: {from} failed during the move to {to}. Repair {from} and restart the broker to resume the move");
 
         await cluster.KillAsync(Mover);
         _disks[Mover].Fault = null;

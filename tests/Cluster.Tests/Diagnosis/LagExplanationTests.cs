@@ -88,8 +88,8 @@ public sealed class LagExplanationTests
         var cause = LagExplanation.Of(facts).Causes[0];
 
         Assert.Equal("stuck-partition", cause.RuleId);
-        Assert.Contains("orders-0 has been stalled at offset 1000 for 4 min while other partitions advance: "
-            + "billing on 10.0.0.7", cause.Answer, StringComparison.Ordinal);
+        Assert.Contains(
+            "orders-0 has been stalled at offset 1000 for 4 min while other partitions advance: billing on 10.0.0.7", cause.Answer, StringComparison.Ordinal);
     }
 
     [Fact]

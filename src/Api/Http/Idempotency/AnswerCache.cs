@@ -55,8 +55,8 @@ internal sealed class AnswerCache(TimeProvider time, long maxBytes)
             if (_answers.TryGetValue(own.Id, out var known))
                 return known;
             if (_bytes >= maxBytes)
-                throw new ProblemException(StatusCodes.Status429TooManyRequests, $"The response cache for {IdempotencyMiddleware.Header} is full. "
-                    + "Retry in a minute, or omit the header.");
+                throw new ProblemException(StatusCodes.Status429TooManyRequests,
+                    $"The response cache for {IdempotencyMiddleware.Header} is full. Retry in a minute, or omit the header.");
             _answers.Add(own.Id, own);
             return own;
         }

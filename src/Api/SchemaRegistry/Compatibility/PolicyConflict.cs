@@ -18,8 +18,8 @@ internal sealed record PolicyConflict(CompatibilityLevel Level, CompatibilityPol
     public static PolicyConflict? In(CompatibilityRules rules) =>
         rules.Level.Allows(rules.Policy) ? null : new PolicyConflict(rules.Level, rules.Policy);
 
-    public string Explain(string reader, string writer) => $"The compatibilityPolicy {Policy} cannot be combined with the compatibilityLevel {Level}, "
-        + "because tables require backward compatibility";
+    public string Explain(string reader, string writer) =>
+        $"The compatibilityPolicy {Policy} cannot be combined with the compatibilityLevel {Level}, because tables require backward compatibility";
 
     public string Describe(string reader, string writer) =>
         $"{{errorType:\"{ErrorType}\", description:\"{Explain(reader, writer)}\"}}";

@@ -7,8 +7,8 @@ internal static class ExporterProblems
 {
     public static ProblemException NotFound(string name) => new(40450, $"Exporter '{name}' not found");
 
-    public static ProblemException InvalidName() => new(40950, "Missing or invalid exporter name: "
-        + $"it must have 1 to {ExporterChecks.MaxNameChars} letters, digits, dots, underscores and hyphens");
+    public static ProblemException InvalidName() => new(40950,
+        $"Missing or invalid exporter name: it must have 1 to {ExporterChecks.MaxNameChars} letters, digits, dots, underscores and hyphens");
 
     public static ProblemException InvalidConfig(string reason) => new(40951, $"Missing or invalid exporter config: {reason}");
 

@@ -110,8 +110,8 @@ internal abstract class TopicLog(
         catch (UncertainWriteException error)
         {
             _fencedAt = DateTimeOffset.MinValue;
-            throw new ProblemException(50002, $"The write to the topic {Partition.Topic} was not acknowledged within "
-                + $"{FencedLogWriter.DeliveryTimeout.TotalSeconds} s: {error.Message}");
+            throw new ProblemException(50002,
+                $"The write to the topic {Partition.Topic} was not acknowledged within {FencedLogWriter.DeliveryTimeout.TotalSeconds} s: {error.Message}");
         }
         catch (TimeoutException)
         {

@@ -51,8 +51,8 @@ internal sealed class PolledSocket : ClientSocket
         {
             var sent = SendFile(slice, ref position, end);
             if (sent == 0)
-                throw new EndOfStreamException("the log was truncated while its records were being sent: "
-                    + $"{position - slice.Position} of {slice.SizeInBytes} bytes");
+                throw new EndOfStreamException(
+                    $"the log was truncated while its records were being sent: {position - slice.Position} of {slice.SizeInBytes} bytes");
             if (position < end)
                 await _watch.WaitAsync(Readiness.Writable);
         }

@@ -63,8 +63,8 @@ internal static class SnapshotFormat
         foreach (var batch in RecordBatches.In(snapshot))
         {
             if (!batch.IsCrcValid)
-                throw new CorruptRecordException($"snapshot {name}: batch {batch.Header.BaseOffset} does not match its checksum; "
-                    + "delete the snapshot so that this node fetches another one");
+                throw new CorruptRecordException(
+                    $"snapshot {name}: batch {batch.Header.BaseOffset} does not match its checksum; delete the snapshot so that this node fetches another one");
             using var records = batch.Records(MaxDecompressedBytes);
             foreach (var record in records)
                 if (batch.Header.IsControl)

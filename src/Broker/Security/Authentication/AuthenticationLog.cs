@@ -29,8 +29,8 @@ internal static partial class AuthenticationLog
     [LoggerMessage(LogLevel.Error, "The certificate for {Listener} expired at {Expiry}, so clients will reject it. Replace it in the keystore")]
     public static partial void CertificateExpired(this ILogger logger, string listener, DateTimeOffset? expiry);
 
-    [LoggerMessage(LogLevel.Information, "{Listener} has new certificates: "
-        + "the old one was valid until {OldExpiry}, and the new one is valid until {NewExpiry}")]
+    [LoggerMessage(LogLevel.Information,
+        "{Listener} has new certificates: the old one was valid until {OldExpiry}, and the new one is valid until {NewExpiry}")]
     private static partial void CertificateReplaced(this ILogger logger, string listener, DateTimeOffset? oldExpiry, DateTimeOffset? newExpiry);
 
     [LoggerMessage(LogLevel.Error, "{Listener} keeps its old certificate, valid until {OldExpiry}, because the new one cannot be used: {Reason}")]

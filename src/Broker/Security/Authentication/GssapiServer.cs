@@ -97,8 +97,8 @@ internal sealed class GssapiServer(KerberosNames names, Action<string> onRefused
             return SaslStep.Failed(problem);
         var principal = _context.RemoteIdentity.Name!;
         return names.Map(principal) is { } user ? SaslStep.Done(user, []) with { EndsInSilence = true }
-            : Refused($"no rule of {BrokerConfigs.SaslKerberosPrincipalToLocalRules.Name} maps {principal} to a user; "
-                + "DEFAULT applies only to the default realm");
+            : Refused(
+                $"no rule of {BrokerConfigs.SaslKerberosPrincipalToLocalRules.Name} maps {principal} to a user; DEFAULT applies only to the default realm");
     }
 
     private static string WithHint(string reason) =>

@@ -23,8 +23,8 @@ internal sealed class ReplicaCountGoal : IBalanceGoal
                     continue;
                 if (!draft.HasRoom(partition))
                     return false;
-                draft.Replace(partition, from.Id, to.Id, $"broker {from.Id} hosts {draft.HeldBy(from.Id).Count} replicas, "
-                    + $"broker {to.Id} only {draft.HeldBy(to.Id).Count}");
+                draft.Replace(partition, from.Id, to.Id,
+                    $"broker {from.Id} hosts {draft.HeldBy(from.Id).Count} replicas, broker {to.Id} only {draft.HeldBy(to.Id).Count}");
                 return true;
             }
         }

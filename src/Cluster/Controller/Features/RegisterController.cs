@@ -27,8 +27,8 @@ public static class RegisterController
         {
             var feature = request.Features.Find(feature => feature.Name == name);
             if (feature is null || level < feature.MinSupportedVersion || level > feature.MaxSupportedVersion)
-                return new ApiError(ErrorCode.UnsupportedVersion, $"the cluster uses version {level} of {name}, "
-                    + $"which controller {request.ControllerId} does not support; upgrade that node");
+                return new ApiError(ErrorCode.UnsupportedVersion,
+                    $"the cluster uses version {level} of {name}, which controller {request.ControllerId} does not support; upgrade that node");
         }
         return null;
     }

@@ -36,8 +36,8 @@ internal static class AddRaftVoterHandler
         if (request.VoterId < 0 || request.VoterDirectoryId == Uuid.Zero || request.Listeners.Count == 0)
             return (ErrorCode.InvalidRequest, "a voter needs a node id, a directory id and a listener");
         if (raft.Voters.Find(request.VoterId) is { } known)
-            return (ErrorCode.DuplicateVoter, $"node {request.VoterId} is already a voter, with directory {known.Key.DirectoryId}. "
-                + "If its disk was replaced, remove that voter first");
+            return (ErrorCode.DuplicateVoter,
+                $"node {request.VoterId} is already a voter, with directory {known.Key.DirectoryId}. If its disk was replaced, remove that voter first");
         if (raft.Voters.Voters.Count == VoterSet.MaxVoters)
             return (ErrorCode.InvalidRequest, $"a quorum can have at most {VoterSet.MaxVoters} voters");
         var key = new ReplicaKey(request.VoterId, request.VoterDirectoryId);

@@ -29,8 +29,8 @@ internal static class RemoveRaftVoterHandler
         if (!raft.IsReconfigurable)
             return leader.Changes.WhyNotNow();
         if (raft.Voters.Find(request.VoterId)?.Key != new ReplicaKey(request.VoterId, request.VoterDirectoryId))
-            return (ErrorCode.VoterNotFound, $"node {request.VoterId} with directory {request.VoterDirectoryId} is not a voter; "
-                + "`platform quorum describe` lists the voters");
+            return (ErrorCode.VoterNotFound,
+                $"node {request.VoterId} with directory {request.VoterDirectoryId} is not a voter; `platform quorum describe` lists the voters");
         if (raft.Voters.Voters.Count == 1)
             return (ErrorCode.InvalidRequest,
                 $"node {request.VoterId} is the last voter and cannot be removed. Add another controller first with `platform quorum add-voter`");

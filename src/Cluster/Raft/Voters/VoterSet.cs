@@ -89,8 +89,8 @@ public sealed class VoterSet
             var voter = ParseVoter(entry[..colon]);
             return voter with { Key = voter.Key with { DirectoryId = directory } };
         }
-        throw new FormatException($"initial controllers: '{entry}' has no directory id. "
-            + "Use id@host:port:directoryId, with an id from platform storage random-uuid");
+        throw new FormatException(
+            $"initial controllers: '{entry}' has no directory id. Use id@host:port:directoryId, with an id from platform storage random-uuid");
     }
 
     private static Voter ParseVoter(string entry)

@@ -39,8 +39,10 @@ internal static class ConsumeCommand
 
     private static readonly Option<int?> Partition = new("--partition", "-p") { Description = "Consume only this partition." };
     private static readonly Option<string?> Format = new("--format", "-f") { Description = $"Template for each record: {RecordTemplate.Placeholders}." };
-    private static readonly Option<string?> KeySeparator = new("--key-separator", "-K") { Description = "Print the key before the value, "
-        + "with this separator." };
+    private static readonly Option<string?> KeySeparator = new("--key-separator", "-K")
+    {
+        Description = "Print the key before the value, with this separator.",
+    };
     private static readonly Option<bool> Decode = new("--decode") { Description = "Print Avro, Protobuf and JSON Schema keys and values as JSON." };
     private static readonly Option<FileInfo?> OutputFile = new("--output") { Description = "File to create or overwrite, instead of standard output." };
 

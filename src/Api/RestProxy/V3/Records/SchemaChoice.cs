@@ -55,8 +55,8 @@ internal sealed class SchemaChoice(string field)
         if (_subject is not null && _strategy is not null)
             throw ProblemException.Invalid($"{field}: subject and subject_name_strategy are mutually exclusive.");
         if (schemaType is not null && _text is null && _id is null && _version is null)
-            throw ProblemException.Invalid($"{field}: the type {type} needs schema, schema_id or schema_version; "
-                + "omit the type to use the latest schema of the subject.");
+            throw ProblemException.Invalid(
+                $"{field}: the type {type} needs schema, schema_id or schema_version; omit the type to use the latest schema of the subject.");
         if (_text is not null && schemaType is null)
             throw ProblemException.Invalid($"{field}: the schema's type is missing.");
         var isNull = data.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null;
