@@ -44,8 +44,8 @@ public sealed class ClientSecurityTests
     [InlineData("security.protocol=\"SSL\"", "SASL_PLAINTEXT or SASL_SSL, not \"SSL\"")]
     [InlineData("security.protocol=SASL_SSL", "defaults to GSSAPI")]
     [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Jaas}", "defaults to GSSAPI")]
-    [InlineData($"security.protocol=SASL_SSL\nsasl.mechanism=GSSAPI\nsasl.kerberos.service.name=kafka\nsasl.jaas.config={Jaas}", "does "
-        + "not match sasl.mechanism")]
+    [InlineData($"security.protocol=SASL_SSL\nsasl.mechanism=GSSAPI\nsasl.kerberos.service.name=kafka\nsasl.jaas.config={Jaas}",
+        "does not match sasl.mechanism")]
     [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} useTicketCache=true;", "GSSAPI needs sasl.kerberos.service.name")]
     [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} serviceName=kafka useKeyTab=true principal=alice;", "keyTab=")]
     [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} serviceName=kafka keyTab=alices;", "requires useKeyTab=true")]

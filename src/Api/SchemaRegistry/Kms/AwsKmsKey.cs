@@ -73,8 +73,8 @@ internal sealed class AwsKmsKey : IKmsKey
     private static KmsException Failed(Exception error)
     {
         if (error is not AmazonServiceException { ErrorCode: { Length: > 0 } code })
-            return new KmsException("the service cannot be reached", "Check the registry's AWS credentials and its "
-                + "connection to the service", quote: error.Message);
+            return new KmsException("the service cannot be reached",
+                "Check the registry's AWS credentials and its connection to the service", quote: error.Message);
         var isDenied = code == "AccessDeniedException";
         return new KmsException(code, isDenied
             ? "Grant kms:Encrypt and kms:Decrypt to the registry's identity" : "Check the key and the credentials", isDenied, error.Message);
