@@ -169,7 +169,7 @@ public sealed class HttpSettingsTests
         Assert.Contains("prod.rest.port=1: cannot be set per cluster; these configs can: bootstrap.servers, command.config, cluster.color",
             wrong.Message, StringComparison.Ordinal);
         Assert.Equal("prod.bootstrap.servers: is missing. Set it to the cluster's brokers, as host:port", missing.Message);
-        Assert.StartsWith("clusters=prod,Prod: must be names", twice.Message, StringComparison.Ordinal);
+        Assert.StartsWith("clusters=prod,Prod: must be a comma-separated list of unique names", twice.Message, StringComparison.Ordinal);
     }
 
     private static ProcessConfig OfClusters(string text) => ProcessConfig.Parse(HttpConfigs.Group, text, parts: HttpConfigs.OfCluster);

@@ -51,7 +51,7 @@ public sealed class TokenTests
         var refusal = await Assert.ThrowsAsync<KafkaException>(() =>
             ConnectAsync(cluster, Security("sasl.jaas.config", Jaas, "sasl.oauthbearer.token.endpoint.url", provider.Address)));
 
-        Assert.Equal($"no token from {provider.Address}: it answers 401 (invalid_client)", refusal.Message);
+        Assert.Equal($"no token from {provider.Address}: it returned 401 (invalid_client)", refusal.Message);
         Assert.False(refusal.IsRetriable);
     }
 

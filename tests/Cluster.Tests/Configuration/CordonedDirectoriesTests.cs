@@ -31,6 +31,6 @@ public sealed class CordonedDirectoriesTests
             cordoned.log.dirs=/disk3
             """;
 
-        Assert.Contains("cordoned.log.dirs=/disk3: names /disk3", Assert.Throws<ConfigException>(() => BrokerConfig.Parse(properties)).Message);
+        Assert.Contains("cordoned.log.dirs=/disk3: lists /disk3", Assert.Throws<ConfigException>(() => BrokerConfig.Parse(properties)).Message);
     }
 }

@@ -24,7 +24,7 @@ public sealed class MetadataRecordSerdeTests
     [Theory]
     [InlineData(new byte[] { 2, 12, 0 }, "frame version 2")]
     [InlineData(new byte[] { 1, 99, 0 }, "unknown type 99. A newer release wrote it; upgrade this node")]
-    [InlineData(new byte[] { 1, 12, 9 }, "FeatureLevelRecord of version 9")]
+    [InlineData(new byte[] { 1, 12, 9 }, "FeatureLevelRecord has version 9")]
     [InlineData(new byte[] { 1, 20, 0, 0, 5 }, "NoOpRecord is followed by 1 unexpected bytes")]
     [InlineData(new byte[] { 1, 12, 0, 2 }, "bytes expected")]
     [InlineData(new byte[] { }, "bytes expected")]

@@ -39,7 +39,7 @@ public sealed class PrincipalMappingTests
     [InlineData("rubbish", "'rubbish' must be DEFAULT or")]
     [InlineData("default", "'default' must be DEFAULT or")]
     [InlineData("DEFAULT RULE:a/b/", "'DEFAULT RULE:a/b/' must be DEFAULT or")]
-    [InlineData("DEFAULT,RULE:^CN=(.*?),.*$/$1", "'RULE:^CN=(.*?),.*$/$1' is neither")]
+    [InlineData("DEFAULT,RULE:^CN=(.*?),.*$/$1", "'RULE:^CN=(.*?),.*$/$1' must be DEFAULT or")]
     [InlineData("RULE:a/b/LU", "must be DEFAULT or")]
     [InlineData("RULE:(/b/", "is invalid")]
     [InlineData("", "there is no rule")]

@@ -36,7 +36,7 @@ public sealed class ProfileTests(CliCluster cluster)
             await SucceedAsync($"topics list -b {cluster.Servers}");
             await SucceedAsync($"schemas list --schema-registry {cluster.Registry}");
             await SucceedAsync("topics list --profile test");
-            Assert.Contains("Give --schema-registry", (await RunAsync($"consume any --decode -b {cluster.Servers}")).Errors);
+            Assert.Contains("Specify --schema-registry", (await RunAsync($"consume any --decode -b {cluster.Servers}")).Errors);
 
             await SucceedAsync("profiles delete broken");
             Assert.DoesNotContain("\"isCurrent\":true", await SucceedAsync("profiles list --json"));

@@ -53,7 +53,7 @@ public sealed class SchemaTests(CliCluster cluster)
     }
 
     [Theory]
-    [InlineData("""{"type": "string"}""", 1, "Give --type")]
+    [InlineData("""{"type": "string"}""", 1, "Specify --type")]
     [InlineData(" ", 1, "is empty")]
     [InlineData(" ", SchemaFile.MaxBytes + 1, "limit of 4 MiB")]
     public async Task An_unusable_schema_file_is_rejected(string text, int repeats, string expected) =>
