@@ -30,7 +30,7 @@ public sealed class RemoteStorageFactoryTests
     [InlineData("rsm.config.s3.endpoint.url", "localhost:9000", "rsm.config.s3.endpoint.url=localhost:9000: must be http")]
     [InlineData("rsm.config.s3.access.key.id", "me", "rsm.config.s3.secret.access.key: is missing")]
     [InlineData("rsm.config.s3.secret.access.key", "hush", "rsm.config.s3.access.key.id: is missing")]
-    [InlineData("rsm.config.s3.session.token", "hush", "rsm.config.s3.session.token: needs the access key")]
+    [InlineData("rsm.config.s3.session.token", "hush", "rsm.config.s3.session.token: requires an access key")]
     [InlineData("rsm.config.s3.multipart.part.size.bytes", "1000", "must be a number from 5242880")]
     [InlineData("rsm.config.s3.secret.acess.key", "hush", "did you mean rsm.config.s3.secret.access.key?")]
     public void Settings_of_object_storage_that_cannot_work_are_named_without_secrets(string key, string value, string problem)
@@ -43,8 +43,8 @@ public sealed class RemoteStorageFactoryTests
 
     [Theory]
     [InlineData(null, "remote.log.storage.manager.class.name: must be one of directory, s3")]
-    [InlineData("directory", "rsm.config.directory.path: must name the directory")]
-    [InlineData("s3", "rsm.config.s3.bucket.name: must name the bucket")]
+    [InlineData("directory", "rsm.config.directory.path: must be set to the directory")]
+    [InlineData("s3", "rsm.config.s3.bucket.name: must be set to the bucket")]
     public void What_is_missing_is_named(string? className, string problem)
     {
         var error = Assert.Throws<ConfigException>(() => Create(className));
