@@ -2,7 +2,7 @@ using Platform.Api.Kafka;
 
 namespace Platform.Api.RestProxy.V3.Clusters;
 
-/// <summary>The cluster and where its parts are.</summary>
+/// <summary>The cluster, with links to its resources.</summary>
 internal sealed record KafkaClusterResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, Relationship? Controller, Relationship Acls,
     Relationship Brokers, Relationship BrokerConfigs, Relationship ConsumerGroups, Relationship Topics,
@@ -15,9 +15,9 @@ internal static class ClusterEndpoints
     {
         var clusters = v3.MapGroup("").WithTags("Cluster (v3)");
         clusters.MapGet("", ListAsync).WithName("listKafkaClusters")
-            .WithSummary("The cluster behind this proxy, as a list");
+            .WithSummary("List clusters (always the one cluster of this proxy)");
         clusters.MapGet("/{clusterId}", GetAsync).WithName("getKafkaCluster")
-            .WithSummary("The cluster behind this proxy");
+            .WithSummary("Get the cluster");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaClusterResource>>> ListAsync(

@@ -9,7 +9,7 @@ using Platform.Client.Producing;
 
 namespace Platform.Api.RestProxy.V3.Records;
 
-/// <summary>Records to produce, each under an id of the client's.</summary>
+/// <summary>Records to produce, each with an id that the client chooses.</summary>
 internal sealed record ProduceBatchRequest(IReadOnlyList<ProduceBatchEntry> Entries);
 
 /// <summary>A record of a batch; its id has 1 to 80 characters and is unique in the batch.</summary>
@@ -17,11 +17,11 @@ internal sealed record ProduceBatchEntry(
     string Id, int? PartitionId = null, IReadOnlyList<ProduceHeader>? Headers = null, ProduceData? Key = null,
     ProduceData? Value = null, DateTimeOffset? Timestamp = null);
 
-/// <summary>What became of the records of a batch.</summary>
+/// <summary>The result for each record of a batch.</summary>
 internal sealed record ProduceBatchResponse(
     IReadOnlyList<ProduceResponse> Successes, IReadOnlyList<ProduceBatchFailure> Failures);
 
-/// <summary>A record that was refused.</summary>
+/// <summary>A record that was rejected.</summary>
 internal sealed record ProduceBatchFailure(string Id, int ErrorCode, string Message);
 
 /// <summary>Producing a batch: always 207, each record with its own outcome.</summary>
@@ -34,7 +34,7 @@ internal static class BatchEndpoints
         v3.MapPost("/{clusterId}/topics/{topicName}/records:batch", ProduceAsync).WithName("produceRecordsBatch")
             .WithTags("Records (v3)").Takes<ProduceBatchRequest>()
             .Produces<ProduceBatchResponse>(StatusCodes.Status207MultiStatus, MediaTypes.Json)
-            .WithSummary("Produce several records at once, each with an id and an outcome");
+            .WithSummary("Produce a batch of records, with a result for each record id");
 
     private static async Task ProduceAsync(HttpContext context, ClusterGateway gateway, RecordProducer producer,
         SchemaSerializer serializer, ApiOptions options, string clusterId, string topicName)
@@ -63,7 +63,7 @@ internal static class BatchEndpoints
     {
         if (body.ValueKind != JsonValueKind.Object || !body.TryGetProperty("entries", out var entries)
             || entries.ValueKind != JsonValueKind.Array || entries.GetArrayLength() < 1 || entries.GetArrayLength() > most)
-            throw new ProblemException(BatchError, $"\"entries\" must hold 1 to {most} records.");
+            throw new ProblemException(BatchError, $"\"entries\" must contain 1 to {most} records.");
         JsonBody.RequireDistinctFields(body);
         var found = new List<(string, JsonElement)>();
         var ids = new HashSet<string>(StringComparer.Ordinal);
@@ -71,7 +71,7 @@ internal static class BatchEndpoints
         {
             if (entry.ValueKind != JsonValueKind.Object || !entry.TryGetProperty("id", out var id)
                 || id.ValueKind != JsonValueKind.String || id.GetString() is not { Length: > 0 and <= MaxIdChars } text)
-                throw new ProblemException(BatchError, $"Each entry has an \"id\" of 1 to {MaxIdChars} characters.");
+                throw new ProblemException(BatchError, $"Each entry needs an \"id\" of 1 to {MaxIdChars} characters.");
             if (!ids.Add(text))
                 throw new ProblemException(BatchError, $"The id '{text}' is given twice.");
             found.Add((text, entry));
