@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
 using MudBlazor;
@@ -17,6 +18,7 @@ public partial class LiveGrid<TItem>
     private readonly Echoes _numberEchoes = new();
     private LiveRows<TItem> _rows = default!;
     private List<LiveRow<TItem>> _page = [];
+    private ImmutableHashSet<string>? _renderedSelection;
     private ListOrder _order;
     private string? _askedOrder;
     private int _askedNumber = 1;
@@ -53,6 +55,17 @@ public partial class LiveGrid<TItem>
     [Parameter]
     public Func<TItem, bool>? IsFirst { get; set; }
 
+    /// <summary>Adds a column of checkboxes. Returns the name under which a row is selected, or null if the row cannot be selected.</summary>
+    [Parameter]
+    public Func<TItem, string?>? SelectAs { get; set; }
+
+    /// <summary>The names of the selected rows, including those that the current page or filter does not show.</summary>
+    [Parameter]
+    public ImmutableHashSet<string> Selection { get; set; } = [];
+
+    [Parameter]
+    public EventCallback<ImmutableHashSet<string>> SelectionChanged { get; set; }
+
     [SupplyParameterFromQuery(Name = "sort")]
     private string? OrderText { get; set; }
 
@@ -65,6 +78,19 @@ public partial class LiveGrid<TItem>
         : $"{(_number - 1) * PageSize + 1} to {(_number - 1) * PageSize + _page.Count} of {Fmt.Count(_rows.All.Count)}";
 
     private Dictionary<string, object?> TableAttributes => new() { ["aria-label"] = Title };
+
+    private IEnumerable<string> NamesOnPage => _page.Select(row => SelectAs?.Invoke(row.Item)).OfType<string>();
+
+    /// <summary>Null if only some rows of the page are selected.</summary>
+    private bool? IsPageSelected
+    {
+        get
+        {
+            if (!NamesOnPage.Any(Selection.Contains))
+                return false;
+            return NamesOnPage.All(Selection.Contains) ? true : null;
+        }
+    }
 
     internal void Add(LiveColumn<TItem> column)
     {
@@ -85,6 +111,8 @@ public partial class LiveGrid<TItem>
             _askedOrder = OrderText;
         if (_numberEchoes.IsChange($"{Number}"))
             _askedNumber = Number ?? 1;
+        _isDue |= Selection != _renderedSelection;
+        _renderedSelection = Selection;
         Follow(isOther: _rows.Update(Rows));
     }
 
@@ -144,6 +172,9 @@ public partial class LiveGrid<TItem>
         Address.Set(name, value);
         Follow(isOther: false);
     }
+
+    private Task SelectAsync(IEnumerable<string> names, bool isSelected) =>
+        SelectionChanged.InvokeAsync(isSelected ? Selection.Union(names) : Selection.Except(names));
 
     private async Task SaveAsync()
     {

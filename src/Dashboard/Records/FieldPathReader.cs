@@ -18,9 +18,9 @@ internal ref struct FieldPathReader(string text, int position)
         while (Next is '.' or '[')
         {
             if (header is not null)
-                throw new InputException("a header is text and has no fields; expected a comparison or the end", Position);
+                throw new InputException("a header value is a string and has no fields", Position);
             if (steps.Count == FieldPath.MaxSteps)
-                throw new InputException($"a path has at most {FieldPath.MaxSteps} steps", Position);
+                throw new InputException($"the path exceeds the limit of {FieldPath.MaxSteps} segments", Position);
             steps.Add(Next == '.' ? ReadField() : ReadBracket());
         }
         return FieldPath.Create(part, header, steps, text[_start..Position]);
@@ -64,7 +64,7 @@ internal ref struct FieldPathReader(string text, int position)
         if (Next == '.')
             return ReadField().Name!;
         return Next == '[' && ReadBracket().Name is { } name ? name
-            : throw new InputException("expected the name of a header, as in headers[\"source\"]", Position);
+            : throw new InputException("expected a header name, as in headers[\"source\"]", Position);
     }
 
     private PathStep ReadField()
@@ -72,7 +72,7 @@ internal ref struct FieldPathReader(string text, int position)
         Position++;
         var name = Name();
         return name.Length > 0 ? new PathStep(name)
-            : throw new InputException("expected the name of a field; write [\"…\"] around a name with other signs", Position);
+            : throw new InputException("expected a field name; use [\"…\"] for a name with special characters", Position);
     }
 
     private PathStep ReadBracket()
@@ -104,6 +104,6 @@ internal ref struct FieldPathReader(string text, int position)
         while (char.IsAsciiDigit(Next))
             Position++;
         return int.TryParse(text.AsSpan(start, Position - start), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-            ? new PathStep(null, index) : throw new InputException("expected an index, * or a name in quotes", start);
+            ? new PathStep(null, index) : throw new InputException("expected an index, * or a quoted name", start);
     }
 }

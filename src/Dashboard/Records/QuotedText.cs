@@ -16,7 +16,7 @@ internal static class QuotedText
         while (position < text.Length && text[position] != quote)
             read.Append(text[position] == '\\' ? ReadEscape(text, ref position) : text[position++]);
         if (position == text.Length)
-            throw new InputException($"the text that begins here has no closing {quote}", start);
+            throw new InputException($"this string has no closing {quote}", start);
         position++;
         return read.ToString();
     }
@@ -42,7 +42,7 @@ internal static class QuotedText
     {
         if (position + HexDigits > text.Length || !ushort.TryParse(
             text.AsSpan(position, HexDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var unit))
-            throw new InputException(@"expected four hexadecimal digits behind \u", position);
+            throw new InputException(@"expected four hexadecimal digits after \u", position);
         position += HexDigits;
         return (char)unit;
     }

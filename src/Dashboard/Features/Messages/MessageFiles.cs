@@ -46,7 +46,7 @@ internal static class MessageFiles
             foreach (var (partition, range) in await source.RangesAsync(topic, wanted.Partitions, request.HttpContext.RequestAborted))
             {
                 if (range is null)
-                    throw RecordExport.Incomplete(topic, partition, "it is offline");
+                    throw RecordExport.Incomplete(topic, partition, "the partition is offline");
             }
             return Results.Stream(to => WriteAsync(new RecordExport(scanner), wanted, kind, to, request.HttpContext),
                 kind.ContentType, $"{topic}.{kind.Extension}");

@@ -4,32 +4,32 @@ using Platform.Dashboard.Records.Views;
 
 namespace Platform.Dashboard.Features.Messages;
 
-/// <summary>Finds one message, or a sentence that says why not.</summary>
+/// <summary>Fetches one message, or returns an error for the page.</summary>
 internal static class MessageLookup
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>Finds the message at a place such as 3-42: partition and offset.</summary>
-    public static async Task<(RecordDetail? Detail, string? Error)> FindAsync(
-        RecordScanner scanner, string topic, string place, ContentFormats formats)
+    /// <summary>Fetches the message at a position such as 3-42 (partition and offset) and converts it with <paramref name="shape"/>.</summary>
+    public static async Task<(T? Message, string? Error)> FindAsync<T>(
+        RecordScanner scanner, string topic, string place, ContentFormats formats, Func<RecordView, T> shape)
     {
         var dash = place.IndexOf('-', StringComparison.Ordinal);
         if (dash < 0 || !int.TryParse(place.AsSpan(0, dash), NumberStyles.None, CultureInfo.InvariantCulture, out var partition)
             || !long.TryParse(place.AsSpan(dash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
-            return (null, "This is no place of a message.");
-        using var patience = new CancellationTokenSource(Patience);
+            return (default, "The URL does not contain a valid partition and offset.");
+        using var timeout = new CancellationTokenSource(Timeout);
         try
         {
-            return await scanner.FindAsync(topic, partition, offset, formats, patience.Token) is { } found ? (found, null)
-                : (null, "There is no message at this place: it has expired, was compacted away, or is still to come.");
+            return await scanner.FindAsync(topic, partition, offset, formats, shape, timeout.Token) is [var found] ? (found, null)
+                : (default, "No message has this offset. Retention or compaction may have deleted it, or it has not been produced yet.");
         }
         catch (KafkaException error)
         {
-            return (null, error.Message);
+            return (default, error.Message);
         }
         catch (OperationCanceledException)
         {
-            return (null, $"No answer within {Patience.TotalSeconds:0} seconds.");
+            return (default, $"The broker did not respond within {Timeout.TotalSeconds:0} seconds.");
         }
     }
 }

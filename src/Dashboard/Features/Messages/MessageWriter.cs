@@ -28,7 +28,7 @@ internal sealed class MessageWriter(ClusterCommands commands, RecordWriter write
         }
         catch (DraftException error)
         {
-            return ([], $"Nothing was written. {error.Message}");
+            return ([], $"Nothing was produced. {error.Message}");
         }
     }
 
@@ -41,7 +41,7 @@ internal sealed class MessageWriter(ClusterCommands commands, RecordWriter write
         }
         catch (KafkaException error) when (error.IsOutcomeUnknown)
         {
-            throw new KafkaException(error.Code, $"{error.Message} It may have been written all the same.", error);
+            throw new KafkaException(error.Code, $"{error.Message} The broker may still have written the message.", error);
         }
     }
 }

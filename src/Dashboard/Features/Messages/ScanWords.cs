@@ -9,20 +9,20 @@ internal static class ScanWords
 {
     /// <summary>While it goes on.</summary>
     public static string Progress(ScanReport report) =>
-        $"{Words.Count(report.Found, "message")} so far, {Words.Count(report.Records, "message")} read ({Fmt.Bytes(report.Bytes)})";
+        $"Found {Fmt.Count(report.Found)} of {Words.Count(report.Records, "message")} scanned so far ({Fmt.Bytes(report.Bytes)})";
 
     /// <summary>When it has ended.</summary>
     public static string Summary(ScanReport report, bool isSearch)
     {
         var seconds = report.Elapsed.TotalSeconds < 1 ? "in less than a second" : $"in {Fmt.Duration((long)report.Elapsed.TotalMilliseconds)}";
-        return isSearch ? $"found in {Words.Count(report.Records, "message")} ({Fmt.Bytes(report.Bytes)}) {seconds}; {End(report.End)}" : End(report.End);
+        return isSearch ? $"· scanned {Words.Count(report.Records, "message")} ({Fmt.Bytes(report.Bytes)}) {seconds} · {End(report.End)}" : $"· {End(report.End)}";
     }
 
     private static string End(ScanEnd? end) => end switch
     {
-        ScanEnd.Full => "there may be more",
-        ScanEnd.TimeUp => "its time was up, so there may be more",
-        ScanEnd.Cancelled => "you stopped it, so there may be more",
-        _ => "that is all there was",
+        ScanEnd.Full => "more may be available",
+        ScanEnd.TimeUp => "the scan timed out",
+        ScanEnd.Cancelled => "the scan was stopped",
+        _ => "no more messages",
     };
 }

@@ -7,6 +7,9 @@ namespace Platform.Dashboard.Features.Topics;
 /// <summary>What can be done with topics.</summary>
 internal static class TopicCommands
 {
+    /// <summary>The offset that stands for the high watermark in a DeleteRecords request.</summary>
+    private const long HighWatermark = -1;
+
     public static Task<string?> CreateTopicAsync(this ClusterCommands commands, NewTopic topic, bool onlyCheck = false) =>
         commands.ChangeAsync(Change.Topic, topic.Name, "create the topic", (admin, cancellation) =>
             admin.CreateTopicsAsync([topic], onlyCheck, cancellation).ThrowIfAnyFailed());
@@ -21,15 +24,20 @@ internal static class TopicCommands
 
     /// <summary>Deletes the oldest records of partitions, up to the offsets of a plan.</summary>
     public static Task<string?> PurgeAsync(this ClusterCommands commands, string topic, PurgePlan plan) =>
+        commands.ChangeAsync(Change.Records, topic, "delete the records", (admin, cancellation) => DeleteRecordsAsync(admin, plan.Ends, cancellation));
+
+    /// <summary>Deletes all records that a topic has now.</summary>
+    public static Task<string?> PurgeAllAsync(this ClusterCommands commands, string topic) =>
         commands.ChangeAsync(Change.Records, topic, "delete the records", async (admin, cancellation) =>
         {
-            foreach (var (partition, (error, _)) in await admin.DeleteRecordsAsync(plan.Ends, cancellation))
-                KafkaException.ThrowIfError(error, $"{partition}");
+            var partitions = (await admin.DescribeTopicAsync(topic, cancellation)).Partitions;
+            var ends = Enumerable.Range(0, partitions.Count).ToDictionary(index => new TopicPartition(topic, index), _ => HighWatermark);
+            await DeleteRecordsAsync(admin, ends, cancellation);
         });
 
     /// <summary>What would be deleted of a topic: all that is there now, or what is older than a time.</summary>
     public static Task<(PurgePlan? Answer, string? Error)> PlanPurgeAsync(this ClusterCommands commands, TopicState topic, long? olderThanMs) =>
-        commands.AskAsync("find out what would be deleted", async (admin, cancellation) =>
+        commands.AskAsync("list the offsets of the records to delete", async (admin, cancellation) =>
         {
             List<TopicPartition> partitions = [.. topic.Partitions.Select(partition => new TopicPartition(topic.Name, partition.Index))];
             var starts = await admin.ListOffsetsAsync(partitions, OffsetSpec.Earliest, cancellation);
@@ -43,12 +51,22 @@ internal static class TopicCommands
         });
 
     public static Task<(IReadOnlyList<ConfigEntry>? Answer, string? Error)> SettingsAsync(this ClusterCommands commands, ConfigResource resource) =>
-        commands.AskAsync("read the settings", async (admin, cancellation) =>
+        commands.AskAsync("describe the configs", async (admin, cancellation) =>
         {
             var found = await admin.DescribeConfigsAsync([resource], includeSynonyms: true, includeDocumentation: true, cancellation: cancellation);
-            KafkaException.ThrowIfError(found[0].Error, $"settings of {resource.Name}", found[0].ErrorMessage);
+            KafkaException.ThrowIfError(found[0].Error, $"configs of {resource.Name}", found[0].ErrorMessage);
             return found[0].Entries;
         });
+
+    private static async Task DeleteRecordsAsync(AdminClient admin, IReadOnlyDictionary<TopicPartition, long> ends, CancellationToken cancellation)
+    {
+        foreach (var (partition, (error, _)) in await admin.DeleteRecordsAsync(ends, cancellation))
+        {
+            if (error == ErrorCode.PolicyViolation)
+                throw new KafkaException(error, $"the cleanup.policy of {partition.Topic} must include delete");
+            KafkaException.ThrowIfError(error, $"{partition}");
+        }
+    }
 }
 
 /// <summary>Records that shall go.</summary>

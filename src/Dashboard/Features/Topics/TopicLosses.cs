@@ -1,36 +1,35 @@
-using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
 
 namespace Platform.Dashboard.Features.Topics;
 
-/// <summary>What goes with the records of a topic, in figures of the moment.</summary>
+/// <summary>Describes the effects of deleting topics or their records, with current figures.</summary>
 internal static class TopicLosses
 {
-    public static IReadOnlyList<string> Of(ClusterSnapshot? cluster, string name)
+    public static IReadOnlyList<string> Of(ClusterSnapshot? cluster, IReadOnlyList<string> names)
     {
-        if (cluster?.Topic(name) is not { } topic)
+        var topics = names.Select(name => cluster?.Topic(name)).OfType<TopicState>().ToList();
+        if (topics.Count == 0)
             return [];
-        var losses = new List<string> { $"About {Fmt.Count(topic.Messages)} records, {Fmt.Bytes(topic.SizeBytes)} on disk with all copies." };
-        if (topic.MessagesPerSecond > 0)
-            losses.Add($"It is being written to: {Fmt.Rate(topic.MessagesPerSecond)}.");
-        return [.. losses, .. Readers(cluster, name)];
+        var records = topics.TrueForAll(topic => topic.Messages is not null)
+            ? $"About {Words.Count(topics.Sum(topic => topic.Messages ?? 0), "record")}" : "An unknown number of records";
+        var size = topics.TrueForAll(topic => topic.SizeBytes is not null)
+            ? $", {Fmt.Bytes(topics.Sum(topic => topic.SizeBytes))} on disk across all replicas" : "";
+        var losses = new List<string> { $"{records}{size}." };
+        if (topics.Sum(topic => topic.MessagesPerSecond) is > 0 and var rate)
+            losses.Add($"Producers are still writing records at {Fmt.Rate(rate)}.");
+        return [.. losses, .. Consumers(cluster, names)];
     }
 
-    /// <summary>Who reads the topic, and how much of it they have not read.</summary>
-    public static IReadOnlyList<string> Readers(ClusterSnapshot? cluster, string name)
+    /// <summary>The consumer groups of the topics and their lag on them.</summary>
+    public static IReadOnlyList<string> Consumers(ClusterSnapshot? cluster, IReadOnlyList<string> names)
     {
-        var readers = cluster?.Groups.Where(group => group.Partitions.Any(row => row.Partition.Topic == name)).ToList() ?? [];
-        return readers.Count == 0 ? [] :
-        [
-            $"{Words.Count(readers.Count, "group")} read{(readers.Count == 1 ? "s" : "")} it: {Few(readers)}. "
-                + $"{Fmt.Count(readers.Sum(group => LagOn(group, name)))} records are not read yet.",
-        ];
+        var topics = names.ToHashSet(StringComparer.Ordinal);
+        var groups = cluster?.Groups.Where(group => group.Partitions.Any(row => topics.Contains(row.Partition.Topic))).ToList() ?? [];
+        if (groups.Count == 0)
+            return [];
+        var lag = GroupPartition.SumLag(groups.SelectMany(group => group.Partitions).Where(row => topics.Contains(row.Partition.Topic)));
+        return [$"{Words.Count(groups.Count, "consumer group")}: {Words.Names(groups.Select(group => group.GroupId))}. "
+            + $"The consumer lag is {(lag is null ? "unknown" : Fmt.Count(lag))}."];
     }
-
-    private static long LagOn(GroupState group, string topic) =>
-        group.Partitions.Where(row => row.Partition.Topic == topic).Sum(row => row.Lag ?? 0);
-
-    private static string Few(List<GroupState> groups) =>
-        string.Join(", ", groups.Take(3).Select(group => group.GroupId)) + (groups.Count > 3 ? $" and {groups.Count - 3} more" : "");
 }

@@ -39,4 +39,8 @@ public enum ContentFormat
 /// <param name="Bytes">JSON or text in UTF-8, or the bytes themselves; valid as long as the record.</param>
 /// <param name="Format">In words, such as "Avro, schema 12".</param>
 /// <param name="Problem">Why it could not be decoded as it should, or null.</param>
-internal readonly record struct Decoded(ContentKind Kind, ReadOnlyMemory<byte> Bytes, string Format, string? Problem = null);
+internal readonly record struct Decoded(ContentKind Kind, ReadOnlyMemory<byte> Bytes, string Format, string? Problem = null)
+{
+    /// <summary>The schema that it was decoded with, if any.</summary>
+    public RecordSchema? Schema { get; init; }
+}

@@ -37,7 +37,7 @@ internal static class PlainContent
     /// <summary>Reads bytes as one type; those that are none are shown as bytes, with the reason.</summary>
     public static Decoded Read(ContentFormat format, ReadOnlyMemory<byte> bytes) => (format, bytes.Length) switch
     {
-        (ContentFormat.Text, _) => Utf8.IsValid(bytes.Span) ? Text(bytes) : Binary(bytes, "this is no text in UTF-8"),
+        (ContentFormat.Text, _) => Utf8.IsValid(bytes.Span) ? Text(bytes) : Binary(bytes, "the data is not valid UTF-8"),
         (ContentFormat.Int32, sizeof(int)) => Number(BinaryPrimitives.ReadInt32BigEndian(bytes.Span), "int32"),
         (ContentFormat.Int64, sizeof(long)) => Number(BinaryPrimitives.ReadInt64BigEndian(bytes.Span), "int64"),
         (ContentFormat.Double, sizeof(double)) => Number(BinaryPrimitives.ReadDoubleBigEndian(bytes.Span), "double"),
@@ -69,5 +69,5 @@ internal static class PlainContent
     }
 
     private static Decoded WrongLength(ReadOnlyMemory<byte> bytes, int expected) =>
-        Binary(bytes, string.Create(CultureInfo.InvariantCulture, $"this type has {expected} bytes, and here are {bytes.Length}"));
+        Binary(bytes, string.Create(CultureInfo.InvariantCulture, $"expected {expected} bytes, but found {bytes.Length}"));
 }

@@ -40,9 +40,9 @@ internal sealed class RecordDecoder(SchemaCache? schemas)
             return DecodeInternal(topic, part, record, bytes, to);
         var header = part == RecordPart.Key ? SchemaTag.KeyHeader : SchemaTag.ValueHeader;
         if (SchemaTag.Read(bytes.Span, record.Headers, header, out var headBytes) is not { } tag || tag.Id <= 0)
-            return format == ContentFormat.Auto ? PlainContent.Guess(bytes) : PlainContent.Binary(bytes, "this names no schema");
+            return format == ContentFormat.Auto ? PlainContent.Guess(bytes) : PlainContent.Binary(bytes, "the data has no schema id");
         if (schemas is null)
-            return WithoutSchema(bytes, headBytes, "no schema registry is set");
+            return WithoutSchema(bytes, headBytes, "schema.registry.url is not configured");
         if (schemas.Find(tag) is not { } state)
             missing = tag;
         else if (state.Schema is { } schema)
@@ -62,12 +62,15 @@ internal sealed class RecordDecoder(SchemaCache? schemas)
         {
             using (var writer = new Utf8JsonWriter(to, Json))
                 schema.Codec.ToJson(bytes[headBytes..], writer, RecordStyles.Of(schema.Codec));
-            return new Decoded(ContentKind.Json, to.WrittenMemory, $"{schema.FormatName}, schema {tag}");
+            return new Decoded(ContentKind.Json, to.WrittenMemory, $"{schema.FormatName}, schema {tag}")
+            {
+                Schema = new RecordSchema(schema, tag, IsInHeader: headBytes == 0, schema.Codec.MessageOf(bytes.Span[headBytes..])),
+            };
         }
         // The writer refuses text that is no UTF-8.
         catch (Exception error) when (error is DataMismatchException or ArgumentException or InvalidOperationException)
         {
-            return WithoutSchema(bytes, headBytes, $"the data does not fit schema {tag}: {error.Message}");
+            return WithoutSchema(bytes, headBytes, $"the data does not match schema {tag}: {error.Message}");
         }
     }
 
@@ -86,7 +89,7 @@ internal sealed class RecordDecoder(SchemaCache? schemas)
             var read = InternalRecords.Read(topic, record.Key, record.Value);
             var message = part == RecordPart.Key ? read?.Key : read?.Value;
             if (message is null)
-                return PlainContent.Binary(bytes, "its type is not known here");
+                return PlainContent.Binary(bytes, "the record type is unknown");
             using (var writer = new Utf8JsonWriter(to, Json))
                 JsonSerializer.Serialize(writer, message, message.GetType(), MessageJson.Options);
             return new Decoded(ContentKind.Json, to.WrittenMemory, message.GetType().Name);

@@ -96,7 +96,7 @@ internal sealed class SchemaCache(SchemaRegistryOptions options) : IDisposable
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new RegistryException($"the schema registry did not answer within {Timeout.TotalSeconds:0.#} seconds");
+            throw new RegistryException($"the schema registry did not respond within {Timeout.TotalSeconds:0.#} seconds");
         }
     }
 

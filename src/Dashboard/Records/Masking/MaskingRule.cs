@@ -26,7 +26,7 @@ public sealed record MaskingRule(string Topics, FieldPath Field, MaskAction Acti
     /// <summary>What stands in the place of what is hidden.</summary>
     public const string Hidden = "•••";
 
-    private const string Expected = "expected a topic, a field and replace, remove or last with a number, as in: orders-* value.card.number last 4";
+    private const string Expected = "expected a topic pattern, a field and an action (replace, remove or last N), such as: orders-* value.card.number last 4";
 
     /// <summary>True when the rule is about this topic.</summary>
     public bool Covers(string topic) => FileSystemName.MatchesSimpleExpression(Topics, topic, ignoreCase: false);

@@ -9,7 +9,7 @@ namespace Platform.Dashboard.Records.Masking;
 /// <summary>The masking rules of one topic, put over what was decoded.</summary>
 internal sealed class TopicMask
 {
-    private const string Unreadable = "hidden: a masking rule is about fields of this, and they cannot be told apart";
+    private const string Unreadable = "the content is hidden because a masking rule applies and its fields cannot be parsed";
 
     private static readonly JsonWriterOptions Json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -23,6 +23,9 @@ internal sealed class TopicMask
 
     /// <summary>True when something of the part is masked, so that its bytes must not be shown.</summary>
     public bool Covers(RecordPart part) => _rules.Any(rule => rule.Field.Part == part);
+
+    /// <summary>Whether a rule masks or removes the header with this name.</summary>
+    public bool CoversHeader(string name) => _rules.Any(rule => rule.Field.Part == RecordPart.Header && rule.Field.Header == name);
 
     /// <summary>What may be seen of a header; null when nothing, not even that it is there.</summary>
     public string? Header(string name, string text)

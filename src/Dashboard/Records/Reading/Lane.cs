@@ -86,9 +86,9 @@ internal abstract class Lane<T>(int partition, LogRange range, RangeReader<T> re
     private SchemaTag? SkipEmpty(PartitionData data)
     {
         if (data.End <= reader.Next)
-            Problem = "the log ends earlier than it did a moment ago";
+            Problem = "the log was truncated during the scan";
         else if (++_emptyAnswers > MaxEmptyAnswers)
-            Problem = "its leader has records and does not send them";
+            Problem = "the leader returned no records below the log end offset";
         return null;
     }
 }

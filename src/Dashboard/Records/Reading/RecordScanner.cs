@@ -48,19 +48,24 @@ internal sealed class RecordScanner(IRecordSource source, RecordDecoder decoder,
 
     /// <summary>Reads one record; null when it is not there any more, or not yet.</summary>
     public async Task<RecordDetail?> FindAsync(
-        string topic, int partition, long offset, ContentFormats formats = default, CancellationToken cancellation = default)
+        string topic, int partition, long offset, ContentFormats formats = default, CancellationToken cancellation = default) =>
+        await FindAsync(topic, partition, offset, formats, RecordDetail.Of, cancellation) is [var found] ? found : null;
+
+    /// <summary>Reads one record and converts it with <paramref name="shape"/>. The result is empty if no record has this offset.</summary>
+    public async Task<IReadOnlyList<T>> FindAsync<T>(
+        string topic, int partition, long offset, ContentFormats formats, Func<RecordView, T> shape, CancellationToken cancellation)
     {
         var request = new ScanRequest(topic, ScanStart.At(offset)) { Partitions = [partition], MaxRecords = 1, Formats = formats };
-        var page = await ReadAsync(request, RecordDetail.Of, cancellation: cancellation);
+        var page = await ReadAsync(request, record => (record.Offset, Item: shape(record)), cancellation: cancellation);
         cancellation.ThrowIfCancellationRequested();
-        return page.Items is [var found] && found.Row.Offset == offset ? found : null;
+        return page.Items is [var found] && found.Offset == offset ? [found.Item] : [];
     }
 
     private static LogRange Readable(LogRange range, bool committedOnly) => committedOnly ? range with { End = range.StableEnd } : range;
 
     private static IEnumerable<PartitionCoverage> LeftOut(IReadOnlyDictionary<int, LogRange?> ranges) =>
         ranges.Where(static entry => entry.Value is null)
-            .Select(static entry => new PartitionCoverage(entry.Key, 0, 0, 0, 0, "nobody leads it just now"));
+            .Select(static entry => new PartitionCoverage(entry.Key, 0, 0, 0, 0, "the partition is offline"));
 
     private async Task<IReadOnlyDictionary<int, long>> BeginsAsync(
         ScanRequest request, IReadOnlyDictionary<int, LogRange?> ranges, CancellationToken cancellation)

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using Platform.Dashboard.Records.Decoding;
+using Platform.Serialization.Values;
 
 namespace Platform.Dashboard.Records.Views;
 
@@ -19,7 +20,11 @@ public sealed record OtherReading(string Name, string Text);
 /// <param name="Bytes">How many bytes it has.</param>
 /// <param name="Others">Other ways to read it.</param>
 public sealed record ContentDetail(
-    ContentKind Kind, string Format, string? Problem, string Text, bool IsCut, int Bytes, IReadOnlyList<OtherReading> Others);
+    ContentKind Kind, string Format, string? Problem, string Text, bool IsCut, int Bytes, IReadOnlyList<OtherReading> Others)
+{
+    /// <summary>The times that numbers in the JSON stand for, keyed by the position of the number among all numbers.</summary>
+    public IReadOnlyDictionary<int, string>? Times { get; init; }
+}
 
 /// <summary>A record with all that is known of it.</summary>
 /// <param name="Row">What the list shows of it.</param>
@@ -32,6 +37,7 @@ public sealed record RecordDetail(RecordRow Row, ContentDetail Key, ContentDetai
     public const int MaxLetters = 64 * 1024;
 
     private const int MaxHexBytes = 4 * 1024;
+    private const int MaxLaidOutBytes = 4 * MaxLetters;
 
     private static readonly ContentFormat[] PlainFormats =
         [ContentFormat.Text, ContentFormat.Int32, ContentFormat.Int64, ContentFormat.Double, ContentFormat.Uuid];
@@ -46,7 +52,25 @@ public sealed record RecordDetail(RecordRow Row, ContentDetail Key, ContentDetai
         var whole = read.Kind == ContentKind.Binary ? HexText.Of(Start(read.Bytes)) : LaidOut(content) ?? content.Text;
         var shown = CutText.Of(whole, MaxLetters);
         var isCut = shown.Length < whole.Length || (read.Kind == ContentKind.Binary && read.Bytes.Length > MaxHexBytes);
-        return new ContentDetail(read.Kind, read.Format, read.Problem, shown.ToString(), isCut, (content.RawBytes ?? read.Bytes).Length, Others(content));
+        return new ContentDetail(read.Kind, read.Format, read.Problem, shown.ToString(), isCut, (content.RawBytes ?? read.Bytes).Length, Others(content))
+        {
+            Times = TimesOf(content),
+        };
+    }
+
+    private static IReadOnlyDictionary<int, string>? TimesOf(ContentView content)
+    {
+        if (content.Content.Bytes.Length > MaxLaidOutBytes || content.Json is not { } json)
+            return null;
+        try
+        {
+            return TimeHints.Of(content.Content.Schema?.Type ?? DataType.Any, json);
+        }
+        catch (InvalidOperationException)
+        {
+            // A field name contains an unpaired surrogate.
+            return null;
+        }
     }
 
     private static List<OtherReading> Others(ContentView content)
@@ -65,7 +89,7 @@ public sealed record RecordDetail(RecordRow Row, ContentDetail Key, ContentDetai
     // What is cut anyway need not be laid out as a whole.
     private static string? LaidOut(ContentView content)
     {
-        if (content.Content.Kind != ContentKind.Json || content.Content.Bytes.Length > 4 * MaxLetters)
+        if (content.Content.Kind != ContentKind.Json || content.Content.Bytes.Length > MaxLaidOutBytes)
             return null;
         try
         {

@@ -51,6 +51,9 @@ internal sealed class RecordView : IDisposable
     /// <summary>A schema that must be loaded before this record can be looked at; what was found out until then is void.</summary>
     public SchemaTag? Missing => Key.Missing ?? Value.Missing;
 
+    /// <summary>Whether the topic has a masking rule for headers.</summary>
+    public bool HasHeaderMask => _mask?.Covers(RecordPart.Header) == true;
+
     public void MoveTo(int partition, in Record record, TransactionMark transaction)
     {
         (Partition, _record, Transaction) = (partition, record, transaction);
@@ -65,13 +68,17 @@ internal sealed class RecordView : IDisposable
             yield break;
         foreach (var header in _record.Headers.ToArray())
         {
-            var text = header.Value is { } bytes ? TextOf(bytes) : null;
+            var text = header.Value is { } bytes ? HeaderText(bytes) : null;
             if (text is null || _mask is null)
                 yield return new(header.Key, text);
             else if (_mask.Header(header.Key, text) is { } visible)
                 yield return new(header.Key, visible);
         }
     }
+
+    /// <summary>Copies of the headers that no masking rule applies to.</summary>
+    public IEnumerable<RecordHeader> UnmaskedHeaders() => _record.Headers.ToArray()
+        .Where(header => _mask?.CoversHeader(header.Key) != true).Select(static header => new RecordHeader(header.Key, header.Value?.ToArray()));
 
     /// <summary>The last header of a name, which is the one that counts.</summary>
     public string? Header(string name) => Headers().LastOrDefault(header => header.Key == name).Value;
@@ -93,8 +100,8 @@ internal sealed class RecordView : IDisposable
         Value.Dispose();
     }
 
-    // Headers are detected like keys and values: frameworks put big-endian partitions, offsets and timestamps there.
-    private static string TextOf(ReadOnlyMemory<byte> bytes)
+    /// <summary>Detects the type as for keys and values: frameworks put big-endian partitions, offsets and timestamps into headers.</summary>
+    public static string HeaderText(ReadOnlyMemory<byte> bytes)
     {
         var content = PlainContent.Guess(bytes);
         return content.Kind == ContentKind.Binary ? "0x" + Convert.ToHexStringLower(bytes.Span) : Encoding.UTF8.GetString(content.Bytes.Span);

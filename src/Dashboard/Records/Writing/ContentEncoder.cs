@@ -22,7 +22,7 @@ internal sealed class ContentEncoder(SchemaCache? schemas)
         if (content.As != WriteAs.Schema)
             return PlainEncoder.Encode(what, text, content.As);
         if (schemas is null)
-            throw new DraftException($"{what}: no schema registry is set, so there is no schema to write it with");
+            throw new DraftException($"{what}: cannot serialize with a schema because schema.registry.url is not configured");
         try
         {
             var schema = await schemas.ChooseAsync(content.Subject, content.SchemaId, cancellation);

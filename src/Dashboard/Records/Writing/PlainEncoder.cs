@@ -22,7 +22,7 @@ internal static class PlainEncoder
         WriteAs.Uuid when Guid.TryParseExact(text, "D", out var id) => id.ToByteArray(bigEndian: true),
         WriteAs.Hex => Hex(what, text),
         WriteAs.Text => Utf8(what, text),
-        _ => throw new DraftException($"{what}: '{text}' is no {NameOf(type)}"),
+        _ => throw new DraftException($"{what}: '{text}' is not a valid {NameOf(type)}"),
     };
 
     /// <exception cref="DraftException">The text holds half of a character.</exception>
@@ -34,7 +34,7 @@ internal static class PlainEncoder
         }
         catch (EncoderFallbackException error)
         {
-            throw new DraftException($"{what}: the letter at place {error.Index + 1} is half of an emoji; type it again", error);
+            throw new DraftException($"{what}: character {error.Index + 1} is an unpaired surrogate; remove or retype it", error);
         }
     }
 
@@ -48,7 +48,7 @@ internal static class PlainEncoder
         }
         catch (JsonException error)
         {
-            throw new DraftException($"{what}: this is no JSON: {error.Message}", error);
+            throw new DraftException($"{what}: invalid JSON: {error.Message}", error);
         }
     }
 
@@ -73,8 +73,8 @@ internal static class PlainEncoder
 
     private static string NameOf(WriteAs type) => type switch
     {
-        WriteAs.Int32 => "whole number of 4 bytes",
-        WriteAs.Int64 => "whole number of 8 bytes",
+        WriteAs.Int32 => "32-bit integer",
+        WriteAs.Int64 => "64-bit integer",
         WriteAs.Double => "number",
         _ => "UUID, such as 123e4567-e89b-12d3-a456-426614174000",
     };

@@ -1,3 +1,5 @@
+using Platform.Protocol.Records;
+
 namespace Platform.Dashboard.Records.Writing;
 
 /// <summary>What typed text becomes.</summary>
@@ -19,6 +21,8 @@ public enum WriteAs
     Uuid,
     /// <summary>Bytes, typed in hexadecimal digits.</summary>
     Hex,
+    /// <summary>JSON for the schema of the record that is being copied. See <see cref="ContentCopy"/>.</summary>
+    OriginalSchema,
 }
 
 /// <summary>A key or value as a person typed it.</summary>
@@ -26,15 +30,19 @@ public enum WriteAs
 /// <param name="As">What becomes of it.</param>
 /// <param name="Subject">With <see cref="WriteAs.Schema"/>: its latest schema is taken.</param>
 /// <param name="SchemaId">With <see cref="WriteAs.Schema"/>: this schema, whatever the subject has.</param>
-public sealed record TypedContent(string? Text, WriteAs As = WriteAs.Text, string? Subject = null, int? SchemaId = null);
+public sealed record TypedContent(string? Text, WriteAs As = WriteAs.Text, string? Subject = null, int? SchemaId = null)
+{
+    /// <summary>Content that is already serialized.</summary>
+    public static TypedContent Of(byte[] bytes) => new(Convert.ToHexString(bytes), WriteAs.Hex);
+}
 
 /// <summary>A record that is to be written.</summary>
 /// <param name="Key">Its key.</param>
 /// <param name="Value">Its value.</param>
 public sealed record RecordDraft(TypedContent Key, TypedContent Value)
 {
-    /// <summary>Names and values of headers; null is the protocol's null.</summary>
-    public IReadOnlyList<KeyValuePair<string, string?>> Headers { get; init; } = [];
+    /// <summary>Its headers.</summary>
+    public IReadOnlyList<RecordHeader> Headers { get; init; } = [];
 
     /// <summary>Partition; chosen by the key when null.</summary>
     public int? Partition { get; init; }

@@ -29,7 +29,7 @@ internal sealed class RecordWriter(ClientOptions client, ContentEncoder encoder,
         string topic, IReadOnlyList<RecordDraft> drafts, CancellationToken cancellation = default)
     {
         if (drafts.Count is 0 or > MaxRecords)
-            throw new DraftException($"there must be 1 to {MaxRecords} records, not {drafts.Count}");
+            throw new DraftException($"value: enter between 1 and {MaxRecords} lines, not {drafts.Count}");
         var records = new List<ProducerRecord>(drafts.Count);
         foreach (var draft in drafts)
             records.Add(await EncodeAsync(topic, draft, cancellation));
@@ -44,7 +44,7 @@ internal sealed class RecordWriter(ClientOptions client, ContentEncoder encoder,
         using var data = await source.FetchAsync(topic, [new FetchFrom(partition, offset, IsStable: false)], maxBytes: 1, cancellation);
         KafkaException.ThrowIfError(data.Partitions[0].Error, $"reading {topic}-{partition}");
         var copy = Find(data.Partitions[0].Records, offset)
-            ?? throw new DraftException($"the record {offset} of partition {partition} is not there any more");
+            ?? throw new DraftException($"Offset {offset} of partition {partition} no longer exists.");
         return await _single.Value.SendAsync(copy with { Topic = topic, Partition = partition }, cancellation);
     }
 
@@ -72,9 +72,7 @@ internal sealed class RecordWriter(ClientOptions client, ContentEncoder encoder,
     {
         var key = await encoder.EncodeAsync("key", draft.Key, cancellation);
         var value = await encoder.EncodeAsync("value", draft.Value, cancellation);
-        var headers = draft.Headers.Select(static header =>
-            new RecordHeader(header.Key, header.Value is { } text ? PlainEncoder.Utf8($"header {header.Key}", text) : null)).ToArray();
-        return new ProducerRecord(topic, value, key) { Partition = draft.Partition, Headers = headers };
+        return new ProducerRecord(topic, value, key) { Partition = draft.Partition, Headers = draft.Headers.ToArray() };
     }
 
     private async Task<IReadOnlyList<RecordMetadata>> WriteAllAsync(List<ProducerRecord> records, CancellationToken cancellation)

@@ -38,10 +38,10 @@ internal sealed class ExpressionParser
     public static Condition Parse(string text)
     {
         if (text.Length > MaxLength)
-            throw new InputException($"an expression has at most {MaxLength} letters", MaxLength);
+            throw new InputException($"the expression exceeds the limit of {MaxLength} characters", MaxLength);
         var parser = new ExpressionParser(text);
         var condition = parser.ReadOr();
-        return parser._text.IsAtEnd ? condition : throw parser._text.Expected("and, or, or the end");
+        return parser._text.IsAtEnd ? condition : throw parser._text.Expected("'and', 'or' or the end of the expression");
     }
 
     private Condition ReadOr()
@@ -64,7 +64,7 @@ internal sealed class ExpressionParser
     {
         var start = _text.Position;
         if (++_depth > MaxDepth)
-            throw new InputException($"brackets and not stand at most {MaxDepth} deep within each other", start);
+            throw new InputException($"parentheses and 'not' can be nested at most {MaxDepth} levels deep", start);
         var condition = _text.TakeAny(["not", "!"]) is not null ? new Not(ReadNot())
             : _text.Take("(") ? ReadBracket(start) : ReadCondition();
         _depth--;
@@ -76,13 +76,13 @@ internal sealed class ExpressionParser
         var inner = ReadOr();
         if (_text.Take(")"))
             return inner;
-        throw _text.IsAtEnd ? new InputException("this bracket is not closed; expected )", start) : _text.Expected("and, or, or )");
+        throw _text.IsAtEnd ? new InputException("this parenthesis is not closed", start) : _text.Expected("'and', 'or' or ')'");
     }
 
     private Condition ReadCondition()
     {
         if (++_conditions > MaxConditions)
-            throw new InputException($"an expression has at most {MaxConditions} conditions", _text.Position);
+            throw new InputException($"the expression exceeds the limit of {MaxConditions} conditions", _text.Position);
         if (_text.Take("exists"))
             return new Exists(ReadField());
         var left = ReadOperand();
@@ -120,7 +120,7 @@ internal sealed class ExpressionParser
         var start = _text.Position;
         var right = ReadOperand();
         if (right.HasMany)
-            throw new InputException("[*] may only stand on the left side", start);
+            throw new InputException("[*] is only allowed on the left side of a comparison", start);
         return left is Property { IsTime: true } && right is Literal { Value.Text: { } time } literal && !IsNumber(literal)
             ? new Literal(ReadTime(time, start)) : right;
     }
@@ -130,7 +130,7 @@ internal sealed class ExpressionParser
     private static FieldValue ReadTime(string text, int start) =>
         TimeText.TryParseTimestamp(text, out var time)
             ? FieldValue.Of(time.ToUnixTimeMilliseconds())
-            : throw new InputException("expected a time such as \"2026-01-31T08:00:00Z\", or milliseconds since 1970", start);
+            : throw new InputException("expected a timestamp such as \"2026-01-31T08:00:00Z\", or milliseconds since 1970", start);
 
     private Operand ReadField()
     {
@@ -138,7 +138,7 @@ internal sealed class ExpressionParser
         var field = ReadOperand();
         if (isInBracket && !_text.Take(")"))
             throw _text.Expected(")");
-        return field is Literal ? throw _text.Expected("a field in front of this") : field;
+        return field is Literal ? throw _text.Expected("a field before this operator") : field;
     }
 
     private Operand ReadOperand()
@@ -152,7 +152,7 @@ internal sealed class ExpressionParser
             return OperandOf(_text.TakePath());
         if (Property.All.TryGetValue(word, out var property) && _text.Take(word))
             return property;
-        return ReadConstant() ?? throw _text.Expected($"a field ({Fields}), a number, or a text in quotes");
+        return ReadConstant() ?? throw _text.Expected($"a field ({Fields}), a number, or a quoted string");
     }
 
     private static Operand OperandOf(FieldPath path) => path.Part == RecordPart.Header || path.Steps.Count == 0 ? new WholePart(path) : new Field(path);
@@ -170,18 +170,18 @@ internal sealed class ExpressionParser
     {
         var start = _text.Position;
         if (_text.Next is not ('"' or '\''))
-            throw _text.Expected("a regular expression in quotes");
+            throw _text.Expected("a quoted regular expression");
         try
         {
             return new Regex(_text.TakeQuoted(), RegexOptions.NonBacktracking | RegexOptions.CultureInvariant, MaxMatchTime);
         }
         catch (ArgumentException error)
         {
-            throw new InputException($"this is no regular expression: {error.Message}", start);
+            throw new InputException($"invalid regular expression: {error.Message}", start);
         }
         catch (NotSupportedException)
         {
-            throw new InputException("this regular expression looks around or back, or is too large; neither is possible here", start);
+            throw new InputException("the regular expression is too large, or uses unsupported lookarounds or backreferences", start);
         }
     }
 }
