@@ -41,7 +41,7 @@ public static class UserFile
                 continue;
             var user = ParseLine(said, index + 1);
             if (users.Exists(other => other.Name == user.Name))
-                throw Wrong(index + 1, "this user stands there already");
+                throw Wrong(index + 1, "duplicate user name");
             users.Add(user);
         }
         return users;
@@ -53,9 +53,9 @@ public static class UserFile
 
     /// <summary>Why nobody can have this name; null when it is one.</summary>
     public static string? WhyNoName(string name) =>
-        name.Length is 0 or > MaxNameLength ? $"a name has 1 to {MaxNameLength} characters"
-        : name.Contains(':', StringComparison.Ordinal) || name[0] == '#' ? "a name has no colon in it, and does not begin with #"
-        : name.Trim() != name || name.EnumerateRunes().Any(IsInvisible) ? "a name has no control characters, and no spaces around it"
+        name.Length is 0 or > MaxNameLength ? $"a user name must have 1 to {MaxNameLength} characters"
+        : name.Contains(':', StringComparison.Ordinal) || name[0] == '#' ? "a user name must not contain a colon or start with #"
+        : name.Trim() != name || name.EnumerateRunes().Any(IsInvisible) ? "a user name must not contain control characters or leading or trailing spaces"
         : null;
 
     private static ConsoleUser ParseLine(string line, int number)
@@ -65,7 +65,7 @@ public static class UserFile
         if (WhyNoName(name) is { } reason)
             throw Wrong(number, reason);
         if (!PasswordHash.TryParse(password, out var hash))
-            throw Wrong(number, "the password is not as platform console-users writes it: pbkdf2-sha512$iterations$salt$hash");
+            throw Wrong(number, "invalid password hash; expected pbkdf2-sha512$iterations$salt$hash, as written by platform console-users");
         return Roles.TryParse(role, out var known) ? new ConsoleUser(name, hash, known) : throw Wrong(number, $"the role must be {Roles.Words}");
     }
 

@@ -14,7 +14,7 @@ internal sealed class Attempts<TFailure>(string who, TimeSpan patience, TimeProv
     /// <param name="what">What is done, for the sentence "Could not ...".</param>
     /// <param name="action">Does it.</param>
     public Task<string?> ChangeAsync(string what, Func<CancellationToken, Task> action) =>
-        TryAsync(what, action, " It may have happened all the same.");
+        TryAsync(what, action, " The change may still have been applied.");
 
     /// <summary>Asks something. Returns the answer, or what went wrong.</summary>
     public async Task<(T? Answer, string? Error)> AskAsync<T>(string what, Func<CancellationToken, Task<T>> question)
@@ -38,7 +38,7 @@ internal sealed class Attempts<TFailure>(string who, TimeSpan patience, TimeProv
         }
         catch (OperationCanceledException)
         {
-            return $"Could not {what}: {who} did not answer within {Words.Count((int)Math.Ceiling(patience.TotalSeconds), "second")}.{afterSilence}";
+            return $"Could not {what}: {who} did not respond within {Words.Count((int)Math.Ceiling(patience.TotalSeconds), "second")}.{afterSilence}";
         }
     }
 }

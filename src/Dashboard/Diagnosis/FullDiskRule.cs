@@ -12,11 +12,11 @@ internal static class FullDiskRule
         if (full.Count == 0)
             return null;
         var (worst, disk) = (full[0], full[0].Disk!);
-        var others = full.Count == 1 ? "" : $" So are those of {Words.Count(full.Count - 1, "other broker")}.";
+        var others = full.Count == 1 ? "" : $" Disk usage is also high on {Words.Count(full.Count - 1, "other broker")}.";
         return new Finding(
             "full-disk", disk.Used * 100 >= snapshot.Limits.FullDiskPercent ? HealthLevel.AtRisk : HealthLevel.Degraded,
-            $"A disk of broker {worst.Id} is {Math.Floor(disk.Used * 100):0}% full: {Words.Bytes(disk.FreeBytes)} are left.{others}",
-            "Lower retention.ms or retention.bytes of the largest topics, or give the broker a larger disk. Deleted records free space within minutes.",
+            $"A disk of broker {worst.Id} is {Math.Floor(disk.Used * 100):0}% full ({Words.Bytes(disk.FreeBytes)} free).{others}",
+            "Lower retention.ms or retention.bytes of the largest topics, or add disk capacity. Retention frees the space within minutes.",
             $"brokers/{worst.Id}");
     }
 }

@@ -48,17 +48,17 @@ internal static class GroupEvents
             else if (snapshot.TakenAtMs - group.SeenMs < GoneMs)
                 missing[group.State.GroupId] = group;
             else
-                told.Add(Event(Deleted, group.State, group.SeenMs, $"Group {group.State.GroupId} is gone: it was deleted, or its offsets have expired."));
+                told.Add(Event(Deleted, group.State, group.SeenMs, $"Group {group.State.GroupId} was deleted, or its offsets expired."));
         return (told, new KnownGroups(snapshot, missing));
     }
 
     private static IEnumerable<ClusterEventView> Between(GroupState before, GroupState now, ClusterSnapshot snapshot)
     {
         if (now.State == "Empty" && before.State is not ("Empty" or "" or "Dead"))
-            yield return Event(Emptied, now, snapshot.TakenAtMs, $"The last member of group {now.GroupId} has left.");
+            yield return Event(Emptied, now, snapshot.TakenAtMs, $"The last member of group {now.GroupId} left.");
         else if (now.Members.Count > 0 && now.Story.Rebalances is [.., var last] && last != before.Story.Rebalances.LastOrDefault())
-            yield return Event(Rebalanced, now, last, $"Group {now.GroupId} was rebalanced: {Words.Count(now.Members.Count, "member")} for "
-                + $"{Words.Count(now.Members.Sum(static member => member.Assignment.Count), "partition")}.");
+            yield return Event(Rebalanced, now, last, $"Group {now.GroupId} rebalanced: {Words.Count(now.Members.Count, "member")}, "
+                + $"{Words.Count(now.Members.Sum(static member => member.Assignment.Count), "partition")} assigned.");
         if (now.SampledAtMs == before.SampledAtMs)
             yield break;
         if (DescribeOffsetJump(before, now) is { } jump)

@@ -15,6 +15,6 @@ internal sealed record LeaderReport(IReadOnlyList<TopicPartition> Away, string I
                                             && partition.InSyncReplicas.Contains(preferred) && cluster.Broker(preferred) is { IsUp: true }
                                         select new TopicPartition(topic.Name, partition.Index)];
         var leads = string.Join(", ", cluster.Brokers.Select(broker => $"broker {broker.Id} leads {Words.Number(broker.Leaders)}"));
-        return new LeaderReport(away, $"{Words.Count(away.Count, "partition")} {(away.Count == 1 ? "is" : "are")} not led by the preferred broker: {leads}");
+        return new LeaderReport(away, $"{Words.Count(away.Count, "partition")} {(away.Count == 1 ? "is" : "are")} not led by the preferred leader: {leads}");
     }
 }

@@ -7,7 +7,7 @@ internal static class NoControllerRule
 {
     public static Finding? Evaluate(ClusterSnapshot snapshot) => snapshot.ControllerId is not < 0 ? null : new Finding(
         "no-controller", HealthLevel.Impaired,
-        "No controller is active: topics cannot be changed, and a partition whose leader fails stays without one.",
-        "Start the controllers until a majority of them runs; their logs say whom they cannot reach.",
+        "No controller is active: topics cannot be changed, and partition leaders cannot be elected.",
+        "Start the controllers until a majority of the quorum is running. Check their logs for unreachable voters.",
         "brokers");
 }

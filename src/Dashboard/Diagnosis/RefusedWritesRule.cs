@@ -13,9 +13,9 @@ internal static class RefusedWritesRule
         var each = string.Join(", ", refusing.Select(static broker => broker.Id));
         return new Finding(
             "produce-errors", HealthLevel.Degraded,
-            $"{(refusing.Count == 1 ? "Broker" : "Brokers")} {each} {(refusing.Count == 1 ? "refuses" : "refuse")} "
-            + $"{Words.Number((long)refusing.Sum(static broker => broker.Rates!.Refused))} batches of producers a second.",
-            "The producers' logs say why: too large, not allowed, or too few copies in sync are the usual reasons.",
+            $"{(refusing.Count == 1 ? "Broker" : "Brokers")} {each} {(refusing.Count == 1 ? "rejects" : "reject")} "
+            + $"{Words.Number((long)refusing.Sum(static broker => broker.Rates!.Refused))} produce batches per second.",
+            "Check the producers' logs. Common causes are oversized batches, missing ACLs and an ISR below min.insync.replicas.",
             "brokers");
     }
 }

@@ -15,7 +15,7 @@ internal static class UnevenLeadersRule
         var report = LeaderReport.Of(snapshot);
         return report.Away.Count <= Usual * snapshot.Totals.Partitions ? null : new Finding(
             "uneven-leaders", HealthLevel.Healthy, $"{report.InWords}.",
-            "Elect the preferred leaders: nothing is copied. Brokers do it by themselves every few minutes, unless that is turned off.", "moves")
+            "Run a preferred leader election; it moves no data. With auto.leader.rebalance.enable=true, the controller runs one every few minutes.", "moves")
         { Question = Question.Balance };
     }
 }

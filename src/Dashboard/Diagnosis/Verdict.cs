@@ -15,12 +15,12 @@ public sealed record Verdict(HealthLevel Level, string Sentence, string NextStep
 
     /// <summary>Before the first answer.</summary>
     public static Verdict Waiting { get; } =
-        new(HealthLevel.Unknown, "Waiting for the first answer of the cluster.", "", "", null);
+        new(HealthLevel.Unknown, "Connecting to the cluster.", "", "", null);
 
     /// <summary>The cluster does not answer; what is shown is as old as it says.</summary>
     public static Verdict Unreachable(string trouble, string bootstrapServers) => new(
         HealthLevel.Unknown, trouble,
-        $"Start the cluster, or check that {bootstrapServers} is its address. This page goes on trying.", "", null);
+        $"Start the cluster, or check bootstrap.servers ({bootstrapServers}). The dashboard keeps retrying.", "", null);
 
     /// <summary>The worst finding decides; without any the cluster is healthy.</summary>
     public static Verdict From(ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> findings) =>
@@ -37,11 +37,11 @@ public sealed record Verdict(HealthLevel Level, string Sentence, string NextStep
         var partitions = snapshot.Totals.Partitions == 0 ? "no partitions yet"
             : $"{Words.Count(snapshot.Totals.Partitions, "partition")} fully replicated";
         if (muted > 0)
-            return new Verdict(HealthLevel.Healthy, $"Nothing is wrong but {Words.Count(muted, "thing")} that somebody muted.", "", "alerts", null);
+            return new Verdict(HealthLevel.Healthy, $"No problems other than {Words.Count(muted, "muted alert")}.", "", "alerts", null);
         var unknown = snapshot.Groups.Count(static group => group.Members.Count > 0 && group.Lag is null);
         var lag = unknown == 0 ? "no consumer is falling behind" : $"the lag of {Words.Count(unknown, "group")} is unknown";
         return new Verdict(HealthLevel.Healthy,
             $"{brokers} of {Words.Count(brokers, "broker")} up, {partitions}, {lag}.",
-            findings.Count > 0 ? "What is listed below can wait." : "", "", null);
+            findings.Count > 0 ? "The notices below are not urgent." : "", "", null);
     }
 }

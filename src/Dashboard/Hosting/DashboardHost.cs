@@ -132,7 +132,7 @@ public static class DashboardHost
             .SelectMany(one => one.Services.GetServices<IHostedService>()).OfType<BackgroundService>()
             .Select(service => service.ExecuteTask?.Exception?.InnerException).FirstOrDefault(error => error is not null);
         if (failure is not null)
-            throw new IOException($"The dashboard has stopped, since a part of it failed: {failure.Message}", failure);
+            throw new IOException($"The dashboard stopped because a background service failed: {failure.Message}", failure);
     }
 
     /// <summary>Where a started dashboard listens, such as <c>http://127.0.0.1:8080</c>.</summary>
@@ -155,7 +155,7 @@ public static class DashboardHost
             kestrel.Listen(address, options.DashboardPort);
         else
             throw new FormatException(
-                $"The dashboard cannot listen on '{options.Host}': give an IP address, localhost, or *.");
+                $"The dashboard cannot listen on '{options.Host}'. Specify an IP address, localhost or *.");
     }
 
     private static void AddServices(IServiceCollection services, DashboardOptions options)
@@ -252,5 +252,5 @@ public static class DashboardHost
 
     // What failed is in the log, under the same id: a stack trace is for us, not for the browser.
     private static Task TellFailureAsync(HttpContext context) => context.Response.WriteAsync(
-        $"The page failed. The dashboard's log says why, under {context.TraceIdentifier}.\n", context.RequestAborted);
+        $"The page failed to load. See the dashboard's log for request {context.TraceIdentifier}.\n", context.RequestAborted);
 }

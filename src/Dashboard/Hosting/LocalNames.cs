@@ -19,8 +19,8 @@ internal sealed class LocalNames(DashboardOptions options)
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
         context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync(
-            $"The dashboard is not known as {host.Host}. Open http://localhost:{context.Connection.LocalPort} instead. "
-            + $"For a reverse proxy on this machine that offers it under that name, start it with --allow-host {host.Host}\n",
+            $"The host name {host.Host} is not allowed. Open http://localhost:{context.Connection.LocalPort} instead. "
+            + $"If a reverse proxy on this machine uses that name, start the dashboard with --allow-host {host.Host}\n",
             context.RequestAborted);
     }
 

@@ -15,7 +15,7 @@ internal static partial class OpenDoor
             logger.IsOpen(options.Host, options.IsReadOnly ? "read" : "read and change");
     }
 
-    [LoggerMessage(LogLevel.Warning, "The dashboard listens on {Host} and asks nobody who they are: whoever reaches its port may {Do} the cluster. "
-        + "Name those who may in dashboard.users.file (platform console-users writes it), or listen on this machine only with host=127.0.0.1")]
+    [LoggerMessage(LogLevel.Warning, "The dashboard listens on {Host} without authentication, so anyone who can reach its port can {Do} the cluster. "
+        + "Set dashboard.users.file (create the file with platform console-users), or set host=127.0.0.1 to accept only local connections")]
     private static partial void IsOpen(this ILogger logger, string host, string @do);
 }

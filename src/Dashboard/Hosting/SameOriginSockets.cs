@@ -16,7 +16,7 @@ internal static class SameOriginSockets
         if (!isUpgrade || origin.Length == 0 || SameOrigin.Is(origin, context.Request))
             return next(context);
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
-        return context.Response.WriteAsync($"Web sockets are for pages of {context.Request.Host} only.",
+        return context.Response.WriteAsync($"WebSocket connections must originate from {context.Request.Host}.",
             context.RequestAborted);
     }
 }

@@ -67,15 +67,15 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
         try
         {
             using var answer = await _http.PostAsJsonAsync(options.AlertWebhook, message, AlertMessage.Json, stopping);
-            return answer.IsSuccessStatusCode ? null : $"it answered {(int)answer.StatusCode}";
+            return answer.IsSuccessStatusCode ? null : $"the webhook returned HTTP {(int)answer.StatusCode}";
         }
         catch (HttpRequestException error)
         {
-            return error.HttpRequestError == HttpRequestError.NameResolutionError ? "its name is not known" : "it cannot be reached";
+            return error.HttpRequestError == HttpRequestError.NameResolutionError ? "the host name cannot be resolved" : "the host is unreachable";
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {
-            return $"it did not answer within {Patience.TotalSeconds:0} seconds";
+            return $"the webhook did not respond within {Patience.TotalSeconds:0} seconds";
         }
     }
 }

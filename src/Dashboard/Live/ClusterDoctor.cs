@@ -122,12 +122,12 @@ public sealed class ClusterDoctor : IAsyncDisposable
 
     private async Task<Examination> ExamineAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)
     {
-        var state = snapshot.Group(group) ?? throw new KafkaException(ErrorCode.GroupIdNotFound, $"there is no group {group}");
+        var state = snapshot.Group(group) ?? throw new KafkaException(ErrorCode.GroupIdNotFound, $"group {group} does not exist");
         var summary = state.Lag switch
         {
             null => $"The lag of {group} is unknown: it has no committed offset for some partitions, or their leaders do not respond.",
-            0 => $"{group} has read everything.",
-            { } lag => $"{group} is {Words.Count(lag, "record")} behind.",
+            0 => $"{group} has no lag.",
+            { } lag => $"{group} has a lag of {Words.Count(lag, "record")}.",
         };
         if (await ExplainLagAsync(snapshot, group, cancellation) is not { Causes: [var cause, ..] } explanation)
             return new Examination(summary, []);

@@ -88,13 +88,13 @@ internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions opt
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            PublishTrouble($"The cluster does not answer within {RoundTimeout.TotalSeconds:0} seconds.");
+            PublishTrouble($"The cluster did not respond within {RoundTimeout.TotalSeconds:0} seconds.");
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             // An answer that cannot be understood must not end the sampler: the next one may be better.
             logger.RoundFailed(failure);
-            PublishTrouble($"The cluster's answer cannot be read. The dashboard's log says why.");
+            PublishTrouble("The cluster's response could not be processed. See the dashboard's log for details.");
         }
         foreach (var listener in _listeners)
             listener();

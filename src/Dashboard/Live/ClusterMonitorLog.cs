@@ -4,15 +4,15 @@ namespace Platform.Dashboard.Live;
 
 internal static partial class ClusterMonitorLog
 {
-    [LoggerMessage(LogLevel.Error, "A round of asking the cluster failed; the sampler goes on")]
+    [LoggerMessage(LogLevel.Error, "Sampling the cluster failed; the dashboard will retry")]
     public static partial void RoundFailed(this ILogger logger, Exception failure);
 
-    [LoggerMessage(LogLevel.Warning, "The console's topic {Topic} cannot be used, so that nothing is kept for now: {Failure}")]
+    [LoggerMessage(LogLevel.Warning, "The dashboard cannot persist its state because the topic {Topic} is unavailable: {Failure}")]
     public static partial void ConsoleTopicFailed(this ILogger logger, string topic, string failure);
 
-    [LoggerMessage(LogLevel.Warning, "{Key} in the console's topic cannot be read and is left out: {Failure}")]
+    [LoggerMessage(LogLevel.Warning, "Skipping the unreadable record {Key} in the dashboard's topic: {Failure}")]
     public static partial void ConsoleRecordUnreadable(this ILogger logger, string key, string failure);
 
-    [LoggerMessage(LogLevel.Error, "An alert was not delivered to {Host}: {Failure}. The alerts page shows it; check --alert-webhook")]
+    [LoggerMessage(LogLevel.Error, "An alert was not delivered to {Host}: {Failure}. Check --alert-webhook. The alert is still listed on the Alerts page")]
     public static partial void AlertLost(this ILogger logger, string host, string failure);
 }

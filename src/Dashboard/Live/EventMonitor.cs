@@ -63,7 +63,7 @@ internal sealed class EventMonitor : BackgroundService
         catch (Exception error) when (error is not OperationCanceledException)
         {
             // An answer that cannot be understood must not end the dashboard: the next one may be better.
-            Miss($"an answer cannot be read: {error.Message}");
+            Miss($"a response could not be parsed: {error.Message}");
         }
     }
 

@@ -21,18 +21,18 @@ internal static class FormText
             await using var script = await browser.InvokeAsync<IJSObjectReference>("import", EmbeddedAssets.Url("js/form-text.js"));
             await using var text = await script.InvokeAsync<IJSStreamReference>("read", form);
             if (text.Length > MaxBytes)
-                return (Nothing, $"{Fmt.Bytes(text.Length)} are too much for this page; platform produce takes them.");
+                return (Nothing, $"The input ({Fmt.Bytes(text.Length)}) is too large for this form. Use platform produce for large records.");
             await using var json = await text.OpenReadStreamAsync(MaxBytes);
             return (await JsonSerializer.DeserializeAsync<Dictionary<string, string>>(json) ?? Nothing, null);
         }
         catch (JsonException)
         {
-            return (Nothing, "The text holds half of an emoji, which cannot be written. Remove it and try again.");
+            return (Nothing, "The text contains an incomplete Unicode character, such as half of an emoji. Remove it and try again.");
         }
         catch (Exception lost) when (lost is JSException or JSDisconnectedException or OperationCanceledException or TimeoutException
             or IOException or InvalidOperationException)
         {
-            return (Nothing, "The connection was lost before the text had arrived, so that nothing was written. Try again.");
+            return (Nothing, "The connection was lost before the form was submitted, so nothing was written. Try again.");
         }
     }
 

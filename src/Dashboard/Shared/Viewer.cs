@@ -39,7 +39,7 @@ public sealed class Viewer
     // Every action asks here, the button and the command behind it.
     public string? WhyNot(Change change, string name) =>
         !May(change) ? WhyNot(RoleFor(change), $"change {Words(change, name)}")
-        : _options.IsReadOnly ? $"This console only shows: {Words(change, name)} cannot be changed here." : null;
+        : _options.IsReadOnly ? $"The dashboard is read-only, so you cannot change {Words(change, name)}." : null;
 
     /// <summary>Why this person may not see what is in messages, in words; null when they may.</summary>
     public string? WhyNotRead() => MayRead ? null : WhyNot(Dashboard.Role.Reader, "read messages");
@@ -55,7 +55,7 @@ public sealed class Viewer
     private bool May(Role needed) => _visitor is null || Role >= needed;
 
     private string WhyNot(Role needed, string what) => Role is { } role
-        ? $"To {what} takes the role {needed.Word()}; you are signed in as {role.Word()}." : "Your session has ended. Sign in again.";
+        ? $"You need the {needed.Word()} role to {what}. Your role is {role.Word()}." : "Your session has ended. Sign in again.";
 
     private static Role RoleFor(Change change) => change is Change.Topic or Change.Records or Change.Group ? Dashboard.Role.Operator : Dashboard.Role.Admin;
 

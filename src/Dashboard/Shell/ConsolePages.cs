@@ -33,12 +33,12 @@ internal static class ConsolePages
         new("/schemas", "Schemas", Icons.Material.Outlined.Schema) { Key = 's', Keywords = "registry subjects Avro Protobuf" },
         new("/transactions", "Transactions", Icons.Material.Outlined.SwapHoriz) { Key = 'x' },
         new("/brokers", "Brokers", Icons.Material.Outlined.Dns, cluster => cluster.Brokers.Count) { Key = 'b', Section = "Cluster", Keywords = "quorum" },
-        new("/moves", "Balance", Icons.Material.Outlined.Balance) { Key = 'm', Keywords = "partition reassignment preferred leader election" },
+        new("/moves", "Reassignments", Icons.Material.Outlined.Balance) { Key = 'm', Keywords = "partition balance preferred leader election" },
         new("/quotas", "Quotas", Icons.Material.Outlined.Speed) { Key = 'q' },
         new("/acls", "ACLs", Icons.Material.Outlined.Shield) { Key = 'a', Section = "Security", Keywords = "access authorization" },
         new("/users", "Users", Icons.Material.Outlined.People) { Key = 'p', Keywords = "SCRAM" },
         Alerts,
         new("/events", "Events", Icons.Material.Outlined.History) { Key = 'e' },
-        new("/audit", "Audit", Icons.Material.Outlined.FactCheck) { Key = 'u' },
+        new("/audit", "Audit log", Icons.Material.Outlined.FactCheck) { Key = 'u' },
     ];
 }

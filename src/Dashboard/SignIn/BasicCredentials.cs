@@ -26,7 +26,7 @@ internal sealed class BasicCredentials(IOptionsMonitor<AuthenticationSchemeOptio
         {
             session = await SignInAsync(sent);
             if (session is null)
-                return AuthenticateResult.Fail("The user or the password is wrong.");
+                return AuthenticateResult.Fail("Invalid user name or password.");
             accounts.Programs.Add(sent, session);
         }
         accounts.Sessions.Use(session);

@@ -73,7 +73,7 @@ internal static class OidcSignIn
     private static Task RefuseAsync(RemoteFailureContext context)
     {
         var reason = context.Failure?.Message ?? "no reason was given";
-        context.HttpContext.NoteRefusal($"by {Scheme}: {reason}");
+        context.HttpContext.NoteRefusal($"OIDC error: {reason}");
         context.HandleResponse();
         var login = SignInEndpoints.Prefixed(context.HttpContext, SignInEndpoints.Login);
         context.Response.Redirect($"{login}?{SignInEndpoints.Failure}={(HasNoRole(context.Failure) ? "role" : "provider")}");
@@ -82,5 +82,5 @@ internal static class OidcSignIn
 
     private static bool HasNoRole(Exception? failure) => failure is NoRoleException || failure?.InnerException is NoRoleException;
 
-    private sealed class NoRoleException(string claim) : Exception($"nothing in the claim {claim} gives a role");
+    private sealed class NoRoleException(string claim) : Exception($"no value of the claim {claim} maps to a role");
 }

@@ -8,9 +8,9 @@ namespace Platform.Dashboard.SignIn;
 /// <summary>The one way by which a password becomes a session. Nobody learns from it whether the user or the password was wrong.</summary>
 internal static class SignInAttempt
 {
-    public const string Wrong = "The user or the password is wrong.";
+    public const string Wrong = "Invalid user name or password.";
     private const int MaxReason = 400;
-    private const string Busy = "Too many sign-ins are under way from where you are. Try again in a moment.";
+    private const string Busy = "There are too many concurrent sign-in attempts from your IP address. Try again in a moment.";
 
     /// <summary>The new session, or why there is none.</summary>
     public static async Task<(Session? Session, string? Error)> TrySignInAsync(this HttpContext context, string name, string password)
@@ -23,7 +23,7 @@ internal static class SignInAttempt
         var (user, isBusy) = await passwords.FindAsync(name, password, address, context.RequestAborted);
         if (user is null)
         {
-            context.NoteRefusal(isBusy ? "as one of too many at once" : "with a wrong user or password");
+            context.NoteRefusal(isBusy ? "too many concurrent attempts" : "invalid user name or password");
             return (null, isBusy ? Busy : Wrong);
         }
         var session = accounts.Sessions.Begin(user.Name, user.Role, address, SessionClaims.FingerprintOf(user));
@@ -48,6 +48,6 @@ internal static class SignInAttempt
         if (accounts.Refused.Take() is not ( > 0 and var count, var (address, reason)))
             return;
         accounts.Logger.SignInsRefused(count, $"{address}", reason);
-        audit.AddSignIn(new Actor("unknown", address), isIn: true, $"refused {reason}", count);
+        audit.AddSignIn(new Actor("unknown", address), isIn: true, $"rejected: {reason}", count);
     }
 }

@@ -57,8 +57,8 @@ internal static class SignInEndpoints
     private static string? FailureOf(HttpRequest request) => request.Query[Failure].ToString() switch
     {
         "" => null,
-        "role" => "You are known, but nothing that is known of you gives you a role here. Ask whoever runs this console.",
-        _ => "The sign-in did not succeed. Try again; if that does not help, the console's log says why.",
+        "role" => "You are authenticated, but your account has no role in this dashboard. Contact the dashboard's administrator.",
+        _ => "The sign-in failed. Try again, or see the dashboard's log for details.",
     };
 
     private static async Task AskProviderAsync(HttpContext context)
@@ -69,7 +69,7 @@ internal static class SignInEndpoints
         }
         catch (InvalidOperationException unreachable)
         {
-            context.NoteRefusal($"as the provider cannot be asked: {unreachable.Message}");
+            context.NoteRefusal($"the OIDC provider is unreachable: {unreachable.Message}");
             context.Response.Redirect(Prefixed(context, $"{Login}?{Failure}=provider"));
         }
     }
@@ -83,7 +83,7 @@ internal static class SignInEndpoints
         var (back, name) = ($"{form[Back]}", $"{form["name"]}");
         // The page was open while the console restarted, or it is none of ours.
         if (!await forms.IsRequestValidAsync(context))
-            return Page(context, forms, back, name, "This page was too old. Please type your password once more.");
+            return Page(context, forms, back, name, "The sign-in form has expired. Enter your password again.");
         var (session, error) = await context.TrySignInAsync(name, $"{form["password"]}");
         if (session is null)
             return Page(context, forms, back, name, error);

@@ -32,7 +32,7 @@ internal static class SignInPipeline
         if (!HttpMethods.IsPost(context.Request.Method) || origin.Length == 0 || SameOrigin.Is(origin, context.Request))
             return next(context);
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
-        return context.Response.WriteAsync($"Forms are for pages of {context.Request.Host} only.\n", context.RequestAborted);
+        return context.Response.WriteAsync($"Forms must be submitted from {context.Request.Host}.\n", context.RequestAborted);
     }
 
     private static Task EnterAsync(HttpContext context, RequestDelegate next)

@@ -18,7 +18,7 @@ internal static class SignInRefusal
         if (!request.Headers.ContainsKey("Sec-Fetch-Mode"))
             response.Headers.WWWAuthenticate = BasicCredentials.Challenge;
         response.ContentType = "text/plain; charset=utf-8";
-        return response.WriteAsync($"Sign in first, at {SignInEndpoints.Prefixed(context, SignInEndpoints.Login)}\n", context.RequestAborted);
+        return response.WriteAsync($"Sign in first at {SignInEndpoints.Prefixed(context, SignInEndpoints.Login)}\n", context.RequestAborted);
     }
 
     /// <summary>True when a person has opened an address.</summary>

@@ -19,11 +19,11 @@ public sealed class UserFileTests
 
     [Theory]
     [InlineData("alice", "line 3: expected name:password:role")]
-    [InlineData("alice:secret-word:admin", "line 3: the password is not as platform console-users writes it")]
+    [InlineData("alice:secret-word:admin", "line 3: invalid password hash; expected pbkdf2-sha512")]
     [InlineData("alice:{0}:root", "line 3: the role must be viewer, reader, operator or admin")]
-    [InlineData(":{0}:admin", "line 3: a name has 1 to 200 characters")]
-    [InlineData("ali\u202Ece:{0}:admin", "line 3: a name has no control characters")]
-    [InlineData("bob:{0}:admin", "line 3: this user stands there already")]
+    [InlineData(":{0}:admin", "line 3: a user name must have 1 to 200 characters")]
+    [InlineData("ali\u202Ece:{0}:admin", "line 3: a user name must not contain control characters")]
+    [InlineData("bob:{0}:admin", "line 3: duplicate user name")]
     public void A_wrong_line_is_named_and_not_repeated(string line, string expected)
     {
         var failure = Assert.Throws<FormatException>(() => UserFile.Parse($"# users\nbob:{Hash}:admin\n{string.Format(null, line, Hash)}\n"));

@@ -36,7 +36,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         Assert.False(asking.IsCompleted);
         _time.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Equal("Could not read the settings: the cluster did not answer within 10 seconds.", await asking);
+        Assert.Equal("Could not read the settings: the cluster did not respond within 10 seconds.", await asking);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
 
         _time.Advance(TimeSpan.FromSeconds(2));
 
-        Assert.Equal("Could not read the settings: the cluster did not answer within 2 seconds.", await asking);
+        Assert.Equal("Could not read the settings: the cluster did not respond within 2 seconds.", await asking);
     }
 
     private async Task<string?> AskAsync() => (await _commands.AskAsync("read the settings", async (_, cancellation) =>

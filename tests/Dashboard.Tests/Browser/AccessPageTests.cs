@@ -18,18 +18,40 @@ public sealed class AccessPageTests(Chromium chromium) : PlatformPage(chromium)
     public async Task A_consumer_gets_what_it_needs_by_a_template()
     {
         await Page.OpenAsync("/c/local/acls");
-        await Expect(Page.Locator(".empty")).ToContainTextAsync("Only super users may do anything", Patient);
+        await Expect(Page.Locator(".empty")).ToContainTextAsync("Only super users have access", Patient);
 
-        await Button("Add rules").ClickAsync();
+        await Button("Add ACLs").ClickAsync();
         await Page.FillAsync("#rule-who", "alice");
         await Page.FillAsync("#rule-topic", "orders");
         await Page.FillAsync("#rule-group", "billing");
-        await Expect(Page.Locator("[data-rules]")).ToContainTextAsync("User:alice may be a member of group billing.");
-        await InDialog("Add 2 rules").ClickAsync();
+        await Expect(Page.Locator("[data-rules]")).ToContainTextAsync("Allow Read on group billing for User:alice.");
+        await InDialog("Add 2 ACLs").ClickAsync();
 
         await Expect(Page.Locator("tbody")).ToContainTextAsync("group billing", Patient);
         Assert.Equal([AliceReads, AliceReads with { ResourceType = AclResourceType.Group, ResourceName = "billing" }],
             (await Admin.DescribeAclsAsync(new AclBindingFilter())).OrderBy(rule => rule.ResourceType));
+    }
+
+    [Fact]
+    public async Task A_custom_acl_is_built_from_the_selects()
+    {
+        await Page.OpenAsync("/c/local/acls");
+        await Button("Add ACLs").ClickAsync();
+        await Page.FillAsync("#rule-who", "alice");
+        await Page.ChooseAsync("Use case", "Custom ACL");
+        await Page.ChooseAsync("Permission", "Deny");
+        await Page.ChooseAsync("Operation", "Write");
+        // Groups have no Write operation, so the operation returns to All.
+        await Page.ChooseAsync("Resource type", "Group");
+        await Expect(Page.GetByRole(AriaRole.Combobox, new() { Name = "Operation" })).ToHaveTextAsync("All");
+        await Page.FillAsync("#rule-name", "billing");
+        await Page.AssertAccessibleAsync("dark");
+        await InDialog("Add 1 ACL").ClickAsync();
+
+        await Expect(Page.Locator("tbody")).ToContainTextAsync("group billing", Patient);
+        Assert.Equal(
+            new(AclResourceType.Group, "billing", AclPatternType.Literal, "User:alice", "*", AclOperation.All, AclPermission.Deny),
+            Assert.Single(await Admin.DescribeAclsAsync(new AclBindingFilter())));
     }
 
     [Fact]
@@ -38,12 +60,12 @@ public sealed class AccessPageTests(Chromium chromium) : PlatformPage(chromium)
         await Admin.CreateAclsAsync([AliceReads, AliceReads with { Principal = "User:bob" }]);
         await Page.OpenAsync("/c/local/acls?who=alice");
 
-        await Button("Delete: User:alice may read topic orders.").ClickAsync();
-        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("User:alice can no longer read topic orders.", Patient);
+        await Button("Delete: Allow Read on topic orders for User:alice.").ClickAsync();
+        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("User:alice loses Read access to topic orders.", Patient);
         await Page.FillAsync("#confirm-name", "User:alice");
-        await InDialog("Delete 1 rule").ClickAsync();
+        await InDialog("Delete 1 ACL").ClickAsync();
 
-        await Expect(Page.Locator(".live-grid")).ToContainTextAsync("No rule matches the filter.", Patient);
+        await Expect(Page.Locator(".live-grid")).ToContainTextAsync("No ACL matches the filter.", Patient);
         Assert.Equal("User:bob", Assert.Single(await Admin.DescribeAclsAsync(new AclBindingFilter())).Principal);
     }
 
@@ -53,17 +75,17 @@ public sealed class AccessPageTests(Chromium chromium) : PlatformPage(chromium)
         await Admin.CreateAclsAsync([AliceReads]);
         await Page.OpenAsync("/c/local/acls");
 
-        await Page.GetByText("Can this user do that?").ClickAsync();
+        await Page.GetByText("Check access").ClickAsync();
         await Page.FillAsync("#check-who", "alice");
         await Page.Keyboard.PressAsync("Tab");
         await Page.FillAsync("#check-name", "orders");
         await Page.Keyboard.PressAsync("Tab");
 
-        await Expect(Answer("read orders")).ToContainTextAsync("By the rule: User:alice may read topic orders.", Patient);
-        await Expect(Answer("write to orders")).ToContainTextAsync("none allows this", Patient);
+        await Expect(Answer("Read")).ToContainTextAsync("Matching ACL: Allow Read on topic orders for User:alice.", Patient);
+        await Expect(Answer("Write")).ToContainTextAsync("None of the resource's ACLs allows this operation.", Patient);
     }
 
-    private ILocator Answer(string question) => Page.Locator("[data-answers] tr", new() { HasText = question });
+    private ILocator Answer(string operation) => Page.Locator($"[data-answers] tr:has(td:text-is('{operation}'))");
 }
 
 public sealed class OpenClusterTests(Chromium chromium) : PlatformPage(chromium)
@@ -74,7 +96,7 @@ public sealed class OpenClusterTests(Chromium chromium) : PlatformPage(chromium)
         await Page.OpenAsync("/c/local/acls");
 
         await Expect(Page.Locator(".empty")).ToContainTextAsync("authorizer.class.name", Patient);
-        await Expect(Button("Add rules: The cluster has no authorizer.")).ToBeDisabledAsync();
+        await Expect(Button("Add ACLs: The cluster has no authorizer.")).ToBeDisabledAsync();
         await Page.AssertUsableAsync();
     }
 }

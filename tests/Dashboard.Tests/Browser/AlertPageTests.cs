@@ -13,7 +13,7 @@ public sealed class AlertPageTests(Chromium chromium) : ConsolePage(chromium)
     {
         await Page.OpenAsync("/c/test/alerts");
         var disk = Page.Locator(".finding", new() { HasText = "A disk of broker 1 is 91% full" });
-        await Expect(disk).ToContainTextAsync("9.00 GiB are left", new() { Timeout = 30_000 });
+        await Expect(disk).ToContainTextAsync("(9.00 GiB free)", new() { Timeout = 30_000 });
 
         await MuteAsync(disk, "a larger one is ordered");
         await MuteAsync(Page.Locator(".finding", new() { HasText = "under-replicated" }), "");
@@ -21,7 +21,7 @@ public sealed class AlertPageTests(Chromium chromium) : ConsolePage(chromium)
         await Expect(disk).ToContainTextAsync("Muted until", Patient);
         await Expect(disk).ToContainTextAsync("a larger one is ordered", Patient);
         await Page.OpenAsync("/c/test");
-        await Expect(Page.Locator(".verdict")).ToContainTextAsync("Nothing is wrong but 2 things that somebody muted", Patient);
+        await Expect(Page.Locator(".verdict")).ToContainTextAsync("No problems other than 2 muted alerts", Patient);
 
         await Page.OpenAsync("/c/test/alerts");
         await disk.GetByRole(AriaRole.Button, new() { Name = "Unmute" }).ClickAsync();
@@ -41,7 +41,7 @@ public sealed class AlertPageTests(Chromium chromium) : ConsolePage(chromium)
         await Page.FillAsync("#mute-until", "2020-01-01T00:00");
         await DialogButton("Mute").ClickAsync();
 
-        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("That is over already", Patient);
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("Enter a date and time in the future", Patient);
     }
 
     private async Task MuteAsync(ILocator finding, string reason)

@@ -24,11 +24,11 @@ public sealed class BrokerPageTests(Chromium chromium) : PlatformPage(chromium)
         await Page.FilterAsync("message.max.bytes");
         await Button("Change message.max.bytes").ClickAsync();
         await Page.GetByLabel("message.max.bytes", new() { Exact = true }).FillAsync("2000000");
-        await Button("Take").ClickAsync();
+        await Button("Set").ClickAsync();
         await Button("Review and apply").ClickAsync();
         await InDialog("Apply").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("1 setting changed", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("1 config changed", Patient);
         var entries = (await Admin.DescribeConfigsAsync([ConfigResource.BrokerDefaults]))[0].Entries;
         Assert.Equal("2000000", entries.Single(entry => entry.Name == "message.max.bytes").Value);
     }

@@ -74,7 +74,7 @@ public sealed class DashboardPagesTests(Chromium chromium) : ConsolePage(chromiu
 
         await App.StopAsync();
 
-        await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("The console is not reachable", Patient);
+        await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("The connection to the dashboard was lost", Patient);
         await Expect(Page.Locator(".live-on")).ToBeHiddenAsync();
     }
 
@@ -116,7 +116,7 @@ public sealed class DashboardPagesTests(Chromium chromium) : ConsolePage(chromiu
         await page.OpenAsync("/c/test/topics/orders");
 
         await Expect(page.Locator(".action-bar button:enabled")).ToHaveCountAsync(1);
-        await Expect(page.Locator(".action-bar").GetByTitle("This console only shows: orders cannot be changed here.")).ToHaveCountAsync(4);
+        await Expect(page.Locator(".action-bar").GetByTitle("The dashboard is read-only, so you cannot change orders.")).ToHaveCountAsync(4);
         await page.Context.DisposeAsync();
     }
 
@@ -135,6 +135,6 @@ public sealed class DashboardPagesTests(Chromium chromium) : ConsolePage(chromiu
     {
         await Page.GotoAsync("/c/elsewhere/topics");
 
-        await Expect(Page.Locator("h1")).ToContainTextAsync("There is no such page", Patient);
+        await Expect(Page.Locator("h1")).ToContainTextAsync("Page not found", Patient);
     }
 }

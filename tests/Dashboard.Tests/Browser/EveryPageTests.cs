@@ -41,9 +41,9 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         { "/transaction?id=..", ".." },
         { "/quotas", "Quotas" },
         { "/users", "Users" },
-        { "/acls", "Access rules" },
-        { "/acls/check?who=alice&name=orders", "Can this user do that?" },
-        { "/moves", "Moves and balance" },
+        { "/acls", "ACLs" },
+        { "/acls/check?who=alice&name=orders", "Check access" },
+        { "/moves", "Partition reassignments" },
         { "/schemas", "Schemas" },
         { "/schemas/new", "New schema" },
         { "/schemas/new?subject=orders-value", "New version" },
@@ -53,10 +53,10 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         { "/schema?subject=shop%2F..%2Forders", "shop/../orders" },
         { "/brokers", "Brokers" },
         { "/brokers/1", "Broker 1" },
-        { "/brokers/all", "All brokers" },
+        { "/brokers/all", "Cluster-wide configuration" },
         { "/alerts", "Alerts" },
         { "/events", "Events" },
-        { "/audit", "Audit" },
+        { "/audit", "Audit log" },
     };
 
     public override async Task InitializeAsync()

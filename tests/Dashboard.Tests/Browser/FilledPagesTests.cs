@@ -23,8 +23,8 @@ public sealed class FilledPagesTests(Chromium chromium) : PlatformPage(chromium)
         { "/topics/orders/producers", "payments-7" },
         { "/quotas", "producer_byte_rate" },
         { "/acls", "User:alice" },
-        { "/acls/check?who=alice&name=orders", "By the rule" },
-        { "/moves?without=1", "Brokers then" },
+        { "/acls/check?who=alice&name=orders", "Matching ACL" },
+        { "/moves?without=1", "Target replicas" },
     };
 
     [Theory]

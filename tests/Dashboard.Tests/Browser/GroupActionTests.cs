@@ -16,16 +16,16 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
         await Page.OpenAsync("/c/local/groups/billing");
 
         await Button("Reset offsets").ClickAsync();
-        await Page.SelectOptionAsync("#reset-to", "Offset");
+        await Page.ChooseAsync("Reset to", "Specific offset");
         await Page.FillAsync("#reset-at", "3");
         await Page.Keyboard.PressAsync("Enter");
-        await Expect(Page.Locator("[data-summary]")).ToContainTextAsync("5 records will be read again", Patient);
+        await Expect(Page.Locator("[data-summary]")).ToContainTextAsync("5 records will be consumed again", Patient);
         Assert.Equal(8, await CommittedAsync());
         await Button("Apply").ClickAsync();
         await Page.FillAsync("#confirm-name", "billing");
         await InDialog("Reset offsets").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of billing are reset", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of billing were reset", Patient);
         Assert.Equal(3, await CommittedAsync());
     }
 
@@ -57,13 +57,13 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
         await Page.FillAsync("#confirm-name", "workers");
         await InDialog("Reset offsets").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of workers are reset", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of workers were reset", Patient);
         Assert.Equal(3, (await Admin.ListShareGroupOffsetsAsync("workers"))[Orders].Offset);
         await Page.OpenAsync("/c/local/groups/workers");
-        await Button("Delete offsets of orders").ClickAsync();
+        await Button("Delete offsets for orders").ClickAsync();
         await Page.FillAsync("#confirm-name", "orders");
         await InDialog("Delete offsets").ClickAsync();
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("workers has no offsets of orders any more", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of workers for orders were deleted", Patient);
     }
 
     [Fact]
@@ -72,11 +72,11 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
         await WithGroupAsync(at: 8);
         await Page.OpenAsync("/c/local/groups/billing");
 
-        await Button("Delete offsets of orders").ClickAsync();
+        await Button("Delete offsets for orders").ClickAsync();
         await Page.FillAsync("#confirm-name", "orders");
         await InDialog("Delete offsets").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("billing has no offsets of orders any more", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of billing for orders were deleted", Patient);
         Assert.Empty(await Admin.ListGroupOffsetsAsync("billing"));
     }
 
@@ -87,11 +87,11 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
         await Page.OpenAsync("/c/local/groups/billing");
 
         await Button("Delete group").ClickAsync();
-        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("2 records are not read yet", Patient);
+        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("The group has a lag of 2 records", Patient);
         await Page.FillAsync("#confirm-name", "billing");
         await InDialog("Delete group").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("billing is deleted", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("Group billing was deleted", Patient);
         Assert.DoesNotContain(await Admin.ListGroupsAsync(), group => group.GroupId == "billing");
     }
 
@@ -108,7 +108,7 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
         await Expect(Page.Locator(".events")).ToContainTextAsync("The offsets of group billing were reset: 5 records will be consumed again", Patient);
 
         await Admin.DeleteGroupsAsync(["billing"]).ThrowIfAnyFailed();
-        await Expect(Page.Locator(".events")).ToContainTextAsync("Group billing is gone", Patient);
+        await Expect(Page.Locator(".events")).ToContainTextAsync("Group billing was deleted, or its offsets expired", Patient);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
         await Page.AssertUsableAsync();
 
         var answer = await Page.Context.APIRequest.GetAsync("/c/local/doctor?group=billing");
-        Assert.Equal("billing is 2 records behind.", (await answer.JsonAsync())!.Value.GetProperty("summary").GetString());
+        Assert.Equal("billing has a lag of 2 records.", (await answer.JsonAsync())!.Value.GetProperty("summary").GetString());
         Assert.Equal(404, (await Page.Context.APIRequest.GetAsync("/c/local/doctor?group=nobody")).Status);
     }
 

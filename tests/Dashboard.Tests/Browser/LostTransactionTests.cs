@@ -19,13 +19,13 @@ public sealed class LostTransactionTests(Chromium chromium) : PlatformPage(chrom
         await WithTopicAsync("orders", messages: 2);
         await WriteWithoutCoordinatorAsync(DateTimeOffset.UtcNow.AddMinutes(-20));
         await Page.OpenAsync("/c/local/transactions");
-        await Expect(Page.Locator("tbody")).ToContainTextAsync("hangs", Patient);
+        await Expect(Page.Locator("tbody")).ToContainTextAsync("hanging", Patient);
 
         await Button("Abort producer 4711").ClickAsync();
         await Page.FillAsync("#confirm-name", "producer 4711");
         await InDialog("Abort transaction").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The transaction of producer 4711 is aborted", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The transaction of producer 4711 was aborted", Patient);
         Assert.All((await Admin.DescribeProducersAsync([Orders]))[Orders].Producers, producer => Assert.Null(producer.TransactionStartOffset));
         await Expect(Page.Locator("main")).Not.ToContainTextAsync("4711", new() { Timeout = 30_000 });
     }

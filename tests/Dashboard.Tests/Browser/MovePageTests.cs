@@ -22,8 +22,8 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("2 partitions to move", Patient);
         await Button("Start").ClickAsync();
 
-        await Expect(Page.Locator("[data-run]")).ToContainTextAsync("2 of 2 partitions changed. Done.", Patient);
-        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("The brokers are even", Patient);
+        await Expect(Page.Locator("[data-run]")).ToContainTextAsync("2 of 2 partitions reassigned. Done.", Patient);
+        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("The cluster is balanced", Patient);
         var leaders = (await Admin.DescribeTopicAsync("orders")).Partitions.Select(partition => partition.Replicas.Single());
         Assert.Equal(2, leaders.Count(broker => broker == 2));
     }
@@ -40,13 +40,13 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         await Nodes.StopAsync(2);
         await Admin.AlterPartitionReassignmentsAsync(moves.Keys.ToDictionary(partition => partition, IReadOnlyList<int>? (_) => [1, 2])).ThrowIfAnyFailed();
         await Page.OpenAsync("/c/local/moves");
-        await Expect(Page.Locator("[data-moves]")).ToContainTextAsync("3 partitions moving", Patient);
+        await Expect(Page.Locator("[data-moves]")).ToContainTextAsync("Reassigning 3 partitions", Patient);
 
-        await Button("Cancel the move of orders-1").ClickAsync();
-        await Expect(Page.Locator("[data-moves]")).ToContainTextAsync("2 partitions moving", Patient);
-        await Button("Stop all").ClickAsync();
+        await Button("Cancel the reassignment of orders-1").ClickAsync();
+        await Expect(Page.Locator("[data-moves]")).ToContainTextAsync("Reassigning 2 partitions", Patient);
+        await Button("Cancel all").ClickAsync();
 
-        await Expect(Page.Locator("[data-moves]")).ToContainTextAsync("No partition is moving", Patient);
+        await Expect(Page.Locator("[data-moves]")).ToContainTextAsync("No active reassignments", Patient);
         Assert.Empty(await Admin.ListPartitionReassignmentsAsync());
     }
 
@@ -77,7 +77,7 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("Nothing changes", Patient);
         await Page.GetByLabel($"Broker {to}").CheckAsync();
         await Page.GetByLabel($"Broker {from}").UncheckAsync();
-        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync($"Broker {from} gives up its copy. Broker {to} leads from then on.", Patient);
+        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync($"Broker {from} will delete its replica. Broker {to} will become the leader.", Patient);
         await Page.AssertUsableAsync();
         await InDialog("Move").ClickAsync();
 
@@ -103,7 +103,7 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         await Nodes.StopAsync(2);
         await Nodes.StartAsync(2);
         await Page.OpenAsync("/c/local/moves");
-        await Expect(Page.Locator("[data-leaders]")).ToContainTextAsync("2 partitions are not led by the preferred broker", Patient);
+        await Expect(Page.Locator("[data-leaders]")).ToContainTextAsync("2 partitions are not led by the preferred leader", Patient);
         await Expect(Page.Locator("[data-leaders]")).ToContainTextAsync("broker 1 leads 4, broker 2 leads 0");
 
         await Button("Why? Leaders").ClickAsync();

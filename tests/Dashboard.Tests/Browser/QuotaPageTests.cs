@@ -8,12 +8,12 @@ public sealed class QuotaPageTests(Chromium chromium) : PlatformPage(chromium)
     public async Task A_limit_is_added_for_all_clients_without_one()
     {
         await Page.OpenAsync("/c/local/quotas");
-        await Expect(Page.Locator(".empty")).ToContainTextAsync("Nobody is limited", Patient);
+        await Expect(Page.Locator(".empty")).ToContainTextAsync("No quotas", Patient);
 
-        await Button("Add limit").ClickAsync();
+        await Button("Add quota").ClickAsync();
         await Page.FillAsync("#limit-amount", "2");
-        await Expect(Page.Locator("[data-meaning]")).ToHaveTextAsync("Every client id without a limit of its own may write 2.00 MiB/s to each broker.");
-        await InDialog("Set limit").ClickAsync();
+        await Expect(Page.Locator("[data-meaning]")).ToHaveTextAsync("Default client ID: produce up to 2.00 MiB/s per broker.");
+        await InDialog("Save quota").ClickAsync();
 
         await Expect(Page.Locator("tbody")).ToContainTextAsync("2.00 MiB/s", Patient);
         var limit = Assert.Single(await Admin.DescribeClientQuotasAsync());
@@ -22,16 +22,31 @@ public sealed class QuotaPageTests(Chromium chromium) : PlatformPage(chromium)
     }
 
     [Fact]
+    public async Task The_selects_choose_the_entity_the_quota_and_the_unit()
+    {
+        await Page.OpenAsync("/c/local/quotas");
+        await Button("Add quota").ClickAsync();
+        await Page.ChooseAsync("Entity type", "IP address");
+        await Expect(Page.GetByRole(AriaRole.Combobox, new() { Name = "Quota" })).ToHaveTextAsync("Connection creation rate");
+
+        await Page.ChooseAsync("Entity type", "User");
+        await Page.ChooseAsync("Quota", "Consumer byte rate");
+        await Page.ChooseAsync("Unit", "KiB per second");
+
+        await Expect(Page.Locator("[data-meaning]")).ToHaveTextAsync("Default user: consume up to 10.0 KiB/s per broker.");
+    }
+
+    [Fact]
     public async Task A_limit_keeps_every_digit_on_a_slow_network()
     {
         await Page.DelayAnswersAsync(SlowNetwork.AcrossAnOceanMs);
         await Page.OpenAsync("/c/local/quotas");
-        await Button("Add limit").ClickAsync();
+        await Button("Add quota").ClickAsync();
 
         await Page.Locator("#limit-amount").ClickAsync();
         await Page.Keyboard.PressAsync("Control+a");
         await Page.Keyboard.TypeAsync("120.0625", new() { Delay = 70 });
-        await InDialog("Set limit").ClickAsync();
+        await InDialog("Save quota").ClickAsync();
 
         await Expect(Page.Locator("tbody")).ToContainTextAsync("120 MiB/s", Patient);
         Assert.Equal(120.0625 * 1024 * 1024, Assert.Single(await Admin.DescribeClientQuotasAsync()).Values["producer_byte_rate"]);
@@ -44,13 +59,13 @@ public sealed class QuotaPageTests(Chromium chromium) : PlatformPage(chromium)
         await Admin.AlterClientQuotasAsync(new Dictionary<string, string?> { ["user"] = "alice" }, limits);
         await Page.OpenAsync("/c/local/quotas");
 
-        await Button("Change: User alice may read 1.00 MiB/s from each broker.").ClickAsync();
+        await Button("Edit: User alice: consume up to 1.00 MiB/s per broker.").ClickAsync();
         await Page.FillAsync("#limit-amount", "3");
-        await InDialog("Set limit").ClickAsync();
+        await InDialog("Save quota").ClickAsync();
         await Expect(Page.Locator("tbody")).ToContainTextAsync("3.00 MiB/s", Patient);
 
-        await Button("Change: User alice may keep each broker busy for 50 % of one thread's time.").ClickAsync();
-        await InDialog("Remove limit").ClickAsync();
+        await Button("Edit: User alice: use up to 50 % of one thread's time per broker.").ClickAsync();
+        await InDialog("Remove quota").ClickAsync();
         await Expect(Page.Locator("tbody")).Not.ToContainTextAsync("50 %", Patient);
 
         Assert.Equal([new("consumer_byte_rate", 3 * 1024 * 1024)], Assert.Single(await Admin.DescribeClientQuotasAsync()).Values);

@@ -32,9 +32,9 @@ public sealed class RolePageTests(Chromium chromium) : SecuredPage(chromium)
     {
         await SignInAsync("viewer", back: "/c/test/topics/orders/messages");
 
-        await Expect(Page.Locator(".empty")).ToContainTextAsync("To read messages takes the role reader; you are signed in as viewer.");
+        await Expect(Page.Locator(".empty")).ToContainTextAsync("You need the reader role to read messages. Your role is viewer.");
         await Page.OpenAsync("/c/test/topics/orders/messages/0/0");
-        await Expect(Page.Locator("main")).ToContainTextAsync("To read messages takes the role reader; you are signed in as viewer.");
+        await Expect(Page.Locator("main")).ToContainTextAsync("You need the reader role to read messages. Your role is viewer.");
     }
 
     private async Task<string> TextsAsync(string selector) =>

@@ -37,15 +37,15 @@ public sealed class SchemaPageTests(Chromium chromium) : PlatformPage(chromium)
         await Button("Check").ClickAsync();
         await Expect(Page.Locator("[data-problems]")).ToContainTextAsync("/fields/1 note", Patient);
         await Expect(Page.Locator("[data-problems]")).ToContainTextAsync("Give the field 'note' a default.");
-        await Expect(Button("Save")).ToHaveCountAsync(0);
+        await Expect(Button("Register")).ToHaveCountAsync(0);
 
         await Page.FillAsync("#schema-text", OrderWithNote);
         await Button("Check").ClickAsync();
         await Expect(Page.Locator("[data-review] .added")).ToContainTextAsync("\"note\"", Patient);
         Assert.Equal([1], await Registry.ListVersionsAsync("orders-value", includeDeleted: true));
-        await Button("Save").ClickAsync();
+        await Button("Register").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The schema of orders-value is saved", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The schema was registered under orders-value", Patient);
         Assert.Equal(OrderWithNote, (await Registry.GetSchemaAsync("orders-value", 2)).Schema);
     }
 
@@ -60,10 +60,27 @@ public sealed class SchemaPageTests(Chromium chromium) : PlatformPage(chromium)
         await Expect(Page.Locator("[data-problems]")).ToContainTextAsync("rekord", Patient);
         await Page.FillAsync("#schema-text", Order);
         await Button("Check").ClickAsync();
-        await Button("Save").ClickAsync();
+        await Button("Register").ClickAsync();
 
         await Expect(Page.Locator("h1")).ToHaveTextAsync("a/b%", new() { Timeout = 30_000 });
         await Expect(Page.Locator(".schema-lines")).ToContainTextAsync("\"name\": \"Order\"", Patient);
+    }
+
+    [Fact]
+    public async Task A_schema_above_the_event_size_limit_is_registered_with_the_chosen_type()
+    {
+        var schema = $$"""{"type":"string","description":"{{new string('x', 40_000)}}"}""";
+        await Page.OpenAsync("/c/local/schemas/new");
+
+        await Page.FillAsync("#schema-subject", "notes-value");
+        await Page.FillAsync("#schema-text", schema);
+        await Page.ChooseAsync("Schema type", "JSON Schema");
+        await Button("Check").ClickAsync();
+        await Button("Register").ClickAsync();
+
+        await Expect(Page.Locator("h1")).ToHaveTextAsync("notes-value");
+        var registered = await Registry.GetSchemaAsync("notes-value", 1);
+        Assert.Equal(("JSON", schema), (registered.SchemaType, registered.Schema));
     }
 
     [Fact]
@@ -76,7 +93,7 @@ public sealed class SchemaPageTests(Chromium chromium) : PlatformPage(chromium)
         await Page.GetByRole(AriaRole.Link, new() { Name = "Compare version 2 with version 1" }).ClickAsync();
         await Expect(Page.Locator(".diff-text.added")).ToContainTextAsync("\"note\"", Patient);
         await Expect(Page.Locator(".diff-text.removed")).ToHaveCountAsync(0);
-        await Button("One column").ClickAsync();
+        await Button("Unified").ClickAsync();
 
         await Expect(Page.Locator(".diff.one .added")).ToContainTextAsync("\"note\"", Patient);
         Assert.Contains("compare=1&columns=1", Page.Url, StringComparison.Ordinal);
@@ -93,12 +110,12 @@ public sealed class SchemaPageTests(Chromium chromium) : PlatformPage(chromium)
         await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("The topic orders holds about 3 records", Patient);
         await Page.FillAsync("#confirm-name", "orders-value");
         await InDialog("Delete subject").ClickAsync();
-        await Expect(Page.Locator(".facts")).ToContainTextAsync("deleted", Patient);
+        await Expect(Page.Locator(".facts")).ToContainTextAsync("soft-deleted", Patient);
         Assert.Empty(await Registry.ListSubjectsAsync(includeDeleted: false, default));
 
-        await Button("Delete for good").ClickAsync();
+        await Button("Delete permanently").ClickAsync();
         await Page.FillAsync("#confirm-name", "orders-value");
-        await InDialog("Delete for good").ClickAsync();
+        await InDialog("Delete permanently").ClickAsync();
         await Expect(Page.Locator("h1")).ToHaveTextAsync("Schemas", new() { Timeout = 30_000 });
         Assert.Empty(await Registry.ListSubjectsAsync(includeDeleted: true, default));
     }
@@ -111,7 +128,7 @@ public sealed class SchemaPageTests(Chromium chromium) : PlatformPage(chromium)
         await SetLevelAsync("FULL");
         await Expect(Page.Locator("[data-level]")).ToHaveTextAsync("FULL", new() { Timeout = 30_000 });
         Assert.Equal("FULL", await Registry.GetCompatibilityLevelAsync("orders-value", default));
-        await SetLevelAsync("");
+        await SetLevelAsync("Global default (BACKWARD)");
         await Expect(Page.Locator("[data-level]")).ToHaveTextAsync("BACKWARD", new() { Timeout = 30_000 });
 
         await Page.OpenAsync("/c/local/schemas");
@@ -147,7 +164,7 @@ public sealed class SchemaPageTests(Chromium chromium) : PlatformPage(chromium)
     private async Task SetLevelAsync(string level)
     {
         await Button("Compatibility").ClickAsync();
-        await Page.SelectOptionAsync("#schema-level", level);
+        await Page.ChooseAsync("Compatibility level", level);
         await InDialog("Apply").ClickAsync();
         await Expect(Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
     }

@@ -64,7 +64,7 @@ public sealed class SeveralClustersTests(Chromium chromium) : PlatformPage(chrom
     {
         await WithTopicAsync("orders", messages: 1);
         await Page.OpenAsync("/c/gone/topics");
-        await Expect(Page.Locator("main")).ToContainTextAsync("The cluster does not answer", Patient);
+        await Expect(Page.Locator("main")).ToContainTextAsync("The cluster is not responding", Patient);
 
         await Page.OpenAsync("/c/main");
         await Expect(Page.Locator(".verdict")).ToContainTextAsync("Healthy", Patient);

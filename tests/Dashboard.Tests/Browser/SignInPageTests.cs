@@ -17,7 +17,7 @@ public sealed class SignInPageTests(Chromium chromium) : SecuredPage(chromium)
         await Page.Keyboard.PressAsync("Tab");
         await Page.Keyboard.TypeAsync("wrong");
         await Page.Keyboard.PressAsync("Enter");
-        await Expect(Page.GetByRole(AriaRole.Alert)).ToHaveTextAsync("The user or the password is wrong.");
+        await Expect(Page.GetByRole(AriaRole.Alert)).ToHaveTextAsync("Invalid user name or password.");
 
         // The name is still there, and the password has the focus.
         await Expect(Page.GetByLabel("Password")).ToBeFocusedAsync();

@@ -25,9 +25,9 @@ public sealed class SilentRegistryTests(Chromium chromium)
         await page.OpenAsync("/c/local/topics/orders");
         await Expect(page.Locator("h1")).ToHaveTextAsync("orders");
         await page.GetByRole(AriaRole.Link, new() { Name = "Schemas" }).ClickAsync();
-        await Expect(page.Locator(".empty")).ToContainTextAsync("the schema registry did not answer within 5 seconds", Patient);
+        await Expect(page.Locator(".empty")).ToContainTextAsync("the schema registry did not respond within 5 seconds", Patient);
         hang.SetResult();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Try again" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Retry" }).ClickAsync();
 
         await Expect(page.Locator(".live-grid")).ToContainTextAsync("orders-value", Patient);
         await page.Context.DisposeAsync();

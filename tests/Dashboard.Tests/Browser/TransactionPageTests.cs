@@ -14,11 +14,11 @@ public sealed class TransactionPageTests(Chromium chromium) : PlatformPage(chrom
         await Expect(Page.Locator("tbody")).ToContainTextAsync("orders", Patient);
 
         await Button("Abort payments-7").ClickAsync();
-        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("What it has written to 1 partition of orders.", Patient);
+        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("The transaction's records in 1 partition of orders.", Patient);
         await Page.FillAsync("#confirm-name", "payments-7");
         await InDialog("Abort transaction").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The transaction of payments-7 is aborted", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The transaction of payments-7 was aborted", Patient);
         await Expect(Page.Locator(".live-grid")).ToContainTextAsync("No transaction is open.", Patient);
         Assert.Empty((await Admin.DescribeTransactionAsync("payments-7")).Partitions);
         await Assert.ThrowsAnyAsync<KafkaException>(() => producer.CommitTransactionAsync());
@@ -51,7 +51,7 @@ public sealed class TransactionPageTests(Chromium chromium) : PlatformPage(chrom
         await Page.FillAsync("#confirm-name", "payments-7");
         await InDialog("Abort transaction").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("is aborted", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("was aborted", Patient);
         await Expect(Page.Locator("tbody")).Not.ToContainTextAsync("payments-7", Patient);
     }
 

@@ -8,7 +8,7 @@ public sealed class UserPageTests(Chromium chromium) : PlatformPage(chromium)
     public async Task A_user_is_added_gets_another_password_and_is_deleted()
     {
         await Page.OpenAsync("/c/local/users");
-        await Expect(Page.Locator(".empty")).ToContainTextAsync("Nobody has a password", Patient);
+        await Expect(Page.Locator(".empty")).ToContainTextAsync("No SCRAM users", Patient);
 
         await Button("Add user").ClickAsync();
         await Page.FillAsync("#user-name", "alice");
@@ -26,7 +26,7 @@ public sealed class UserPageTests(Chromium chromium) : PlatformPage(chromium)
         await Button("Delete alice").ClickAsync();
         await Page.FillAsync("#confirm-name", "alice");
         await InDialog("Delete user").ClickAsync();
-        await Expect(Page.Locator(".empty")).ToContainTextAsync("Nobody has a password", Patient);
+        await Expect(Page.Locator(".empty")).ToContainTextAsync("No SCRAM users", Patient);
         Assert.Empty(await Admin.DescribeScramUsersAsync());
     }
 }

@@ -27,9 +27,9 @@ public sealed class VerdictTests(Chromium chromium) : PlatformPage(chromium)
 
         await Page.OpenAsync("/c/local");
 
-        var told = Expect(Page.Locator(".verdict")).ToContainTextAsync("batches of producers a second", Patient);
+        var told = Expect(Page.Locator(".verdict")).ToContainTextAsync("produce batches per second", Patient);
         await await Task.WhenAny(told, stubborn);
-        await Expect(Page.Locator(".verdict")).ToContainTextAsync("too large, not allowed, or too few copies in sync");
+        await Expect(Page.Locator(".verdict")).ToContainTextAsync("oversized batches, missing ACLs and an ISR below min.insync.replicas");
         await enough.CancelAsync();
         await stubborn;
     }

@@ -19,7 +19,7 @@ public sealed class MemberTableTests : ComponentTest
             ["m-2"] = new(TimeSpan.Zero, null, null),
         });
 
-        Assert.Equal(["Speed", "Last commit", "Last heartbeat"], Cells(table, "th").TakeLast(3));
+        Assert.Equal(["Consume rate", "Last commit", "Last heartbeat"], Cells(table, "th").TakeLast(3));
         Assert.Equal(["120/s", "1 min 35 s ago", "2 s ago", "–", "–", "0 s ago"],
             table.FindAll("tbody tr").SelectMany(static row => row.Children.TakeLast(3)).Select(static cell => cell.TextContent));
     }

@@ -30,7 +30,7 @@ public sealed class SchemaDiffTests : ComponentTest
     public async Task Equal_lines_are_folded_until_somebody_wants_them()
     {
         var diff = Show(isSideBySide: true);
-        Assert.Equal("3 equal lines", diff.Find(".diff-fold").TextContent);
+        Assert.Equal("3 unchanged lines", diff.Find(".diff-fold").TextContent);
 
         await diff.Find(".diff-fold button").ClickAsync();
 

@@ -76,7 +76,7 @@ public sealed class GroupEventsTests
 
         _cluster.Silent = [];
         Look(seconds: 60, _cluster);
-        Assert.Equal(["Group billing is gone: it was deleted, or its offsets have expired."], _told);
+        Assert.Equal(["Group billing was deleted, or its offsets expired."], _told);
     }
 
     private void Look(int seconds, FakeCluster cluster)

@@ -132,7 +132,7 @@ public sealed class HealthRulesTests
         var finding = SilentBrokerRule.Evaluate(_cluster.WithTopic("orders", 3, [2, 1], leader: 2).Snapshot())!;
 
         Assert.Equal(HealthLevel.Impaired, finding.Level);
-        Assert.Equal("Broker 2 of 2 is listed as alive and does not answer; it leads 3 partitions. What is shown of it is old.",
+        Assert.Equal("Broker 2 of 2 is registered but does not respond. It leads 3 partitions. Its data in the dashboard is out of date.",
             finding.Summary);
         Assert.Contains("broker-2:9092", finding.NextStep, StringComparison.Ordinal);
     }

@@ -8,9 +8,10 @@ public sealed class ChosenCopiesTests
 
     [Theory]
     [InlineData(new[] { 1, 2 }, 1, new[] { 1, 2 }, "")]
-    [InlineData(new[] { 1, 2 }, 2, new[] { 2, 1 }, "Broker 2 leads from then on.")]
-    [InlineData(new[] { 2, 3, 4 }, 2, new[] { 2, 3, 4 }, "Brokers 3, 4 copy 1.00 KiB each. Broker 1 gives up its copy. Broker 2 leads from then on.")]
-    [InlineData(new[] { 1 }, 1, new[] { 1 }, "Broker 2 gives up its copy. One copy: a broken disk loses it.")]
+    [InlineData(new[] { 1, 2 }, 2, new[] { 2, 1 }, "Broker 2 will become the leader.")]
+    [InlineData(new[] { 2, 3, 4 }, 2, new[] { 2, 3, 4 },
+        "Brokers 3, 4 will replicate 1.00 KiB each. Broker 1 will delete its replica. Broker 2 will become the leader.")]
+    [InlineData(new[] { 1 }, 1, new[] { 1 }, "Broker 2 will delete its replica. With a single replica, a disk failure loses the partition's data.")]
     public void What_stays_keeps_its_place_and_the_preview_says_what_happens(int[] chosen, int leader, int[] expected, string words)
     {
         var to = ChosenCopies.Order(Partition, chosen.ToHashSet(), leader);

@@ -37,7 +37,7 @@ public sealed class SchemaCheckTests
 
     [Theory]
     [InlineData("Schemas differ.", "Schemas differ.")]
-    [InlineData(null, "The registry says that it is not compatible, and not why.")]
+    [InlineData(null, "The registry reports that the schema is incompatible but gives no reason.")]
     public void What_is_in_no_known_form_is_shown_as_it_is(string? message, string shown) => Assert.Equal(
         shown, SchemaCheck.From(new CompatibilityResult(IsCompatible: false, message is null ? null : [message], Reasons: null)).Problems.Single().What);
 

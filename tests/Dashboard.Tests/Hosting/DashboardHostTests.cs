@@ -50,10 +50,10 @@ public sealed class DashboardHostTests : IAsyncLifetime
     [InlineData("/c/test", "Overview")]
     [InlineData("/c/test/topics", "orders")]
     [InlineData("/c/test/topics/orders", "Partitions")]
-    [InlineData("/c/test/topics/orders/settings", "Reading the settings")]
+    [InlineData("/c/test/topics/orders/settings", "Loading the configuration")]
     [InlineData("/c/test/topics/missing", "There is no topic missing")]
-    [InlineData("/c/test/groups", "No consumer group yet")]
-    [InlineData("/c/test/reset?group=billing&topic=orders", "Working out the new offsets")]
+    [InlineData("/c/test/groups", "No consumer groups yet")]
+    [InlineData("/c/test/reset?group=billing&topic=orders", "Calculating the new offsets")]
     [InlineData("/c/test/brokers", "broker-1")]
     [InlineData("/c/test/brokers/1", "broker-1")]
     public async Task Pages_show_the_cluster_before_any_script_has_run(string path, string text)

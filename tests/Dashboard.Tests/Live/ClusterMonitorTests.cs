@@ -47,7 +47,7 @@ public sealed class ClusterMonitorTests : IDisposable
     {
         _cluster.Failure = new FormatException("odd bytes");
         await SampleAsync();
-        Assert.Contains("cannot be read", _monitor.Current.Trouble, StringComparison.Ordinal);
+        Assert.Contains("response could not be processed", _monitor.Current.Trouble, StringComparison.Ordinal);
         _cluster.Failure = null;
 
         await SampleAsync();

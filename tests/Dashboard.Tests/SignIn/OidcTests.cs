@@ -90,7 +90,7 @@ public sealed class OidcTests : IAsyncLifetime
         var answer = await SignInAsync(http, "/");
 
         Assert.Equal("/login?failure=role", answer.Headers.Location?.OriginalString);
-        Assert.Contains("nothing that is known of you gives you a role", await http.GetStringAsync(answer.Headers.Location), StringComparison.Ordinal);
+        Assert.Contains("your account has no role in this dashboard", await http.GetStringAsync(answer.Headers.Location), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.Redirect, (await http.GetAsync("/c/test")).StatusCode);
     }
 

@@ -62,7 +62,7 @@ public sealed class RoleTests
         Write(user with { Role = Role.Viewer });
         var (isDone, error) = await ChangeAsync(viewer, Change.Topic);
         Assert.False(isDone);
-        Assert.Contains("you are signed in as viewer", error, StringComparison.Ordinal);
+        Assert.Contains("Your role is viewer", error, StringComparison.Ordinal);
 
         // And who has none is put out of all pages by the sweep, which comes every ten seconds.
         Write();

@@ -51,7 +51,7 @@ public sealed class SignInTests : IAsyncLifetime
         Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.Unauthorized), (unknown.StatusCode, wrong.StatusCode));
         foreach (var page in new[] { await unknown.Content.ReadAsStringAsync(), await wrong.Content.ReadAsStringAsync() })
         {
-            Assert.Contains("The user or the password is wrong.", page, StringComparison.Ordinal);
+            Assert.Contains("Invalid user name or password.", page, StringComparison.Ordinal);
             Assert.DoesNotContain("secret-word", page, StringComparison.Ordinal);
         }
     }
@@ -113,7 +113,7 @@ public sealed class SignInTests : IAsyncLifetime
         var answer = await http.PostAsync("/login", new FormUrlEncodedContent([new("name", "viewer"), new("password", "viewer!")]));
 
         Assert.Equal(HttpStatusCode.Unauthorized, answer.StatusCode);
-        Assert.Contains("once more", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("The sign-in form has expired", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -163,6 +163,7 @@ public sealed class SignInTests : IAsyncLifetime
 
         var entries = _console.App.Services.GetRequiredService<AuditTrail>().Entries.Reverse().Select(entry => (entry.Who, entry.Action, entry.Failure));
 
-        Assert.Equal([("unknown", "sign in", "refused with a wrong user or password"), ("operator", "sign in", null), ("operator", "sign out", null)], entries);
+        Assert.Equal(
+            [("unknown", "sign in", "rejected: invalid user name or password"), ("operator", "sign in", null), ("operator", "sign out", null)], entries);
     }
 }

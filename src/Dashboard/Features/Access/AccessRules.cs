@@ -59,18 +59,18 @@ public sealed record AccessRules(bool IsOn, IReadOnlyList<AclBinding> Rules, IRe
 /// <summary>The rules as all viewers see them.</summary>
 internal sealed class AccessWatch(DashboardOptions options)
 {
-    public SharedAnswer<AccessRules> Rules { get; } = new(options.TimeProvider, TimeSpan.FromSeconds(5), "read the access rules", AccessRules.ReadAsync);
+    public SharedAnswer<AccessRules> Rules { get; } = new(options.TimeProvider, TimeSpan.FromSeconds(5), "describe the ACLs", AccessRules.ReadAsync);
 }
 
 /// <summary>What can be done with access rules.</summary>
 internal static class AccessCommands
 {
     public static Task<string?> AddRulesAsync(this ClusterCommands commands, IReadOnlyList<AclBinding> rules) =>
-        commands.ChangeAsync(Change.Cluster, Told(rules), "add access rules", (admin, cancellation) =>
+        commands.ChangeAsync(Change.Cluster, Told(rules), "add ACLs", (admin, cancellation) =>
             admin.CreateAclsAsync(rules, cancellation));
 
     public static Task<string?> DeleteRulesAsync(this ClusterCommands commands, IReadOnlyList<AclBinding> rules) =>
-        commands.ChangeAsync(Change.Cluster, Told(rules), "delete access rules", (admin, cancellation) =>
+        commands.ChangeAsync(Change.Cluster, Told(rules), "delete ACLs", (admin, cancellation) =>
             admin.DeleteAclsAsync([.. rules.Select(Exactly)], cancellation));
 
     private static string Told(IReadOnlyList<AclBinding> rules)

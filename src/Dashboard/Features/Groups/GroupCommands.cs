@@ -33,7 +33,7 @@ internal static class GroupCommands
     /// <summary>What a reset would do. Changes nothing.</summary>
     public static Task<(IReadOnlyList<ResetRow>? Answer, string? Error)> PlanAsync(
         this ClusterCommands commands, string group, IReadOnlyList<TopicPartition> partitions, ResetWish wish) =>
-        commands.AskAsync("work out the new offsets", async (admin, cancellation) =>
+        commands.AskAsync("calculate the new offsets", async (admin, cancellation) =>
         {
             var starts = await OffsetsAsync(admin, partitions, OffsetSpec.Earliest, cancellation);
             var ends = await OffsetsAsync(admin, partitions, OffsetSpec.Latest, cancellation);

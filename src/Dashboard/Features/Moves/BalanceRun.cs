@@ -28,7 +28,7 @@ internal sealed class BalanceRun(AdminClient admin, DashboardOptions options) : 
         lock (_lock)
         {
             if (IsRunning)
-                throw new KafkaException(ErrorCode.ReassignmentInProgress, "Another run is under way: wait for its end, or stop it.");
+                throw new KafkaException(ErrorCode.ReassignmentInProgress, "Another reassignment is in progress. Wait for it to finish, or cancel it.");
             _stop.Dispose();
             _stop = new CancellationTokenSource();
             State = new BalanceRunState(plan.Moves.Count, null, null);
@@ -60,15 +60,15 @@ internal sealed class BalanceRun(AdminClient admin, DashboardOptions options) : 
         try
         {
             var end = await runner.RunAsync(plan, cancellation);
-            End(end.Failed.Count == 0 ? "Done." : $"{end.Failed.Count} were refused: {string.Join("; ", end.Failed.Take(3))}");
+            End(end.Failed.Count == 0 ? "Done." : $"{end.Failed.Count} failed: {string.Join("; ", end.Failed.Take(3))}");
         }
         catch (OperationCanceledException)
         {
-            End("Stopped.");
+            End("Canceled.");
         }
         catch (Exception failure)                       // whatever it is, the page must not say for ever that it runs
         {
-            End($"Broken off: {failure.Message} Moves that have begun go on, at the throttle.");
+            End($"Failed: {failure.Message} Reassignments that have already started continue with the current throttle.");
         }
     }
 

@@ -16,7 +16,7 @@ internal static class ChosenCopies
     {
         var bytes = (partition.SizeBytes ?? 0) / Math.Max(1, partition.Replicas.Count);
         var move = new PlannedMove(new TopicPartition(partition.Topic, partition.Index), partition.Replicas, to,
-            bytes * to.Except(partition.Replicas).Count(), "somebody chose these brokers");
+            bytes * to.Except(partition.Replicas).Count(), "manual assignment");
         return new RebalancePlan(to.Count == 0 || to.SequenceEqual(partition.Replicas) ? [] : [move], [], [], [], IsBounded: false);
     }
 
@@ -26,13 +26,13 @@ internal static class ChosenCopies
         var (adding, removing) = (to.Except(partition.Replicas).ToList(), partition.Replicas.Except(to).ToList());
         var size = Fmt.Bytes(partition.SizeBytes / Math.Max(1, partition.Replicas.Count));
         if (adding.Count > 0)
-            yield return adding.Count == 1 ? $"{Brokers(adding)} copies {size}." : $"{Brokers(adding)} copy {size} each.";
+            yield return adding.Count == 1 ? $"{Brokers(adding)} will replicate {size}." : $"{Brokers(adding)} will replicate {size} each.";
         if (removing.Count > 0)
-            yield return $"{Brokers(removing)} {(removing.Count == 1 ? "gives up its copy" : "give up their copies")}.";
+            yield return $"{Brokers(removing)} {(removing.Count == 1 ? "will delete its replica" : "will delete their replicas")}.";
         if (to.Count > 0 && to[0] != partition.LeaderId)
-            yield return $"Broker {to[0]} leads from then on.";
+            yield return $"Broker {to[0]} will become the leader.";
         if (to.Count == 1)
-            yield return "One copy: a broken disk loses it.";
+            yield return "With a single replica, a disk failure loses the partition's data.";
     }
 
     private static string Brokers(List<int> ids) => $"{(ids.Count == 1 ? "Broker" : "Brokers")} {Fmt.Ids(ids)}";

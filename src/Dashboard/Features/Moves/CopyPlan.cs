@@ -20,7 +20,7 @@ internal static class CopyPlan
                 Remove(to, Spare(cluster, partition, to, load), load);
             if (to.Count != partition.Replicas.Count)
                 moves.Add(new PlannedMove(new TopicPartition(topic.Name, partition.Index), partition.Replicas, to,
-                    BytesOf(partition) * to.Except(partition.Replicas).Count(), $"{topic.Name} shall have {copies} copies"));
+                    BytesOf(partition) * to.Except(partition.Replicas).Count(), $"the replication factor of {topic.Name} changes to {copies}"));
         }
         return new RebalancePlan(moves, [], [], [], IsBounded: false);
     }

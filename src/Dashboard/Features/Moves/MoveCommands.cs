@@ -13,14 +13,14 @@ public sealed record MoveReport(IReadOnlyList<MoveStatus> Moves, IReadOnlyList<B
 /// <summary>The moves as all viewers see them.</summary>
 internal sealed class MoveWatch(DashboardOptions options)
 {
-    public SharedAnswer<MoveReport> Moves { get; } = new(options.TimeProvider, TimeSpan.FromSeconds(2), "read what moves", async (admin, cancellation) =>
+    public SharedAnswer<MoveReport> Moves { get; } = new(options.TimeProvider, TimeSpan.FromSeconds(2), "list reassignments", async (admin, cancellation) =>
     {
         var cluster = new AdminRebalanceCluster(admin, options.TimeProvider);
         return new MoveReport(await cluster.MovesAsync(cancellation), await cluster.ThrottlesAsync(cancellation));
     });
 
     /// <summary>The moves that would even out the cluster, and empty a broker where one is named.</summary>
-    public SharedAnswer<RebalancePlan> Plan(int? without) => new(options.TimeProvider, TimeSpan.FromHours(1), "make a plan", async (admin, cancellation) =>
+    public SharedAnswer<RebalancePlan> Plan(int? without) => new(options.TimeProvider, TimeSpan.FromHours(1), "create a plan", async (admin, cancellation) =>
     {
         var state = await new AdminRebalanceCluster(admin, options.TimeProvider).ReadAsync(without is { } broker ? [broker] : [], cancellation);
         return await Task.Run(() => RebalancePlanner.Plan(state), cancellation);
@@ -33,14 +33,14 @@ internal static class MoveCommands
     /// <summary>Begins to carry out a plan for the whole cluster, or for one topic.</summary>
     public static Task<string?> StartAsync(
         this ClusterCommands commands, BalanceRun run, RebalancePlan plan, RebalanceRunSettings gently, string? topic = null) =>
-        commands.ChangeAsync(topic is null ? Change.Cluster : Change.Topic, topic ?? Told(plan.Moves.Count), "start moves", (_, _) =>
+        commands.ChangeAsync(topic is null ? Change.Cluster : Change.Topic, topic ?? Told(plan.Moves.Count), "start the reassignment", (_, _) =>
         {
             run.Start(plan, gently);
             return Task.CompletedTask;
         });
 
     public static Task<string?> StopAsync(this ClusterCommands commands, BalanceRun run) =>
-        commands.ChangeAsync(Change.Cluster, "", "stop the moves", (_, cancellation) => run.StopAsync(cancellation));
+        commands.ChangeAsync(Change.Cluster, "", "cancel all reassignments", (_, cancellation) => run.StopAsync(cancellation));
 
     /// <summary>Gives partitions back to the brokers that should lead them.</summary>
     public static Task<string?> ElectPreferredAsync(this ClusterCommands commands, IReadOnlyList<TopicPartition> partitions) =>
@@ -55,6 +55,6 @@ internal static class MoveCommands
 
     /// <summary>Leaves a partition where it was.</summary>
     public static Task<string?> CancelMoveAsync(this ClusterCommands commands, TopicPartition partition) =>
-        commands.ChangeAsync(Change.Cluster, $"{partition}", "cancel the move", (admin, cancellation) => admin.AlterPartitionReassignmentsAsync(
+        commands.ChangeAsync(Change.Cluster, $"{partition}", "cancel the reassignment", (admin, cancellation) => admin.AlterPartitionReassignmentsAsync(
             new Dictionary<TopicPartition, IReadOnlyList<int>?> { [partition] = null }, cancellation).ThrowIfAnyFailed());
 }

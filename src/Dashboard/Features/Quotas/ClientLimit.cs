@@ -18,27 +18,27 @@ public sealed record ClientLimit(LimitedClients For, string Quota, double Value)
     };
 
     /// <summary>The limit in a sentence.</summary>
-    public string InWords => $"{For.InWords} may {What}.";
+    public string InWords => $"{For.InWords}: {What}.";
 
     /// <summary>What is allowed, to stand behind "may".</summary>
     public string What => Quota switch
     {
-        ClientQuotaKeys.ProducerByteRate => $"write {Amount} to each broker",
-        ClientQuotaKeys.ConsumerByteRate => $"read {Amount} from each broker",
-        ClientQuotaKeys.RequestPercentage => $"keep each broker busy for {Amount} of one thread's time",
-        ClientQuotaKeys.ControllerMutationRate => $"create and delete {Value:0.##} partitions a second",
-        ClientQuotaKeys.ConnectionCreationRate => $"open {Value:0.##} connections a second to each broker",
-        _ => $"have {Quota} of {Value:0.##}",
+        ClientQuotaKeys.ProducerByteRate => $"produce up to {Amount} per broker",
+        ClientQuotaKeys.ConsumerByteRate => $"consume up to {Amount} per broker",
+        ClientQuotaKeys.RequestPercentage => $"use up to {Amount} of one thread's time per broker",
+        ClientQuotaKeys.ControllerMutationRate => $"create or delete up to {Value:0.##} partitions per second",
+        ClientQuotaKeys.ConnectionCreationRate => $"open up to {Value:0.##} connections per second per broker",
+        _ => $"{Quota}={Value:0.##}",
     };
 
     /// <summary>What a quota limits, in a few words.</summary>
     public static string Title(string quota) => quota switch
     {
-        ClientQuotaKeys.ProducerByteRate => "Writing",
-        ClientQuotaKeys.ConsumerByteRate => "Reading",
-        ClientQuotaKeys.RequestPercentage => "Time of brokers",
-        ClientQuotaKeys.ControllerMutationRate => "Creating and deleting partitions",
-        ClientQuotaKeys.ConnectionCreationRate => "New connections",
+        ClientQuotaKeys.ProducerByteRate => "Producer byte rate",
+        ClientQuotaKeys.ConsumerByteRate => "Consumer byte rate",
+        ClientQuotaKeys.RequestPercentage => "Request percentage",
+        ClientQuotaKeys.ControllerMutationRate => "Controller mutation rate",
+        ClientQuotaKeys.ConnectionCreationRate => "Connection creation rate",
         _ => quota,
     };
 }
@@ -56,16 +56,16 @@ public sealed record LimitedClients(string? User, string? ClientId, string? Addr
     /// <summary>It in words, to begin a sentence.</summary>
     public string InWords => this switch
     {
-        { Address: "" } => "Every address without a limit of its own",
-        { Address: { } address } => $"Clients at {address} together",
-        { User: "", ClientId: null } => "Every user without a limit of its own",
-        { User: "", ClientId: "" } => "Every user with each client id",
-        { User: "", ClientId: { } client } => $"Every user with client id {client}",
+        { Address: "" } => "Default IP",
+        { Address: { } address } => $"IP {address}",
+        { User: "", ClientId: null } => "Default user",
+        { User: "", ClientId: "" } => "Default user, default client ID",
+        { User: "", ClientId: { } client } => $"Default user, client ID {client}",
         { User: { } user, ClientId: null } => $"User {user}",
-        { User: { } user, ClientId: "" } => $"User {user} with each client id",
-        { User: { } user, ClientId: { } client } => $"User {user} with client id {client}",
-        { ClientId: "" } => "Every client id without a limit of its own",
-        _ => $"Clients with id {ClientId} together",
+        { User: { } user, ClientId: "" } => $"User {user}, default client ID",
+        { User: { } user, ClientId: { } client } => $"User {user}, client ID {client}",
+        { ClientId: "" } => "Default client ID",
+        _ => $"Client ID {ClientId}",
     };
 
     /// <summary>Reads what a broker tells.</summary>

@@ -27,8 +27,8 @@ internal sealed class QuotaWatch
     public QuotaWatch(DashboardOptions options, AdminClient admin)
     {
         _metrics = new BrokerMetricsReader(admin, Quotas.Keys);
-        Limits = new(options.TimeProvider, TimeSpan.FromSeconds(5), "read the quotas", ReadAsync);
-        Throttled = new(options.TimeProvider, TimeSpan.FromSeconds(3), "ask who waits", FindThrottledAsync);
+        Limits = new(options.TimeProvider, TimeSpan.FromSeconds(5), "describe the quotas", ReadAsync);
+        Throttled = new(options.TimeProvider, TimeSpan.FromSeconds(3), "find throttled clients", FindThrottledAsync);
     }
 
     /// <summary>All limits.</summary>
@@ -56,7 +56,7 @@ internal static class QuotaCommands
 {
     /// <summary>Sets a limit, or takes it away when there is no value.</summary>
     public static Task<string?> SetLimitAsync(this ClusterCommands commands, LimitedClients clients, string quota, double? value) =>
-        commands.ChangeAsync(Change.Cluster, Told(clients, quota, value), value is null ? "remove the limit" : "set the limit", (admin, cancellation) =>
+        commands.ChangeAsync(Change.Cluster, Told(clients, quota, value), value is null ? "remove the quota" : "set the quota", (admin, cancellation) =>
             admin.AlterClientQuotasAsync(clients.ToEntity(), new Dictionary<string, double?> { [quota] = value }, cancellation));
 
     private static string Told(LimitedClients clients, string quota, double? value) =>

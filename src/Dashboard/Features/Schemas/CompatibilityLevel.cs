@@ -7,13 +7,13 @@ internal sealed record CompatibilityLevel(string Name, string Meaning)
 {
     public static IReadOnlyList<CompatibilityLevel> All { get; } =
     [
-        new("BACKWARD", "Consumers with the new schema read what was written with the version before it. Upgrade consumers first."),
-        new("BACKWARD_TRANSITIVE", "Consumers with the new schema read what was written with any earlier version. Upgrade consumers first."),
-        new("FORWARD", "Consumers with the version before it read what is written with the new schema. Upgrade producers first."),
-        new("FORWARD_TRANSITIVE", "Consumers with any earlier version read what is written with the new schema. Upgrade producers first."),
-        new("FULL", "Both directions, with the version before it. Upgrade in any order."),
-        new("FULL_TRANSITIVE", "Both directions, with every earlier version. Upgrade in any order."),
-        new("NONE", "Nothing is checked. A new version may break consumers and producers."),
+        new("BACKWARD", "Consumers with the new schema can read data written with the previous version. Upgrade consumers first."),
+        new("BACKWARD_TRANSITIVE", "Consumers with the new schema can read data written with any earlier version. Upgrade consumers first."),
+        new("FORWARD", "Consumers with the previous version can read data written with the new schema. Upgrade producers first."),
+        new("FORWARD_TRANSITIVE", "Consumers with any earlier version can read data written with the new schema. Upgrade producers first."),
+        new("FULL", "The new schema is backward and forward compatible with the previous version. Upgrade in any order."),
+        new("FULL_TRANSITIVE", "The new schema is backward and forward compatible with all earlier versions. Upgrade in any order."),
+        new("NONE", "Compatibility checks are disabled. A new version may break consumers and producers."),
     ];
 
     public static string MeaningOf(string? name) => All.FirstOrDefault(level => level.Name == name)?.Meaning ?? "";

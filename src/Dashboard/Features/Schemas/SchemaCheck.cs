@@ -44,13 +44,13 @@ internal sealed partial record SchemaCheck(IReadOnlyList<SchemaProblem> Problems
         var problems = messages.Where(message => !Surroundings().IsMatch(message)).Select(Read).ToList();
         var version = messages.Select(message => EarlierVersion().Match(message)).FirstOrDefault(match => match.Success)?.Groups["version"].Value;
         if (problems.Count == 0)
-            problems.Add(new("The registry says that it is not compatible, and not why.", "", ""));
+            problems.Add(new("The registry reports that the schema is incompatible but gives no reason.", "", ""));
         return new(problems, int.TryParse(version, out var number) ? number : 0);
     }
 
     /// <summary>The check of a text that is no schema; null when the failure is another one.</summary>
     public static SchemaCheck? From(RegistryException failure) =>
-        failure.Code == InvalidSchema ? new([new(failure.Reason, "", "Correct the text and check it again.")]) : null;
+        failure.Code == InvalidSchema ? new([new(failure.Reason, "", "Correct the schema and check it again.")]) : null;
 
     // Other registries answer in text that looks like JSON and is none.
     private static SchemaProblem Read(string message)

@@ -19,6 +19,6 @@ internal static class SchemaDialogs
             { shown => shown.Subject, subject }, { shown => shown.Level, subject is null ? common : level }, { shown => shown.CommonLevel, common },
         });
         return await dialog.Result is { Canceled: false, Data: string next }
-            && snackbar.Tell(null, $"New versions of {subject ?? "all subjects"} must be compatible: {next}.");
+            && snackbar.Tell(null, $"The {(subject is null ? "global compatibility level" : $"compatibility level of {subject}")} is now {next}.");
     }
 }

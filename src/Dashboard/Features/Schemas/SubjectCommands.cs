@@ -9,7 +9,7 @@ internal static class SubjectCommands
     public static async Task<(SubjectList? Answer, string? Error)> ListAsync(this SchemaCommands commands, bool withDeleted)
     {
         var rows = new Dictionary<string, SubjectRow>();
-        var (level, error) = await commands.AskAsync("read the schemas", (registry, cancellation) => registry.GetCompatibilityLevelAsync(null, cancellation));
+        var (level, error) = await commands.AskAsync("list the schemas", (registry, cancellation) => registry.GetCompatibilityLevelAsync(null, cancellation));
         error ??= await AddAsync(commands, rows, deleted: false);
         if (withDeleted)
             error ??= await AddAsync(commands, rows, deleted: true);
@@ -32,11 +32,11 @@ internal static class SubjectCommands
         commands.AskAsync($"read version {version}", (registry, cancellation) => registry.GetSchemaAsync(subject, version, includeDeleted: true, cancellation));
 
     public static Task<(IReadOnlyList<SubjectVersion>? Answer, string? Error)> ReferrersAsync(this SchemaCommands commands, string subject, int version) =>
-        commands.AskAsync("find out who refers to it", (registry, cancellation) => registry.ListReferrersAsync(subject, version, cancellation));
+        commands.AskAsync("list referencing schemas", (registry, cancellation) => registry.ListReferrersAsync(subject, version, cancellation));
 
     /// <summary>The version that a next one is made from, and the level that this one must keep; null when there is no version yet.</summary>
     public static Task<((RegistrySchema? Newest, string? Level) Answer, string? Error)> NewestAsync(this SchemaCommands commands, string subject) =>
-        commands.AskAsync<(RegistrySchema?, string?)>("read the newest version", async (registry, cancellation) =>
+        commands.AskAsync<(RegistrySchema?, string?)>("read the latest version", async (registry, cancellation) =>
         {
             var level = await registry.GetCompatibilityLevelAsync(subject, cancellation)
                 ?? await registry.GetCompatibilityLevelAsync(null, cancellation) ?? SubjectDetails.UsualLevel;
@@ -77,7 +77,7 @@ internal static class SubjectCommands
         for (var isOver = false; !isOver;)
         {
             var (page, error) = await commands.AskAsync(
-                "read the schemas", (registry, cancellation) => registry.ListLatestPageAsync(deleted, seen.Count, cancellation));
+                "list the schemas", (registry, cancellation) => registry.ListLatestPageAsync(deleted, seen.Count, cancellation));
             if (error is not null)
                 return error;
             isOver = true;

@@ -40,10 +40,10 @@ internal static partial class SettingText
     /// <summary>Who has set it.</summary>
     public static string Source(ConfigSource source) => source switch
     {
-        ConfigSource.DynamicTopic => "this topic",
-        ConfigSource.DynamicBroker => "this broker",
-        ConfigSource.DynamicDefaultBroker => "all brokers",
-        ConfigSource.StaticBroker => "the broker's file",
+        ConfigSource.DynamicTopic => "topic override",
+        ConfigSource.DynamicBroker => "broker override",
+        ConfigSource.DynamicDefaultBroker => "cluster-wide default",
+        ConfigSource.StaticBroker => "static broker config",
         ConfigSource.Default => "default",
         _ => Fmt.Unknown,
     };

@@ -39,12 +39,12 @@ public sealed record OpenTransaction(
     public string? WhyHanging(long nowMs)
     {
         if (State == Lost)
-            return "No coordinator knows of it, so that nobody will ever end it.";
+            return "No transaction coordinator tracks this transaction, so it stays open until you abort it.";
         if (AgeMs(nowMs) is not { } age || TimeoutMs is not { } timeout || age <= timeout + GraceMs)
             return null;
         return State == "Ongoing"
-            ? $"It may take {Fmt.Duration(timeout)}, and broker {CoordinatorId} should have aborted it by now."
-            : "It has been decided, but a partition has not taken the end yet: look for partitions without a leader.";
+            ? $"The transaction has exceeded its timeout of {Fmt.Duration(timeout)}, but broker {CoordinatorId} has not aborted it."
+            : "The coordinator has not been able to write the commit or abort marker to every partition. Check for offline partitions.";
     }
 
     /// <summary>Groups that have read all up to it and wait there for its end, as readers of committed records do.</summary>

@@ -13,7 +13,7 @@ internal sealed class TransactionWatch(DashboardOptions options)
 
     /// <summary>All transactional ids.</summary>
     public SharedAnswer<IReadOnlyList<OpenTransaction>> Known { get; } =
-        new(options.TimeProvider, TimeSpan.FromSeconds(3), "read the transactions", ListAsync);
+        new(options.TimeProvider, TimeSpan.FromSeconds(3), "list the transactions", ListAsync);
 
     /// <summary>Open in partitions, and unknown to coordinators. Every partition is asked for it, hence seldom.</summary>
     public SharedAnswer<IReadOnlyList<OpenTransaction>> Lost { get; } =

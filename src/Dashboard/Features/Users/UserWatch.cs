@@ -7,7 +7,7 @@ namespace Platform.Dashboard.Features.Users;
 internal sealed class UserWatch(DashboardOptions options)
 {
     /// <summary>All of them by name.</summary>
-    public SharedAnswer<IReadOnlyList<ScramUser>> All { get; } = new(options.TimeProvider, TimeSpan.FromSeconds(5), "read the users",
+    public SharedAnswer<IReadOnlyList<ScramUser>> All { get; } = new(options.TimeProvider, TimeSpan.FromSeconds(5), "describe the SCRAM users",
         static async (admin, cancellation) => [.. (await admin.DescribeScramUsersAsync(cancellation)).OrderBy(user => user.Name, StringComparer.Ordinal)]);
 }
 

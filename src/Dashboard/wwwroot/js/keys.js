@@ -1,6 +1,6 @@
 // Keys that work on every page. They click what is on the page for everybody, and stay quiet while somebody types or a dialog is open.
 const root = document.documentElement;
-const fields = "input, textarea, select, [contenteditable]";
+const fields = "input, textarea, select, [role=combobox], [contenteditable]";
 const chordMs = 1500;
 const searchOpensInMs = 5000;
 let goSince = -Infinity;

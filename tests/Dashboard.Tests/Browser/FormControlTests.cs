@@ -1,0 +1,70 @@
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using Platform.Dashboard.Monitoring;
+using static Microsoft.Playwright.Assertions;
+
+namespace Platform.Dashboard.Tests.Browser;
+
+/// <summary>Selects and text fields whose value is in the URL, on a slow network.</summary>
+[Trait("Suite", "Slow")]
+public sealed class FormControlTests(Chromium chromium) : ConsolePage(chromium)
+{
+    private protected override IClusterSource Cluster { get; } = new FakeCluster().WithBrokers(1).WithTopic("orders")
+        .WithGroup("billing", "Stable", 1, "orders", 0).WithGroup("reports", "Empty", 0, "orders", 0);
+
+    private ILocator State => Page.GetByRole(AriaRole.Combobox, new() { Name = "State" });
+
+    public override async Task InitializeAsync()
+    {
+        await base.InitializeAsync();
+        await Page.DelayAnswersAsync(SlowNetwork.AcrossAnOceanMs);
+    }
+
+    [Fact]
+    public async Task A_select_sets_the_url_and_follows_a_link()
+    {
+        await Page.OpenAsync("/c/test/groups");
+        await Expect(State).ToHaveTextAsync("All states");
+
+        await Page.ChooseAsync("State", "Empty (1)");
+        await Expect(Page).ToHaveURLAsync("/c/test/groups?state=Empty");
+        await Expect(Page.Locator(".live-grid a.name")).ToHaveTextAsync(["reports"]);
+        await Expect(State).ToHaveTextAsync("Empty (1)");
+
+        await Page.ClickAsync("[data-go=g]");
+        await Expect(State).ToHaveTextAsync("All states");
+    }
+
+    [Fact]
+    public async Task Keys_typed_into_a_select_are_not_shortcuts()
+    {
+        await Page.OpenAsync("/c/test/groups");
+        await State.FocusAsync();
+
+        await Page.Keyboard.PressAsync("/");
+
+        await Expect(State).ToBeFocusedAsync();
+    }
+
+    [Fact]
+    public async Task A_date_keeps_every_key()
+    {
+        await Page.OpenAsync("/c/test/reset?group=reports&to=Time&at=2020-01-01T10:00:00");
+
+        await Page.Locator("#reset-at").PressSequentiallyAsync("12242026", new() { Delay = 70 });
+
+        await Expect(Page).ToHaveURLAsync(new Regex("at=2026-12-24T10"));
+        await Expect(Page.Locator("#reset-at")).ToHaveValueAsync(new Regex("^2026-12-24T10:00"));
+    }
+
+    [Fact]
+    public async Task A_text_field_keeps_keys_typed_before_its_earlier_value_returns()
+    {
+        await Page.OpenAsync("/c/test/reset?group=reports&to=Offset");
+
+        await Page.Locator("#reset-at").PressSequentiallyAsync("1\n2345678901\n", new() { Delay = 70 });
+
+        await Expect(Page).ToHaveURLAsync(new Regex("at=12345678901$"));
+        await Expect(Page.Locator("#reset-at")).ToHaveValueAsync("12345678901");
+    }
+}
