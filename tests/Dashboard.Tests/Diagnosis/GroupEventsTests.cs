@@ -27,7 +27,7 @@ public sealed class GroupEventsTests
         Look(seconds: 2, _cluster.WithGroup("billing", "Stable", 2, "orders", 100, 0));
         Look(seconds: 2, _cluster.WithGroup("billing", "Empty", 0, "orders", 100, 0));
 
-        Assert.Equal(["Group billing was rebalanced: 2 members for 2 partitions.", "The last member of group billing has left."], _told);
+        Assert.Equal(["Group billing rebalanced: 2 members, 2 partitions assigned.", "The last member of group billing left."], _told);
     }
 
     [Fact]
