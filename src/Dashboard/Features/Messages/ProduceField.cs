@@ -7,10 +7,10 @@ namespace Platform.Dashboard.Features.Messages;
 /// <param name="part">"key" or "value".</param>
 internal sealed class ProduceField(string part)
 {
-    private static readonly (WriteAs, string)[] PlainFormats =
+    private static readonly (string, string)[] PlainFormats =
     [
-        (WriteAs.Text, "String"), (WriteAs.Json, "JSON"), (WriteAs.Int32, "Int32"), (WriteAs.Int64, "Int64"), (WriteAs.Double, "Double"),
-        (WriteAs.Uuid, "UUID"), (WriteAs.Hex, "Bytes (hex)"),
+        (nameof(WriteAs.Text), "String"), (nameof(WriteAs.Json), "JSON"), (nameof(WriteAs.Int32), "Int32"), (nameof(WriteAs.Int64), "Int64"),
+        (nameof(WriteAs.Double), "Double"), (nameof(WriteAs.Uuid), "UUID"), (nameof(WriteAs.Hex), "Bytes (hex)"),
     ];
 
     private ContentCopy? _copy;
@@ -29,11 +29,7 @@ internal sealed class ProduceField(string part)
     }
 
     /// <summary>The default for a new message is the topic's schema, because plain text in such a topic breaks its consumers.</summary>
-    public WriteAs Format
-    {
-        get => _chosen ?? _copy?.Format ?? (Schema is null ? WriteAs.Text : WriteAs.Schema);
-        set => _chosen = value;
-    }
+    public WriteAs Format => _chosen ?? _copy?.Format ?? (Schema is null ? WriteAs.Text : WriteAs.Schema);
 
     /// <summary>The text that the server last put into the field.</summary>
     public string? Prefill { get; private set; }
@@ -41,14 +37,14 @@ internal sealed class ProduceField(string part)
     /// <summary>The key of the field's element. Blazor does not resend an unchanged value, so each prefill needs a new element.</summary>
     public int Version { get; private set; }
 
-    public IEnumerable<(WriteAs, string)> Formats
+    public IEnumerable<(string, string)> Formats
     {
         get
         {
             if (_copy?.SchemaName is { } original)
-                yield return (WriteAs.OriginalSchema, $"{original} (original)");
+                yield return (nameof(WriteAs.OriginalSchema), $"{original} (original)");
             if (Schema is { } latest)
-                yield return (WriteAs.Schema, $"{latest.FormatName}, schema {latest.Id} (latest)");
+                yield return (nameof(WriteAs.Schema), $"{latest.FormatName}, schema {latest.Id} (latest)");
             foreach (var format in PlainFormats)
                 yield return format;
         }
@@ -58,6 +54,8 @@ internal sealed class ProduceField(string part)
     public string? SchemaNotice => _copy?.Text is null || Schema is null || Format == WriteAs.Schema
         || (Format == WriteAs.OriginalSchema && _copy.SchemaId == Schema.Id)
         ? null : $"The latest {part} schema of the destination topic is schema {Schema.Id}. Select it as the {part} format to serialize with it.";
+
+    public void ChooseFormat(string name) => _chosen = Enum.Parse<WriteAs>(name);
 
     public void StartFrom(ContentCopy copy)
     {
@@ -73,7 +71,7 @@ internal sealed class ProduceField(string part)
         var sample = SchemaSample.Of(Schema, now, isIndented);
         if (sample.Json is null)
             return $"Could not generate a sample {part}: {sample.Problem}.";
-        Format = WriteAs.Schema;
+        _chosen = WriteAs.Schema;
         Fill(sample.Json);
         return sample.Problem is null ? null : $"Edit the sample {part} before you produce it: {sample.Problem}.";
     }
