@@ -40,9 +40,9 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
         await Page.FillAsync("#messages-find", "customer-170");
         await Page.Keyboard.PressAsync("Enter");
         await Expect(Rows).ToHaveCountAsync(1);
-        await Expect(Page.Locator("[data-scanned]")).ToContainTextAsync("found in 300 messages", Patient);
+        await Expect(Page.Locator("[data-scanned]")).ToContainTextAsync("scanned 300 messages", Patient);
 
-        await Page.SelectOptionAsync("[aria-label='Where to find it']", "expression");
+        await Page.ChooseAsync("Search by", "Expression");
         await Page.FillAsync("#messages-find", "value.id >= 290 and key startsWith \"order-\"");
         await Page.Keyboard.PressAsync("Enter");
         await Expect(Rows).ToHaveCountAsync(10);
@@ -85,11 +85,11 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
         await Rows.First.ClickAsync();
         await Expect(Page.Locator(".message-detail")).ToContainTextAsync("\"name\": \"customer-2\"", Patient);
         await Expect(Page.Locator(".message-detail")).ToContainTextAsync("•••1111", Patient);
-        await Page.GetByRole(AriaRole.Link, new() { Name = "Its own page" }).ClickAsync();
+        await Page.GetByRole(AriaRole.Link, new() { Name = "Open in full page" }).ClickAsync();
 
-        await Expect(Page.Locator("h1")).ToHaveTextAsync("Message 2 of partition 0");
+        await Expect(Page.Locator("h1")).ToHaveTextAsync("Partition 0, offset 2");
         await Expect(Page.Locator(".message-detail")).ToContainTextAsync("\"name\": \"customer-2\"", Patient);
-        await Page.GetByRole(AriaRole.Link, new() { Name = "Before" }).ClickAsync();
+        await Page.GetByRole(AriaRole.Link, new() { Name = "Previous" }).ClickAsync();
         await Expect(Page.Locator(".message-detail")).ToContainTextAsync("\"name\": \"customer-1\"", Patient);
     }
 
@@ -99,8 +99,8 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
         await WithOrdersAsync(1);
         await OpenAsync($"{Address}?open=0-0");
 
-        await Button("Write again").ClickAsync();
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("Written again, to offset 1", Patient);
+        await Button("Produce again").ClickAsync();
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("Produced to partition 0 at offset 1", Patient);
         await OpenAsync($"{Address}/0/1");
 
         await Expect(Page.Locator(".message-detail")).ToContainTextAsync("\"name\": \"customer-0\"", Patient);
@@ -146,7 +146,7 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
         await OpenAsync(Address);
 
         await Rows.First.ClickAsync();
-        await Expect(Page.Locator(".message-detail")).ToContainTextAsync("This is the beginning", Patient);
+        await Expect(Page.Locator(".message-detail")).ToContainTextAsync("The content is truncated", Patient);
         await Page.Keyboard.PressAsync("Escape");
 
         await Expect(Page.Locator(".message-detail")).ToHaveCountAsync(0, new() { Timeout = 5_000 });
@@ -158,15 +158,19 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
         _registry.Add(7, "orders-value", "AVRO", """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""");
         await WithTopicAsync("orders", messages: 0);
         await OpenAsync("/c/local/topics/orders/produce");
-        await Expect(Page.Locator("#produce-value-type")).ToHaveValueAsync("Schema");
+        await Expect(Page.Select("Value format")).ToHaveTextAsync("Avro, schema 7 (latest)");
 
         await Page.FillAsync("#produce-value", """{"id": "x"}""");
-        await Button("Write message").ClickAsync();
+        await Button("Produce").ClickAsync();
         await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("/id", Patient);
         await Page.FillAsync("#produce-value", """{"id": 9007199254740993}""");
-        await Button("Write message").ClickAsync();
-        await Page.Locator("[data-produced] a").ClickAsync();
-        await Rows.ClickAsync();
+        await Button("Produce").ClickAsync();
+        await Expect(Page.Locator("[data-produced]")).ToContainTextAsync("offset 0");
+        await Button("Insert sample").ClickAsync();
+        await Expect(Page.Locator("#produce-value")).ToHaveValueAsync("{\n  \"id\": 1\n}");
+        await Button("Produce").ClickAsync();
+        await Expect(Page.Locator("[data-produced]")).ToContainTextAsync("offset 1");
+        await OpenAsync($"{Address}/0/0");
 
         await Expect(Page.Locator(".message-detail")).ToContainTextAsync("\"id\": 9007199254740993", Patient);
         await Expect(Page.Locator(".message-detail")).ToContainTextAsync("Avro, schema 7", Patient);
@@ -177,18 +181,49 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
     {
         await WithTopicAsync("orders", messages: 0);
         await OpenAsync("/c/local/topics/orders/produce");
-        await Page.GetByLabel("Each line is a message; all are written or none").CheckAsync();
-        await Page.SelectOptionAsync("#produce-value-type", "Json");
+        await Page.GetByLabel("One message per line").CheckAsync();
+        await Page.ChooseAsync("Value format", "JSON");
 
         await Page.FillAsync("#produce-value", "{\"a\": 1}\n{\"a\": }");
-        await Button("Write message").ClickAsync();
-        await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Nothing was written", Patient);
+        await Button("Produce").ClickAsync();
+        await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Nothing was produced", Patient);
         await Page.FillAsync("#produce-value", "{\"a\": 1}\n{\"a\": 2}");
-        await Button("Write message").ClickAsync();
+        await Button("Produce").ClickAsync();
 
         await Expect(Page.Locator("[data-produced]")).ToContainTextAsync("2 messages", Patient);
         await OpenAsync(Address);
         await Expect(Rows).ToHaveCountAsync(2);
+    }
+
+    [Fact]
+    public async Task A_masked_message_is_copied_with_its_mask_and_produced_to_another_topic_only_without_it()
+    {
+        await WithOrdersAsync(1);
+        await WithTopicAsync("retries", messages: 0);
+        await Page.Context.GrantPermissionsAsync(["clipboard-read", "clipboard-write"]);
+        await OpenAsync($"{Address}?open=0-0");
+        await Button("Copy").ClickAsync();
+        Assert.Contains("""
+            "key":"order-0","value":{"id":0,"name":"customer-0","card":"•••1111"},"headers":[{"name":"source","value":"shop"}]
+            """, await Page.EvaluateAsync<string>("() => navigator.clipboard.readText()"), StringComparison.Ordinal);
+
+        await Button("Edit and produce").ClickAsync();
+        await Expect(Page.Locator("#produce-value")).ToHaveValueAsync("""{"id":0,"name":"customer-0","card":"•••1111"}""");
+        await Button("Produce").ClickAsync();
+        await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("value: ••• stands for masked data");
+        await Page.FillAsync("#produce-value", """{"card": "none"}""");
+        await Page.FillAsync("#produce-topic", "retry");
+        await Page.Locator("#produce-key").PressAsync("Enter");
+        await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("The topic 'retry' does not exist");
+        await Page.FillAsync("#produce-topic", "retr");
+        await Page.GetByRole(AriaRole.Option, new() { Name = "retries" }).ClickAsync();
+        await Expect(Page.Locator("#produce-topic")).ToHaveValueAsync("retries");
+        await Button("Produce").ClickAsync();
+        await Page.Locator("[data-produced] a").ClickAsync();
+        await Rows.ClickAsync();
+
+        await Expect(Page.Locator("h1")).ToHaveTextAsync("retries");
+        await Expect(Page.Locator(".content-part")).ToContainTextAsync(["order-0", "\"card\": \"none\"", "shop"]);
     }
 
     private async Task OpenAsync(string path)

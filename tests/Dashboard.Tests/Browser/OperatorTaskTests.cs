@@ -13,7 +13,6 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
 {
     private const string Count = """
         addEventListener("click", event => event.detail > 0 && countClicks(1), true);
-        addEventListener("change", event => event.target.matches("select") && countClicks(2), true);
         """;
 
     private static readonly LocatorAssertionsToContainTextOptions Patient = new() { Timeout = 30_000 };
@@ -44,7 +43,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
     public async Task A_record_is_found_by_its_time_in_four_clicks()
     {
         await OpenTopicAsync("Messages");
-        await _page.SelectOptionAsync("#messages-from", "time");
+        await _page.ChooseAsync("Show", "From timestamp");
         await _page.FillTimeAsync("#messages-time", Shop.TimeOf(7));
         await _page.Keyboard.PressAsync("Enter");
 
@@ -79,11 +78,11 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
     public async Task A_record_is_written_by_its_schema_in_four_clicks()
     {
         await OpenTopicAsync("Produce");
-        await Expect(_page.Locator("#produce-value-type")).ToHaveValueAsync("Schema", new() { Timeout = 30_000 });
+        await Expect(_page.Select("Value format")).ToContainTextAsync("(latest)", Patient);
         _clicks = 2;
         await _page.ClickAsync("#produce-value");
         await _page.Keyboard.TypeAsync("""{"id": "by hand", "note": ""}""");
-        await Button("Write message").ClickAsync();
+        await Button("Produce").ClickAsync();
 
         await Expect(_page.Locator("[data-produced]")).ToContainTextAsync("offset", Patient);
         AssertClicks(4);
@@ -95,7 +94,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
         await OpenAsync("topics");
         await Button("Create topic").ClickAsync();
         await TypeAsync("#topic-name", "returns");
-        await _page.SelectOptionAsync("#topic-retention", "3600000");
+        await _page.ChooseAsync("Retention time", "1 hour");
         await _page.Locator("#topic-name").PressAsync("Enter");
 
         await Expect(_page.Locator("h1")).ToHaveTextAsync("returns", new() { Timeout = 30_000 });
@@ -105,7 +104,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
     [Fact]
     public async Task A_setting_is_changed_and_its_difference_seen_in_five_clicks()
     {
-        await OpenTopicAsync("Settings");
+        await OpenTopicAsync("Configs");
         await _page.FilterAsync("segment.ms");
         await Button("Change segment.ms").ClickAsync();
         await _page.GetByLabel("segment.ms", new() { Exact = true }).FillAsync("86400000");
@@ -114,7 +113,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
         await Expect(_page.Locator("[data-diff]")).ToContainTextAsync("1 d (86400000)", Patient);
         await _page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Apply", Exact = true }).ClickAsync();
 
-        await Expect(_page.Locator(".mud-snackbar")).ToContainTextAsync("1 setting changed", Patient);
+        await Expect(_page.Locator(".mud-snackbar")).ToContainTextAsync("1 config changed", Patient);
         AssertClicks(5);
     }
 
@@ -123,12 +122,12 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
     {
         await Link("reports").ClickAsync();
         await Button("Reset offsets").ClickAsync();
-        await Expect(_page.Locator("[data-summary]")).ToContainTextAsync("5 records will be read again", Patient);
+        await Expect(_page.Locator("[data-summary]")).ToContainTextAsync("5 records will be consumed again", Patient);
         await Button("Apply").ClickAsync();
         await TypeAsync("#confirm-name", "reports");
         await _page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Reset offsets", Exact = true }).ClickAsync();
 
-        await Expect(_page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of reports are reset", Patient);
+        await Expect(_page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of reports were reset", Patient);
         AssertClicks(4);
     }
 
@@ -159,7 +158,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
 
         await Button("Start").ClickAsync();
 
-        await Expect(_page.Locator("[data-run]")).ToContainTextAsync("changed.", Patient);
+        await Expect(_page.Locator("[data-run]")).ToContainTextAsync("reassigned.", Patient);
         AssertClicks(2);
     }
 

@@ -51,7 +51,7 @@ public sealed class PlatformTests(Chromium chromium) : PlatformPage(chromium)
         await Page.FillAsync("#produce-key", "first");
         await Page.FillAsync("#produce-value", """{"hello":"world"}""");
         await Page.FillAsync("#produce-headers", "source: a browser");
-        await Page.GetByRole(AriaRole.Button, new() { Name = "Write message" }).ClickAsync();
+        await Page.GetByRole(AriaRole.Button, new() { Name = "Produce", Exact = true }).ClickAsync();
         await Expect(Page.Locator("[data-produced]")).ToContainTextAsync("offset", Patient);
 
         await Page.Locator("[data-produced] a").ClickAsync();
@@ -67,11 +67,11 @@ public sealed class PlatformTests(Chromium chromium) : PlatformPage(chromium)
         var first = await producer.SendAsync(new ProducerRecord("long", "first"u8.ToArray()));
         var value = string.Concat(Enumerable.Repeat("Grüße 😀\n", 6_000));
         await Page.OpenAsync("/c/local/topics/long/produce");
-        await Page.SelectOptionAsync("#produce-partition", $"{first.TopicPartition.Partition}");
+        await Page.ChooseAsync("Partition", $"{first.TopicPartition.Partition}");
         // As a paste does. Typed letter by letter it would take a minute.
         await Page.EvalOnSelectorAsync("#produce-value", "(field, text) => field.value = text", value);
         await Page.FillAsync("#produce-headers", "trace: " + new string('x', 1_000));
-        await Page.GetByRole(AriaRole.Button, new() { Name = "Write message" }).ClickAsync();
+        await Page.GetByRole(AriaRole.Button, new() { Name = "Produce", Exact = true }).ClickAsync();
         await Expect(Page.Locator("[data-produced]")).ToContainTextAsync("offset", Patient);
 
         await using var consumer = new KafkaConsumer(new ConsumerOptions { BootstrapServers = BootstrapServers });

@@ -103,7 +103,7 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
         await Page.OpenAsync("/c/test/topics");
 
         await Page.GetByLabel("Internal topics").ClickAsync();
-        await Page.GetByLabel("Only with missing copies").ClickAsync();
+        await Page.GetByLabel("Under-replicated or offline").ClickAsync();
 
         await Expect(Page).ToHaveURLAsync("/c/test/topics?internal=1&urp=1");
     }
@@ -161,15 +161,15 @@ public sealed class SlowNetworkTests(Chromium chromium) : ConsolePage(chromium)
     public async Task A_count_is_erased_and_typed_again()
     {
         await Page.OpenAsync("/c/test/topics/orders");
-        await Page.GetByRole(AriaRole.Button, new() { Name = "Change copies" }).ClickAsync();
+        await Page.ClickActionAsync("Change replication factor");
 
         await Page.ClickAsync("#copies");
         await Page.Keyboard.PressAsync("End");
         await Page.Keyboard.PressAsync("Backspace");
-        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("Nothing changes");
+        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("No changes");
         await Page.Keyboard.PressAsync("2");
 
-        await Expect(Page.Locator("[data-plan]")).Not.ToContainTextAsync("Nothing changes");
+        await Expect(Page.Locator("[data-plan]")).Not.ToContainTextAsync("No changes");
         await Expect(Page.Locator("#copies")).ToHaveValueAsync("2");
     }
 }

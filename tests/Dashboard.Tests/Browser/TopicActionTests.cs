@@ -11,14 +11,14 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         await WithTopicAsync("orders", messages: 3);
         await Page.OpenAsync("/c/local/topics/orders");
 
-        await Button("Delete topic").ClickAsync();
+        await Page.ClickActionAsync("Delete topic");
         await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("About 3 records", Patient);
         await Page.FillAsync("#confirm-name", "order");
         await Expect(InDialog("Delete topic")).ToBeDisabledAsync();
         await Page.FillAsync("#confirm-name", "orders");
         await InDialog("Delete topic").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("orders is deleted", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("Deleted topic orders", Patient);
         await Expect(Page.Locator("h1")).ToHaveTextAsync("Topics");
         Assert.Empty(await Admin.ListTopicsAsync());
     }
@@ -43,12 +43,12 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         await WithTopicAsync("orders", messages: 4, partitions: 2);
         await Page.OpenAsync("/c/local/topics/orders");
 
-        await Button("Delete records").ClickAsync();
+        await Page.ClickActionAsync("Delete records");
         await InDialog("Preview").ClickAsync();
         await Page.FillAsync("#confirm-name", "orders");
         await InDialog("Delete records").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("4 records of orders deleted", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("Deleted 4 records from orders", Patient);
         var starts = await Admin.ListOffsetsAsync([new TopicPartition("orders", 0), new TopicPartition("orders", 1)], OffsetSpec.Earliest);
         Assert.All(starts.Values, start => Assert.Equal(2, start.Offset));
     }
@@ -65,15 +65,15 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         }
         await Page.OpenAsync("/c/local/topics/orders");
 
-        await Button("Delete records").ClickAsync();
-        await Page.SelectOptionAsync("#purge-what", "older");
+        await Page.ClickActionAsync("Delete records");
+        await Page.ChooseAsync("Records to delete", "Older than a timestamp");
         await Page.FillTimeAsync("#purge-time", DateTimeOffset.UtcNow.AddDays(-1));
         await InDialog("Preview").ClickAsync();
-        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("2 records of 1 partition", Patient);
+        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync("2 records in 1 partition", Patient);
         await Page.FillAsync("#confirm-name", "orders");
         await InDialog("Delete records").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("2 records of orders deleted", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("Deleted 2 records from orders", Patient);
         Assert.Equal(2, (await Admin.ListOffsetsAsync([new("orders", 0)], OffsetSpec.Earliest)).Values.Single().Offset);
     }
 
@@ -83,12 +83,12 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         await WithTopicAsync("orders", messages: 0);
         await Page.OpenAsync("/c/local/topics/orders");
 
-        await Button("Add partitions").ClickAsync();
+        await Page.ClickActionAsync("Add partitions");
         await Page.FillAsync("#partitions-total", "4");
         await Page.Keyboard.PressAsync("Tab");
         await InDialog("Add 3 partitions").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("orders has 4 partitions", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("orders now has 4 partitions", Patient);
         await Expect(Page.Locator(".facts")).ToContainTextAsync("4 partitions", Patient);
     }
 
@@ -105,13 +105,13 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         await Page.FilterAsync("retention.ms");
         await Button("Change retention.ms").ClickAsync();
         await Page.GetByLabel("retention.ms", new() { Exact = true }).FillAsync("86400000");
-        await Button("Take").ClickAsync();
+        await Button("Set").ClickAsync();
         await Button("Review and apply").ClickAsync();
         await Expect(Page.Locator("[data-diff]")).ToContainTextAsync("7 d (604800000)", Patient);
         await Expect(Page.Locator("[data-diff]")).ToContainTextAsync("1 d (86400000)", Patient);
         await InDialog("Apply").ClickAsync();
 
-        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("1 setting changed", Patient);
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("1 config changed", Patient);
         var entries = (await Admin.DescribeConfigsAsync([topic]))[0].Entries.ToDictionary(entry => entry.Name, entry => entry.Value);
         Assert.Equal("86400000", entries["retention.ms"]);
         Assert.Equal("60000", entries["segment.ms"]);
@@ -129,7 +129,7 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         await Page.FilterAsync("retention.ms");
         await Button("Change retention.ms").ClickAsync();
         await Page.GetByLabel("retention.ms", new() { Exact = true }).FillAsync("a week");
-        await Button("Take").ClickAsync();
+        await Button("Set").ClickAsync();
         await Button("Review and apply").ClickAsync();
 
         await Expect(Page.GetByRole(Microsoft.Playwright.AriaRole.Alert)).ToContainTextAsync("Could not change the configs", Patient);
@@ -142,9 +142,9 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         await WithTopicAsync("orders", messages: 7, partitions: 2);
         await Page.OpenAsync("/c/local/topics/orders/statistics");
 
-        await Button("Read all messages").ClickAsync();
+        await Button("Start analysis").ClickAsync();
 
-        await Expect(Page.Locator("[data-scan]")).ToContainTextAsync("7 messages, ", Patient);
+        await Expect(Page.Locator("[data-scan]")).ToContainTextAsync("Scanned 7 messages (", Patient);
         await Expect(Page.Locator("[data-statistics] tbody tr")).ToHaveCountAsync(3);
         await Expect(Page.Locator("[data-statistics] tbody tr").First).ToContainTextAsync("All");
     }
@@ -156,17 +156,17 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         await WithTopicAsync("orders", messages: 0);
         await Page.OpenAsync("/c/local/topics/orders");
 
-        await Button("Write down what this topic is for").ClickAsync();
+        await Page.ClickActionAsync("Edit documentation");
         await Page.FillAsync("#topic-text", text);
         await Button("Save").ClickAsync();
-        await Expect(Page.Locator("[data-documentation] p")).ToHaveTextAsync(text, new() { Timeout = 30_000 });
+        await Expect(Page.Locator("[data-documentation]")).ToHaveTextAsync(text, new() { Timeout = 30_000 });
         var entries = (await Admin.DescribeConfigsAsync([ConfigResource.Topic("orders")]))[0].Entries;
         Assert.Equal(text, entries.Single(entry => entry.Name == "platform.topic.documentation").Value);
 
-        await Button("Edit documentation").ClickAsync();
+        await Page.ClickActionAsync("Edit documentation");
         await Page.FillAsync("#topic-text", "");
         await Button("Save").ClickAsync();
 
-        await Expect(Button("Write down what this topic is for")).ToBeVisibleAsync();
+        await Expect(Page.Locator("[data-documentation]")).ToHaveCountAsync(0);
     }
 }

@@ -45,7 +45,7 @@ public sealed class BrokerTests : IAsyncLifetime
         var draft = new RecordDraft(new TypedContent("42", WriteAs.Int64), new TypedContent("""{"id": 1.10, "name": "💐"}""", WriteAs.Json))
         {
             Partition = 2,
-            Headers = [new("source", "console"), new("empty", null)],
+            Headers = [new("source", "console"u8.ToArray()), new("empty", (byte[]?)null)],
         };
 
         var written = Assert.Single(await _writer.WriteAsync(Topic, [draft]));
@@ -77,7 +77,7 @@ public sealed class BrokerTests : IAsyncLifetime
 
         var error = await Assert.ThrowsAsync<DraftException>(() =>
             _writer.WriteAsync(Topic, [.. drafts, new RecordDraft(new TypedContent("x"), new TypedContent("x", WriteAs.Int32))]));
-        Assert.Equal("value: 'x' is no whole number of 4 bytes", error.Message);
+        Assert.Equal("value: 'x' is not a valid 32-bit integer", error.Message);
         Assert.Empty(await ReadAsync(ScanStart.Oldest));
 
         Assert.Equal(20, (await _writer.WriteAsync(Topic, drafts)).Count);
@@ -101,7 +101,7 @@ public sealed class BrokerTests : IAsyncLifetime
     {
         var error = await Assert.ThrowsAsync<DraftException>(() => _writer.WriteAsync(Topic, [new RecordDraft(new(null), new("ab\ud83d"))]));
 
-        Assert.Equal("value: the letter at place 3 is half of an emoji; type it again", error.Message);
+        Assert.Equal("value: character 3 is an unpaired surrogate; remove or retype it", error.Message);
     }
 
     [Fact]

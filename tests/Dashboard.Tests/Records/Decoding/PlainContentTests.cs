@@ -31,9 +31,9 @@ public sealed class PlainContentTests
     [InlineData(ContentFormat.Int64, "4020000000000000", "4620693217682128896", null)]
     [InlineData(ContentFormat.Double, "4020000000000000", "8", null)]
     [InlineData(ContentFormat.Binary, "61", "61", null)]
-    [InlineData(ContentFormat.Int32, "61", "61", "this type has 4 bytes, and here are 1")]
-    [InlineData(ContentFormat.Text, "ff", "ff", "this is no text in UTF-8")]
-    [InlineData(ContentFormat.Schema, "61", "61", "this names no schema")]
+    [InlineData(ContentFormat.Int32, "61", "61", "expected 4 bytes, but found 1")]
+    [InlineData(ContentFormat.Text, "ff", "ff", "the data is not valid UTF-8")]
+    [InlineData(ContentFormat.Schema, "61", "61", "the data has no schema id")]
     public async Task A_person_may_choose_it(ContentFormat format, string hex, string text, string? problem)
     {
         var value = (await ReadAsync(Convert.FromHexString(hex), format)).Value;

@@ -97,7 +97,7 @@ public sealed class SchemaDecodingTests : IAsyncLifetime
         var row = await ReadOneAsync();
 
         Assert.Equal(ContentKind.Binary, row.Value.Kind);
-        Assert.StartsWith("the data does not fit schema 2: ", row.Value.Problem, StringComparison.Ordinal);
+        Assert.StartsWith("the data does not match schema 2: ", row.Value.Problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class SchemaDecodingTests : IAsyncLifetime
         _registry.Hang.SetResult();
 
         Assert.Single(_registry.Asked);
-        Assert.All(rows, row => Assert.Equal("the schema registry did not answer within 2 seconds", row.Value.Problem));
+        Assert.All(rows, row => Assert.Equal("the schema registry did not respond within 2 seconds", row.Value.Problem));
 
         clock.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal("""{"cents":1}""", (await ReadAsync(schemas))[^1].Value.Text);

@@ -50,7 +50,7 @@ public sealed class MaskingTests
         var row = Assert.Single(await ReadAsync($"card={Card}", ["* value.card.number replace"]));
 
         Assert.Equal("•••", row.Value.Text);
-        Assert.Contains("cannot be told apart", row.Value.Problem, StringComparison.Ordinal);
+        Assert.Contains("its fields cannot be parsed", row.Value.Problem, StringComparison.Ordinal);
     }
 
     [Fact]
