@@ -81,16 +81,7 @@ public partial class LiveGrid<TItem>
 
     private IEnumerable<string> NamesOnPage => _page.Select(row => SelectAs?.Invoke(row.Item)).OfType<string>();
 
-    /// <summary>Null if only some rows of the page are selected.</summary>
-    private bool? IsPageSelected
-    {
-        get
-        {
-            if (!NamesOnPage.Any(Selection.Contains))
-                return false;
-            return NamesOnPage.All(Selection.Contains) ? true : null;
-        }
-    }
+    private bool IsPageSelected => NamesOnPage.Any() && NamesOnPage.All(Selection.Contains);
 
     internal void Add(LiveColumn<TItem> column)
     {

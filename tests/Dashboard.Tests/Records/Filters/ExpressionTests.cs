@@ -109,11 +109,11 @@ public sealed class ExpressionTests
     [Fact]
     public void Its_size_is_limited()
     {
-        Assert.Contains("at most 30 deep", Refused(new string('(', 100_000)[..3_000]), StringComparison.Ordinal);
-        Assert.Contains("at most 30 deep", Refused(string.Concat(Enumerable.Repeat("not ", 900))), StringComparison.Ordinal);
-        Assert.Contains("at most 200 conditions", Refused(string.Join(" or ", Enumerable.Repeat("offset==1", 250))), StringComparison.Ordinal);
-        Assert.Contains("at most 4000 letters", Refused(new string(' ', 5_000)), StringComparison.Ordinal);
-        Assert.Contains("at most 32 steps", Refused("value" + string.Concat(Enumerable.Repeat(".a", 40))), StringComparison.Ordinal);
+        Assert.Contains("at most 30 levels deep", Refused(new string('(', 100_000)[..3_000]), StringComparison.Ordinal);
+        Assert.Contains("at most 30 levels deep", Refused(string.Concat(Enumerable.Repeat("not ", 900))), StringComparison.Ordinal);
+        Assert.Contains("limit of 200 conditions", Refused(string.Join(" or ", Enumerable.Repeat("offset==1", 250))), StringComparison.Ordinal);
+        Assert.Contains("limit of 4000 characters", Refused(new string(' ', 5_000)), StringComparison.Ordinal);
+        Assert.Contains("limit of 32 segments", Refused("value" + string.Concat(Enumerable.Repeat(".a", 40))), StringComparison.Ordinal);
     }
 
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4), InlineData(5)]

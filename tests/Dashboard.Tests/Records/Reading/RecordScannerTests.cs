@@ -123,7 +123,7 @@ public sealed class RecordScannerTests
         var page = await _topic.ReadAsync(ScanStart.Newest);
 
         Assert.Equal(["b"], page.Items);
-        Assert.Equal("nobody leads it just now", Assert.Single(page.Report.Partitions, partition => partition.Problem is not null).Problem);
+        Assert.Equal("the partition is offline", Assert.Single(page.Report.Partitions, partition => partition.Problem is not null).Problem);
     }
 
     [Fact]
