@@ -15,7 +15,8 @@ internal static class ScanWords
     public static string Summary(ScanReport report, bool isSearch)
     {
         var seconds = report.Elapsed.TotalSeconds < 1 ? "in less than a second" : $"in {Fmt.Duration((long)report.Elapsed.TotalMilliseconds)}";
-        return isSearch ? $"· scanned {Words.Count(report.Records, "message")} ({Fmt.Bytes(report.Bytes)}) {seconds} · {End(report.End)}" : $"· {End(report.End)}";
+        var scanned = isSearch ? $"· scanned {Words.Count(report.Records, "message")} ({Fmt.Bytes(report.Bytes)}) {seconds} " : "";
+        return $"{scanned}· {End(report.End)}";
     }
 
     private static string End(ScanEnd? end) => end switch
