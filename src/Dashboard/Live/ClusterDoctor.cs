@@ -127,7 +127,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
         {
             null => $"The lag of {group} is unknown: it has no committed offset for some partitions, or their leaders do not respond.",
             0 => $"{group} has no lag.",
-            { } lag => $"{group} has a lag of {Words.Count(lag, "record")}.",
+            { } lag => $"{group} lags behind by {Words.Count(lag, "record")}.",
         };
         if (await ExplainLagAsync(snapshot, group, cancellation) is not { Causes: [var cause, ..] } explanation)
             return new Examination(summary, []);

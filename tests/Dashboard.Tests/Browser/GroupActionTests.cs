@@ -135,7 +135,7 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
         await Page.AssertUsableAsync();
 
         var answer = await Page.Context.APIRequest.GetAsync("/c/local/doctor?group=billing");
-        Assert.Equal("billing has a lag of 2 records.", (await answer.JsonAsync())!.Value.GetProperty("summary").GetString());
+        Assert.Equal("billing lags behind by 2 records.", (await answer.JsonAsync())!.Value.GetProperty("summary").GetString());
         Assert.Equal(404, (await Page.Context.APIRequest.GetAsync("/c/local/doctor?group=nobody")).Status);
     }
 

@@ -54,7 +54,7 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
 
         Assert.Equal(seen.Select(group => Reasons.Select(static row => (string[])[.. row.Cast<string>()]).Single(row => row[0] == group)[1]),
             found.Select(static one => Assert.Single(one.Complaints).Explanation.Causes[0].RuleId));
-        Assert.Matches("^nobody has a lag of 10 records\\.$", found[0].Summary);
+        Assert.Matches("^nobody lags behind by 10 records\\.$", found[0].Summary);
         Assert.Contains((await ExamineAsync(null)).Complaints, static complaint => complaint.Finding.Subject == "nobody");
         var missing = await Assert.ThrowsAsync<KafkaException>(() => ExamineAsync("biling"));
         Assert.Contains("biling", missing.Message);
