@@ -25,7 +25,7 @@ internal sealed record SchemaSample(string? Json, string? Problem)
     private const int MaxOptionalValues = 300;
 
     /// <summary>After this many values, generation fails: required fields can multiply with each level of a schema.</summary>
-    private const int MaxValues = 5_000;
+    private const int MaxValues = 2_000;
 
     public static SchemaSample Of(RegisteredCodec schema, DateTimeOffset now, bool isIndented)
     {
