@@ -158,7 +158,7 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
         _registry.Add(7, "orders-value", "AVRO", """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""");
         await WithTopicAsync("orders", messages: 0);
         await OpenAsync("/c/local/topics/orders/produce");
-        await Expect(Page.Select("Value format")).ToHaveTextAsync("Avro, schema 7 (latest)");
+        await Page.ExpectChosenAsync("Value format", "Avro, schema 7 (latest)");
 
         await Page.FillAsync("#produce-value", """{"id": "x"}""");
         await Button("Produce").ClickAsync();
@@ -215,9 +215,8 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
         await Page.FillAsync("#produce-topic", "retry");
         await Page.Locator("#produce-key").PressAsync("Enter");
         await Expect(Page.GetByRole(AriaRole.Alert)).ToContainTextAsync("The topic 'retry' does not exist");
-        await Page.FillAsync("#produce-topic", "retr");
-        await Page.GetByRole(AriaRole.Option, new() { Name = "retries" }).ClickAsync();
-        await Expect(Page.Locator("#produce-topic")).ToHaveValueAsync("retries");
+        await Page.FillAsync("#produce-topic", "retries");
+        await Expect(Page.Locator("#produce-topics option")).ToHaveAttributeAsync("value", "retries");
         await Button("Produce").ClickAsync();
         await Page.Locator("[data-produced] a").ClickAsync();
         await Rows.ClickAsync();

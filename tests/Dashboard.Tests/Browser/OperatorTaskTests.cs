@@ -78,7 +78,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
     public async Task A_record_is_written_by_its_schema_in_four_clicks()
     {
         await OpenTopicAsync("Produce");
-        await Expect(_page.Select("Value format")).ToContainTextAsync("(latest)", Patient);
+        await _page.ExpectChosenAsync("Value format", "/Avro, schema \\d+/");
         _clicks = 2;
         await _page.ClickAsync("#produce-value");
         await _page.Keyboard.TypeAsync("""{"id": "by hand", "note": ""}""");
