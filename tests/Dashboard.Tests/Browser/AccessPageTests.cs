@@ -43,7 +43,7 @@ public sealed class AccessPageTests(Chromium chromium) : PlatformPage(chromium)
         await Page.ChooseAsync("Operation", "Write");
         // Groups have no Write operation, so the operation returns to All.
         await Page.ChooseAsync("Resource type", "Group");
-        await Expect(Page.GetByRole(AriaRole.Combobox, new() { Name = "Operation" })).ToHaveTextAsync("All");
+        await Expect(Page.GetByRole(AriaRole.Combobox, new() { Name = "Operation" })).ToHaveValueAsync("All");
         await Page.FillAsync("#rule-name", "billing");
         await Page.AssertAccessibleAsync("dark");
         await InDialog("Add 1 ACL").ClickAsync();

@@ -9,13 +9,17 @@ namespace Platform.Dashboard.Tests.Browser;
 [Trait("Suite", "Slow")]
 public sealed class FormControlTests(Chromium chromium) : ConsolePage(chromium)
 {
-    private protected override IClusterSource Cluster { get; } = new FakeCluster().WithBrokers(1).WithTopic("orders")
+    private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1).WithTopic("orders")
         .WithGroup("billing", "Stable", 1, "orders", 0).WithGroup("reports", "Empty", 0, "orders", 0);
+
+    private protected override IClusterSource Cluster => _cluster;
 
     private ILocator State => Page.GetByRole(AriaRole.Combobox, new() { Name = "State" });
 
     public override async Task InitializeAsync()
     {
+        for (var i = 0; i < 500; i++)
+            _cluster.WithGroup($"app-{i}", "Stable", 1, "orders", 0);
         await base.InitializeAsync();
         await Page.DelayAnswersAsync(SlowNetwork.AcrossAnOceanMs);
     }
@@ -24,15 +28,31 @@ public sealed class FormControlTests(Chromium chromium) : ConsolePage(chromium)
     public async Task A_select_sets_the_url_and_follows_a_link()
     {
         await Page.OpenAsync("/c/test/groups");
-        await Expect(State).ToHaveTextAsync("All states");
+        await Expect(State).ToHaveValueAsync("All states");
 
         await Page.ChooseAsync("State", "Empty (1)");
         await Expect(Page).ToHaveURLAsync("/c/test/groups?state=Empty");
         await Expect(Page.Locator(".live-grid a.name")).ToHaveTextAsync(["reports"]);
-        await Expect(State).ToHaveTextAsync("Empty (1)");
+        await Expect(State).ToHaveValueAsync("Empty (1)");
 
         await Page.ClickAsync("[data-go=g]");
-        await Expect(State).ToHaveTextAsync("All states");
+        await Expect(State).ToHaveValueAsync("All states");
+    }
+
+    [Fact]
+    public async Task A_long_list_is_searched()
+    {
+        await Page.OpenAsync("/c/test/reset?group=reports&to=Group");
+        var group = Page.GetByLabel("Group", new() { Exact = true });
+        await Expect(group).ToHaveValueAsync("Choose a group");
+
+        await group.ClickAsync();
+        await Expect(Page.GetByRole(AriaRole.Option)).ToHaveCountAsync(100);
+        await group.FillAsync("app-499");
+        await Page.GetByRole(AriaRole.Option, new() { Name = "app-499" }).ClickAsync();
+
+        await Expect(Page).ToHaveURLAsync(new Regex("at=app-499$"));
+        await Expect(group).ToHaveValueAsync("app-499");
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
@@ -27,7 +28,7 @@ public sealed class QuotaPageTests(Chromium chromium) : PlatformPage(chromium)
         await Page.OpenAsync("/c/local/quotas");
         await Button("Add quota").ClickAsync();
         await Page.ChooseAsync("Entity type", "IP address");
-        await Expect(Page.GetByRole(AriaRole.Combobox, new() { Name = "Quota" })).ToHaveTextAsync("Connection creation rate");
+        await Expect(Page.GetByRole(AriaRole.Combobox, new() { Name = "Quota" })).ToHaveValueAsync("Connection creation rate");
 
         await Page.ChooseAsync("Entity type", "User");
         await Page.ChooseAsync("Quota", "Consumer byte rate");
