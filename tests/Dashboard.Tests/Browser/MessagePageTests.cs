@@ -225,6 +225,20 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
         await Expect(Page.Locator(".content-part")).ToContainTextAsync(["order-0", "\"card\": \"none\"", "shop"]);
     }
 
+    [Theory]
+    [InlineData("messages/0/0", ".json-number[data-time]")]
+    [InlineData("produce?copy=0-0", ".form-notice")]
+    [Trait("Suite", "Slow")]
+    public async Task A_highlighted_message_and_its_copy_are_accessible(string path, string content)
+    {
+        await WithTopicAsync("orders", messages: 0);
+        await WriteAsync("key", """{"name": "a", "createdAt": 1769846400000, "paid": true}""");
+        await OpenAsync($"/c/local/topics/orders/{path}");
+
+        await Expect(Page.Locator(content)).ToBeVisibleAsync();
+        await Page.AssertUsableAsync();
+    }
+
     private async Task OpenAsync(string path)
     {
         if (_errors.Count == 0)
