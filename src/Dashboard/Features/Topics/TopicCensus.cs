@@ -61,8 +61,8 @@ internal sealed class PartitionCensus(int partition)
     /// <summary>Time of the newest one.</summary>
     public long? NewestMs { get; private set; }
 
-    /// <summary>About how many different keys there are.</summary>
-    public long Keys => _keys.Estimate();
+    /// <summary>The estimated number of distinct keys, capped at the number of records with a key.</summary>
+    public long Keys => Math.Min(_keys.Estimate(), Records - Keyless);
 
     public void Add(RecordView record)
     {
