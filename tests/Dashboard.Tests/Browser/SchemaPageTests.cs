@@ -70,6 +70,8 @@ public sealed class SchemaPageTests(Chromium chromium) : PlatformPage(chromium)
     public async Task A_schema_above_the_event_size_limit_is_registered_with_the_chosen_type()
     {
         var schema = $$"""{"type":"string","description":"{{new string('x', 40_000)}}"}""";
+        // The registry's first request can take longer than the page waits.
+        await SaveAsync("orders-value", Order);
         await Page.OpenAsync("/c/local/schemas/new");
 
         await Page.FillAsync("#schema-subject", "notes-value");
