@@ -81,19 +81,19 @@ public sealed class ExpressionTests
     [InlineData("value.order.total >", 19, "expected a field (key, value, headers[\"name\"], partition, offset, timestamp or size), a number")]
     [InlineData("value.name == John", 14, "not John")]
     [InlineData("offset", 6, "expected ==, !=")]
-    [InlineData("offset == 1 partition == 2", 12, "expected and, or, or the end, not partition")]
-    [InlineData("(offset == 1", 0, "this bracket is not closed")]
+    [InlineData("offset == 1 partition == 2", 12, "expected 'and', 'or' or the end of the expression, not partition")]
+    [InlineData("(offset == 1", 0, "this parenthesis is not closed")]
     [InlineData("value.name == \"John", 14, "has no closing \"")]
     [InlineData("value.name == \"a\\d\"", 16, "write \\\\ for a backslash")]
-    [InlineData("value..name", 6, "expected the name of a field")]
+    [InlineData("value..name", 6, "expected a field name")]
     [InlineData("value.items[x]", 12, "expected an index")]
     [InlineData("headers == 1", 7, "headers[\"source\"]")]
-    [InlineData("headers[\"a\"].b == 1", 12, "a header is text")]
-    [InlineData("value matches \"(\"", 14, "this is no regular expression")]
-    [InlineData("value matches \"(a)\\\\1\"", 14, "neither is possible here")]
-    [InlineData("value matches value", 14, "a regular expression in quotes")]
-    [InlineData("timestamp > \"yesterday\"", 12, "expected a time such as")]
-    [InlineData("1 == value.items[*]", 5, "only stand on the left")]
+    [InlineData("headers[\"a\"].b == 1", 12, "a header value is a string")]
+    [InlineData("value matches \"(\"", 14, "invalid regular expression")]
+    [InlineData("value matches \"(a)\\\\1\"", 14, "unsupported lookarounds or backreferences")]
+    [InlineData("value matches value", 14, "a quoted regular expression")]
+    [InlineData("timestamp > \"yesterday\"", 12, "expected a timestamp such as")]
+    [InlineData("1 == value.items[*]", 5, "only allowed on the left")]
     [InlineData("System.IO.File == 1", 0, "expected a field")]
     [InlineData("offset == 1 ☠", 12, "not ☠")]
     [InlineData("offset == 1 💥", 12, "not 💥")]
@@ -109,11 +109,11 @@ public sealed class ExpressionTests
     [Fact]
     public void Its_size_is_limited()
     {
-        Assert.Contains("at most 30 deep", Refused(new string('(', 100_000)[..3_000]), StringComparison.Ordinal);
-        Assert.Contains("at most 30 deep", Refused(string.Concat(Enumerable.Repeat("not ", 900))), StringComparison.Ordinal);
-        Assert.Contains("at most 200 conditions", Refused(string.Join(" or ", Enumerable.Repeat("offset==1", 250))), StringComparison.Ordinal);
-        Assert.Contains("at most 4000 letters", Refused(new string(' ', 5_000)), StringComparison.Ordinal);
-        Assert.Contains("at most 32 steps", Refused("value" + string.Concat(Enumerable.Repeat(".a", 40))), StringComparison.Ordinal);
+        Assert.Contains("at most 30 levels deep", Refused(new string('(', 100_000)[..3_000]), StringComparison.Ordinal);
+        Assert.Contains("at most 30 levels deep", Refused(string.Concat(Enumerable.Repeat("not ", 900))), StringComparison.Ordinal);
+        Assert.Contains("limit of 200 conditions", Refused(string.Join(" or ", Enumerable.Repeat("offset==1", 250))), StringComparison.Ordinal);
+        Assert.Contains("limit of 4000 characters", Refused(new string(' ', 5_000)), StringComparison.Ordinal);
+        Assert.Contains("limit of 32 segments", Refused("value" + string.Concat(Enumerable.Repeat(".a", 40))), StringComparison.Ordinal);
     }
 
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4), InlineData(5)]
