@@ -29,7 +29,8 @@ public sealed class PaletteSearchTests
     [InlineData("ISR", "Overview")]
     [InlineData("lag", "Groups")]
     [InlineData("ACL", "ACLs")]
-    [InlineData("reassign", "Balance")]
+    [InlineData("reassign", "Reassignments")]
+    [InlineData("balance", "Reassignments")]
     public void Kafka_terms_find_their_pages(string term, string page) =>
         Assert.Contains(page, PaletteSearch.Find(term, "/c/local", null, []).Select(entry => entry.Name));
 
