@@ -115,8 +115,15 @@ public sealed class DashboardPagesTests(Chromium chromium) : ConsolePage(chromiu
         var page = await Chromium.NewPageAsync(DashboardHost.AddressOf(shows));
         await page.OpenAsync("/c/test/topics/orders");
 
-        await Expect(page.Locator(".action-bar button:enabled")).ToHaveCountAsync(1);
-        await Expect(page.Locator(".action-bar").GetByTitle("The dashboard is read-only, so you cannot change orders.")).ToHaveCountAsync(4);
+        await page.GetByRole(AriaRole.Button, new() { Name = "Actions" }).ClickAsync();
+        await Expect(page.GetByRole(AriaRole.Menu)).ToContainTextAsync("The dashboard is read-only, so you cannot change orders.");
+        await Expect(page.GetByRole(AriaRole.Menuitem, new() { Disabled = true })).ToHaveCountAsync(5);
+        await Expect(page.GetByRole(AriaRole.Menuitem, new() { Disabled = false })).ToHaveCountAsync(0);
+        await page.OpenAsync("/c/test/topics/orders/produce");
+        await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Produce" })).ToBeDisabledAsync();
+        await page.OpenAsync("/c/test/topics");
+        await Expect(page.Locator(".live-grid")).ToContainTextAsync("orders");
+        await Expect(page.Locator(".live-grid input")).ToHaveCountAsync(0);
         await page.Context.DisposeAsync();
     }
 

@@ -17,7 +17,7 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
             await Task.Yield();
 
         await Page.OpenAsync("/c/local/moves?why=balance");
-        await Expect(Page.Locator("[data-why=holds-most]")).ToContainTextAsync("Broker 1 holds 4 of 4 copies, broker 2 holds none", Patient);
+        await Expect(Page.Locator("[data-why=holds-most]")).ToContainTextAsync("Broker 1 hosts 4 of 4 replicas, and broker 2 hosts none", Patient);
         await Page.Keyboard.PressAsync("Escape");
         await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("2 partitions to move", Patient);
         await Button("Start").ClickAsync();
@@ -56,11 +56,11 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         await Admin.CreateTopicsAsync([new NewTopic("orders", 2, 1)]).ThrowIfAnyFailed();
         await Page.OpenAsync("/c/local/topics/orders");
 
-        await Button("Change copies").ClickAsync();
-        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("2 partitions change", Patient);
-        await InDialog("Change copies").ClickAsync();
+        await Page.ClickActionAsync("Change replication factor");
+        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("Reassigns 2 partitions", Patient);
+        await InDialog("Start reassignment").ClickAsync();
 
-        await Expect(Page.Locator(".facts")).ToContainTextAsync("2 copies each", Patient);
+        await Expect(Page.Locator(".facts")).ToContainTextAsync("Replication factor 2", Patient);
         Assert.All((await Admin.DescribeTopicAsync("orders")).Partitions, partition => Assert.Equal([1, 2], partition.Replicas.Order()));
     }
 
@@ -73,13 +73,13 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         var to = 3 - from;
         await Page.OpenAsync("/c/local/topics/orders");
 
-        await Button("Choose brokers for partition 0").ClickAsync();
-        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("Nothing changes", Patient);
+        await Button("Reassign partition 0").ClickAsync();
+        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("No changes", Patient);
         await Page.GetByLabel($"Broker {to}").CheckAsync();
         await Page.GetByLabel($"Broker {from}").UncheckAsync();
         await Expect(Page.Locator("[data-plan]")).ToContainTextAsync($"Broker {from} will delete its replica. Broker {to} will become the leader.", Patient);
         await Page.AssertUsableAsync();
-        await InDialog("Move").ClickAsync();
+        await InDialog("Start reassignment").ClickAsync();
 
         await Expect(Page.Locator("main")).ToContainTextAsync($"Broker {to}", Patient);
         Assert.Equal([to], (await Admin.DescribeTopicAsync("orders")).Partitions[0].Replicas);
@@ -107,7 +107,8 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         await Expect(Page.Locator("[data-leaders]")).ToContainTextAsync("broker 1 leads 4, broker 2 leads 0");
 
         await Button("Why? Leaders").ClickAsync();
-        await Expect(Page.Locator("[data-why=led-elsewhere]")).ToContainTextAsync("Broker 2 leads 0 of the 2 partitions that it should", Patient);
+        await Expect(Page.Locator("[data-why=led-elsewhere]"))
+            .ToContainTextAsync("Broker 2 leads 0 of the 2 partitions for which it is the preferred leader", Patient);
         await Page.Keyboard.PressAsync("Escape");
         await Button("Elect preferred leaders").ClickAsync();
 

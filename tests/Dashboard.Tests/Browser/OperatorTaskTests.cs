@@ -35,7 +35,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
     {
         await Button("Why? billing").ClickAsync();
 
-        await Expect(_page.Locator("[data-why]")).ToContainTextAsync("No consumer is connected", Patient);
+        await Expect(_page.Locator("[data-why]")).ToContainTextAsync("The group has no active consumers", Patient);
         AssertClicks(1);
     }
 

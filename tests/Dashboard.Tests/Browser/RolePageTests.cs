@@ -7,13 +7,13 @@ namespace Platform.Dashboard.Tests.Browser;
 /// <summary>What may not be done is not offered.</summary>
 public sealed class RolePageTests(Chromium chromium) : SecuredPage(chromium)
 {
-    private const string OfTopic = "Add partitions Change copies Delete records Delete topic";
+    private const string OfTopic = "Copy as Actions";
 
     [Theory, Against(Attempt.EverythingAsEachRole)]
-    [InlineData("viewer", "Partitions Groups Producers Settings", "", "")]
-    [InlineData("reader", "Partitions Messages Groups Producers Statistics Settings", "", "")]
-    [InlineData("operator", "Partitions Messages Produce Groups Producers Statistics Settings", OfTopic, "")]
-    [InlineData("admin", "Partitions Messages Produce Groups Producers Statistics Settings", OfTopic, "Add user")]
+    [InlineData("viewer", "Overview Groups Producers Configs", "Copy as", "")]
+    [InlineData("reader", "Overview Messages Groups Producers Statistics Configs", "Copy as", "")]
+    [InlineData("operator", "Overview Messages Produce Groups Producers Statistics Configs", OfTopic, "")]
+    [InlineData("admin", "Overview Messages Produce Groups Producers Statistics Configs", OfTopic, "Add user")]
     [Trait("Suite", "Slow")]
     public async Task Each_role_sees_what_it_may_do(string role, string tabs, string ofTopic, string ofUsers)
     {
@@ -22,7 +22,10 @@ public sealed class RolePageTests(Chromium chromium) : SecuredPage(chromium)
         await Page.OpenAsync("/c/test/topics/orders");
         await Expect(Page.Locator(".topbar .account")).ToContainTextAsync(role);
         Assert.Equal(tabs, await TextsAsync(".tabs a"));
-        Assert.Equal(ofTopic, await TextsAsync(".action-bar > span button"));
+        Assert.Equal(ofTopic, await TextsAsync(".action-bar button"));
+        await Page.OpenAsync("/c/test/topics");
+        await Expect(Page.Locator(".live-grid a.name")).ToHaveTextAsync("orders");
+        await Expect(Page.GetByRole(AriaRole.Checkbox, new() { Name = "Select orders" })).ToHaveCountAsync(ofTopic == OfTopic ? 1 : 0);
         await Page.OpenAsync("/c/test/users");
         Assert.Equal(ofUsers, await TextsAsync(".page-head button"));
     }

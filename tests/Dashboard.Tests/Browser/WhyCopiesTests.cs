@@ -16,14 +16,14 @@ public sealed class WhyCopiesTests(Chromium chromium, TroubledCopies cluster) : 
     /// <summary>Topics, which rule explains what is wrong with each, and a part of what it says.</summary>
     public static TheoryData<string, string, string> Reasons => new()
     {
-        { "stopped", "broker-down", "Broker 3 is down: stopped-0 lacks a copy. Writes with acks=all are refused to stopped-0." },
+        { "stopped", "broker-down", "Broker 3 is down: stopped-0 is under-replicated. Writes with acks=all are rejected for stopped-0." },
         { "alone", "no-leader", "alone-0 has no leader: broker 3, which has all records of alone-0, is down." },
-        { "silent", "broker-silent", "Broker 4 does not answer" },
-        { "behind", "copy-behind", "Broker 2 runs, and does not keep up with the leader of behind-0." },
-        { "broken", "disk-failed", "A disk of broker 5 has failed: broken-0 lacks a copy." },
-        { "full", "disk-full", "A disk of broker 6 is full, and takes no more of full-0." },
-        { "throttled", "throttled-copy", "A throttle lets broker 2 copy throttled-0 at 1000 B a second at most" },
-        { "copying", "being-made", "A move copies copying-0 to broker 2, and nothing holds it back." },
+        { "silent", "broker-silent", "Broker 4 does not respond" },
+        { "behind", "copy-behind", "Broker 2 is running but not keeping up with the leader of behind-0." },
+        { "broken", "disk-failed", "A log directory of broker 5 has failed: broken-0 is under-replicated." },
+        { "full", "disk-full", "A disk of broker 6 is full, so replication of full-0 has stopped." },
+        { "throttled", "throttled-copy", "Replication of throttled-0 to broker 2 is throttled to 1000 B/s" },
+        { "copying", "being-made", "A reassignment is replicating copying-0 to broker 2 without a throttle." },
     };
 
     public async Task InitializeAsync() => _page = await chromium.NewPageAsync(cluster.Address);
@@ -50,7 +50,7 @@ public sealed class WhyCopiesTests(Chromium chromium, TroubledCopies cluster) : 
 
         Cause FirstFor(string finding) => found.Complaints.Single(complaint => complaint.Finding.RuleId == finding).Explanation.Causes[0];
         Assert.Contains("alone-0 has no leader: broker 3", FirstFor("offline-partitions").Answer, StringComparison.Ordinal);
-        Assert.Contains("Broker 2 runs, and does not keep up with the leader of behind-0", FirstFor("writes-refused").Answer, StringComparison.Ordinal);
+        Assert.Contains("Broker 2 is running but not keeping up with the leader of behind-0", FirstFor("writes-refused").Answer, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class WhyCopiesTests(Chromium chromium, TroubledCopies cluster) : 
 
         await Ask("Broker 3").ClickAsync();
 
-        await Expect(_page.Locator("[data-why]")).ToContainTextAsync("broker 3 was fenced: it has handed over what it led, and ends", Patient);
+        await Expect(_page.Locator("[data-why]")).ToContainTextAsync("broker 3 was fenced: it completed its controlled shutdown", Patient);
     }
 
     [Fact]

@@ -12,20 +12,20 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
     /// <summary>Groups, which rule explains each, and a part of what it says.</summary>
     public static TheoryData<string, string, string> Reasons => new()
     {
-        { "nobody", "no-members", "No consumer is connected, so nothing is read." },
-        { "waiting", "open-transaction", "Transaction payments-7 is open for" },
-        { "late", "late-poll", "late-reader took longer than max.poll.interval.ms between two polls" },
-        { "restless", "rebalancing", "The group rebalances for" },
-        { "left-out", "unowned", "No consumer of the group reads left-out-1." },
-        { "throttled", "throttled", "A quota delays the requests of throttled-reader" },
-        { "stalled", "stalled", "1 consumer is connected and has committed nothing for" },
-        { "stuck", "stuck-partition", "stuck-0 stands still at offset 0" },
-        { "hot-key", "hot-partition", "hot-key-0 gets" },
-        { "one-slow", "slow-member", "one-slow-reader on 127.0.0.1 reads" },
+        { "nobody", "no-members", "The group has no active consumers." },
+        { "waiting", "open-transaction", "Transaction payments-7 has been open for" },
+        { "late", "late-poll", "late-reader exceeded max.poll.interval.ms between two polls" },
+        { "restless", "rebalancing", "The group has been rebalancing for" },
+        { "left-out", "unowned", "No consumer of the group is assigned left-out-1." },
+        { "throttled", "throttled", "A quota throttles each request of throttled-reader" },
+        { "stalled", "stalled", "1 consumer is connected but has committed no offsets for" },
+        { "stuck", "stuck-partition", "stuck-0 has been stalled at offset 0" },
+        { "hot-key", "hot-partition", "hot-key-0 receives" },
+        { "one-slow", "slow-member", "one-slow-reader on 127.0.0.1 consumes" },
         { "too-few", "too-slow", "Start more consumers: one reads 2 partitions." },
         { "at-the-limit", "at-the-ceiling", "More consumers do not help" },
-        { "catching-up", "catching-up", "more than is written" },
-        { "expired", "expiring", "expired before the group read them" },
+        { "catching-up", "catching-up", "more than is produced" },
+        { "expired", "expiring", "expired before the group consumed them" },
         { "well", "between-commits", "Nothing is wrong" },
     };
 

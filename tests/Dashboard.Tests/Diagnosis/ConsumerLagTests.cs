@@ -100,7 +100,7 @@ public sealed class ConsumerLagTests : IDisposable
 
         await WatchAsync(seconds: 900, _ => Flow(produced: 9_000, members: 0, committed: 900));
         Assert.Equal((HealthLevel.Degraded, since), (Verdict.Level, Verdict.SinceMs));
-        Assert.Contains("No consumer is connected", Verdict.Sentence, StringComparison.Ordinal);
+        Assert.Contains("The group has no active consumers", Verdict.Sentence, StringComparison.Ordinal);
 
         await WatchAsync(seconds: 1, _ => Flow(produced: 9_000, members: 1, committed: 9_000));
         Assert.Empty(_monitor.Current.Findings);

@@ -20,7 +20,7 @@ public sealed class GroupLagTests
         var cause = Explain().Causes[0];
 
         Assert.Equal("hot-partition", cause.RuleId);
-        Assert.StartsWith("orders-0 gets 100 times what the others get", cause.Answer, StringComparison.Ordinal);
+        Assert.StartsWith("orders-0 receives 100 times as many records as the other partitions", cause.Answer, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -153,7 +153,7 @@ public sealed class HealthRulesTests
 
         var findings = HealthRules.Evaluate(snapshot, []);
 
-        Assert.Equal("Group billing has a lag of 1,500 records. No consumer is connected, so nothing is read.", findings[0].Finding.Summary);
+        Assert.Equal("Group billing has a lag of 1,500 records. The group has no active consumers.", findings[0].Finding.Summary);
         Assert.Equal("groups/billing", findings[0].Finding.Path);
         Assert.Equal(HealthLevel.Healthy, Verdict.From(snapshot, findings).Level);
     }

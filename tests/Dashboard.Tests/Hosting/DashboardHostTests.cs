@@ -51,7 +51,7 @@ public sealed class DashboardHostTests : IAsyncLifetime
     [InlineData("/c/test/topics", "orders")]
     [InlineData("/c/test/topics/orders", "Partitions")]
     [InlineData("/c/test/topics/orders/settings", "Loading the configuration")]
-    [InlineData("/c/test/topics/missing", "There is no topic missing")]
+    [InlineData("/c/test/topics/missing", "Topic missing does not exist")]
     [InlineData("/c/test/groups", "No consumer groups yet")]
     [InlineData("/c/test/reset?group=billing&topic=orders", "Calculating the new offsets")]
     [InlineData("/c/test/brokers", "broker-1")]
