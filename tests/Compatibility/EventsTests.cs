@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>`platform events` finds the brokers' memory by itself and prints causes.</summary>
+[Trait("Suite", "Slow")]
 public sealed class EventsTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
 {
     [Fact]

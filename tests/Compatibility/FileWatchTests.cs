@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>What the process asks the kernel to tell it of files.</summary>
+[Trait("Suite", "Slow")]
 public sealed class FileWatchTests
 {
     private const string WatchLine = "inotify wd";

@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>What `platform groups describe` says of a group that reads, and of one that does not.</summary>
+[Trait("Suite", "Slow")]
 public sealed class GroupCommandTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);

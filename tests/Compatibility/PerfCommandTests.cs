@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>`platform perf` measures what it was asked to measure.</summary>
+[Trait("Suite", "Slow")]
 public sealed class PerfCommandTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
 {
     [Fact]

@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>The binary with the socket, file and zstd code paths that Windows and macOS take.</summary>
+[Trait("Suite", "Slow")]
 public sealed class PortableIoTests
 {
     private static readonly string[] Codecs = ["none", "gzip", "snappy", "lz4", "zstd"];

@@ -41,6 +41,7 @@ public sealed class SecuredBrokerTests(SecuredBroker broker) : IClassFixture<Sec
     }
 
     [Fact, Against(Attempt.NameWithLineEnds)]
+    [Trait("Suite", "Slow")]
     public async Task Names_with_line_ends_make_no_lines_in_the_log()
     {
         const string Name = "eve\r\nfail: forged \u001b[2J";
@@ -115,6 +116,7 @@ public sealed class SecuredBrokerTests(SecuredBroker broker) : IClassFixture<Sec
     }
 
     [Fact, Against(Attempt.TokenByAToken)]
+    [Trait("Suite", "Slow")]
     public async Task A_token_acts_for_its_owner_until_it_is_deleted()
     {
         var alice = broker.Login("alice", "SCRAM-SHA-512", "wonder");

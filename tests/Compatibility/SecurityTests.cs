@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>A broker that checks access, as a process of its own, by clients of others and by our own command.</summary>
+[Trait("Suite", "Slow")]
 public sealed class SecurityTests : IAsyncLifetime
 {
     private readonly BrokerProcess _broker = new(

@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>How verbs end that are stopped before their end, by Ctrl-C or by whoever reads their output.</summary>
+[Trait("Suite", "Slow")]
 public sealed class StoppedCommandTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);

@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>Text on its way through the command line: it arrives as it was written, and nothing of it is lost or cut.</summary>
+[Trait("Suite", "Slow")]
 public sealed class TextCommandTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
 {
     private string Verb => $"dotnet {PlatformProcess.Binary}";

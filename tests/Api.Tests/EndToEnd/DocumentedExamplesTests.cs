@@ -49,6 +49,7 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
     ];
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task Every_call_works_as_it_is_shown()
     {
         IReadOnlyList<DocumentedCall> calls =

@@ -10,6 +10,7 @@ public sealed class CampaignTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(6);
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public Task Nothing_is_lost_repeated_or_torn_while_nodes_die_pause_and_are_cut_off() => RunAsync("short", minutes: "0.4");
 
     [Fact]

@@ -104,6 +104,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
     [Theory]
     [InlineData("Control+k", "#palette-found")]
     [InlineData("?", ".keys")]
+    [Trait("Suite", "Slow")]
     public async Task What_the_keys_open_can_be_used_by_everybody(string key, string content)
     {
         await Page.OpenAsync("/c/test");

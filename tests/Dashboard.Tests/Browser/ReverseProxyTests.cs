@@ -28,6 +28,7 @@ public sealed class ReverseProxyTests(Chromium chromium) : IDisposable
     [Theory]
     [InlineData("/kafka")]
     [InlineData("")]
+    [Trait("Suite", "Slow")]
     public async Task Sign_in_pages_and_charts_work_and_request_nothing_outside_the_prefix(string prefix)
     {
         await using var dashboard = await SecuredConsole.StartAsync(options => options with { PathPrefix = prefix });

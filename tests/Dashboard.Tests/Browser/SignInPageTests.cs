@@ -43,6 +43,7 @@ public sealed class SignInPageTests(Chromium chromium) : SecuredPage(chromium)
     }
 
     [Fact, Against(Attempt.ForgottenTab)]
+    [Trait("Suite", "Slow")]
     public async Task A_sign_out_in_one_tab_ends_all_of_them()
     {
         await SignInAsync("viewer");

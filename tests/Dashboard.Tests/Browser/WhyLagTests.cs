@@ -46,6 +46,7 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task The_doctor_says_the_same_in_a_terminal()
     {
         string[] seen = ["nobody", "waiting", "left-out", "throttled", "hot-key", "one-slow", "too-few", "expired", "late", "stalled", "stuck"];

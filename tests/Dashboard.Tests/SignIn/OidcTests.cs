@@ -57,6 +57,7 @@ public sealed class OidcTests : IAsyncLifetime
     [InlineData("resource_access.my.app.roles", "resource_access", """{"my.app":{"roles":["kafka"]}}""", "/")]
     [InlineData("https://example.com/roles", "https://example.com/roles", """["kafka"]""", "/")]
     [InlineData("resource_access.mine.roles", "resource_access", """{"other":{"roles":["kafka"]}}""", "/login?failure=role")]
+    [Trait("Suite", "Slow")]
     public async Task Roles_can_be_in_a_nested_claim(string path, string claim, string json, string location)
     {
         await _console.DisposeAsync();
