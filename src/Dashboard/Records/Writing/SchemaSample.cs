@@ -219,7 +219,7 @@ internal sealed record SchemaSample(string? Json, string? Problem)
 
         private IEnumerable<JsonElement> Objects(List<JsonRule> parts, bool isMinimal, int depth)
         {
-            var required = parts.SelectMany(part => part.Required).ToHashSet();
+            var required = parts.SelectMany(part => part.Required.Keys).ToHashSet();
             var members = new Dictionary<string, JsonElement>();
             _path.AddRange(parts);
             foreach (var (name, rule) in parts.SelectMany(part => part.Properties))
