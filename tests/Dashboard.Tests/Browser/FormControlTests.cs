@@ -56,6 +56,21 @@ public sealed class FormControlTests(Chromium chromium) : ConsolePage(chromium)
     }
 
     [Fact]
+    public async Task A_fully_typed_option_is_selected_when_the_user_leaves_the_field()
+    {
+        await Page.OpenAsync("/c/test/reset?group=reports&to=Group");
+        var group = Page.GetByLabel("Group", new() { Exact = true });
+
+        await group.ClickAsync();
+        await group.FillAsync("app-49");
+        await Expect(Page.GetByRole(AriaRole.Option)).ToHaveCountAsync(11);
+        await Page.ClickAsync("h1");
+
+        await Expect(Page).ToHaveURLAsync(new Regex("at=app-49$"));
+        await Expect(group).ToHaveValueAsync("app-49");
+    }
+
+    [Fact]
     public async Task Keys_typed_into_a_select_are_not_shortcuts()
     {
         await Page.OpenAsync("/c/test/groups");
