@@ -101,12 +101,12 @@ public sealed class ClientLoginTests(SecuredBroker broker) : IClassFixture<Secur
     private static string Page(List<Way> ways, SortedDictionary<string, string[]> results)
     {
         var page = new StringBuilder("""
-            ## Logging in
+            ## Authentication
 
-            What each client can do to prove who it is. A test tries it on a real node with every build, with and without TLS, and sees to it that
-            wrong passwords, tokens of another provider and certificates of another authority are refused. Kerberos works for kcat and kafka-python,
-            by tests of their own.
-            [Security](security.md) has the settings.
+            The table lists the authentication mechanisms that each client supports. Every build tests them on a real node, with and without TLS.
+            The test also verifies that the node rejects wrong passwords, tokens from another identity provider and certificates from another CA.
+            Separate tests cover Kerberos with kcat and kafka-python.
+            [Security](security.md) describes the configs.
 
 
             """);

@@ -94,10 +94,10 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
     private static string Section(List<(string Client, string Kind)> kinds) => $"""
         ## Groups
 
-        A test has the classic and the consumer members of this table read in one group, which changes its protocol meanwhile. The share consumer
-        accepts, releases and rejects records. [Groups and queues](groups.md) explains the kinds.
+        A test runs the classic and consumer protocol clients in this table in one group, while the group migrates between protocols. The share consumer
+        accepts, releases and rejects records. [Groups and queues](groups.md) explains the group types.
 
-        | client | kind of group |
+        | client | group type |
         |--|--|
         {string.Join('\n', kinds.OrderBy(static one => one.Client, StringComparer.OrdinalIgnoreCase).Select(static one => $"| {one.Client} | {one.Kind} |"))}
 
