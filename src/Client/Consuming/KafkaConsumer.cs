@@ -181,7 +181,7 @@ public sealed partial class KafkaConsumer : IAsyncDisposable
         catch (KafkaException e)
         {
             LastAutoCommitFailure = e;
-            _options.Logger.AutoCommitFailed(e, _options.GroupId);
+            _options.Logger?.AutoCommitFailed(e, _options.GroupId);
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class PartitionHandover(ConsumerOptions options, PartitionStates
         if (Listener is not null)
             await Listener.OnPartitionsRevokedAsync(partitions, cancellation);
         states.Remove(partitions);
-        options.Logger.PartitionsRevoked(options.GroupId, partitions);
+        options.Logger?.PartitionsRevoked(options.GroupId, partitions);
     }
 
     /// <summary>Everything may belong to others already.</summary>
@@ -27,7 +27,7 @@ internal sealed class PartitionHandover(ConsumerOptions options, PartitionStates
         var lost = states.Partitions;
         states.Assign([]);
         if (lost.Count > 0)
-            options.Logger.PartitionsLost(options.GroupId, lost);
+            options.Logger?.PartitionsLost(options.GroupId, lost);
         if (Listener is not null && lost.Count > 0)
             await Listener.OnPartitionsLostAsync(lost, cancellation);
     }
@@ -38,7 +38,7 @@ internal sealed class PartitionHandover(ConsumerOptions options, PartitionStates
         var added = partitions.Except(states.Partitions).ToList();
         states.Assign(partitions);
         if (added.Count > 0)
-            options.Logger.PartitionsAssigned(options.GroupId, added);
+            options.Logger?.PartitionsAssigned(options.GroupId, added);
         if (Listener is not null)
             await Listener.OnPartitionsAssignedAsync(added, cancellation);
     }
@@ -53,7 +53,7 @@ internal sealed class PartitionHandover(ConsumerOptions options, PartitionStates
         catch (KafkaException e)
         {
             LastCommitFailure = e;
-            options.Logger.AutoCommitFailed(e, options.GroupId);
+            options.Logger?.AutoCommitFailed(e, options.GroupId);
         }
     }
 

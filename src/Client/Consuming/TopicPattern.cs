@@ -45,7 +45,7 @@ internal sealed class TopicPattern(Regex pattern, IRebalanceListener? listener, 
             cluster.MetadataCache.Forget(deleted);
         Topics = topics;
         var text = pattern.ToString();
-        options.Logger.PatternMatched(text, topics);
+        options.Logger?.PatternMatched(text, topics);
         return true;
     }
 

@@ -71,7 +71,7 @@ internal sealed class HostedConsumer<TKey, TValue>(
             // The protocol calls a corrupt batch retriable, but it stays corrupt.
             catch (KafkaException error) when (error.IsRetriable && error.Code != ErrorCode.CorruptMessage)
             {
-                options.Logger.PollFailed(error, options.GroupId);
+                options.Logger?.PollFailed(error, options.GroupId);
                 await Task.Delay(TimeSpan.FromMilliseconds(_backoff.AfterFailures(failures)), options.TimeProvider, stopping);
             }
         }
@@ -97,7 +97,7 @@ internal sealed class HostedConsumer<TKey, TValue>(
             if (undecodable?.IsRetriable ?? failures.OfHandler <= hosted.MaxRetries)
             {
                 var backoffMs = _backoff.AfterFailures(failures.Total);
-                options.Logger.RetryingRecord(error, failures.Total, record.Offset, record.TopicPartition, backoffMs);
+                options.Logger?.RetryingRecord(error, failures.Total, record.Offset, record.TopicPartition, backoffMs);
                 await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), options.TimeProvider, stopping);
                 return false;
             }
@@ -121,15 +121,15 @@ internal sealed class HostedConsumer<TKey, TValue>(
         switch (isUndecodable ? hosted.OnDeserializationFailure : hosted.OnHandlerFailure)
         {
             case FailureAction.Skip:
-                options.Logger.RecordSkipped(error, record.Offset, record.TopicPartition);
+                options.Logger?.RecordSkipped(error, record.Offset, record.TopicPartition);
                 return true;
             case FailureAction.DeadLetter:
                 await deadLetters!.WriteAsync(record, attempts, error, _abort.Token);
-                options.Logger.RecordDeadLettered(error, record.Offset, record.TopicPartition, deadLetters.Topic);
+                options.Logger?.RecordDeadLettered(error, record.Offset, record.TopicPartition, deadLetters.Topic);
                 return true;
             default:
                 var option = isUndecodable ? nameof(hosted.OnDeserializationFailure) : nameof(hosted.OnHandlerFailure);
-                options.Logger.StoppingAtRecord(record.Offset, record.TopicPartition, error.Message, option);
+                options.Logger?.StoppingAtRecord(record.Offset, record.TopicPartition, error.Message, option);
                 return false;
         }
     }

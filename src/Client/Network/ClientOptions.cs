@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Client.Diagnostics;
 using Platform.Client.Network;
 
@@ -53,7 +52,11 @@ public record ClientOptions
     public ClientSecurity? Security { get; init; }
 
     /// <summary>Receives the client's log messages, in the category <c>Platform.Client</c>. Null turns logging off.</summary>
-    public ILoggerFactory? LoggerFactory { get; init; }
+    public ILoggerFactory? LoggerFactory
+    {
+        get => Logger?.Factory;
+        init => Logger = value is null ? null : new ClientLog(value);
+    }
 
     /// <summary>The clock and timers; tests put a manual one here.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
@@ -62,7 +65,7 @@ public record ClientOptions
     /// for it. The simulator puts its network here.</summary>
     public Func<BrokerEndpoint, CancellationToken, Task<IBrokerTransport>>? Connect { get; init; }
 
-    internal ILogger Logger => LoggerFactory?.CreateLogger(KafkaTelemetry.Name) ?? NullLogger.Instance;
+    internal ClientLog? Logger { get; private init; }
 
     /// <summary>The time by which clients wait, in ms; see <see cref="SteadyClock"/>.</summary>
     internal long NowMs => TimeProvider.SteadyMs();

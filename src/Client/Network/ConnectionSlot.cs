@@ -44,7 +44,7 @@ internal sealed class ConnectionSlot(BrokerEndpoint endpoint, ClientOptions opti
             var connection = await BrokerConnection.ConnectAsync(endpoint, options, closing);
             Volatile.Write(ref _current, connection);
             if (_failures > 0)
-                options.Logger.Reconnected(endpoint.Host, endpoint.Port, _failures);
+                options.Logger?.Reconnected(endpoint.Host, endpoint.Port, _failures);
             _failures = 0;
             CloseIfTooLate(connection);
             return connection;
@@ -54,7 +54,7 @@ internal sealed class ConnectionSlot(BrokerEndpoint endpoint, ClientOptions opti
             _failures++;
             // Logging attempts 1, 2, 4, 8 and so on keeps a long outage from flooding the log.
             if (int.IsPow2(_failures) && !closing.IsCancellationRequested)
-                options.Logger.ConnectionFailed(endpoint.Host, endpoint.Port, error.Message);
+                options.Logger?.ConnectionFailed(endpoint.Host, endpoint.Port, error.Message);
             Volatile.Write(ref _retryAtMs, options.NowMs + _backoff.AfterFailures(_failures));
             throw;
         }

@@ -29,7 +29,7 @@ internal sealed class BatchCompletion(ProducerOptions options, RecordAccumulator
             metadata.Request(options.NowMs);
         var error = KafkaException.For(outcome.Error, $"produce to {batch.Partition}", outcome.Message);
         if (TryRetry(queue, batch, outcome, error))
-            options.Logger.RetryingBatch(queue.Partition, error.Message);
+            options.Logger?.RetryingBatch(queue.Partition, error.Message);
         else
             Fail(queue, batch, error);
     }

@@ -116,11 +116,11 @@ internal sealed class RecordAccumulator(ProducerOptions options, Action wakeSend
     public void Complete(ProducerBatch batch, long baseOffset, long logAppendTimeMs, KafkaException? error)
     {
         if (error is not null)
-            options.Logger.DeliveryFailed(error, batch.Count, batch.Partition);
+            options.Logger?.DeliveryFailed(error, batch.Count, batch.Partition);
         if (batch.Complete(baseOffset, logAppendTimeMs, error) is { } thrown)
         {
             LastCallbackFailure = thrown;
-            options.Logger.CallbackFailed(thrown, batch.Partition);
+            options.Logger?.CallbackFailed(thrown, batch.Partition);
         }
         lock (_incompleteLock)
             _incomplete.Remove(batch);
