@@ -47,5 +47,10 @@ public sealed class IsrChartTests(Chromium chromium) : PlatformPage(chromium)
 
         await Expect(Page.Locator("section", new() { HasText = "What has happened" })).ToContainTextAsync("payments", Patient);
         await Expect(Page.Locator("[data-chart-events*='payments']")).ToBeAttachedAsync();
+
+        await Admin.CreateTopicsAsync([new NewTopic("refunds", 2, 2), new NewTopic("returns", 2, 2)]).ThrowIfAnyFailed();
+
+        await Expect(Page.Locator("table.events")).ToContainTextAsync("refunds", new() { UseInnerText = true, Timeout = Patient.Timeout });
+        await Expect(Page.Locator("table.events")).ToContainTextAsync("returns", new() { UseInnerText = true, Timeout = Patient.Timeout });
     }
 }
