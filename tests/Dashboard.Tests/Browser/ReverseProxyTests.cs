@@ -35,16 +35,19 @@ public sealed class ReverseProxyTests(Chromium chromium) : IDisposable
         var page = await chromium.NewPageAsync(await StartNginxAsync(dashboard.Address, Example.Replace("/kafka", prefix)));
         await using var context = page.Context;
         var failed = new List<string>();
-        page.Response += (_, response) => failed.AddRange(response.Status >= 400 ? [response.Url] : []);
+        page.Response += (_, response) => failed.AddRange(response.Status >= 400 ? [$"{response.Status} {new Uri(response.Url).AbsolutePath}"] : []);
 
         await SignInAsync(page, prefix);
 
         await Expect(page.Locator("live-chart[data-title='ISR'] .chart-key b").First).ToHaveTextAsync("0", new() { Timeout = 30_000 });
         await page.GetByRole(AriaRole.Link, new() { Name = "orders" }).ClickAsync();
         await page.WaitForURLAsync($"**{prefix}/c/test/topics/orders");
+        Assert.Empty(failed);
+
         await page.GetByRole(AriaRole.Button, new() { Name = "Sign out viewer" }).ClickAsync();
         await page.WaitForURLAsync($"**{prefix}/login");
-        Assert.Empty(failed);
+        // Signing out closes the page's connection. Blazor may try to reconnect before the browser has left the page, and must be rejected.
+        Assert.Empty(failed.Except([$"401 {prefix}/c/test/_blazor/negotiate"]));
     }
 
     [Fact]
