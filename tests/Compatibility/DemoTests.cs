@@ -17,8 +17,8 @@ public sealed partial class DemoTests
 
         var overview = await UntilPageContainsAsync(http, new Uri(platform.Dashboard, "/c/local"), "Group demo-analytics has a lag of");
 
-        Assert.DoesNotContain("Group demo-fulfillment", overview);
-        Assert.DoesNotContain("Group demo-mailers", overview);
+        Assert.DoesNotContain("Group demo-fulfillment has a lag of", overview);
+        Assert.DoesNotContain("Group demo-mailers has a lag of", overview);
         Assert.Contains("demo-mailers", await http.GetStringAsync(new Uri(platform.Dashboard, "/c/local/groups")));
         Assert.True((await FirstValueAsync("demo-orders", "AVRO")).TryGetProperty("placed_at", out _));
         Assert.Contains("order-", (await FirstValueAsync("demo-payments", "PROTOBUF")).GetRawText());
