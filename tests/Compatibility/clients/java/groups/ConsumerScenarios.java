@@ -151,7 +151,7 @@ final class ConsumerScenarios {
 
     private static Object mixedTwins(Run run) throws Exception {
         run.createTopic(run.name, 2);
-        var modern = join(run, CONSUMER);
+        var modern = createConsumerGroup(run);
         var older = join(run, CLASSIC, STATIC);
         settle(run, 2, modern, older);
         return firstFailure(run, older, join(run, CLASSIC, STATIC));
@@ -159,10 +159,18 @@ final class ConsumerScenarios {
 
     private static Object mixedAssignors(Run run) throws Exception {
         run.createTopic(run.name, 2);
-        var modern = join(run, CONSUMER);
+        var modern = createConsumerGroup(run);
         var range = join(run, CLASSIC, ASSIGNOR + "RangeAssignor");
         settle(run, 2, modern, range);
         return firstFailure(run, range, join(run, CLASSIC, ASSIGNOR + "RoundRobinAssignor"));
+    }
+
+    // The first member decides the group's type. If members of both protocols join at once, the broker may instead convert a classic
+    // group in the middle of its first rebalance, and the outcome depends on timing.
+    private static KafkaConsumer<String, String> createConsumerGroup(Run run) throws Exception {
+        var first = join(run, CONSUMER);
+        settle(run, 2, first);
+        return first;
     }
 
     private static KafkaConsumer<String, String> join(Run run, String protocol, String... configs) {
