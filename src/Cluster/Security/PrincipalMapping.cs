@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Platform.Protocol.JavaRegex;
 
 namespace Platform.Cluster.Security;
 

@@ -1,4 +1,5 @@
 using Platform.Cluster.Security;
+using Platform.Protocol.JavaRegex;
 
 namespace Platform.Cluster.Tests.Security;
 

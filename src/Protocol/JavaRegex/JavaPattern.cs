@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Platform.Cluster.Security;
+namespace Platform.Protocol.JavaRegex;
 
 /// <summary>Patterns and replacements of rules, as people wrote them for Java. They are tried on names that others made up: no search may take
 /// for ever.</summary>

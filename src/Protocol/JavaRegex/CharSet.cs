@@ -2,7 +2,7 @@ using System.Collections;
 using System.Globalization;
 using System.Text;
 
-namespace Platform.Cluster.Security;
+namespace Platform.Protocol.JavaRegex;
 
 /// <summary>An immutable set of UTF-16 code units.</summary>
 internal sealed class CharSet

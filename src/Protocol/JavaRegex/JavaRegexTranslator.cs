@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Platform.Cluster.Security;
+namespace Platform.Protocol.JavaRegex;
 
 /// <summary>Translates a Java regular expression into one for .NET that matches the same text. Flags and character
 /// classes mean different things in the two, so the result has no flags and spells out every class.</summary>

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Platform.Cluster.Security;
+namespace Platform.Protocol.JavaRegex;
 
 /// <summary>The named character classes of <c>java.util.regex.Pattern</c>. Unlike those of .NET, the predefined and POSIX
 /// classes contain only ASCII characters unless the flag U is set.</summary>

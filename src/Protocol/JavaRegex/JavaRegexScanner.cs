@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Platform.Cluster.Security;
+namespace Platform.Protocol.JavaRegex;
 
 /// <summary>Reads the characters, escapes and character classes of a Java regular expression.</summary>
 internal sealed partial class JavaRegexScanner(string pattern)

@@ -1,0 +1,19 @@
+namespace Platform.Connect;
+
+/// <summary>A failure that stops a connector or a task. The message says what failed, why, and what to do.</summary>
+public class ConnectException(string message, Exception? cause = null) : Exception(message, cause);
+
+/// <summary>One record cannot be converted, transformed or written. The connector's <c>errors.tolerance</c> decides what follows.</summary>
+public sealed class DataException(string message, Exception? cause = null) : ConnectException(message, cause);
+
+/// <summary>A temporary failure, such as a target that is down. The worker repeats the call with backoff before it fails the task.</summary>
+public sealed class RetriableException(string message, Exception? cause = null) : ConnectException(message, cause);
+
+/// <summary>A config is missing or invalid.</summary>
+/// <param name="key">The name of the config.</param>
+/// <param name="message">A complete message that names the config.</param>
+public sealed class ConfigException(string key, string message) : ConnectException(message)
+{
+    /// <summary>The name of the config.</summary>
+    public string Key { get; } = key;
+}
