@@ -60,7 +60,7 @@ internal static class PropertyNames
     }
 
     // Levenshtein distance.
-    private static int EditDistance(string left, string right)
+    public static int EditDistance(string left, string right)
     {
         var row = Enumerable.Range(0, right.Length + 1).ToArray();
         foreach (var character in left)

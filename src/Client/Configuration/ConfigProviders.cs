@@ -53,6 +53,20 @@ public static partial class ConfigProviders
         return problems.Count == 0 ? resolved : throw new FormatException(string.Join(Environment.NewLine, problems));
     }
 
+    /// <summary>Replaces the variables of the providers that <paramref name="providers"/> declares, and leaves all others in the value.</summary>
+    /// <exception cref="FormatException">A declared provider cannot resolve its variable.</exception>
+    internal static string ResolveDeclared(string value, Dictionary<string, string> providers)
+    {
+        CheckClosed(value, providers);
+        var declared = Declared(providers);
+        return Variable().Replace(value, variable =>
+        {
+            var provider = variable.Groups["provider"].Value;
+            // ${env:...} and ${file:...} are meant for a provider even if none is declared, and must not become a password.
+            return declared.Contains(provider) || ClassesByUsualName.ContainsKey(provider) ? ValueOf(variable, providers) : variable.Value;
+        });
+    }
+
     /// <summary>True for <c>config.providers</c> and the configs of each provider.</summary>
     internal static bool Covers(string name) => name.StartsWith(ProvidersConfig, StringComparison.Ordinal);
 

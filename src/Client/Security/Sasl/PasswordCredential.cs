@@ -16,6 +16,8 @@ internal sealed class PasswordCredential(string mechanism, string user, string p
     /// <inheritdoc/>
     public string Mechanism => mechanism;
 
+    public string User => user;
+
     /// <inheritdoc/>
     public ValueTask<ISaslClient> BeginAsync(CancellationToken cancellation) => new(mechanism == Plain
         ? new PlainClient(user, password)

@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+
+namespace Platform.Connect.Herding;
+
+/// <summary>A topic that a connector has used (KIP-558).</summary>
+internal readonly record struct UsedTopic(string Connector, string Topic);
+
+/// <summary>The content of the status topic, and the format of its records.</summary>
+internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> Work, ImmutableHashSet<UsedTopic> Topics)
+{
+    private const string ConnectorPrefix = "status-connector-";
+    private const string TaskPrefix = "status-task-";
+    private const string TopicPrefix = "status-topic-";
+    private const string TopicSeparator = ":connector-";
+
+    public static ClusterStatus Empty { get; } = new([], []);
+
+    public static StateEntry Record(WorkItem item, WorkStatus? status, int generation)
+    {
+        var key = (item.IsTask ? TaskPrefix : ConnectorPrefix) + item;
+        if (status is null)
+            return new StateEntry(key, null);
+        var value = $$"""
+            {"state":"{{status.State.ToString().ToUpperInvariant()}}","trace":{{JavaJson.Quote(status.Trace)}},
+            "worker_id":{{JavaJson.Quote(status.WorkerId)}},"generation":{{generation}},"version":{{JavaJson.Quote(status.Version)}}}
+            """;
+        return new StateEntry(key, value.ReplaceLineEndings(""), status.FailedRecord is null ? null : JsonSerializer.Serialize(status.FailedRecord));
+    }
+
+    public static StateEntry Record(UsedTopic used, int task, long nowMs) => new(KeyOf(used), $$$"""
+        {"topic":{"name":{{{JavaJson.Quote(used.Topic)}}},"connector":{{{JavaJson.Quote(used.Connector)}}},"task":{{{task}}},"discoverTimestamp":{{{nowMs}}}}}
+        """);
+
+    public static StateEntry Deletion(UsedTopic used) => new(KeyOf(used), null);
+
+    /// <exception cref="FormatException">The value does not have the format of its key.</exception>
+    public ClusterStatus Apply(StateEntry entry)
+    {
+        // Topic names cannot contain a colon.
+        if (entry.Key.StartsWith(TopicPrefix, StringComparison.Ordinal) && entry.Key[TopicPrefix.Length..].Split(TopicSeparator, 2) is [var topic, var user])
+        {
+            var used = new UsedTopic(user, topic);
+            return this with { Topics = entry.Value is null ? Topics.Remove(used) : Topics.Add(used) };
+        }
+        if (ItemOf(entry.Key) is not { } item)
+            return this;
+        return this with { Work = entry.Value is null ? Work.Remove(item) : Work.SetItem(item, Parse(entry)) };
+    }
+
+    private static string KeyOf(UsedTopic used) => TopicPrefix + used.Topic + TopicSeparator + used.Connector;
+
+    private static WorkItem? ItemOf(string key)
+    {
+        if (key.StartsWith(ConnectorPrefix, StringComparison.Ordinal))
+            return WorkItem.ConnectorOf(key[ConnectorPrefix.Length..]);
+        return key.StartsWith(TaskPrefix, StringComparison.Ordinal) ? WorkItem.ParseTask(key[TaskPrefix.Length..]) : null;
+    }
+
+    private static WorkStatus Parse(StateEntry entry)
+    {
+        try
+        {
+            using var json = JsonDocument.Parse(entry.Value!);
+            string? Text(string name) => json.RootElement.TryGetProperty(name, out var value) ? value.GetString() : null;
+
+            return new WorkStatus(Enum.Parse<WorkState>(Text("state") ?? "", ignoreCase: true), Text("worker_id") ?? "")
+            {
+                Trace = Text("trace"),
+                Version = Text("version"),
+                FailedRecord = entry.Annotation is null ? null : JsonSerializer.Deserialize<RecordPosition>(entry.Annotation),
+            };
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or ArgumentException)
+        {
+            throw new FormatException($"The value of '{entry.Key}' does not have the expected format.", error);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+namespace Platform.Connect.Herding;
+
+/// <summary>The state of a connector or task.</summary>
+internal enum WorkState
+{
+    Unassigned,
+    Running,
+    Paused,
+    Stopped,
+    Failed,
+    Restarting,
+}
+
+/// <summary>The position of a record in Kafka.</summary>
+internal sealed record RecordPosition(string Topic, int Partition, long Offset);
+
+/// <summary>What the status topic says about a connector or task.</summary>
+/// <param name="State">The state.</param>
+/// <param name="WorkerId">The worker that reported it.</param>
+internal sealed record WorkStatus(WorkState State, string WorkerId)
+{
+    /// <summary>The cause of a failure, without secrets.</summary>
+    public string? Trace { get; init; }
+
+    /// <summary>The version of the plugin.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The record that a sink task failed on.</summary>
+    public RecordPosition? FailedRecord { get; init; }
+}

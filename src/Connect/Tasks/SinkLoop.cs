@@ -1,0 +1,294 @@
+using System.Runtime.ExceptionServices;
+using Platform.Client.Admin;
+using Platform.Client.Consuming;
+using Platform.Connect.Configuration;
+using Platform.Connect.Herding;
+using Platform.Connect.Plugins;
+
+namespace Platform.Connect.Tasks;
+
+/// <summary>Runs a sink task: consumes, converts and transforms records, puts them into the task, and commits what it allows.</summary>
+internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrier retrier) : SinkTaskContext(setup.Context), IRebalanceListener
+{
+    private const int MaxPollMs = 1_000;
+
+    private readonly ErrorHandler _errors = new(setup, control.Counters);
+    private readonly int _flushIntervalMs = setup.Worker.Config.Get(WorkerKeys.FlushIntervalMs);
+    private readonly Dictionary<TopicPartition, long> _seeks = [];
+    private SinkBatch _batch = new([]);
+    private long _commitAtMs;
+    private bool _isConsumerPaused;
+
+    /// <summary>An exception of the task inside a rebalance callback. It is thrown after the consumer's poll.</summary>
+    private ExceptionDispatchInfo? _rebalanceFailure;
+
+    // These exist while RunAsync runs, which is the only time that the task or the consumer can call back.
+    private KafkaConsumer _consumer = null!;
+    private SinkOffsets _offsets = null!;
+    private RecordPipeline _pipeline = null!;
+    private DeadLetterQueue? _deadLetters;
+
+    /// <summary>Null before the task has started, and after it has failed or stopped.</summary>
+    private SinkTask? _task;
+
+    private long NowMs => setup.Worker.Time.SteadyMs();
+
+    public async Task RunAsync()
+    {
+        using var pipeline = _pipeline = new RecordPipeline(setup);
+        await using var deadLetters = _deadLetters = await DeadLetterQueue.OpenAsync(setup, control.Stopping);
+        var options = await SinkConsumer.OptionsAsync(setup, control.Stopping);
+        _consumer = new KafkaConsumer(options);
+        _offsets = new SinkOffsets(setup, _consumer, control.Counters);
+        try
+        {
+            var connector = (SinkConnector)setup.Connector;
+            await using var task = await retrier.StartAsync(() => connector.CreateTask(this), created => created.StartAsync(control.Stopping), control.Stopping);
+            _task = task;
+            SinkConsumer.Subscribe(_consumer, Config, this);
+            await PutUntilStoppedAsync();
+            await CommitAsync();
+            await task.CloseAsync([.. _offsets.Owned], control.Aborting);
+        }
+        catch (KafkaException error) when (error.IsDenied())
+        {
+            throw SinkConsumer.ExplainDenial(error, options);
+        }
+        finally
+        {
+            _task = null;
+            // Leaving lets the other tasks take over the partitions at once.
+            await Background.WhenEnded(_consumer.CloseAsync(GroupMembershipOperation.LeaveGroup).AsTask().WaitAsync(control.Aborting));
+        }
+    }
+
+    public override async ValueTask ReportErrorAsync(SinkRecord record, Exception error, CancellationToken cancellation)
+    {
+        if (!_batch.Reported.Add((record.Origin, record.Offset)))
+            return;
+        var stage = new Stage(Stage.Put, setup.Plugin.Name);
+        _errors.OnSinkError(stage, error, record.Origin, record.Offset, record.Timestamp);
+        if (_deadLetters is null)
+            return;
+        var original = _batch.OriginalOf(record) ?? await _pipeline.SerializeAsync(record, cancellation);
+        await _deadLetters.SendAsync(original, record.Origin, record.Offset, stage, error, cancellation);
+        control.Counters.DeadLetters++;
+    }
+
+    public override void Seek(TopicPartition partition, long offset) => _seeks[partition] = offset;
+
+    public override void RequestCommit() => _commitAtMs = long.MinValue;
+
+    public override ValueTask<bool> TryCommitAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation) =>
+        _offsets.TryCommitAsync(offsets, cancellation);
+
+    public override ValueTask<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) => _consumer.CommittedAsync(partitions, cancellation);
+
+    public ValueTask OnPartitionsAssignedAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>
+        InRebalanceAsync(partitions, async task =>
+        {
+            _offsets.Add(partitions);
+            if (_isConsumerPaused)
+                _consumer.Pause(partitions);
+            await retrier.RunAsync(() => task.OpenAsync(partitions, control.Aborting), control.Stopping);
+            ApplySeeks();
+        });
+
+    public ValueTask OnPartitionsRevokedAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>
+        InRebalanceAsync(partitions, async task =>
+        {
+            await CommitAsync();
+            await CloseAsync(task, partitions);
+        });
+
+    public ValueTask OnPartitionsLostAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>
+        InRebalanceAsync(partitions, task => CloseAsync(task, partitions));
+
+    private async ValueTask InRebalanceAsync(IReadOnlyCollection<TopicPartition> partitions, Func<SinkTask, Task> callback)
+    {
+        if (_task is null || _rebalanceFailure is not null || partitions.Count == 0)
+            return;
+        try
+        {
+            await callback(_task);
+        }
+        catch (Exception error)
+        {
+            _rebalanceFailure = ExceptionDispatchInfo.Capture(error);
+        }
+    }
+
+    private async Task CloseAsync(SinkTask task, IReadOnlyCollection<TopicPartition> partitions)
+    {
+        _batch.Remove(partitions.ToHashSet());
+        await task.CloseAsync(partitions, control.Aborting);
+        _offsets.Remove(partitions);
+    }
+
+    private async Task PutUntilStoppedAsync()
+    {
+        _commitAtMs = NowMs + _flushIntervalMs;
+        while (!control.Stopping.IsCancellationRequested)
+        {
+            var isPaused = control.Connector.Target != TargetState.Started;
+            if (NowMs >= _commitAtMs || (isPaused && !_isConsumerPaused))
+                await CommitAsync();
+            control.Report(isPaused ? WorkState.Paused : WorkState.Running);
+            SetConsumerPaused(isPaused);
+            var consumed = await PollAsync(Math.Clamp(_commitAtMs - NowMs, MaxPollMs / 10, MaxPollMs));
+            control.Counters.Read += consumed.Count;
+            if (isPaused || control.Stopping.IsCancellationRequested)
+                continue;
+            _batch = new SinkBatch(consumed);
+            await DeliverAsync();
+            _batch = new SinkBatch([]);
+            await Task.Yield();
+        }
+    }
+
+    private async ValueTask<IReadOnlyList<ConsumeResult>> PollAsync(long timeoutMs)
+    {
+        IReadOnlyList<ConsumeResult> consumed = [];
+        try
+        {
+            consumed = await _consumer.PollAsync(TimeSpan.FromMilliseconds(timeoutMs), control.Stopping);
+        }
+        catch (OperationCanceledException) when (control.Stopping.IsCancellationRequested)
+        {
+            // The loop ends, and commits what was put before.
+        }
+        _rebalanceFailure?.Throw();
+        return consumed;
+    }
+
+    private async Task DeliverAsync()
+    {
+        while (!control.Stopping.IsCancellationRequested)
+        {
+            try
+            {
+                var badRecord = await ConvertAsync();
+                await PutAsync();
+                retrier.OnSuccess();
+                if (badRecord is null)
+                    return;
+                // The task then restarts at the bad record, and does not repeat those before it.
+                await CommitAsync();
+                throw badRecord;
+            }
+            catch (RetriableException error)
+            {
+                await BackOffAsync(retrier.OnFailure(error));
+            }
+        }
+    }
+
+    // The consumer keeps polling, so that it stays in the group and takes part in rebalances.
+    private async Task BackOffAsync(TimeSpan backoff)
+    {
+        SetConsumerPaused(true);
+        var retryAtMs = NowMs + (long)backoff.TotalMilliseconds;
+        while (!control.Stopping.IsCancellationRequested && (NowMs < retryAtMs || control.Connector.Target != TargetState.Started))
+        {
+            control.Report(control.Connector.Target == TargetState.Started ? WorkState.Running : WorkState.Paused);
+            await PollAsync(NowMs < retryAtMs ? Math.Min(retryAtMs - NowMs, MaxPollMs) : MaxPollMs);
+        }
+    }
+
+    /// <summary>Converts the rest of the batch. It stops at a bad record that may not be skipped, and returns that failure.</summary>
+    private async ValueTask<RecordFailedException?> ConvertAsync()
+    {
+        while (!_batch.IsConverted)
+        {
+            var consumed = _batch.Next;
+            try
+            {
+                _batch.Advance(_pipeline.Transform(await _pipeline.DeserializeAsync(consumed, control.Aborting)));
+            }
+            catch (Exception error) when (ErrorHandler.IsAboutRecord(error))
+            {
+                if (await SkipAsync(consumed, error) is { } failure)
+                    return failure;
+                _batch.Advance(null);
+            }
+        }
+        return null;
+    }
+
+    private async ValueTask<RecordFailedException?> SkipAsync(ConsumeResult consumed, Exception error)
+    {
+        try
+        {
+            _errors.OnSinkError(_pipeline.CurrentStage, error, consumed.TopicPartition, consumed.Offset, consumed.Timestamp);
+        }
+        catch (RecordFailedException failure)
+        {
+            return failure;
+        }
+        if (_deadLetters is null)
+            return null;
+        await _deadLetters.SendAsync(SinkBatch.CopyOf(consumed), consumed.TopicPartition, consumed.Offset, _pipeline.CurrentStage, error, control.Aborting);
+        control.Counters.DeadLetters++;
+        return null;
+    }
+
+    private async ValueTask PutAsync()
+    {
+        await _task!.PutAsync(_batch.Records, control.Aborting);
+        control.Counters.Written += _batch.Records.Count;
+        foreach (var (partition, offset) in _batch.Ends)
+        {
+            _offsets.MoveTo(partition, offset);
+            control.Services.OnTopicUsed(setup.Item, partition.Topic);
+        }
+        ApplySeeks();
+    }
+
+    private void ApplySeeks()
+    {
+        foreach (var (partition, offset) in _seeks.Where(seek => _offsets.Owned.Contains(seek.Key)))
+        {
+            _consumer.Seek(partition, offset);
+            _offsets.MoveTo(partition, offset);
+        }
+        _seeks.Clear();
+    }
+
+    private void SetConsumerPaused(bool isPaused)
+    {
+        if (isPaused == _isConsumerPaused)
+            return;
+        _isConsumerPaused = isPaused;
+        if (isPaused)
+            _consumer.Pause(_consumer.Assignment);
+        else
+            _consumer.Resume(_consumer.Assignment);
+    }
+
+    private async Task CommitAsync()
+    {
+        _commitAtMs = NowMs + _flushIntervalMs;
+        if (_offsets.Processed.Count == 0)
+            return;
+        var allowed = await PreCommitAsync(new Dictionary<TopicPartition, long>(_offsets.Processed));
+        if (_deadLetters is not null)
+            await _deadLetters.FlushAsync(control.Aborting);
+        await _offsets.CommitAsync(allowed, control.Aborting);
+        ApplySeeks();
+    }
+
+    // A success here must not reset the retries of a put that keeps failing.
+    private async ValueTask<IReadOnlyDictionary<TopicPartition, long>> PreCommitAsync(Dictionary<TopicPartition, long> processed)
+    {
+        try
+        {
+            return await _task!.PreCommitAsync(processed, control.Aborting);
+        }
+        catch (RetriableException error)
+        {
+            await retrier.BackOffAsync(error, control.Stopping);
+            return await retrier.RunAsync(() => _task!.PreCommitAsync(processed, control.Aborting), control.Stopping);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using Microsoft.Extensions.Logging;
+using Platform.Client.Admin;
+using Platform.Client.Consuming;
+using Platform.Connect.Configuration;
+using Platform.Connect.Plugins;
+
+namespace Platform.Connect.Tasks;
+
+/// <summary>The partitions that a sink task owns, how far it has processed each, and their commits.</summary>
+internal sealed class SinkOffsets(ConnectorSetup setup, KafkaConsumer consumer, TaskCounters counters)
+{
+    private readonly HashSet<TopicPartition> _owned = [];
+    private readonly Dictionary<TopicPartition, long> _processed = [];
+    private readonly Dictionary<TopicPartition, long> _committed = [];
+
+    public IReadOnlySet<TopicPartition> Owned => _owned;
+
+    /// <summary>The offset after the last processed record, for each partition that had one.</summary>
+    public IReadOnlyDictionary<TopicPartition, long> Processed => _processed;
+
+    public void Add(IEnumerable<TopicPartition> partitions)
+    {
+        _owned.UnionWith(partitions);
+        counters.Partitions = _owned.Count;
+    }
+
+    public void Remove(IEnumerable<TopicPartition> partitions)
+    {
+        foreach (var partition in partitions)
+        {
+            _owned.Remove(partition);
+            _processed.Remove(partition);
+            _committed.Remove(partition);
+        }
+        counters.Partitions = _owned.Count;
+    }
+
+    public void MoveTo(TopicPartition partition, long offset) => _processed[partition] = offset;
+
+    /// <summary>Commits the offsets that a task allows. An unchanged offset is not committed again, which keeps its metadata.</summary>
+    public async Task CommitAsync(IReadOnlyDictionary<TopicPartition, long> allowed, CancellationToken cancellation)
+    {
+        var changed = allowed
+            .Where(offset => offset.Value <= _processed.GetValueOrDefault(offset.Key, -1) && offset.Value != _committed.GetValueOrDefault(offset.Key, -1))
+            .ToDictionary(offset => offset.Key, offset => new OffsetAndMetadata(offset.Value));
+        if (changed.Count > 0)
+            await TryCommitAsync(changed, cancellation);
+    }
+
+    public async ValueTask<bool> TryCommitAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation)
+    {
+        if (!_owned.IsSupersetOf(offsets.Keys))
+            return false;
+        try
+        {
+            await consumer.CommitAsync(offsets, cancellation);
+        }
+        catch (KafkaException error) when (!error.IsDenied())
+        {
+            counters.FailedCommits++;
+            setup.Logger.LogWarning("The offsets were not committed, so records may be delivered again: {Reason}", error.Message);
+            return false;
+        }
+        counters.Commits++;
+        foreach (var (partition, committed) in offsets)
+            _committed[partition] = committed.Offset;
+        return true;
+    }
+}

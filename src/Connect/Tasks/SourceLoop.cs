@@ -1,0 +1,183 @@
+using Microsoft.Extensions.Logging;
+using Platform.Client.Producing;
+using Platform.Connect.Herding;
+using Platform.Connect.Plugins;
+using Platform.Connect.Storage;
+
+namespace Platform.Connect.Tasks;
+
+/// <summary>Runs a source task: polls it, transforms and converts its records, and passes them to a <see cref="SourceWriter"/>.</summary>
+internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retrier retrier) : SourceTaskContext(setup.Context)
+{
+    /// <summary>The shortest time between empty polls, so that a task that does not wait cannot occupy a core.</summary>
+    private const int EmptyPollIntervalMs = 100;
+
+    private readonly ErrorHandler _errors = new(setup, control.Counters);
+    private readonly ConnectorOffsets _offsets = new(setup, control.Services.Offsets);
+    private readonly List<(OffsetMap Partition, OffsetMap Offset)> _advances = [];
+
+    /// <summary>The records of this poll that end a transaction, with true for a commit.</summary>
+    private readonly Dictionary<SourceRecord, bool> _boundaries = new(ReferenceEqualityComparer.Instance);
+
+    public override async ValueTask<IReadOnlyDictionary<OffsetMap, OffsetMap>> ReadOffsetsAsync(CancellationToken cancellation) =>
+        await _offsets.ReadAsync(cancellation);
+
+    public override void AdvanceOffset(OffsetMap partition, OffsetMap offset) => _advances.Add((partition, offset));
+
+    public override void ReportError(DataException error) => _errors.OnSourceError(new Stage(Stage.Poll, setup.Plugin.Name), error, record: null);
+
+    public override void CommitTransactionAfter(SourceRecord record) => _boundaries[record] = true;
+
+    public override void AbortTransactionAfter(SourceRecord record) => _boundaries[record] = false;
+
+    public async Task RunAsync()
+    {
+        await using var offsets = _offsets;
+        using var pipeline = new RecordPipeline(setup);
+        await using SourceWriter writer = setup.Worker.Config.IsExactlyOnce
+            ? new ExactlyOnceWriter(setup, control, offsets)
+            : new AtLeastOnceWriter(setup, control, offsets);
+        // The writer comes first: it aborts the open transaction of a predecessor, which would block reading the offsets.
+        if (!await writer.PrepareAsync())
+            return;
+        await WaitWhilePausedAsync();
+        await offsets.StartAsync(control.Stopping);
+        var connector = (SourceConnector)setup.Connector;
+        await using var task = await retrier.StartAsync(() => connector.CreateTask(this), created => created.StartAsync(control.Stopping), control.Stopping);
+        writer.Attach(task);
+        try
+        {
+            await PollUntilStoppedAsync(task, pipeline, writer);
+        }
+        catch (Exception error) when (error is not (OperationCanceledException or KafkaException))
+        {
+            await FlushAfterFailureAsync(writer);
+            throw;
+        }
+        await writer.FlushAsync(isFailed: false);
+    }
+
+    private async Task FlushAfterFailureAsync(SourceWriter writer)
+    {
+        try
+        {
+            await writer.FlushAsync(isFailed: true);
+        }
+        catch (Exception error)
+        {
+            // The status must show the first failure.
+            setup.Logger.LogWarning("The last offsets before the failure were not committed: {Reason}", error.Message);
+        }
+    }
+
+    private async Task WaitWhilePausedAsync()
+    {
+        while (control.Connector.Target != TargetState.Started && !control.Stopping.IsCancellationRequested)
+        {
+            control.Report(WorkState.Paused);
+            await control.WaitForChangeAsync(Timeout.Infinite);
+        }
+    }
+
+    private async Task PollUntilStoppedAsync(SourceTask task, RecordPipeline pipeline, SourceWriter writer)
+    {
+        while (!control.Stopping.IsCancellationRequested)
+        {
+            if (control.Connector.Target != TargetState.Started)
+            {
+                await writer.FlushAsync(isFailed: false);
+                await WaitWhilePausedAsync();
+                continue;
+            }
+            control.Report(WorkState.Running);
+            var startedAtMs = setup.Worker.Time.SteadyMs();
+            var records = await PollAsync(task);
+            control.Counters.Read += records.Count;
+            await SendAllAsync(records, pipeline, writer);
+            await writer.EndPollAsync();
+
+            var idleMs = startedAtMs + EmptyPollIntervalMs - setup.Worker.Time.SteadyMs();
+            if (records.Count == 0 && idleMs > 0)
+                await control.WaitForChangeAsync(idleMs);
+            else
+                await Task.Yield();
+        }
+    }
+
+    // A failed poll counts as an empty one, so that the loop can commit and pause between retries.
+    private async ValueTask<IReadOnlyList<SourceRecord>> PollAsync(SourceTask task)
+    {
+        try
+        {
+            var records = await task.PollAsync(control.Stopping);
+            retrier.OnSuccess();
+            return records;
+        }
+        catch (RetriableException error)
+        {
+            await Background.WhenEnded(retrier.BackOffAsync(error, control.Stopping));
+        }
+        catch (OperationCanceledException) when (control.Stopping.IsCancellationRequested)
+        {
+            // The loop ends, and commits what was polled before.
+        }
+        // The records that these offsets follow were never returned.
+        _advances.Clear();
+        return [];
+    }
+
+    private async ValueTask SendAllAsync(IReadOnlyList<SourceRecord> records, RecordPipeline pipeline, SourceWriter writer)
+    {
+        for (var index = 0; index < records.Count; index++)
+        {
+            var record = records[index];
+            if (await ConvertAsync(record, pipeline) is { } converted && await TrySendAsync(record, converted, writer))
+                control.Counters.Written++;
+            else
+                writer.Batch.Drop(record);
+            writer.Batch.Advance(record.SourcePartition, record.SourceOffset);
+            if (_boundaries.Count > 0 && _boundaries.Remove(record, out var isCommit))
+                await writer.OnBoundaryAsync(isCommit);
+        }
+        foreach (var (partition, offset) in _advances)
+            writer.Batch.Advance(partition, offset);
+        _advances.Clear();
+    }
+
+    private async ValueTask<ProducerRecord?> ConvertAsync(SourceRecord record, RecordPipeline pipeline)
+    {
+        for (var isRetry = false; ; isRetry = true)
+        {
+            try
+            {
+                ProducerRecord? converted = pipeline.Transform(record) is { } transformed ? await pipeline.SerializeAsync(transformed, control.Aborting) : null;
+                if (isRetry)
+                    retrier.OnSuccess();
+                return converted;
+            }
+            catch (RetriableException error)
+            {
+                await retrier.BackOffAsync(error, control.Stopping);
+            }
+            catch (Exception error) when (ErrorHandler.IsAboutRecord(error))
+            {
+                _errors.OnSourceError(pipeline.CurrentStage, error, record);
+                return null;
+            }
+        }
+    }
+
+    private async ValueTask<bool> TrySendAsync(SourceRecord record, ProducerRecord converted, SourceWriter writer)
+    {
+        try
+        {
+            await writer.SendAsync(record, converted);
+            return true;
+        }
+        catch (DataException error)
+        {
+            _errors.OnSourceError(new Stage(Stage.Produce, nameof(KafkaProducer)), error, record);
+            return false;
+        }
+    }
+}
