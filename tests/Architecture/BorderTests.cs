@@ -6,6 +6,8 @@ namespace Platform.Architecture;
 /// <summary>Who may import whom, and what the pure core may not touch; see ARCHITECTURE.md.</summary>
 public sealed class BorderTests
 {
+    private static readonly string[] PureFolders = ["src/Cluster", "src/Connect/Herding"];
+
     private static readonly string[] ImpureNamespaces =
         ["System.IO", "System.Net", "System.Net.Sockets", "System.Threading.Tasks", "System.Threading.Channels", "Microsoft.Extensions.Logging"];
 
@@ -24,9 +26,12 @@ public sealed class BorderTests
     [InlineData("Client", "Protocol")]
     [InlineData("Broker", "Protocol", "Storage", "Cluster", "Client")]
     [InlineData("Serialization", "Client")]
-    [InlineData("Api", "Client", "Serialization")]
+    [InlineData("Connect.Abstractions", "Serialization")]
+    [InlineData("Connect", "Connect.Abstractions")]
+    [InlineData("Connectors", "Connect.Abstractions")]
+    [InlineData("Api", "Client", "Serialization", "Connect")]
     [InlineData("Dashboard", "Client", "Cluster", "Serialization")]
-    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization")]
+    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors")]
     public void A_project_references_only_what_the_design_allows(string project, params string[] allowed)
     {
         var file = XDocument.Load(Path.Combine(SourceTree.Root, "src", project, project + ".csproj"));
@@ -38,21 +43,21 @@ public sealed class BorderTests
 
     [Fact]
     public void The_pure_core_imports_no_input_or_output() => Assert.Empty(
-        from file in SourceTree.Below("src/Cluster")
+        from file in SourceTree.Below(PureFolders)
         from import in file.Syntax.Usings
         where ImpureNamespaces.Contains(import.Name?.ToString())
         select $"{file.Path}: using {import.Name}");
 
     [Fact]
     public void The_pure_core_asks_neither_clock_nor_chance() => Assert.Empty(
-        from file in SourceTree.Below("src/Cluster")
+        from file in SourceTree.Below(PureFolders)
         from access in file.Syntax.DescendantNodes().OfType<MemberAccessExpressionSyntax>()
         where ImpureCalls.Contains(access.ToString())
         select $"{file.Path}: {access}");
 
     [Fact]
     public void The_pure_core_awaits_nothing() => Assert.Empty(
-        from file in SourceTree.Below("src/Cluster")
+        from file in SourceTree.Below(PureFolders)
         from wait in file.Syntax.DescendantNodes().OfType<AwaitExpressionSyntax>()
         select $"{file.Path}: {wait}");
 
