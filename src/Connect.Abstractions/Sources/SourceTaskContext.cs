@@ -10,6 +10,9 @@ public abstract class SourceTaskContext(PluginContext plugin)
     /// <summary>The connector's configs with the additions for this task.</summary>
     public Config Config => Plugin.Config;
 
+    /// <summary>Whether records and their offsets are committed atomically. Otherwise Kafka may already hold records after the stored offsets.</summary>
+    public virtual bool IsExactlyOnce => false;
+
     /// <summary>Reads all stored offsets of the connector, by source partition.</summary>
     public abstract ValueTask<IReadOnlyDictionary<OffsetMap, OffsetMap>> ReadOffsetsAsync(CancellationToken cancellation);
 

@@ -33,6 +33,9 @@ public sealed class SourceTaskDriver : IAsyncDisposable
     /// <summary>The stored offsets. A test may set them before a start.</summary>
     public IDictionary<OffsetMap, OffsetMap> Offsets => _committed;
 
+    /// <summary>The value of <see cref="SourceTaskContext.IsExactlyOnce"/>. A test that sets it commits after each read.</summary>
+    public bool IsExactlyOnce { get; init; }
+
     /// <summary>The errors that the task has reported with <c>errors.tolerance=all</c>.</summary>
     public IReadOnlyList<DataException> Errors => _errors;
 
@@ -126,6 +129,8 @@ public sealed class SourceTaskDriver : IAsyncDisposable
 
     private sealed class Context(SourceTaskDriver driver, PluginContext plugin) : SourceTaskContext(plugin)
     {
+        public override bool IsExactlyOnce => driver.IsExactlyOnce;
+
         public override ValueTask<IReadOnlyDictionary<OffsetMap, OffsetMap>> ReadOffsetsAsync(CancellationToken cancellation) =>
             new(new Dictionary<OffsetMap, OffsetMap>(driver._committed));
 
