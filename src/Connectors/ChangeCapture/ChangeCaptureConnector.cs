@@ -1,0 +1,50 @@
+using Platform.Connectors.Databases;
+
+namespace Platform.Connectors.ChangeCapture;
+
+/// <summary>A connector that reads a database's log. The log has one order, so the connector has one task.</summary>
+public abstract class ChangeCaptureConnector : SourceConnector
+{
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(250);
+
+    private protected ChangeCaptureConnector()
+    {
+    }
+
+    public override IReadOnlyList<ConfigKey> ConfigKeys => [.. ConfigKey.DeclaredIn(typeof(CaptureKeys)), .. OwnKeys];
+
+    public override IReadOnlyList<string> ConfigPrefixes => ColumnMasks.Prefixes;
+
+    private protected abstract IReadOnlyList<ConfigKey> OwnKeys { get; }
+
+    public override bool SupportsExactlyOnce(Config config) => true;
+
+    public override ValueTask<IReadOnlyList<Config>> DivideAsync(PluginContext context, int maxTasks, CancellationToken cancellation) => new([new Config()]);
+
+    public override RetryPolicy Retries(Config config) =>
+        new(config.Get(CaptureKeys.MaxRetries), InitialBackoff, TimeSpan.FromMilliseconds(config.Get(CaptureKeys.RetryWaitMs)));
+
+    public override async ValueTask<IReadOnlyList<ConfigException>> ValidateAsync(PluginContext context, CancellationToken cancellation)
+    {
+        try
+        {
+            await CheckAsync(context, cancellation);
+        }
+        catch (Exception error) when (DatabaseErrors.IsFromDatabase(error))
+        {
+            if (!DatabaseErrors.IsTransient(error))
+                return [new ConfigException(KeyOf(error).Name, $"The database rejected the connector: {error.Message}")];
+        }
+        return [];
+    }
+
+    /// <summary>Throws a <see cref="ConfigException"/> if the configs do not fit together, or the server is not set up for change capture.</summary>
+    private protected abstract Task CheckAsync(PluginContext context, CancellationToken cancellation);
+
+    private protected virtual ConfigKey KeyOf(Exception error) =>
+        DatabaseErrors.IsAuthenticationFailure(error) ? CaptureKeys.Password : (ConfigKey)CaptureKeys.Hostname;
+}
+
+/// <summary>The task of a <see cref="ChangeCaptureConnector"/>.</summary>
+internal abstract class ChangeCaptureTask(SourceTaskContext context) : DatabaseSourceTask(
+    context, context.Config.Get(CaptureKeys.MaxBatchSize), context.Config.Get(CaptureKeys.MaxQueueSize), context.Config.Get(CaptureKeys.MaxQueueBytes));

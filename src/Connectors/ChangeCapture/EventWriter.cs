@@ -1,0 +1,162 @@
+using Platform.Connectors.Databases;
+
+namespace Platform.Connectors.ChangeCapture;
+
+/// <summary>Turns row changes into Debezium's records and adds them to the task's queue.</summary>
+internal sealed class EventWriter
+{
+    private static readonly Schema HeartbeatKey = Struct("ServerNameKey", new("serverName", Schema.String));
+    private static readonly Schema HeartbeatValue = Struct("Heartbeat", new("ts_ms", Schema.Int64));
+
+    private readonly CaptureSettings _settings;
+    private readonly TransactionTracker? _transaction;
+    private readonly string _transactionTopic;
+    private readonly IReadOnlyList<string> _skipped;
+    private readonly bool _hasTombstones;
+    private readonly bool _skipsUnchanged;
+
+    public EventWriter(CaptureSettings settings, RecordQueue queue)
+    {
+        var config = settings.Config;
+        _settings = settings;
+        Queue = queue;
+        _transaction = config.Get(CaptureKeys.TransactionMetadata) ? new TransactionTracker() : null;
+        _transactionTopic = settings.TopicName(settings.Prefix, config.Get(CaptureKeys.TransactionTopic));
+        _skipped = config.Get(CaptureKeys.SkippedOperations);
+        _hasTombstones = config.Get(CaptureKeys.Tombstones);
+        _skipsUnchanged = config.Get(CaptureKeys.SkipUnchanged);
+        Headers = !config.Get(CaptureKeys.ContextHeaders) ? [] :
+        [
+            ContextHeader("connectorLogicalName", settings.Prefix), ContextHeader("taskId", "0"), ContextHeader("connectorName", settings.Source.Connector),
+            ContextHeader("runId", Guid.CreateVersion7(settings.Plugin.Time.GetUtcNow()).ToString()),
+        ];
+    }
+
+    public RecordQueue Queue { get; }
+
+    public IReadOnlyList<ConnectHeader> Headers { get; }
+
+    public long NowMs => _settings.Plugin.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public void Advance(OffsetMap offset) => Queue.Advance(_settings.Partition, offset);
+
+    public void Begin(ILogPosition position)
+    {
+        if (_transaction is null || position.TransactionId is not { } id)
+            return;
+        var value = _transaction.Begin(id, position.Micros / 1000);
+        if (position.OffsetAfter(ChangeStep.Begin) is { } offset)
+            Add(_transactionTopic, TransactionTracker.Key(id), value, offset, []);
+    }
+
+    /// <summary>Ends a transaction. <paramref name="offset"/> is the position after it.</summary>
+    public void Commit(ILogPosition position, OffsetMap offset)
+    {
+        if (_transaction is not null && position.TransactionId is { } id)
+            Add(_transactionTopic, TransactionTracker.Key(id), _transaction.End(id, position.Micros / 1000), offset, []);
+        else
+            Advance(offset);
+    }
+
+    public void Read(CapturedTable table, Value[] row, StructValue source, OffsetMap offset)
+    {
+        try
+        {
+            Add(table.Topic, table.Key(row), Envelope(table, "r", null, row, source, Value.Null), offset, Headers, RecordQueue.SizeOf(row));
+        }
+        catch (DataException error)
+        {
+            Report(error);
+            Advance(offset);
+        }
+    }
+
+    public void Create(CapturedTable table, Value[] after, ILogPosition position) => Write(new Change(table, "c", null, after), position);
+
+    /// <summary>Writes an update that keeps the key. <paramref name="before"/> is null if the log lacks the old row.</summary>
+    public void Update(CapturedTable table, Value[]? before, Value[] after, ILogPosition position) => Write(new Change(table, "u", before, after), position);
+
+    public void Delete(CapturedTable table, Value[] before, ILogPosition position) => Write(new Change(table, "d", before, null), position);
+
+    public void Truncate(CapturedTable table, ILogPosition position) => Write(new Change(table, "t", null, null), position);
+
+    /// <summary>Writes the first half of an update that changes the key.</summary>
+    public void DeleteOldKey(CapturedTable table, Value[] before, Value[] after, ILogPosition position) =>
+        Write(new Change(table, "d", before, null, OtherKey: after), position);
+
+    /// <summary>Writes the second half of an update that changes the key.</summary>
+    public void CreateNewKey(CapturedTable table, Value[] before, Value[] after, ILogPosition position) =>
+        Write(new Change(table, "c", null, after, OtherKey: before), position);
+
+    public void Heartbeat()
+    {
+        var topic = _settings.TopicName(_settings.Config.Get(CaptureKeys.HeartbeatPrefix), _settings.Prefix);
+        Add(topic, new(HeartbeatKey, HeartbeatKey.NewStruct(_settings.Prefix)), new(HeartbeatValue, HeartbeatValue.NewStruct(NowMs)), offset: null, []);
+    }
+
+    /// <summary>Counts an event, and returns its <c>transaction</c> field.</summary>
+    public Value CountEvent(string table, ILogPosition position) =>
+        _transaction is not null && position.TransactionId is { } id ? _transaction.Count(id, table) : Value.Null;
+
+    public void Add(string topic, SchemaAndValue key, SchemaAndValue value, OffsetMap? offset, IReadOnlyList<ConnectHeader> headers, int size = 0) =>
+        Queue.Add(new SourceRecord { Topic = topic, Key = key, Value = value, Headers = headers, SourcePartition = _settings.Partition, SourceOffset = offset }, size);
+
+    public void Report(DataException error)
+    {
+        var mode = _settings.Config.Get(CaptureKeys.FailureHandling);
+        if (mode == "fail")
+            Queue.Report(error);
+        else if (mode == "warn")
+            _settings.Plugin.Logger.LogWarning("A row was skipped: {Reason}", error.Message);
+    }
+
+    private void Write(Change change, ILogPosition position)
+    {
+        if (_skipped.Contains(change.OtherKey is null ? change.Operation : "u"))
+            return;
+        var offset = position.OffsetAfter(change is { Operation: "c", OtherKey: not null } ? ChangeStep.NewKey : ChangeStep.Event);
+        try
+        {
+            Write(change, position, offset);
+        }
+        catch (DataException error)
+        {
+            if (offset is not null)
+                Report(error);
+        }
+    }
+
+    private void Write(Change change, ILogPosition position, OffsetMap? offset)
+    {
+        var (table, operation, before, after, otherKey) = change;
+        if (_skipsUnchanged && before is not null && after is not null && (Value)table.Row(before) == table.Row(after))
+            return;
+        var key = (after ?? before) is { } row ? table.Key(row) : SchemaAndValue.Null;
+        var headers = otherKey is null ? Headers : [new(operation == "d" ? "__debezium.newkey" : "__debezium.oldkey", table.Key(otherKey)), .. Headers];
+        var transaction = CountEvent(table.Name, position);
+        if (offset is not null)
+        {
+            var envelope = Envelope(table, operation, before, after, position.Source(table.Id), transaction);
+            Add(table.Topic, key, envelope, offset, headers, RecordQueue.SizeOf(before) + RecordQueue.SizeOf(after));
+        }
+        if (operation == "d" && _hasTombstones && position.OffsetAfter(ChangeStep.Tombstone) is { } afterTombstone)
+            Add(table.Topic, key, SchemaAndValue.Null, afterTombstone, headers);
+    }
+
+    private SchemaAndValue Envelope(CapturedTable table, string operation, Value[]? before, Value[]? after, StructValue source, Value transaction)
+    {
+        table.AllowNulls(before);
+        table.AllowNulls(after);
+        var nanos = (_settings.Plugin.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks * TimeSpan.NanosecondsPerTick;
+        return new(table.EnvelopeSchema, table.EnvelopeSchema.NewStruct(
+            before is null ? null : table.Row(before), after is null ? null : table.Row(after), source, transaction, operation,
+            nanos / 1_000_000, nanos / 1000, nanos));
+    }
+
+    private static ConnectHeader ContextHeader(string name, string value) => new($"__debezium.context.{name}", SchemaAndValue.FromString(value));
+
+    private static Schema Struct(string name, SchemaField field) => Schema.Struct($"io.debezium.connector.common.{name}", field) with { Version = 1 };
+
+    /// <summary>One event. <c>OtherKey</c> is the row with the other key of an update that changes the key.</summary>
+    private readonly record struct Change(CapturedTable Table, string Operation, Value[]? Before, Value[]? After, Value[]? OtherKey = null);
+}

@@ -1,0 +1,147 @@
+using Npgsql.Replication.PgOutput;
+using Npgsql.Replication.PgOutput.Messages;
+using Platform.Connectors.Databases;
+
+namespace Platform.Connectors.ChangeCapture.Postgres;
+
+/// <summary>Turns the messages of <c>pgoutput</c> into events.</summary>
+internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catalog, EventWriter events, WalPosition position, SnapshotOverlap overlap)
+{
+    private static readonly Schema MessageKey = PostgresTask.Source.Struct("MessageKey", new SchemaField("prefix", SourceInfo.OptionalString));
+
+    private readonly NameFilter _messagePrefixes = new(settings.Config, PostgresKeys.IncludeMessages, PostgresKeys.ExcludeMessages);
+    private readonly ColumnType _messageContent = settings.Types.Binary(raw => raw.AsBytes().ToArray());
+    private Schema? _messageValue;
+
+    // A table that is not captured is null.
+    private readonly Dictionary<uint, PostgresTable?> _tables = [];
+
+    public ValueTask DecodeAsync(PgOutputReplicationMessage message, CancellationToken cancellation)
+    {
+        switch (message)
+        {
+            case InsertMessage insert:
+                return InsertAsync(insert, cancellation);
+            case UpdateMessage update:
+                return UpdateAsync(update, cancellation);
+            case DeleteMessage delete:
+                return DeleteAsync(delete, cancellation);
+            case RelationMessage relation:
+                return DescribeAsync(relation, cancellation);
+            case LogicalDecodingMessage logical:
+                return MessageAsync(logical, cancellation);
+            case TruncateMessage truncate:
+                Truncate(truncate);
+                break;
+            case OriginMessage origin:
+                position.SetOrigin(origin);
+                break;
+            case BeginMessage begin:
+                position.Begin(begin);
+                events.Begin(position);
+                break;
+            case CommitMessage commit:
+                events.Commit(position, position.Complete((long)(ulong)commit.TransactionEndLsn));
+                position.EndTransaction();
+                break;
+        }
+        return ValueTask.CompletedTask;
+    }
+
+    private async ValueTask DescribeAsync(RelationMessage relation, CancellationToken cancellation) => _tables[relation.RelationId] =
+        settings.Captures(new TableId(relation.Namespace, relation.RelationName)) ? await catalog.DescribeAsync(relation, cancellation) : null;
+
+    private async ValueTask InsertAsync(InsertMessage insert, CancellationToken cancellation)
+    {
+        position.MoveTo(insert, "INSERT");
+        if (_tables[insert.Relation.RelationId] is not { } table)
+            return;
+        var row = await ReadAsync(insert.NewRow, cancellation);
+        if (!await overlap.ContainsAsync(table, row, cancellation))
+            events.Create(table.Captured, row, position);
+    }
+
+    private async ValueTask UpdateAsync(UpdateMessage update, CancellationToken cancellation)
+    {
+        position.MoveTo(update, "UPDATE");
+        if (_tables[update.Relation.RelationId] is not { } table)
+            return;
+        var isWholeRow = update is FullUpdateMessage;
+        var oldRow = (update as FullUpdateMessage)?.OldRow ?? (update as IndexUpdateMessage)?.Key;
+        var before = oldRow is null ? null : await ReadAsync(oldRow, cancellation);
+        var after = await ReadAsync(update.NewRow, cancellation);
+        // The new row omits unchanged TOAST values even if the old row has them.
+        for (var index = 0; before is not null && index < after.Length; index++)
+        {
+            if (after[index].Kind == ValueKind.Absent && !before[index].IsNull)
+                after[index] = before[index];
+        }
+        var isInSnapshot = await overlap.ContainsAsync(table, after, cancellation);
+        if (before is null || !table.Captured.ChangesKey(before, after, isWholeRow))
+        {
+            if (!isInSnapshot)
+                events.Update(table.Captured, isWholeRow ? before : null, after, position);
+            return;
+        }
+        if (!isWholeRow)
+            table.Captured.FillRequired(before);
+        if (!await overlap.ContainsAsync(table, before, cancellation))
+            events.DeleteOldKey(table.Captured, before, after, position);
+        if (!isInSnapshot)
+            events.CreateNewKey(table.Captured, before, after, position);
+    }
+
+    private async ValueTask DeleteAsync(DeleteMessage delete, CancellationToken cancellation)
+    {
+        position.MoveTo(delete, "DELETE");
+        if (_tables[delete.Relation.RelationId] is not { } table)
+            return;
+        var row = delete is FullDeleteMessage full
+            ? await ReadAsync(full.OldRow, cancellation)
+            : table.Captured.FillRequired(await ReadAsync(((KeyDeleteMessage)delete).Key, cancellation));
+        if (!await overlap.ContainsAsync(table, row, cancellation))
+            events.Delete(table.Captured, row, position);
+    }
+
+    private void Truncate(TruncateMessage truncate)
+    {
+        foreach (var relation in truncate.Relations)
+        {
+            position.MoveTo(truncate, "TRUNCATE");
+            if (_tables[relation.RelationId] is { } table && !overlap.ContainsTruncate(table))
+                events.Truncate(table.Captured, position);
+        }
+    }
+
+    private async ValueTask MessageAsync(LogicalDecodingMessage message, CancellationToken cancellation)
+    {
+        position.MoveTo(message, "MESSAGE");
+        using var content = new MemoryStream();
+        await message.Data.CopyToAsync(content, cancellation);
+        if (!_messagePrefixes.Allows(message.Prefix))
+            return;
+        var source = position.Source(new TableId("", ""));
+        var transaction = events.CountEvent("message", position);
+        if (position.OffsetAfter(ChangeStep.Event) is not { } offset)
+            return;
+        var schema = _messageValue ??= settings.Source.Struct("MessageValue", new("op", Schema.String), new("ts_ms", SourceInfo.OptionalInt64),
+            new("source", settings.Source.Schema), new("transaction", TransactionTracker.BlockSchema),
+            new("message", settings.Source.Struct("Message", new("prefix", SourceInfo.OptionalString), new("content", _messageContent.Schema.Optional()))));
+        var body = schema.Fields[^1].Schema.NewStruct(message.Prefix, _messageContent.Convert(content.ToArray()));
+        events.Add(settings.TopicName(settings.Prefix, "message"), new(MessageKey, MessageKey.NewStruct(message.Prefix)),
+            new(schema, schema.NewStruct("m", events.NowMs, source, transaction, body)), offset, [], (int)content.Length);
+    }
+
+    private static async ValueTask<Value[]> ReadAsync(ReplicationTuple tuple, CancellationToken cancellation)
+    {
+        var row = new Value[tuple.NumColumns];
+        var index = 0;
+        await foreach (var value in tuple.WithCancellation(cancellation))
+        {
+            if (!value.IsUnchangedToastedValue)
+                row[index] = value.IsDBNull ? Value.Null : await value.Get<string>(cancellation);
+            index++;
+        }
+        return row;
+    }
+}
