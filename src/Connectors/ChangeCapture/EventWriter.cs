@@ -132,7 +132,7 @@ internal sealed class EventWriter
         if (_skipsUnchanged && before is not null && after is not null && (Value)table.Row(before) == table.Row(after))
             return;
         var key = (after ?? before) is { } row ? table.Key(row) : SchemaAndValue.Null;
-        var headers = otherKey is null ? Headers : [new(operation == "d" ? "__debezium.newkey" : "__debezium.oldkey", table.Key(otherKey)), .. Headers];
+        var headers = otherKey is null ? Headers : [new(operation == "d" ? "__debezium.newkey" : DebeziumTypes.OldKeyHeader, table.Key(otherKey)), .. Headers];
         var transaction = CountEvent(table.Name, position);
         if (offset is not null)
         {

@@ -29,6 +29,10 @@ internal static class DebeziumTypes
     public const string VariableScaleDecimal = "io.debezium.data.VariableScaleDecimal";
     public const string Point = "io.debezium.data.geometry.Point";
     public const string Geometry = "io.debezium.data.geometry.Geometry";
+    public const string Geography = "io.debezium.data.geometry.Geography";
+
+    /// <summary>The header of a create event that stands for a changed key.</summary>
+    public const string OldKeyHeader = "__debezium.oldkey";
 
     /// <summary>The parameter of <see cref="Bits"/> with the number of bits.</summary>
     public const string LengthParameter = "length";

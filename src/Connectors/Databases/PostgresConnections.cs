@@ -7,6 +7,8 @@ internal static class PostgresConnections
 {
     private const int KeepAliveSeconds = 30;
 
+    public static readonly IReadOnlyList<string> SslModes = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"];
+
     public static NpgsqlConnectionStringBuilder WithDefaults(this NpgsqlConnectionStringBuilder builder)
     {
         builder.ApplicationName ??= "Platform Connect";
@@ -18,6 +20,6 @@ internal static class PostgresConnections
         return builder;
     }
 
-    /// <exception cref="ArgumentException">libpq has no such mode.</exception>
+    /// <summary>Converts one of <see cref="SslModes"/>.</summary>
     public static SslMode ParseSslMode(string mode) => Enum.Parse<SslMode>(mode.Replace("-", "", StringComparison.Ordinal), ignoreCase: true);
 }

@@ -3,6 +3,8 @@ namespace Platform.Connectors.Databases;
 /// <summary>Parses and prints the dates and times of SQL. .NET's types lack years outside 1 to 9999, <c>24:00</c> and infinity.</summary>
 internal static class SqlTime
 {
+    /// <summary>The number of fractional digits of a microsecond.</summary>
+    public const int MaxDigits = 6;
     public const long MicrosPerSecond = 1_000_000;
     public const long MicrosPerDay = TimeSpan.MicrosecondsPerDay;
 
@@ -38,7 +40,7 @@ internal static class SqlTime
         long micros = 0;
         if (text.IndexOf('.') is var point and >= 0)
         {
-            for (var index = point + 1; index <= point + 6; index++)
+            for (var index = point + 1; index <= point + MaxDigits; index++)
                 micros = (micros * 10) + (index < text.Length ? Number(text.Slice(index, 1)) : 0);
             text = text[..point];
         }
@@ -78,7 +80,7 @@ internal static class SqlTime
         var (seconds, fraction) = Math.DivRem(micros, MicrosPerSecond);
         Span<char> text = stackalloc char[32];
         text.TryWrite(CultureInfo.InvariantCulture, $"{seconds / 3600:D2}:{seconds / 60 % 60:D2}:{seconds % 60:D2}.{fraction:D6}", out var length);
-        var kept = digits is { } count ? text[..(length - 6 + count)] : text[..length].TrimEnd('0');
+        var kept = digits is { } count ? text[..(length - MaxDigits + count)] : text[..length].TrimEnd('0');
         return new string(kept.TrimEnd('.'));
     }
 

@@ -20,7 +20,7 @@ internal static class UnavailableValue
             { Type: SchemaType.String } => text,
             { Type: SchemaType.Bytes, Logical: LogicalKind.None } => bytes,
             { Type: SchemaType.Map } => Value.FromMap(KeyValuePair.Create<Value, Value>(text, text)),
-            { Name: DebeziumTypes.Geometry } => schema.NewStruct(bytes, Value.Null),
+            { Name: DebeziumTypes.Geometry or DebeziumTypes.Geography, Fields.Count: 2 } => schema.NewStruct(bytes, Value.Null),
             { ValueSchema.Name: DebeziumTypes.Uuid } => Value.FromArray(NameBasedUuid(bytes)),
             { ValueSchema.Logical: LogicalKind.Decimal } => Each(bytes, number => new BigDecimal(number, schema.ValueSchema.Scale ?? 0)),
             { ValueSchema.Logical: not LogicalKind.None } => Value.Absent,

@@ -12,7 +12,7 @@ internal static partial class PostgresKeys
     public static readonly ConfigKey<string> Database = ConfigKey.String("database.dbname", "The database to capture.");
 
     public static readonly ConfigKey<string> SslMode = ConfigKey.Choice("database.sslmode", "Whether to use TLS and to verify the server.", "prefer",
-        "disable", "allow", "prefer", "require", "verify-ca", "verify-full");
+        [.. PostgresConnections.SslModes]);
 
     public static readonly ConfigKey<string?> SslRootCertificate = ConfigKey.OptionalString("database.sslrootcert", "A PEM file with the trusted CAs.");
     public static readonly ConfigKey<string?> SslCertificate = ConfigKey.OptionalString("database.sslcert", "A PEM file with the client certificate.");

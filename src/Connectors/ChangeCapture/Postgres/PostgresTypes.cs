@@ -22,7 +22,6 @@ internal sealed record PostgresType(string Name, int Modifier)
 /// <summary>Maps PostgreSQL's types to Debezium's. Every raw value is the server's text, in a snapshot and in the log.</summary>
 internal sealed class PostgresTypes(CaptureSettings settings)
 {
-    private const int MaxTimeDigits = 6;
     private const decimal DaysPerMonth = 30.4375m;
 
     private static readonly JsonSerializerOptions HstoreJson = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -68,7 +67,7 @@ internal sealed class PostgresTypes(CaptureSettings settings)
 
     private ColumnType? Temporal(PostgresType type)
     {
-        var digits = type.Modifier < 0 ? MaxTimeDigits : type.Modifier;
+        var digits = type.Modifier < 0 ? SqlTime.MaxDigits : type.Modifier;
         return type.Name switch
         {
             "date" => _shared.Date(),
@@ -102,7 +101,7 @@ internal sealed class PostgresTypes(CaptureSettings settings)
         "hstore" => new(Schema.String.Named(DebeziumTypes.Json), raw => HstoreText(raw.AsString())),
         "point" => ColumnTypes.Point(ParsePoint) with { Zero = "(0,0)" },
         "geometry" => Geometry(ColumnTypes.GeometrySchema),
-        "geography" => Geometry(ColumnTypes.GeometrySchema with { Name = "io.debezium.data.geometry.Geography", Doc = "Geography" }),
+        "geography" => Geometry(ColumnTypes.GeometrySchema with { Name = DebeziumTypes.Geography, Doc = "Geography" }),
         "vector" => new(Schema.Array(Schema.Float64).Named("io.debezium.data.DoubleVector"),
             raw => Value.FromArray([.. Numbers(raw.AsString()).Select(number => (Value)number)]))
         { Zero = "[]" },

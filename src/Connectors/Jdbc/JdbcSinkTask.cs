@@ -1,0 +1,144 @@
+using System.Data.Common;
+using Platform.Connectors.Databases;
+
+namespace Platform.Connectors.Jdbc;
+
+/// <summary>Writes each batch in one transaction, in the order of its records. Nothing is buffered, so every offset that was put can be committed.</summary>
+internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
+{
+    private const int StatementTimeoutSeconds = 120;
+
+    private readonly SinkSettings _settings = new(context.Plugin);
+    private DbConnection? _connection;
+    private RowMapper? _mapper;
+
+    public override async ValueTask StartAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await ConnectAsync(cancellation);
+        }
+        catch (Exception error) when (DatabaseErrors.IsFromDatabase(error))
+        {
+            throw DatabaseErrors.Explain(error, _settings.Dialect.Description);
+        }
+    }
+
+    public override async ValueTask PutAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
+    {
+        if (records.Count == 0)
+            return;
+        try
+        {
+            if (!await TryWriteTogetherAsync(records, cancellation))
+                await WriteOneByOneAsync(records, cancellation);
+        }
+        catch (Exception error)
+        {
+            // Closing the connection rolls back its transaction.
+            await DisconnectAsync();
+            if (DatabaseErrors.IsFromDatabase(error))
+                throw DatabaseErrors.Explain(error, _settings.Dialect.Description);
+            throw;
+        }
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await DisconnectAsync();
+        await base.DisposeAsync();
+    }
+
+    private async ValueTask<DbConnection> ConnectAsync(CancellationToken cancellation) =>
+        _connection ??= await _settings.Dialect.OpenAsync(StatementTimeoutSeconds, cancellation);
+
+    private async ValueTask DisconnectAsync()
+    {
+        var connection = _connection;
+        _connection = null;
+        _mapper = null;
+        if (connection is not null)
+            await connection.DisposeAsync();
+    }
+
+    private async Task<bool> TryWriteTogetherAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
+    {
+        var connection = await ConnectAsync(cancellation);
+        _mapper ??= new RowMapper(_settings, connection, context.Plugin.Logger);
+        var runs = new List<RowRun>();
+        try
+        {
+            foreach (var record in records)
+            {
+                if (await _mapper.MapAsync(record, cancellation) is not var (shape, values))
+                    continue;
+                if (runs.Count == 0 || runs[^1].Shape != shape)
+                    runs.Add(new RowRun(shape, []));
+                runs[^1].Rows.Add(values);
+            }
+        }
+        catch (DataException)
+        {
+            return false;
+        }
+        if (runs.Count == 0)
+            return true;
+        await connection.ExecuteAsync("BEGIN", cancellation);
+        try
+        {
+            await _settings.Dialect.WriteAsync(connection, runs, cancellation);
+        }
+        catch (DbException error) when (!DatabaseErrors.IsTransient(error))
+        {
+            await connection.ExecuteAsync("ROLLBACK", cancellation);
+            return false;
+        }
+        await connection.ExecuteAsync("COMMIT", cancellation);
+        return true;
+    }
+
+    /// <summary>Finds the records that the database rejects, and writes the others.</summary>
+    private async Task WriteOneByOneAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
+    {
+        var connection = await ConnectAsync(cancellation);
+        // The failure may come from a table that was altered, so the tables are described again. That precedes BEGIN, because MySQL commits on DDL.
+        _mapper = new RowMapper(_settings, connection, context.Plugin.Logger);
+        var steps = new List<(SinkRecord Record, RowRun? Row, DataException? Error)>();
+        foreach (var record in records)
+        {
+            try
+            {
+                if (await _mapper.MapAsync(record, cancellation) is var (shape, values))
+                    steps.Add((record, new RowRun(shape, [values]), null));
+            }
+            catch (DataException error)
+            {
+                steps.Add((record, null, error));
+            }
+        }
+        await connection.ExecuteAsync("BEGIN", cancellation);
+        foreach (var (record, row, mappingError) in steps)
+        {
+            if ((mappingError ?? await TryWriteAsync(connection, row!, cancellation)) is { } error)
+                await context.ReportErrorAsync(record, error, cancellation);
+        }
+        await connection.ExecuteAsync("COMMIT", cancellation);
+    }
+
+    private async Task<DataException?> TryWriteAsync(DbConnection connection, RowRun row, CancellationToken cancellation)
+    {
+        DataException? rejection = null;
+        await connection.ExecuteAsync("SAVEPOINT one_record", cancellation);
+        try
+        {
+            await _settings.Dialect.WriteAsync(connection, [row], cancellation);
+        }
+        catch (DbException error) when (DatabaseErrors.IsCausedByRow(error))
+        {
+            await connection.ExecuteAsync("ROLLBACK TO SAVEPOINT one_record", cancellation);
+            rejection = new DataException($"The table {row.Shape.Table} rejected the record: {error.Message}", error);
+        }
+        await connection.ExecuteAsync("RELEASE SAVEPOINT one_record", cancellation);
+        return rejection;
+    }
+}

@@ -1,0 +1,266 @@
+using System.Data.Common;
+using Npgsql;
+using Npgsql.PostgresTypes;
+using Npgsql.Schema;
+using Platform.Connectors.Databases;
+
+namespace Platform.Connectors.Jdbc;
+
+/// <summary>PostgreSQL. Values travel as text, and one statement writes many rows by unnesting an array for each column.</summary>
+internal sealed class PostgresDialect : SqlDialect
+{
+    private const int MaxPreparedStatements = 64;
+
+    // A cast to a domain would truncate silently, so columns are described by their base types.
+    private const string ColumnsQuery = """
+        WITH RECURSIVE resolved(attnum, type, modifier) AS (
+          SELECT attnum, atttypid, atttypmod FROM pg_attribute WHERE attrelid = to_regclass($1) AND attnum > 0 AND NOT attisdropped
+          UNION ALL SELECT r.attnum, t.typbasetype, t.typtypmod FROM resolved r JOIN pg_type t ON t.oid = r.type AND t.typtype = 'd')
+        SELECT a.attname, t.typname, format_type(t.oid, -1), r.modifier, e.typname, NOT a.attnotnull, a.atthasdef OR a.attidentity <> '',
+          a.attidentity <> '' OR coalesce(pg_get_expr(d.adbin, d.adrelid) LIKE 'nextval(%', false), a.attgenerated <> ''
+        FROM resolved r JOIN pg_type t ON t.oid = r.type AND t.typtype <> 'd'
+          JOIN pg_attribute a ON a.attrelid = to_regclass($1) AND a.attnum = r.attnum
+          LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+          LEFT JOIN pg_type e ON e.oid = t.typelem AND t.typcategory = 'A'
+        ORDER BY a.attnum
+        """;
+
+    private const string TablesQuery = """
+        SELECT n.nspname, c.relname, CASE WHEN c.relkind IN ('v', 'm') THEN 'VIEW' ELSE 'TABLE' END FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+        WHERE c.relkind IN ('r', 'p', 'v', 'm') AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
+        """;
+
+    // A statement takes this lock before it draws an id. Views and partitioned tables are written through other relations.
+    private const string WritersQuery = """
+        SELECT DISTINCT virtualtransaction FROM pg_locks
+        WHERE mode = 'RowExclusiveLock' AND locktype = 'relation' AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+          AND relation = coalesce((SELECT oid FROM pg_class WHERE oid = to_regclass($1::text) AND relkind = 'r' AND NOT relhassubclass), relation)
+        """;
+
+    private readonly NpgsqlConnectionStringBuilder _settings;
+
+    public PostgresDialect(PluginContext context)
+    {
+        var url = new JdbcUrl(context, NpgsqlConnection.DefaultPort);
+        _settings = new NpgsqlConnectionStringBuilder
+        {
+            Host = url.Host,
+            Port = url.Port,
+            Database = url.Database,
+            Username = url["user"],
+            Password = url["password"],
+            SearchPath = url["currentSchema"],
+            Options = url["options"],
+            ApplicationName = url["ApplicationName"],
+            SslMode = SslModeOf(url),
+            RootCertificate = url.PathOf("sslrootcert"),
+            SslCertificate = url.PathOf("sslcert"),
+            SslKey = url.PathOf("sslkey"),
+            SslPassword = url["sslpassword"],
+            MaxAutoPrepare = url.Is("prepareThreshold", "0") ? 0 : MaxPreparedStatements,
+        }.WithDefaults();
+        url.RejectUnread();
+    }
+
+    public override string Description => $"PostgreSQL at {_settings.Host}:{_settings.Port}";
+
+    public override string NowQuery => "SELECT now()";
+
+    public static string? Text(object? value) => value switch
+    {
+        byte[] bytes => "\\x" + Convert.ToHexString(bytes),
+        IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),
+        _ => (string?)value,
+    };
+
+    public override async Task<DbConnection> OpenAsync(int timeoutSeconds, CancellationToken cancellation)
+    {
+        _settings.CommandTimeout = timeoutSeconds;
+        var session = string.Join("; ", PostgresText.Settings.Select(setting => $"SET {setting}"));
+        return await new NpgsqlConnection(_settings.ConnectionString).OpenWithAsync([session], cancellation);
+    }
+
+    public override string Fold(string name) => name.ToLowerInvariant();
+
+    public override Task<List<SqlColumn>> DescribeAsync(DbConnection connection, TableId table, CancellationToken cancellation) =>
+        connection.QueryAsync(ColumnsQuery, row => Column(row.GetString(0), row.GetString(1), row.GetInt32(3)) with
+        {
+            TypeName = row.GetString(2),
+            Item = row.TextOrNull(4) is { } item ? Column(row.GetString(0), item, row.GetInt32(3)) : null,
+            IsNullable = row.GetBoolean(5),
+            HasDefault = row.GetBoolean(6),
+            IsAutoIncrement = row.GetBoolean(7),
+            IsGenerated = row.GetBoolean(8),
+        }, cancellation, Quote(table));
+
+    public override Task<List<(TableId Id, string Type)>> ListTablesAsync(DbConnection connection, string? catalog, CancellationToken cancellation) =>
+        connection.QueryAsync(TablesQuery, row => (new TableId(row.GetString(0), row.GetString(1)), row.GetString(2)), cancellation);
+
+    public override List<SqlColumn> ColumnsOf(DbDataReader result) => [.. ((NpgsqlDataReader)result).GetColumnSchema().Select(ResultColumn)];
+
+    public override Task<DbDataReader> QueryAsync(DbCommand command, CancellationToken cancellation)
+    {
+        ((NpgsqlCommand)command).AllResultTypesAreUnknown = true;
+        return command.ExecuteReaderAsync(cancellation);
+    }
+
+    public override Value Read(DbDataReader row, int column) => row.IsDBNull(column) ? Value.Null : row.GetString(column);
+
+    public override Task<List<string>> FindWritersAsync(DbConnection connection, TableId? table, CancellationToken cancellation) =>
+        connection.QueryAsync(WritersQuery, row => row.GetString(0), cancellation, table is null ? null : Quote(table));
+
+    public override string DateText(long days) => days switch
+    {
+        int.MaxValue => "infinity",
+        int.MinValue => "-infinity",
+        _ => CalendarText(days, ""),
+    };
+
+    // Debezium's millisecond types hold infinity with the same precision, so the constants apply to them too.
+    public override string TimestampText(long micros) => micros switch
+    {
+        >= SqlTime.Infinity => "infinity",
+        <= SqlTime.NegativeInfinity => "-infinity",
+        _ => CalendarText(SqlTime.FloorDivide(micros, SqlTime.MicrosPerDay), $" {SqlTime.Time(SqlTime.TimeOfDay(micros))}+00"),
+    };
+
+    public override string Literal(object value) => "E" + base.Literal(Text(value)!.Replace("\\", "\\\\", StringComparison.Ordinal));
+
+    public override string TypeFor(SqlColumn column, bool isKey) => column.Kind switch
+    {
+        SqlKind.Boolean => "BOOLEAN",
+        SqlKind.Int8 or SqlKind.Int16 => "SMALLINT",
+        SqlKind.Int32 => "INT",
+        SqlKind.Int64 => "BIGINT",
+        SqlKind.Float32 => "REAL",
+        SqlKind.Float64 => "DOUBLE PRECISION",
+        SqlKind.Bytes => "BYTEA",
+        SqlKind.Bits => column.Precision is { } bits ? $"BIT({bits})" : "VARBIT",
+        SqlKind.ZonedTimestamp => "TIMESTAMPTZ",
+        SqlKind.ZonedTime => "TIMETZ",
+        SqlKind.Json => isKey ? "JSONB" : "JSON",
+        SqlKind.Array => TypeFor(column.Item!, isKey) + "[]",
+        _ => column.Kind.ToString().ToUpperInvariant(),
+    };
+
+    public override async Task WriteAsync(DbConnection connection, IReadOnlyList<RowRun> runs, CancellationToken cancellation)
+    {
+        await using var batch = new NpgsqlBatch((NpgsqlConnection)connection);
+        foreach (var (shape, rows) in runs)
+        {
+            // One statement cannot change a row twice.
+            var keys = shape.Kind is WriteKind.Upsert or WriteKind.Update && rows.Count > 1 ? new HashSet<string>() : null;
+            var first = 0;
+            for (var index = 0; keys is not null && index < rows.Count; index++)
+            {
+                var key = shape.KeyCount == 1 ? Text(rows[index][0]) ?? "" : string.Join('\0', rows[index].Take(shape.KeyCount).Select(Text));
+                if (keys.Add(key))
+                    continue;
+                batch.BatchCommands.Add(Statement(shape, rows[first..index]));
+                first = index;
+                keys = [key];
+            }
+            batch.BatchCommands.Add(Statement(shape, rows[first..]));
+        }
+        await batch.ExecuteNonQueryAsync(cancellation);
+    }
+
+    private NpgsqlBatchCommand Statement(RowShape shape, List<object?[]> rows)
+    {
+        var command = new NpgsqlBatchCommand(shape.Sql ??= Sql(shape));
+        for (var column = 0; column < shape.Columns.Count; column++)
+        {
+            var texts = new string?[rows.Count];
+            for (var row = 0; row < texts.Length; row++)
+                texts[row] = Text(rows[row][column]);
+            command.Parameters.Add(new NpgsqlParameter<string?[]> { TypedValue = texts });
+        }
+        return command;
+    }
+
+    private string Sql(RowShape shape)
+    {
+        string ValueOf(int index) => $"u.c{index}::{shape.Columns[index].TypeName}";
+        string Each(Func<int, string> print) => string.Join(", ", Enumerable.Range(0, shape.Columns.Count).Select(print));
+
+        var rows = $"unnest({Each(index => $"${index + 1}")}) AS u({Each(index => $"c{index}")})";
+        return shape.Kind switch
+        {
+            WriteKind.Delete when shape.KeyCount == 0 => $"DELETE FROM {shape.Table}",
+            WriteKind.Delete => $"DELETE FROM {shape.Table} t USING {rows}{WhereKey(shape, ValueOf, "t.")}",
+            WriteKind.Update => $"UPDATE {shape.Table} t SET {Assignments(shape, ValueOf)} FROM {rows}{WhereKey(shape, ValueOf, "t.")}",
+            _ => $"INSERT INTO {shape.Table} ({Names(shape.Columns)}) OVERRIDING SYSTEM VALUE SELECT {Each(ValueOf)} FROM {rows}{OnConflict(shape)}",
+        };
+    }
+
+    private static string CalendarText(long days, string time)
+    {
+        var (year, month, day) = SqlTime.DateOf(days);
+        return string.Create(CultureInfo.InvariantCulture, $"{(year > 0 ? year : 1 - year):D4}-{month:D2}-{day:D2}{time}{(year > 0 ? "" : " BC")}");
+    }
+
+    private static SslMode SslModeOf(JdbcUrl url)
+    {
+        var isRequested = url.Is("ssl", "true");
+        var isUnverified = url["sslfactory"] switch
+        {
+            null or "org.postgresql.ssl.LibPQFactory" or "org.postgresql.ssl.DefaultJavaSSLFactory" => false,
+            "org.postgresql.ssl.NonValidatingFactory" => true,
+            _ => throw JdbcUrl.Invalid("The parameter sslfactory is not supported. Use sslmode"),
+        };
+        return url["sslmode"]?.ToLowerInvariant() switch
+        {
+            null when isRequested => isUnverified ? SslMode.Require : SslMode.VerifyFull,
+            null => SslMode.Prefer,
+            var mode when PostgresConnections.SslModes.Contains(mode) => PostgresConnections.ParseSslMode(mode),
+            _ => throw JdbcUrl.Invalid($"The parameter sslmode must be one of {string.Join(", ", PostgresConnections.SslModes)}"),
+        };
+    }
+
+    private static SqlColumn ResultColumn(NpgsqlDbColumn column)
+    {
+        var type = column.PostgresType;
+        while (type is PostgresDomainType domain)
+            type = domain.BaseType;
+        return Column(column.ColumnName, type.InternalName, modifier: -1) with
+        {
+            Precision = column.NumericPrecision,
+            Scale = column.NumericPrecision is null ? null : column.NumericScale ?? 0,
+        };
+    }
+
+    private static SqlColumn Column(string name, string type, int modifier)
+    {
+        var column = new SqlColumn(name, KindOf(type)) { TypeName = type };
+        var (precision, scale) = PostgresText.NumericModifier(modifier);
+        if (column.Kind == SqlKind.Decimal)
+            return column with { Precision = precision, Scale = scale };
+        if (modifier < 0)
+            return column;
+        return type == "bit" ? column with { Precision = modifier } : column with { Scale = column.IsTemporal ? modifier : null };
+    }
+
+    private static SqlKind KindOf(string type) => type switch
+    {
+        "bool" => SqlKind.Boolean,
+        "int2" => SqlKind.Int16,
+        "int4" => SqlKind.Int32,
+        "int8" or "oid" => SqlKind.Int64,
+        "float4" => SqlKind.Float32,
+        "float8" => SqlKind.Float64,
+        "numeric" => SqlKind.Decimal,
+        "bytea" => SqlKind.Bytes,
+        "bit" or "varbit" => SqlKind.Bits,
+        "date" => SqlKind.Date,
+        "time" => SqlKind.Time,
+        "timetz" => SqlKind.ZonedTime,
+        "timestamp" => SqlKind.Timestamp,
+        "timestamptz" => SqlKind.ZonedTimestamp,
+        "interval" => SqlKind.Interval,
+        "json" or "jsonb" => SqlKind.Json,
+        "hstore" => SqlKind.Hstore,
+        "point" => SqlKind.Point,
+        "geometry" or "geography" => SqlKind.Geometry,
+        _ => SqlKind.Text,
+    };
+}
