@@ -34,26 +34,10 @@ public static class ApiHost
     /// <summary>As <see cref="Build(ApiOptions)"/>; tests replace services by <paramref name="replace"/>.</summary>
     internal static WebApplication Build(ApiOptions options, Action<IServiceCollection> replace)
     {
-        AuthenticationSettings.Check(options);
-        // Nothing is read from files, so that none is to be watched: least of all the working directory, which is the
-        // default and may hold a broker's logs.
-        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions
-        {
-            ApplicationName = "Platform.Api",
-            ContentRootPath = AppContext.BaseDirectory,
-            Args = ["--hostBuilder:reloadConfigOnChange=false"],
-        });
-        builder.Logging.SetMinimumLevel(options.LogLevel);
-        // Failures at the start are thrown to the caller, who reports them in a sentence.
-        builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
-        // Otherwise the host creates an activity and a scope for each request, which nobody reads: ErrorMiddleware logs errors,
-        // and the web server those that come too late for it.
-        builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
+        var builder = CreateBuilder(options);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options));
         builder.Services.AddApi(options);
         replace(builder.Services);
-        // What is single may use what is scoped: see ApiServices.
-        builder.Host.UseDefaultServiceProvider(provider => provider.ValidateScopes = false);
         var app = builder.Build();
         app.UseMiddleware<MetricsMiddleware>();
         app.UseMiddleware<ErrorMiddleware>();
@@ -101,7 +85,31 @@ public static class ApiHost
         return new ApiAddresses(new Uri(addresses.First()), new Uri(addresses.Last()));
     }
 
-    private static void Listen(KestrelServerOptions kestrel, ApiOptions options)
+    /// <summary>Prepares a web application with the logging and the limits that all HTTP APIs share. The caller adds the listeners.</summary>
+    internal static WebApplicationBuilder CreateBuilder(ApiOptions options)
+    {
+        AuthenticationSettings.Check(options);
+        // Nothing is read from files, so that none is to be watched: least of all the working directory, which is the
+        // default and may hold a broker's logs.
+        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions
+        {
+            ApplicationName = "Platform.Api",
+            ContentRootPath = AppContext.BaseDirectory,
+            Args = ["--hostBuilder:reloadConfigOnChange=false"],
+        });
+        builder.Logging.SetMinimumLevel(options.LogLevel);
+        // Failures at the start are thrown to the caller, who reports them in a sentence.
+        builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
+        // Otherwise the host creates an activity and a scope for each request, which nobody reads: ErrorMiddleware logs errors,
+        // and the web server those that come too late for it.
+        builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
+        // What is single may use what is scoped: see ApiServices.
+        builder.Host.UseDefaultServiceProvider(provider => provider.ValidateScopes = false);
+        builder.WebHost.ConfigureKestrel(kestrel => SetLimits(kestrel, options));
+        return builder;
+    }
+
+    private static void SetLimits(KestrelServerOptions kestrel, ApiOptions options)
     {
         options.Admission?.Invoke(kestrel);
         kestrel.AddServerHeader = false;
@@ -109,6 +117,10 @@ public static class ApiHost
         kestrel.Limits.MaxConcurrentConnections = MaxConnections;
         // Readers of a body check its size. The server itself would close the connection, which clients treat as a failure.
         kestrel.Limits.MaxRequestBodySize = null;
+    }
+
+    private static void Listen(KestrelServerOptions kestrel, ApiOptions options)
+    {
         var shared = options.RegistryPort == options.RestPort && options.RegistryPort != 0;
         Listen(kestrel, options, options.RegistryPort, new SurfacePort(ServesRegistry: true, ServesRest: shared));
         if (!shared)

@@ -25,7 +25,8 @@ namespace Platform.Api.Hosting;
 /// </summary>
 internal static class ApiServices
 {
-    public static IServiceCollection AddApi(this IServiceCollection services, ApiOptions options) => services
+    /// <summary>Adds what every HTTP API needs: TLS, the authentication of callers, and metrics.</summary>
+    public static IServiceCollection AddCommon(this IServiceCollection services, ApiOptions options) => services
         .AddSingleton(options)
         .AddSingleton(options.Time)
         .Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true)
@@ -36,6 +37,11 @@ internal static class ApiServices
         .AddScoped<Caller>()
         .AddScoped<CallerRights>()
         .AddScoped(scope => new ClusterGateway(scope.GetRequiredService<Caller>().Options))
+        .AddSingleton<ApiMetrics>()
+        .AddMetrics(options.Metrics);
+
+    public static IServiceCollection AddApi(this IServiceCollection services, ApiOptions options) => services
+        .AddCommon(options)
         .AddScoped<IBodyLimits, TopicBodyLimits>()
         .AddScoped(scope => new RecordProducer(scope.GetRequiredService<Caller>().Options))
         .AddScoped(scope => new TransactionalProducers(scope.GetRequiredService<Caller>().Options))
@@ -49,9 +55,7 @@ internal static class ApiServices
         .AddSingleton<InstanceRouter>()
         .AddHostedService<ConsumerSweeper>()
         .AddSingleton<Readiness>()
-        .AddSingleton<ApiMetrics>()
         .AddSingleton<RateLimits>()
-        .AddMetrics(options.Metrics)
         .AddSchemaRegistry()
         .AddApiDocumentation();
 

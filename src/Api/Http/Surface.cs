@@ -1,11 +1,12 @@
 namespace Platform.Api.Http;
 
-/// <summary>The three HTTP interfaces; each has its own media types, and the registry has its own port.</summary>
+/// <summary>The HTTP interfaces; each has its own media types, and the registry and Connect have their own ports.</summary>
 internal enum Surface
 {
     Registry,
     RestV2,
     RestV3,
+    Connect,
 }
 
 /// <summary>Put on a listener's connections: which surfaces they may reach.</summary>

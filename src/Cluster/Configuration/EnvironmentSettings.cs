@@ -50,6 +50,12 @@ public static partial class EnvironmentSettings
         where known.Find(name) is not null || ConfigOverrides.IsProviderConfig(name)
         select new KeyValuePair<string, string>(name, variable.Value);
 
+    /// <summary>The configs in the variables with another prefix: for <c>CONNECT_</c>, <c>CONNECT_GROUP_ID</c> is group.id.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> WithPrefix(IEnumerable<KeyValuePair<string, string>> variables, string prefix) =>
+        from variable in variables
+        where variable.Key.StartsWith(prefix, StringComparison.Ordinal) && !IsServiceLink(variable.Key, variable.Value)
+        select KeyValuePair.Create(ToKey(variable.Key[prefix.Length..]), variable.Value);
+
     /// <summary>Finds the <c>PLATFORM_*</c> variables that were probably meant to set one of the <paramref name="protective"/> configs.</summary>
     internal static IEnumerable<ConfigProblem> Misspelled(
         IEnumerable<KeyValuePair<string, string>> variables, ConfigGroup known, IReadOnlyList<string> protective)

@@ -32,8 +32,9 @@ internal sealed class WorkerConfig
             !declared.Contains(property.Key) && !prefixes.Any(prefix => property.Key.StartsWith(prefix, StringComparison.Ordinal)));
         Client = ClientConfigs.Admin(new Config(("client.id", "connect-worker")).With(clientProperties), _ignored.Add);
 
+        PluginPath = Get(WorkerKeys.PluginPath);
         // In Apache Kafka's quickstart, adding this jar to plugin.path is what enables the file connectors.
-        var namesFileConnectors = Get(WorkerKeys.PluginPath).Any(path => Path.GetFileName(path).StartsWith(KafkaFileConnectors, StringComparison.Ordinal));
+        var namesFileConnectors = PluginPath.Any(path => Path.GetFileName(path).StartsWith(KafkaFileConnectors, StringComparison.Ordinal));
         var directories = Get(WorkerKeys.AllowedPaths);
         Files = namesFileConnectors && directories.Count == 0 ? FileAccessPolicy.Unrestricted : new FileAccessPolicy(directories);
     }
@@ -47,7 +48,9 @@ internal sealed class WorkerConfig
     /// <summary>The options of the worker's own clients. The clients of connectors do not inherit them.</summary>
     public ClientOptions Client { get; }
 
-    public FileAccessPolicy Files { get; }
+    public FileAccessPolicy Files { get; init; }
+
+    public IReadOnlyList<string> PluginPath { get; init; }
 
     /// <summary>The configs that have no effect.</summary>
     public IReadOnlyList<string> Ignored => _ignored;

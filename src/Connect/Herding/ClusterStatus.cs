@@ -34,6 +34,9 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
 
     public static StateEntry Deletion(UsedTopic used) => new(KeyOf(used), null);
 
+    public IReadOnlyList<string> TopicsOf(string connector) =>
+        [.. Topics.Where(used => used.Connector == connector).Select(used => used.Topic).Order(StringComparer.Ordinal)];
+
     /// <exception cref="FormatException">The value does not have the format of its key.</exception>
     public ClusterStatus Apply(StateEntry entry)
     {

@@ -21,7 +21,7 @@ internal sealed class ConnectorSetup
         Plugin = FindPlugin(worker.Plugins, Written);
         Connector = (Connector)Plugin.Create();
 
-        var passwords = Connector.ConfigKeys.Where(key => key.Type == ConfigType.Password).SelectMany(key => key.Aliases.Append(key.Name)).ToHashSet();
+        var passwords = PasswordsOf(Connector.ConfigKeys);
         Secrets = new SecretFilter(
             Config.Values.Concat(worker.Config.Values.Values),
             name => passwords.Contains(name) || properties.GetValueOrDefault(name) != Config.Values.GetValueOrDefault(name));
@@ -78,6 +78,9 @@ internal sealed class ConnectorSetup
     /// <exception cref="ConfigException">The class is not set or not installed.</exception>
     public static PluginInfo FindPlugin(PluginCatalog plugins, Config config) =>
         plugins.Find(ConnectorKeys.Class, config.Get(ConnectorKeys.Class), config.Get(ConnectorKeys.Version), PluginKind.Source, PluginKind.Sink);
+
+    public static HashSet<string> PasswordsOf(IEnumerable<ConfigKey> keys) =>
+        [.. keys.Where(key => key.Type == ConfigType.Password).SelectMany(key => key.Aliases.Append(key.Name))];
 
     public PluginSlot ConverterSlot(ConfigKey<string?> key) => PluginSlot.ForConverter(key, Config, Worker.Config);
 

@@ -12,12 +12,12 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
 {
     private readonly SemaphoreSlim _writing = new(1);
 
-    /// <summary>The type of a connector; null if its plugin is not installed.</summary>
-    public PluginKind? KindOf(Properties properties)
+    /// <summary>The plugin of a connector; null if it is not installed.</summary>
+    public PluginInfo? PluginOf(Properties properties)
     {
         try
         {
-            return ConnectorSetup.FindPlugin(worker.Context.Plugins, new Config(properties)).Kind;
+            return ConnectorSetup.FindPlugin(worker.Context.Plugins, new Config(properties));
         }
         catch (ConfigException)
         {
@@ -101,7 +101,7 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
 
     public async Task DeleteAsync(string name, CancellationToken cancellation)
     {
-        await FindAsync(name, $"Connector {name} not found", cancellation);
+        await FindAsync(name, cancellation);
         await worker.WriteConfigAsync(ConfigRecords.Deletion(name), cancellation);
         await ForgetTopicsAsync(name, cancellation);
     }
@@ -113,8 +113,9 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
         await worker.WriteConfigAsync([.. noTasks, ConfigRecords.Target(name, target)], cancellation);
     }
 
-    /// <summary>Requests a restart, and returns the statuses that result from it.</summary>
-    public async Task<Dictionary<WorkItem, WorkStatus>> RestartAsync(RestartRequest request, CancellationToken cancellation)
+    /// <summary>Requests a restart, and returns the connector with the statuses that result from it.</summary>
+    public async Task<(ConnectorEntry Connector, Dictionary<WorkItem, WorkStatus> Statuses)> RestartAsync(
+        RestartRequest request, CancellationToken cancellation)
     {
         var connector = await FindAsync(request.Connector, $"Unknown connector: {request.Connector}", cancellation);
         if (request.Task is { } task && !connector.TaskItems.Contains(new WorkItem(connector.Name, task)))
@@ -123,7 +124,7 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
             work => work.Key,
             work => request.Covers(work.Key, work.Value.State == WorkState.Failed) ? work.Value with { State = WorkState.Restarting } : work.Value);
         await worker.WriteConfigAsync([ConfigRecords.Restart(request)], cancellation);
-        return statuses;
+        return (connector, statuses);
     }
 
     /// <summary>The statuses of a connector and of its tasks, in that order. Work that no worker has reported yet is unassigned.</summary>
@@ -133,7 +134,7 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
     public IReadOnlyList<string> TopicsOf(string name)
     {
         RequireTopicTracking();
-        return [.. worker.Statuses.Current.Topics.Where(used => used.Connector == name).Select(used => used.Topic).Order(StringComparer.Ordinal)];
+        return worker.Statuses.Current.TopicsOf(name);
     }
 
     public Task ResetTopicsAsync(string name, CancellationToken cancellation)
@@ -143,6 +144,8 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
             throw new RequestException(HttpStatusCode.Forbidden, "Topic tracking reset is disabled.");
         return ForgetTopicsAsync(name, cancellation);
     }
+
+    public Task<ConnectorEntry> FindAsync(string name, CancellationToken cancellation) => FindAsync(name, $"Connector {name} not found", cancellation);
 
     public async Task<ConnectorEntry> FindAsync(string name, string notFound, CancellationToken cancellation) =>
         (await worker.ReadConfigAsync(cancellation)).Connectors.GetValueOrDefault(name) ?? throw RequestException.NotFound(notFound);

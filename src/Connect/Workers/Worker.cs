@@ -34,9 +34,11 @@ internal sealed class Worker : IAsyncDisposable
     private const string EmbeddedInstanceId = "embedded";
 
     private readonly WorkerOptions _options;
+    private readonly TaskCompletionSource _started;
     private readonly TaskCompletionSource _failed;
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _lock = new();
+    private Task _startup = Task.CompletedTask;
     private Task? _activation;
     private IMembership? _membership;
     private StatusPublisher? _publisher;
@@ -47,9 +49,10 @@ internal sealed class Worker : IAsyncDisposable
         _options = options;
         var config = options.Config;
         var client = options.AdaptClient(config.Client);
+        _started = Background.NewCompletion(client.TimeProvider);
         _failed = Background.NewCompletion(client.TimeProvider);
         Loggers = new WorkerLoggers(options.Loggers, options.LogLevel, client.TimeProvider);
-        var plugins = new PluginCatalog(options.BuiltInPlugins, config.Get(WorkerKeys.PluginPath), Loggers.CreateLogger(WorkerContext.LoggerName));
+        var plugins = new PluginCatalog(options.BuiltInPlugins, config.PluginPath, Loggers.CreateLogger(WorkerContext.LoggerName));
         Context = new WorkerContext(config, plugins, client, Loggers);
         Admin = new AdminClient(client);
 
@@ -79,8 +82,9 @@ internal sealed class Worker : IAsyncDisposable
 
     public OffsetStore Offsets { get; }
 
-    /// <summary>Whether <see cref="StartAsync"/> has completed.</summary>
-    public bool IsStarted { get; private set; }
+    /// <summary>Completes when the worker can serve requests. It fails with a <see cref="ConnectException"/> if a config is invalid or a
+    /// topic cannot be used, and with a <see cref="KafkaException"/> if the cluster is unavailable.</summary>
+    public Task Started => _started.Task;
 
     /// <summary>Whether the worker has read its topics and joined its group.</summary>
     public bool IsActive => _activation is { IsCompletedSuccessfully: true };
@@ -92,18 +96,15 @@ internal sealed class Worker : IAsyncDisposable
 
     public IReadOnlyDictionary<WorkItem, WorkRunner> Runners => _herder?.Runners ?? new Dictionary<WorkItem, WorkRunner>();
 
-    /// <exception cref="ConnectException">A config is invalid, or a topic cannot be used.</exception>
-    /// <exception cref="KafkaException">The cluster is unavailable.</exception>
-    public async Task StartAsync(string id, CancellationToken cancellation)
+    public void Start(string id)
     {
         Id = id;
-        if (Context.Config.Ignored.Count > 0)
-            Context.Logger.LogWarning("These worker configs have no effect: {Names}", string.Join(", ", Context.Config.Ignored));
-        if (!_options.IsEmbedded)
-            CheckDefaults();
-        if (!_options.IsEmbedded || await Topics.ExistsAsync(Admin, Context.Config.Get(DistributedKeys.ConfigTopic), cancellation))
-            await ActivateAsync(cancellation);
-        IsStarted = true;
+        _startup = Background.Run(Context.Time, async () =>
+        {
+            var startup = RunStartupAsync();
+            await Background.WhenEnded(startup);
+            _started.SetFromTask(startup);
+        });
     }
 
     /// <summary>Reads the topics and joins the group, unless that is done.</summary>
@@ -133,10 +134,21 @@ internal sealed class Worker : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Background.CancelAsync(Context.Time, _closing);
+        await _startup;
         await Background.WhenEnded(_activation ?? Task.CompletedTask);
         IAsyncDisposable?[] inOrder = [_herder, _publisher, _membership, Configs, Statuses, Offsets, Admin];
         foreach (var part in inOrder.OfType<IAsyncDisposable>())
             await part.DisposeAsync();
+    }
+
+    private async Task RunStartupAsync()
+    {
+        if (!_options.IsEmbedded)
+            CheckDefaults();
+        if (Context.Config.Ignored.Count > 0)
+            Context.Logger.LogWarning("These worker configs have no effect: {Names}", string.Join(", ", Context.Config.Ignored));
+        if (!_options.IsEmbedded || await Topics.ExistsAsync(Admin, Context.Config.Get(DistributedKeys.ConfigTopic), _closing.Token))
+            await ActivateAsync(_closing.Token);
     }
 
     // A mistake here would otherwise appear only when a task starts.

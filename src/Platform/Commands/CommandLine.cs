@@ -13,7 +13,12 @@ internal static class CommandLine
 
     /// <summary>What the user's words are parsed by. A node gets its own verb only: the options of the others load the HTTP APIs and the
     /// console, which would stay in its memory.</summary>
-    public static RootCommand For(string[] words) => words is [BrokerCommand.Name, ..] ? new(Description) { BrokerCommand.Create() } : Create();
+    public static RootCommand For(string[] words) => words switch
+    {
+        [BrokerCommand.Name, ..] => new(Description) { BrokerCommand.Create() },
+        [ConnectCommand.Name, ..] => new(Description) { ConnectCommand.Create() },
+        _ => Create(),
+    };
 
     /// <summary>Every command.</summary>
     public static RootCommand Create() => new(Description)
@@ -22,6 +27,7 @@ internal static class CommandLine
         BrokerCommand.Create(),
         ApiCommand.Create(),
         DashboardCommand.Create(),
+        ConnectCommand.Create(),
         StorageCommand.Create(),
         DumpLogCommand.Create(),
         TopicsCommand.Create(),

@@ -21,6 +21,11 @@ internal static class DevCommand
         DefaultValueFactory = _ => 9092,
     };
 
+    private static readonly Option<ushort?> ConnectPort = new("--connect-port")
+    {
+        Description = "Port of Kafka Connect. 0 selects a free port. The default is 8083, or a free port if that is in use.",
+    };
+
     private static readonly Option<bool> Secure = new("--secure")
     {
         Description = "Require TLS and authentication. Creates certificates and the user admin, and writes client configs to the data directory.",
@@ -34,7 +39,10 @@ internal static class DevCommand
     /// <summary>The verb.</summary>
     public static Command Create()
     {
-        var command = new Command("dev", "Run a broker, the HTTP APIs and the dashboard in one process.") { DataDir, Brokers, KafkaPort, Secure, Demo };
+        var command = new Command("dev", "Run a broker, the HTTP APIs, Kafka Connect and the dashboard in one process.")
+        {
+            DataDir, Brokers, KafkaPort, ConnectPort, Secure, Demo,
+        };
         var settings = command.AddSettings(HttpConfigs.RegistryPort, HttpConfigs.RestPort, HttpConfigs.DashboardPort, HttpConfigs.Host,
             HttpConfigs.AdvertisedHost, HttpConfigs.AllowHost, HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes,
             HttpConfigs.ClusterName, HttpConfigs.Masking, HttpConfigs.AlertWebhook, HttpConfigs.ConsoleTopic);
@@ -45,7 +53,10 @@ internal static class DevCommand
     private static async Task ServeAsync(ParseResult parsed, ProcessConfig settings, CancellationToken cancellation)
     {
         var options = new DevOptions(
-            Path.GetFullPath(parsed.GetValue(DataDir)!), parsed.GetValue(Brokers), parsed.GetValue(KafkaPort), settings);
+            Path.GetFullPath(parsed.GetValue(DataDir)!), parsed.GetValue(Brokers), parsed.GetValue(KafkaPort), settings)
+        {
+            ConnectPort = parsed.GetValue(ConnectPort),
+        };
         if (options.Brokers is < 1 or > MaxBrokers)
             throw new CommandException($"--brokers {options.Brokers}: 1 to {MaxBrokers} brokers run in one process");
         if (parsed.GetValue(Secure))
@@ -68,6 +79,7 @@ internal static class DevCommand
             kafka      {{host.BootstrapServers}}
             registry   {{host.Api.Registry.ToString().TrimEnd('/')}}
             rest       {{rest}}
+            connect    {{host.Connect.ToString().TrimEnd('/')}}
             dashboard  {{host.Dashboard.ToString().TrimEnd('/')}}
 
             Try next:

@@ -23,6 +23,9 @@ internal sealed record DevOptions(string DataDir, int Brokers, int KafkaPort, Pr
     /// <summary>Host by which Kafka clients find the brokers.</summary>
     public string? AdvertisedHost => Http.Get(HttpConfigs.AdvertisedHost);
 
+    /// <summary>The port of Kafka Connect; null if the user has not named one.</summary>
+    public int? ConnectPort { get; init; }
+
     /// <summary>Certificates and the one user; null for a cluster that is open to everybody.</summary>
     public DevSecurity? Security { get; init; }
 }
@@ -33,6 +36,9 @@ internal sealed class DevHost : IAsyncDisposable
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
     private readonly LogLevels _logging = ConsoleLogging.Create(LogLevel.Warning);
+
+    // The worker applies its own levels, which its REST API can change.
+    private readonly LogLevels _connectLogging = ConsoleLogging.Create(LogLevel.Trace);
     private readonly PrometheusExporter _metrics = new();
     private readonly ClusterEventRing _events = new();
     private readonly PosixFileSystem _files = new();
@@ -41,6 +47,7 @@ internal sealed class DevHost : IAsyncDisposable
     private readonly TaskCompletionSource<DemoShop> _demo = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private WebApplication? _api;
     private WebApplication? _dashboard;
+    private ConnectServer? _connect;
     private Uri? _registry;
 
     private DevHost()
@@ -55,6 +62,9 @@ internal sealed class DevHost : IAsyncDisposable
 
     /// <summary>Base addresses of the HTTP APIs.</summary>
     public ApiAddresses Api => new(Reachable(_api!.Addresses().Registry), Reachable(_api!.Addresses().Rest));
+
+    /// <summary>The URL of Kafka Connect.</summary>
+    public Uri Connect => Reachable(_connect!.Addresses[0]);
 
     /// <summary>Base address of the dashboard.</summary>
     public Uri Dashboard => Reachable(DashboardHost.AddressOf(_dashboard!));
@@ -72,9 +82,10 @@ internal sealed class DevHost : IAsyncDisposable
         try
         {
             await host.StartBrokersAsync(options, cancellation);
-            // The two web applications need the broker's port and nothing of each other.
+            // The web applications need the broker's port and nothing of each other.
             await Task.WhenAll(
                 Task.Run(() => host.StartApiAsync(options, cancellation), cancellation),
+                Task.Run(() => host.StartConnectAsync(options, cancellation), cancellation),
                 Task.Run(() => host.StartDashboardAsync(options, cancellation), cancellation));
             return host;
         }
@@ -98,10 +109,13 @@ internal sealed class DevHost : IAsyncDisposable
         await StopAsync(_dashboard);
         if (_demo.Task.IsCompleted)
             await (await _demo.Task).DisposeAsync();
+        if (_connect is not null)
+            await _connect.DisposeAsync();
         await StopAsync(_api);
         foreach (var broker in Enumerable.Reverse(_brokers))
             await broker.DisposeAsync();
         _metrics.Dispose();
+        _connectLogging.Dispose();
         _logging.Dispose();
     }
 
@@ -149,16 +163,21 @@ internal sealed class DevHost : IAsyncDisposable
         return BrokerHost.StartAsync(config, options, cancellation);
     }
 
+    private ApiOptions ApiOptionsOf(DevOptions options) => options.Http.ForApi() with
+    {
+        Admission = HttpAdmission.Limit,
+        BootstrapServers = InnerServers,
+        Security = options.Security?.ForClients,
+        Authentication = options.Security is null ? AuthenticationMethods.None : AuthenticationMethods.Basic,
+        Metrics = _metrics,
+    };
+
+    private async Task StartConnectAsync(DevOptions options, CancellationToken cancellation) =>
+        _connect = await DevConnect.StartAsync(options, ApiOptionsOf(options), _connectLogging, cancellation);
+
     private async Task StartApiAsync(DevOptions options, CancellationToken cancellation)
     {
-        _api = ApiHost.Build(options.Http.ForApi() with
-        {
-            Admission = HttpAdmission.Limit,
-            BootstrapServers = InnerServers,
-            Security = options.Security?.ForClients,
-            Authentication = options.Security is null ? AuthenticationMethods.None : AuthenticationMethods.Basic,
-            Metrics = _metrics,
-        });
+        _api = ApiHost.Build(ApiOptionsOf(options));
         await _api.StartAsync(cancellation);
         await ApiHost.WhenReadyAsync(_api, cancellation);
         _registry = options.Security is { Login: var login } ? new UriBuilder(Api.Registry) { UserName = DevSecurity.User, Password = login.Split(':')[1] }.Uri

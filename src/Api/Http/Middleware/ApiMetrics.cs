@@ -40,6 +40,7 @@ internal sealed class ApiMetrics : IDisposable
     {
         Surface.Registry => "registry",
         Surface.RestV2 => "rest_v2",
+        Surface.Connect => "connect",
         _ => "rest_v3",
     };
 }
