@@ -116,7 +116,7 @@ internal sealed record ConnectSettings(WorkerConfig Worker, ConnectConfig Rest, 
             throw new FormatException($"{RestKeys.Extensions.Name} names Java classes, which this worker cannot load, so its REST API would be open. "
                 + $"Set {method}=BASIC, or remove the config");
         }
-        if (http.Authentication != AuthenticationMethods.None && http.Security?.Credential is null)
+        if (http.Authentication != AuthenticationMethods.None && http.Security is null)
         {
             throw new FormatException($"{method}: the brokers verify callers, so they must require authentication. "
                 + "Set security.protocol, sasl.mechanism and sasl.jaas.config for the worker");
