@@ -26,7 +26,7 @@ x-kafka-environment: &kafka-environment
   KAFKA_SSL_CLIENT_AUTH: required
   KAFKA_SASL_ENABLED_MECHANISMS: SCRAM-SHA-256,SCRAM-SHA-512
   KAFKA_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-  KAFKA_SUPER_USERS: User:CN=kafka-1;User:CN=kafka-2;User:CN=kafka-3;User:CN=admin
+  KAFKA_SUPER_USERS: User:CN=kafka-1;User:CN=kafka-2;User:CN=kafka-3;User:CN=connect;User:CN=admin
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_LOG_DIRS: /var/lib/platform
@@ -35,7 +35,7 @@ services:
   certificates:
     build: .
     image: platform:latest
-    command: ["certificates", "create", "--directory", "/certificates", "kafka-1", "kafka-2", "kafka-3", "admin"]
+    command: ["certificates", "create", "--directory", "/certificates", "kafka-1", "kafka-2", "kafka-3", "connect", "admin"]
     volumes: ["certificates:/certificates"]
 
   kafka-1:
@@ -70,6 +70,46 @@ services:
       KAFKA_SSL_KEYSTORE_LOCATION: /certificates/kafka-3.pem
     ports: ["127.0.0.1:9096:9096"]
     volumes: ["kafka-3:/var/lib/platform", "certificates:/certificates:ro"]
+
+  # Callers need a certificate: curl --cacert ca.pem --cert admin.pem https://localhost:8083/connectors
+  connect:
+    image: platform:latest
+    depends_on: [kafka-1, kafka-2, kafka-3]
+    restart: unless-stopped
+    command: ["connect"]
+    environment:
+      CONNECT_BOOTSTRAP_SERVERS: kafka-1:19092,kafka-2:19092,kafka-3:19092
+      CONNECT_GROUP_ID: connect
+      CONNECT_CONFIG_STORAGE_TOPIC: connect-configs
+      CONNECT_OFFSET_STORAGE_TOPIC: connect-offsets
+      CONNECT_STATUS_STORAGE_TOPIC: connect-status
+      CONNECT_CONFIG_STORAGE_REPLICATION_FACTOR: 3
+      CONNECT_OFFSET_STORAGE_REPLICATION_FACTOR: 3
+      CONNECT_STATUS_STORAGE_REPLICATION_FACTOR: 3
+      CONNECT_KEY_CONVERTER: org.apache.kafka.connect.json.JsonConverter
+      CONNECT_VALUE_CONVERTER: org.apache.kafka.connect.json.JsonConverter
+      CONNECT_REST_ADVERTISED_HOST_NAME: connect
+      CONNECT_LISTENERS: https://:8083
+      CONNECT_SSL_CLIENT_AUTH: required
+      CONNECT_SECURITY_PROTOCOL: SSL
+      CONNECT_SSL_KEYSTORE_LOCATION: /certificates/connect.pem
+      CONNECT_SSL_TRUSTSTORE_LOCATION: /certificates/ca.pem
+      CONNECT_PRODUCER_SECURITY_PROTOCOL: SSL
+      CONNECT_PRODUCER_SSL_KEYSTORE_LOCATION: /certificates/connect.pem
+      CONNECT_PRODUCER_SSL_TRUSTSTORE_LOCATION: /certificates/ca.pem
+      CONNECT_CONSUMER_SECURITY_PROTOCOL: SSL
+      CONNECT_CONSUMER_SSL_KEYSTORE_LOCATION: /certificates/connect.pem
+      CONNECT_CONSUMER_SSL_TRUSTSTORE_LOCATION: /certificates/ca.pem
+      CONNECT_ADMIN_SECURITY_PROTOCOL: SSL
+      CONNECT_ADMIN_SSL_KEYSTORE_LOCATION: /certificates/connect.pem
+      CONNECT_ADMIN_SSL_TRUSTSTORE_LOCATION: /certificates/ca.pem
+    ports: ["127.0.0.1:8083:8083"]
+    volumes: ["certificates:/certificates:ro"]
+    healthcheck:
+      test: ["CMD", "curl", "-fsS", "--cacert", "/certificates/ca.pem", "--cert", "/certificates/connect.pem", "https://localhost:8083/health"]
+      interval: 10s
+      timeout: 5s
+      retries: 12
 
 volumes:
   certificates:

@@ -1,4 +1,4 @@
-# Three nodes that are broker and controller, the HTTP APIs and the dashboard, from one image.
+# Three nodes that are broker and controller, the HTTP APIs, Kafka Connect and the dashboard, from one image.
 # docker compose up --build
 
 x-kafka: &kafka
@@ -68,6 +68,31 @@ services:
     ports: ["127.0.0.1:8081:8081", "127.0.0.1:8082:8082"]
     healthcheck:
       test: ["CMD", "curl", "-fsS", "http://localhost:8082/health/ready"]
+      interval: 10s
+      timeout: 5s
+      retries: 12
+
+  connect:
+    image: platform:latest
+    depends_on: [kafka-1, kafka-2, kafka-3]
+    restart: unless-stopped
+    command: ["connect"]
+    environment:
+      CONNECT_BOOTSTRAP_SERVERS: kafka-1:19092,kafka-2:19092,kafka-3:19092
+      CONNECT_GROUP_ID: connect
+      CONNECT_CONFIG_STORAGE_TOPIC: connect-configs
+      CONNECT_OFFSET_STORAGE_TOPIC: connect-offsets
+      CONNECT_STATUS_STORAGE_TOPIC: connect-status
+      # Wait for all three brokers instead of creating the topics with fewer replicas.
+      CONNECT_CONFIG_STORAGE_REPLICATION_FACTOR: 3
+      CONNECT_OFFSET_STORAGE_REPLICATION_FACTOR: 3
+      CONNECT_STATUS_STORAGE_REPLICATION_FACTOR: 3
+      CONNECT_KEY_CONVERTER: org.apache.kafka.connect.json.JsonConverter
+      CONNECT_VALUE_CONVERTER: org.apache.kafka.connect.json.JsonConverter
+      CONNECT_REST_ADVERTISED_HOST_NAME: connect
+    ports: ["127.0.0.1:8083:8083"]
+    healthcheck:
+      test: ["CMD", "curl", "-fsS", "http://localhost:8083/health"]
       interval: 10s
       timeout: 5s
       retries: 12

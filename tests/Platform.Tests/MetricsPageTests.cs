@@ -4,6 +4,8 @@ using Platform.Api.Hosting;
 using Platform.Broker.Hosting;
 using Platform.Client.Observability;
 using Platform.Cluster.Configuration;
+using Platform.Connect.Configuration;
+using Platform.Connect.Workers;
 using Platform.Dashboard;
 using Platform.Dashboard.Hosting;
 using Platform.Protocol;
@@ -16,6 +18,14 @@ public sealed class MetricsPageTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("platform-metrics");
     private readonly PrometheusExporter _exporter = new();
+
+    private static Dictionary<string, string> StandaloneWorker => new()
+    {
+        ["bootstrap.servers"] = "localhost:9092",
+        ["key.converter"] = "StringConverter",
+        ["value.converter"] = "StringConverter",
+        ["offset.storage.file.filename"] = "offsets",
+    };
 
     public void Dispose()
     {
@@ -59,6 +69,8 @@ public sealed class MetricsPageTests : IDisposable
         });
         await api.StartAsync();
         await using var dashboard = DashboardHost.Build(new DashboardOptions { BootstrapServers = broker.BootstrapServers, Metrics = _exporter });
+        await using var worker = new Worker(new WorkerOptions(new WorkerConfig(StandaloneWorker), () => []));
+        using var workerMetrics = new WorkerMetrics(worker);
         return _exporter.Describe();
     }
 
@@ -79,11 +91,14 @@ public sealed class MetricsPageTests : IDisposable
             """.ReplaceLineEndings("\n"));
         Section(page, "Nodes", metrics.Where(IsOfNode));
         Section(page, "HTTP APIs", metrics.Where(metric => IsOfApi(metric) && !IsOfNode(metric)));
-        Section(page, "Dashboard", metrics.Where(metric => !IsOfApi(metric) && !IsOfNode(metric)));
+        Section(page, "Kafka Connect", metrics.Where(IsOfConnect));
+        Section(page, "Dashboard", metrics.Where(metric => !IsOfApi(metric) && !IsOfNode(metric) && !IsOfConnect(metric)));
         return page.ToString();
     }
 
     private static bool IsOfNode(MetricDescription metric) => metric.Labels.Contains("broker");
+
+    private static bool IsOfConnect(MetricDescription metric) => metric.Name.StartsWith("kafka_connect_", StringComparison.Ordinal);
 
     private static bool IsOfApi(MetricDescription metric) => metric.Name.StartsWith("platform_api_", StringComparison.Ordinal)
         || metric.Name.StartsWith("platform_http_", StringComparison.Ordinal);

@@ -15,6 +15,8 @@ internal sealed partial record RestListener(bool IsTls, string Host, int Port)
 
     public bool IsOnAllInterfaces => Host is "" or "0.0.0.0" or "::";
 
+    public bool IsLoopback => !IsOnAllInterfaces && IPAddress.IsLoopback(Resolve());
+
     /// <exception cref="FormatException">The text is not such a URL.</exception>
     public static RestListener Parse(string url)
     {

@@ -12,6 +12,9 @@ internal sealed record InternalTopic(string Name, WorkerConfig Worker, ConfigKey
 {
     private const string CleanupPolicy = "cleanup.policy";
     private const string Compact = "compact";
+    private const int BrokerWaitMs = 15_000;
+
+    private static readonly TimeSpan BrokerPollInterval = TimeSpan.FromMilliseconds(250);
 
     public static InternalTopic Configs(WorkerConfig worker) =>
         new(worker.Get(DistributedKeys.ConfigTopic), worker, DistributedKeys.ConfigReplicationFactor, null);
@@ -32,6 +35,7 @@ internal sealed record InternalTopic(string Name, WorkerConfig Worker, ConfigKey
                 throw new ConnectException($"The topic '{Name}' does not exist. Create it with {CleanupPolicy}={Compact}.");
             var replicationFactor = await Topics.ReplicationFactorAsync(admin, Worker.Values, ReplicationFactorKey, cancellation);
             var topic = new NewTopic(Name, PartitionsKey is null ? 1 : Worker.Get(PartitionsKey), replicationFactor) { Configs = TopicConfigs() };
+            await WaitForBrokersAsync(admin, replicationFactor, cancellation);
             await Topics.CreateAsync(admin, topic, cancellation);
         }
 
@@ -41,6 +45,15 @@ internal sealed record InternalTopic(string Name, WorkerConfig Worker, ConfigKey
         if (policy?.Trim() != Compact)
             throw new ConnectException($"The topic '{Name}' has {CleanupPolicy}={policy}, so it would lose Connect's state. Change it to {CleanupPolicy}={Compact}.");
         return partitions;
+    }
+
+    // Workers often start together with their cluster. If the brokers do not come, creating the topic reports that.
+    private static async Task WaitForBrokersAsync(AdminClient admin, int count, CancellationToken cancellation)
+    {
+        var time = admin.Cluster.Options.TimeProvider;
+        var deadlineMs = time.SteadyMs() + BrokerWaitMs;
+        while ((await admin.DescribeClusterAsync(cancellation)).Brokers.Count < count && time.SteadyMs() < deadlineMs)
+            await Task.Delay(BrokerPollInterval, time, cancellation);
     }
 
     private Dictionary<string, string?> TopicConfigs()

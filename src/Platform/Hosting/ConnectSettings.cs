@@ -1,4 +1,3 @@
-using System.Net;
 using System.Reflection;
 using Platform.Api;
 using Platform.Api.Connect;
@@ -32,7 +31,7 @@ internal sealed record ConnectSettings(WorkerConfig Worker, ConnectConfig Rest, 
 
     /// <summary>Whether anyone who can reach this machine can create connectors.</summary>
     public bool IsOpenToNetwork => Http.Authentication == AuthenticationMethods.None
-        && Rest.Get(RestKeys.Listeners).Any(listener => listener.Host.Length == 0 || !IPAddress.IsLoopback(listener.Resolve()));
+        && Rest.Get(RestKeys.Listeners).Any(listener => !RequiresCertificate(listener) && !listener.IsLoopback);
 
     /// <param name="properties">The worker's properties. The last value of a repeated name wins.</param>
     /// <param name="variables">The environment, for the <c>PLATFORM_*</c> variables of the shared configs.</param>
@@ -77,6 +76,9 @@ internal sealed record ConnectSettings(WorkerConfig Worker, ConnectConfig Rest, 
         };
         return ConnectServer.StartAsync(options, Rest, Http, cancellation);
     }
+
+    private bool RequiresCertificate(RestListener listener) => listener.IsTls
+        && "required".Equals(Http.Ssl.GetValueOrDefault(HttpConfigs.Callers.ClientAuthentication.Name), StringComparison.OrdinalIgnoreCase);
 
     private static bool IsRestKey(string name) => RestKeyList.Any(key => key.Name == name);
 

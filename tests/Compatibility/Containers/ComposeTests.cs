@@ -8,7 +8,7 @@ public sealed class ComposeTests
 
     [Fact]
     public async Task Docker_compose_finds_nothing_wrong() =>
-        Assert.Equal(["api", "dashboard", "kafka-1", "kafka-2", "kafka-3"], await ComposeCluster.ServiceNamesAsync(File));
+        Assert.Equal(["api", "connect", "dashboard", "kafka-1", "kafka-2", "kafka-3"], await ComposeCluster.ServiceNamesAsync(File));
 
     [ContainerFact]
     [Trait("Suite", "Slow")]
@@ -29,6 +29,8 @@ public sealed class ComposeTests
         Assert.Equal([1, 2, 3], JsonDocument.Parse(brokers).RootElement.GetProperty("data").EnumerateArray()
             .Select(broker => broker.GetProperty("broker_id").GetInt32()).Order());
         Assert.Contains("\"quantity\":4711", export);
+        Assert.Equal("[]", await cluster.Host.ShellAsync("curl -fsS http://localhost:8083/connectors"));
+        Assert.DoesNotContain("no effect", cluster.ProcessOf("connect").Log);
         Assert.DoesNotContain("warning:", cluster.ProcessOf("kafka-1").Log);
     }
 

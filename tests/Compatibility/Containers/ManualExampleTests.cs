@@ -173,7 +173,8 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
     private static TheoryData<string, int> Examples(Kind kind)
     {
         var examples = new TheoryData<string, int>();
-        foreach (var page in Directory.GetFiles(Docs, "*.md").Select(path => Path.GetFileName(path)))
+        // Connect.Tests runs the examples for workers and connectors.
+        foreach (var page in Directory.GetFiles(Docs, "*.md").Except(Directory.GetFiles(Docs, "connect*.md")).Select(path => Path.GetFileName(path)))
         {
             foreach (var (index, _) in Blocks(page, "properties").Index().Where(block => KindOf(block.Item) == kind))
                 examples.Add(page, index);

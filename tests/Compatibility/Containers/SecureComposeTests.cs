@@ -25,6 +25,8 @@ public sealed class SecureComposeTests
             sasl.username=alice
             sasl.password=wonder
             """);
+        await cluster.Host.ShellAsync("! curl -fsS --cacert ca.pem https://localhost:8083/connectors");
+        Assert.DoesNotContain("warning:", cluster.ProcessOf("connect").Log);
         var produce = $"kcat -P {AsAlice} -t orders -p 0 -X enable.idempotence=true";
 
         await cluster.Host.ShellAsync($"seq 1 2000 | {produce}");

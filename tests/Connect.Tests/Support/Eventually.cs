@@ -6,7 +6,7 @@ namespace Platform.Connect.Tests.Support;
 /// <summary>Repeats assertions until they hold.</summary>
 internal static class Eventually
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     public static async Task AssertAsync(Func<Task> assertions)

@@ -19,7 +19,8 @@ internal abstract class WorkerApi : IAsyncDisposable
         request.Content = body is null ? null : new StringContent(body, Encoding.UTF8, contentType);
         using var response = await Http.SendAsync(request);
         var text = await response.Content.ReadAsStringAsync();
-        return ((int)response.StatusCode, text.Length == 0 ? null : JsonNode.Parse(text));
+        // Apache Kafka's worker answers with HTML while it starts.
+        return ((int)response.StatusCode, text.Length == 0 || text[0] == '<' ? null : JsonNode.Parse(text));
     }
 
     /// <summary>Sends a request that must succeed.</summary>
