@@ -88,7 +88,8 @@ internal sealed class TopicLog : StateLog
     {
         try
         {
-            var sent = entries.Select(entry => _producer.Value.SendAsync(RecordOf(entry), cancellation).AsTask()).ToList();
+            // AsTask would continue on the thread pool, outside the simulator.
+            var sent = entries.Select(async entry => await _producer.Value.SendAsync(RecordOf(entry), cancellation)).ToList();
             return (await Task.WhenAll(sent).WaitAsync(cancellation))[^1].Offset;
         }
         catch (KafkaException error) when (error.IsDenied())

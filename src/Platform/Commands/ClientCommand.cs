@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using Platform.Client;
+using Platform.Connect.Rest;
 using Platform.Hosting;
 using Platform.Serialization.Registry;
 
@@ -41,6 +42,17 @@ internal static class ClientCommand
             using var registry = new Connection(parsed).OpenRegistry();
             await run(registry, parsed, output, cancellation);
         }, [Connection.SchemaRegistry, Connection.CommandConfig, Connection.Profile, .. symbols]);
+    }
+
+    /// <summary>A command that needs a Kafka Connect worker.</summary>
+    public static Command ForConnect(
+        string name, string description, Func<ConnectClient, ParseResult, Output, CancellationToken, Task> run, params Symbol[] symbols)
+    {
+        return Local(name, description, async (parsed, output, cancellation) =>
+        {
+            using var connect = new Connection(parsed).OpenConnect();
+            await run(connect, parsed, output, cancellation);
+        }, [Connection.ConnectUrl, Connection.CommandConfig, Connection.Profile, .. symbols]);
     }
 
     /// <summary>A command without connection options.</summary>

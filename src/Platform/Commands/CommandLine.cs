@@ -1,3 +1,4 @@
+using Platform.Commands.Connectors;
 using Platform.Commands.Consuming;
 using Platform.Commands.Perf;
 using Platform.Commands.Producing;
@@ -51,6 +52,7 @@ internal static class CommandLine
         ProduceCommand.Create(),
         ConsumeCommand.Create(),
         SchemasCommand.Create(),
+        ConnectorsCommand.Create(),
         PerfCommand.Create(),
         ProfilesCommand.Create(),
         CompletionCommand.Create(),

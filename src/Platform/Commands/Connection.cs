@@ -1,6 +1,7 @@
 using Platform.Client;
 using Platform.Client.Configuration;
 using Platform.Commands.Profiles;
+using Platform.Connect.Rest;
 using Platform.Hosting;
 using Platform.Serialization.Registry;
 
@@ -14,6 +15,7 @@ internal sealed class Connection
 
     private const string DefaultServers = "localhost:9092";
     private const string DefaultRegistry = "http://localhost:8081";
+    private const string DefaultConnect = "http://localhost:8083";
 
     private static readonly string[] RegistryPrefixes = ["schema.registry.", "basic.auth.", "bearer.auth.", "config.providers"];
 
@@ -29,7 +31,7 @@ internal sealed class Connection
         var store = ProfileStore.OfUser;
         // An address on the command line may be another cluster, which must not receive the credentials of the current profile.
         var isRegistryCommand = !parsed.CommandResult.Command.Options.Contains(BootstrapServer);
-        var hasAddress = isRegistryCommand ? parsed.Has(SchemaRegistry) : parsed.Has(BootstrapServer);
+        var hasAddress = parsed.Has(ConnectUrl) || parsed.Has(isRegistryCommand ? SchemaRegistry : BootstrapServer);
         _profileName = parsed.GetValue(Profile) ?? (hasAddress ? null : store.Current);
         if (_profileName is not null)
             _profile = store.Load(_profileName);
@@ -58,6 +60,13 @@ internal sealed class Connection
     {
         Description = $"URL of the schema registry. Default: {RegistryUrlProperty} of the profile or --command-config; "
             + $"{DefaultRegistry} if no cluster is given.",
+        HelpName = "url",
+    };
+
+    public static Option<string?> ConnectUrl { get; } = new("--connect")
+    {
+        Description = $"URL of a Kafka Connect worker. Default: {ConnectHttp.UrlProperty} of the profile or --command-config; "
+            + $"{DefaultConnect} if no cluster is given.",
         HelpName = "url",
     };
 
@@ -97,6 +106,18 @@ internal sealed class Connection
             throw new CommandException($"the schema registry of this cluster is unknown. Specify {SchemaRegistry.Name} URL, or save it in a profile");
         properties[RegistryUrlProperty] = url ?? DefaultRegistry;
         return new SchemaRegistryClient(RegistryOptions(properties));
+    }
+
+    /// <summary>Creates the Connect client, which the caller disposes.</summary>
+    /// <exception cref="CommandException">The URL of the cluster's worker is unknown.</exception>
+    public ConnectClient OpenConnect()
+    {
+        var properties = _propertiesFile is null ? [] : ClientProperties.Load(_propertiesFile);
+        var url = _parsed.GetValue(ConnectUrl) ?? properties.GetValueOrDefault(ConnectHttp.UrlProperty) ?? _profile.GetValueOrDefault(ConnectHttp.UrlProperty);
+        if (url is null && Servers != DefaultServers)
+            throw new CommandException($"the Kafka Connect URL of this cluster is unknown. Specify {ConnectUrl.Name} URL, or save it in a profile");
+        properties[ConnectHttp.UrlProperty] = url ?? DefaultConnect;
+        return new ConnectClient(ConfigProviders.Resolve(properties));
     }
 
     /// <summary>Names the cluster in error messages.</summary>

@@ -35,6 +35,8 @@ public sealed class CliCluster : IAsyncLifetime
 
     public string Registry => _host.Api.Registry.ToString();
 
+    public Uri Connect => _host.Connect;
+
     public string Folder => _folder.FullName;
 
     private ClientOptions Client => new() { BootstrapServers = Servers };
@@ -43,9 +45,10 @@ public sealed class CliCluster : IAsyncLifetime
     {
         Environment.SetEnvironmentVariable(ConfigHome, Folder);
         var ports = new Dictionary<string, string> { ["registry.port"] = "0", ["rest.port"] = "0", ["dashboard.port"] = "0" };
-        _host = await DevHost.StartAsync(new DevOptions(Path.Combine(Folder, "data"), 1, 0, ProcessConfig.Parse(HttpConfigs.Group, "", ports)), default);
+        var options = new DevOptions(Path.Combine(Folder, "data"), 1, 0, ProcessConfig.Parse(HttpConfigs.Group, "", ports)) { ConnectPort = 0 };
+        _host = await DevHost.StartAsync(options, default);
         Admin = new AdminClient(Client);
-        await SucceedAsync($"profiles set test -b {Servers} --schema-registry {Registry}");
+        await SucceedAsync($"profiles set test -b {Servers} --schema-registry {Registry} --connect {Connect}");
         await SucceedAsync("profiles use test");
     }
 

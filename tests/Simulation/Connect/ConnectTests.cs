@@ -17,7 +17,7 @@ public sealed partial class ConnectTests(ITestOutputHelper output)
     private const int Harms = 20;
     private const int MaxHarmIntervalMs = 3_000;
 
-    [Theory, Seeds(Fixed = 2, Random = 0, RunsFailed = false)]
+    [Theory, Seeds(Fixed = 1, Random = 1, RunsFailed = false), Trait("Suite", "Slow")]
     public void Each_record_is_committed_once_and_each_task_ends_up_on_one_worker(ulong seed)
     {
         using var cluster = new NodeCluster(seed);

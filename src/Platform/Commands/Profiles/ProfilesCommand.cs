@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Platform.Connect.Rest;
 using Platform.Hosting;
 
 namespace Platform.Commands.Profiles;
@@ -18,6 +19,7 @@ internal static partial class ProfilesCommand
     };
 
     private static readonly Option<string?> Registry = new(Connection.SchemaRegistry.Name) { Description = "URL of the schema registry.", HelpName = "url" };
+    private static readonly Option<string?> Worker = new(Connection.ConnectUrl.Name) { Description = "URL of a Kafka Connect worker.", HelpName = "url" };
     private static readonly Option<FileInfo?> Import = new(Connection.CommandConfig.Name) { Description = "Client properties file to copy into the profile." };
     private static readonly Option<string[]> Set = new("--set", "-s") { Description = "Client property to set, as key=value; may be repeated." };
     private static readonly Option<string[]> Delete = new("--delete", "-d") { Description = "Client property to remove; may be repeated." };
@@ -38,7 +40,7 @@ internal static partial class ProfilesCommand
         ClientCommand.Local("list", "List the profiles.", List),
         ClientCommand.Local("show", "Print the properties of a profile, without secrets.", Show, Name),
         ClientCommand.Local("set", "Create or change a profile.", SetAsync,
-            Name, Connection.BootstrapServer, Registry, Import, Set, Delete, User, PasswordFile, RegistryUser, RegistryPasswordFile),
+            Name, Connection.BootstrapServer, Registry, Worker, Import, Set, Delete, User, PasswordFile, RegistryUser, RegistryPasswordFile),
         ClientCommand.Local("use", "Select the default profile, for commands without --bootstrap-server or --profile.", Use, OptionalName, None),
         ClientCommand.Local("delete", "Delete a profile.", Remove, Name),
     };
@@ -103,6 +105,8 @@ internal static partial class ProfilesCommand
             properties.Add(new(Connection.BootstrapServersProperty, parsed.GetValue(Connection.BootstrapServer)!));
         if (parsed.GetValue(Registry) is { } url)
             properties.Add(new(Connection.RegistryUrlProperty, url));
+        if (parsed.GetValue(Worker) is { } worker)
+            properties.Add(new(ConnectHttp.UrlProperty, worker));
         return properties;
     }
 

@@ -1,0 +1,98 @@
+using System.Diagnostics;
+using Platform.Client;
+using Platform.Connect.Rest;
+
+namespace Platform.Commands.Connectors;
+
+/// <summary>`platform connectors describe`: what the worker and the brokers know about a connector.</summary>
+internal static class ConnectorReport
+{
+    private const int BrokerTimeoutMs = 3_000;
+    private static readonly TimeSpan RateInterval = TimeSpan.FromSeconds(1);
+
+    public static async Task PrintAsync(ConnectClient connect, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var name = parsed.GetValue(ConnectorsCommand.Name)!;
+        if ((await connect.ListAsync(cancellation)).GetValueOrDefault(name) is not { Status: { } status, Info: { } info } connector)
+            throw new UnfinishedException($"connector {name} does not exist; 'platform connectors list' shows the existing connectors");
+        var config = new SortedDictionary<string, string>((await connect.GetMaskAsync(info.Config, cancellation)).Apply(info.Config).ToDictionary(),
+            StringComparer.Ordinal);
+        var topics = await MeasureAsync(connect, info, connector.Topics ?? await connect.GetTopicsAsync(name, cancellation), parsed, cancellation);
+        var failedRecords = connector.FailedRecords ?? [];
+        if (output.IsJson)
+        {
+            Output.Json(new { Name = name, status.Type, State = ConnectClient.OverallState(status), status.Connector, status.Tasks, failedRecords, topics, config });
+            return;
+        }
+
+        Output.Line($"{status.Type} connector {name}: {ConnectClient.OverallState(status)}\n");
+        output.Rows(status.Tasks, ("TASK", task => task.Id), ("STATE", task => task.State), ("WORKER", task => task.WorkerId));
+        PrintCause("connector", status.Connector.Trace);
+        foreach (var task in status.Tasks)
+            PrintCause($"task {task.Id}", task.Trace);
+        foreach (var record in failedRecords)
+            Output.Line($"\nTo see the record that task {record.Task} failed on: platform consume {record.Topic} -p {record.Partition} -o {record.Offset} -n 1");
+        if (topics.Count > 0)
+        {
+            Output.Line("");
+            output.Rows(topics, ("TOPIC", topic => topic.Topic), ("RECORDS/S IN", topic => topic.RecordsPerSecond), ("LAG", topic => topic.Lag));
+        }
+        Output.Line($"\n{string.Join('\n', config.Select(property => $"{property.Key}={property.Value}"))}");
+    }
+
+    // The stack frames of .NET and Java are indented. --json has them.
+    private static void PrintCause(string subject, string? trace)
+    {
+        if (trace is not null)
+            Output.Line($"\n{subject}: {string.Join("\n  ", trace.Split('\n').Where(line => line.Length > 0 && !char.IsWhiteSpace(line[0]) && line[0] != '-'))}");
+    }
+
+    private static async Task<List<TopicActivity>> MeasureAsync(
+        ConnectClient connect, ConnectorInfo connector, IReadOnlyList<string> topics, ParseResult parsed, CancellationToken cancellation)
+    {
+        if (topics.Count == 0)
+            return [];
+        var connection = new Connection(parsed);
+        await using var admin = new AdminClient(connection.ClientOptions() with { DefaultApiTimeoutMs = BrokerTimeoutMs });
+        try
+        {
+            if ((await admin.DescribeClusterAsync(cancellation)).ClusterId == (await connect.GetServerInfoAsync(cancellation)).KafkaClusterId)
+                return await MeasureAsync(admin, connector, topics, cancellation);
+            Output.Warning($"throughput and lag are unknown: the worker belongs to another cluster than {connection}");
+        }
+        catch (Exception error) when (error is KafkaException or TimeoutException)
+        {
+            Output.Warning($"throughput and lag are unknown: {error.Message} ({connection})");
+        }
+        return [.. topics.Select(topic => new TopicActivity(topic, null, null))];
+    }
+
+    private static async Task<List<TopicActivity>> MeasureAsync(
+        AdminClient admin, ConnectorInfo connector, IReadOnlyList<string> topics, CancellationToken cancellation)
+    {
+        var described = await admin.DescribeTopicsAsync(topics, cancellation);
+        var partitions = described.SelectMany(topic => topic.Partitions.Select((_, index) => new TopicPartition(topic.Name, index))).ToList();
+        var starts = await admin.ListOffsetsAsync(partitions, OffsetSpec.Earliest, cancellation);
+        var before = await admin.ListOffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
+        var clock = Stopwatch.StartNew();
+        await Task.Delay(RateInterval, cancellation);
+        var committed = connector.Type == "sink" ? await admin.ListGroupOffsetsAsync(ConnectClient.GroupOf(connector), cancellation: cancellation) : null;
+        var ends = await admin.ListOffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
+
+        long LagOf(TopicPartition partition) => ends[partition].Offset
+            - Math.Max(starts[partition].Offset, committed.TryGetValue(partition, out var offset) ? offset.Offset : 0);
+
+        var activities = new List<TopicActivity>();
+        foreach (var topic in partitions.GroupBy(partition => partition.Topic))
+        {
+            var isKnown = topic.All(partition => (starts[partition].Error, before[partition].Error, ends[partition].Error) == default);
+            var rate = (long)Math.Round(topic.Sum(partition => ends[partition].Offset - before[partition].Offset) / clock.Elapsed.TotalSeconds);
+            var hasLag = isKnown && committed is not null && topic.All(partition => LagOf(partition) >= 0);
+            activities.Add(new TopicActivity(topic.Key, isKnown ? rate : null, hasLag ? topic.Sum(LagOf) : null));
+        }
+        return activities;
+    }
+
+    /// <summary>What producers write to a topic, and how far a sink's committed offsets are from its end. Null is unknown.</summary>
+    private sealed record TopicActivity(string Topic, long? RecordsPerSecond, long? Lag);
+}
