@@ -17,6 +17,9 @@ public abstract class Connector : Plugin
     {
     }
 
+    /// <summary>Configs that apply unless the user sets them, for example a converter that suits the connector better than the worker's.</summary>
+    public virtual Config DefaultConfigs => new();
+
     /// <summary>Checks what single keys cannot check. The worker calls it only if every key is valid. Throwing a <see cref="ConfigException"/>
     /// is the same as returning it.</summary>
     /// <remarks>Report a server that rejects the configs, but not one that is unreachable: the task retries that.</remarks>

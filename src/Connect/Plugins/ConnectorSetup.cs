@@ -17,14 +17,14 @@ internal sealed class ConnectorSetup
         Worker = worker;
         Item = item;
         Written = new Config(properties);
-        Config = new Config(properties.Select(property => KeyValuePair.Create(property.Key, Resolve(property.Key, property.Value))));
         Plugin = FindPlugin(worker.Plugins, Written);
         Connector = (Connector)Plugin.Create();
+        Config = Connector.DefaultConfigs.With(properties.Select(property => KeyValuePair.Create(property.Key, Resolve(property.Key, property.Value))));
 
         var passwords = PasswordsOf(Connector.ConfigKeys);
         Secrets = new SecretFilter(
             Config.Values.Concat(worker.Config.Values.Values),
-            name => passwords.Contains(name) || properties.GetValueOrDefault(name) != Config.Values.GetValueOrDefault(name));
+            name => passwords.Contains(name) || (properties.TryGetValue(name, out var written) && written != Config.Values[name]));
         Logger = Secrets.Guard(worker.Loggers.CreateLogger(Plugin.Name), item.ToString());
         Clients = new ConnectorClients(worker.Config, Config, worker.Client, name => _ignoredClientProperties.Add(name));
     }
