@@ -98,6 +98,7 @@ internal sealed class FakeCluster : IClusterSource
         ControllerId = ControllerId,
         Topics = [.. _topics],
         Silent = Silent.ToHashSet(),
+        Unresponsive = Silent.ToHashSet(),
         Adding = _ends.Keys.ToDictionary(partition => partition, _ => (IReadOnlyList<int>)Adding),
         MinInSync = MinInSync is { } least ? _topics.ToDictionary(topic => topic.Name, _ => least) : [],
         StartOffsets = new Dictionary<TopicPartition, long>(_starts),

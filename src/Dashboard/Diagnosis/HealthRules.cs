@@ -31,6 +31,7 @@ internal static class HealthRules
             active => active.Finding.Key, active => active.SinceMs, StringComparer.Ordinal);
         return [.. All.Select(rule => rule(snapshot)).OfType<Finding>()
             .Concat(LaggingGroupsRule.Evaluate(snapshot, lag ?? ImmutableDictionary<string, LagDetails>.Empty, before))
+            .Concat(OffsetOutOfRangeRule.Evaluate(snapshot))
             .Select(finding => new ActiveFinding(finding, since.GetValueOrDefault(finding.Key, snapshot.TakenAtMs)))
             .OrderByDescending(active => active.Finding.Level)];
     }

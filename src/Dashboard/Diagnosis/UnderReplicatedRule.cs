@@ -34,5 +34,7 @@ internal static class UnderReplicatedRule
 
     // Whether writes with acks=all are taken depends on a setting that not every cluster tells.
     private static string Works(List<PartitionState> behind) =>
-        behind.TrueForAll(partition => partition is { MinInSync: not null, RefusesWrites: false }) ? "Reads and writes work." : "Reads work.";
+        behind.TrueForAll(partition => partition is { MinInSync: not null, RefusesWrites: false })
+            ? "Producers and consumers are not affected."
+            : "Consumers are not affected.";
 }

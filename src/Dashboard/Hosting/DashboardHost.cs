@@ -166,6 +166,7 @@ public static class DashboardHost
         services.AddScoped(provider => new ClusterCommands(provider.GetRequiredService<AdminClient>(), provider.GetRequiredService<Viewer>(),
             provider.GetRequiredService<AuditTrail>(), options, provider.GetRequiredService<ClusterMonitor>()));
         services.AddMessages(options).AddSchemas(options).AddAdministration();
+        services.AddSingleton<ControllerClient>();
         services.AddSingleton<IClusterSource, KafkaClusterSource>();
         services.AddSingleton<ConsoleTopic>();
         services.AddHostedService<DayKeeper>();

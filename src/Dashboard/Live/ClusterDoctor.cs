@@ -33,7 +33,9 @@ public sealed class ClusterDoctor : IAsyncDisposable
     private readonly KafkaCluster _cluster;
     private readonly AdminClient _admin;
     private readonly ClusterMonitor _monitor;
-    private readonly bool _isGuest;
+
+    /// <summary>Null if the connections belong to a running dashboard.</summary>
+    private readonly ControllerClient? _controller;
 
     /// <summary>Prepares a look at the cluster that the options name.</summary>
     public ClusterDoctor(DashboardOptions options)
@@ -41,7 +43,8 @@ public sealed class ClusterDoctor : IAsyncDisposable
         _options = options;
         _cluster = new KafkaCluster(options.Client with { ClientId = "platform-doctor" });
         _admin = new AdminClient(_cluster);
-        _monitor = new ClusterMonitor(new KafkaClusterSource(_admin), options, NullLogger<ClusterMonitor>.Instance)
+        _controller = new ControllerClient(_admin);
+        _monitor = new ClusterMonitor(new KafkaClusterSource(_admin, _controller), options, NullLogger<ClusterMonitor>.Instance)
         {
             RoundTimeout = SampleTimeout,
         };
@@ -49,7 +52,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
 
     /// <summary>Looks at a cluster that is watched anyway.</summary>
     internal ClusterDoctor(DashboardOptions options, KafkaCluster cluster, AdminClient admin, ClusterMonitor monitor) =>
-        (_options, _cluster, _admin, _monitor, _isGuest) = (options, cluster, admin, monitor, true);
+        (_options, _cluster, _admin, _monitor) = (options, cluster, admin, monitor);
 
     /// <summary>Watches, and tells what is wrong with the cluster.</summary>
     /// <param name="watch">How long: speeds are known after some seconds, and what stands still after a minute.</param>
@@ -100,7 +103,13 @@ public sealed class ClusterDoctor : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _isGuest ? default : _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        if (_controller is null)
+            return;
+        await _controller.DisposeAsync();
+        await _cluster.DisposeAsync();
+    }
 
     private async Task WatchAsync(TimeSpan watch, CancellationToken cancellation)
     {
@@ -125,13 +134,17 @@ public sealed class ClusterDoctor : IAsyncDisposable
         var state = snapshot.Group(group) ?? throw new KafkaException(ErrorCode.GroupIdNotFound, $"group {group} does not exist");
         var summary = state.Lag switch
         {
+            null when state.IsOutOfRange => $"The lag of {group} is unknown.",
             null => $"The lag of {group} is unknown: it has no committed offset for some partitions, or their leaders do not respond.",
             0 => $"{group} has no lag.",
             { } lag => $"{group} lags behind by {Words.Count(lag, "record")}.",
         };
-        if (await ExplainLagAsync(snapshot, group, cancellation) is not { Causes: [var cause, ..] } explanation)
-            return new Examination(summary, []);
-        return new Examination(summary, [new Complaint(new Finding(LaggingGroupsRule.Id, HealthLevel.Degraded, summary, cause.NextStep, ""), explanation)]);
+        var complaints = new List<Complaint>();
+        if (state.IsOutOfRange)
+            complaints.Add(new Complaint(OffsetOutOfRangeRule.FindingOf(state) with { Level = HealthLevel.Degraded }, Explanation.None));
+        if (await ExplainLagAsync(snapshot, group, cancellation) is { Causes: [var cause, ..] } explanation)
+            complaints.Add(new Complaint(new Finding(LaggingGroupsRule.Id, HealthLevel.Degraded, summary, cause.NextStep, ""), explanation));
+        return new Examination(summary, complaints);
     }
 
     private async Task<bool> NeedsLongerLookAsync(string? group, CancellationToken cancellation) =>

@@ -19,7 +19,7 @@ internal static class BrokerBuilder
                 state.Logs.GetValueOrDefault(id)?.TotalBytes)
             {
                 Disk = state.Logs.GetValueOrDefault(id)?.Disk,
-                IsSilent = facts.Silent.Contains(id),
+                IsSilent = facts.Unresponsive.Contains(id),
                 Rates = state.BrokerPaces.GetValueOrDefault(id)?.Rates,
                 TellsRates = state.BrokerPaces.ContainsKey(id),
             };

@@ -16,6 +16,9 @@ internal sealed record ClusterFacts
     /// <summary>Brokers that the cluster lists as alive and that do not answer.</summary>
     public IReadOnlySet<int> Silent { get; init; } = new HashSet<int>();
 
+    /// <summary>Those of <see cref="Silent"/> that failed twice in a row. Only these are reported.</summary>
+    public IReadOnlySet<int> Unresponsive { get; init; } = new HashSet<int>();
+
     /// <summary>Copies that a reassignment is making, by partition.</summary>
     public IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>> Adding { get; init; } =
         new Dictionary<TopicPartition, IReadOnlyList<int>>();

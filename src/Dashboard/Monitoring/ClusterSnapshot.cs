@@ -128,4 +128,12 @@ public sealed record BrokerState(
 
     /// <summary>True when it is alive for the cluster and for the dashboard.</summary>
     public bool IsUp => IsAlive && !IsSilent;
+
+    /// <summary>The state that pages show: up, unresponsive or down.</summary>
+    public string Status => this switch
+    {
+        { IsAlive: false } => "down",
+        { IsSilent: true } => "unresponsive",
+        _ => "up",
+    };
 }

@@ -55,6 +55,7 @@ internal static class GroupBuilder
             Consumed = consumed,
             Paces = committed.ToDictionary(entry => entry.Key, entry => memory.Paces.GetValueOrDefault(entry.Key, PartitionPace.Unseen)
                 .Next(entry.Value.Offset, state.StartOffsets.GetValueOrDefault(entry.Key), state.EndOffsets.GetValueOrDefault(entry.Key, -1), nowMs)
+                .CheckRange(state.EndOffsetAtMs(entry.Key), nowMs)
                 .With(entry.Key, facts.NextRecords, nowMs)),
         };
     }
@@ -123,6 +124,7 @@ internal static class GroupBuilder
             WrittenPerSecond = pace.Produced.PerSecond,
             MovedAtMs = pace.MovedAtMs,
             BehindMs = isRead ? pace.TimeLagMs(memory.CommittedAtMs) : null,
+            IsOutOfRange = isRead && pace.IsOutOfRange,
             IsNextRecordKeyed = pace.NextRecord?.HasKey,
         };
     }

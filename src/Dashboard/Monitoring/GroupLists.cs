@@ -15,6 +15,12 @@ internal sealed class GroupLists(KafkaCluster cluster, LimitedQuestions question
     /// <summary>Brokers that the cluster lists as alive and that did not answer.</summary>
     public IReadOnlySet<int> Silent { get; private set; } = new HashSet<int>();
 
+    /// <summary>Those of <see cref="Silent"/> that did not respond the time before either. One timeout can be a pause of the dashboard itself.</summary>
+    public IReadOnlySet<int> Unresponsive { get; private set; } = new HashSet<int>();
+
+    /// <summary>Whether a broker has failed only once, so that the next request decides.</summary>
+    public bool IsInDoubt => Silent.Count > Unresponsive.Count;
+
     /// <summary>All groups, ordered by id. What a broker says that answers counts more than what another said once.</summary>
     public IReadOnlyList<GroupListing> All { get; private set; } = [];
 
@@ -26,6 +32,7 @@ internal sealed class GroupLists(KafkaCluster cluster, LimitedQuestions question
         var answers = await Task.WhenAll(brokers.Select(async broker => (broker.Id, List: await ListAsync(broker.Id, cancellation))));
         var silent = answers.Where(answer => answer.List is null).Select(answer => answer.Id).ToHashSet();
         var byBroker = answers.ToDictionary(answer => answer.Id, answer => Newest(_byBroker.GetValueOrDefault(answer.Id, []), answer.List));
+        Unresponsive = silent.Intersect(Silent).ToHashSet();
         if (silent.SetEquals(Silent) && byBroker.SequenceEqual(_byBroker))
             return;
         (Silent, _byBroker) = (silent, byBroker);

@@ -25,6 +25,9 @@ public sealed record GroupState(
     /// <summary>Whether the lag of a partition is unknown, for example because its consumer has never committed.</summary>
     public bool HasUnknownLag => SampledAtMs == 0 || Partitions.Any(static partition => partition.IsLagUnknown);
 
+    /// <summary>Whether the committed offset of a partition is beyond its log end offset.</summary>
+    public bool IsOutOfRange => Partitions.Any(static partition => partition.IsOutOfRange);
+
     /// <summary>The lag to display: null instead of 0 if the lag of a partition is unknown.</summary>
     public long? Lag => GroupPartition.SumLag(Partitions, isSomeUnknown: SampledAtMs == 0);
 
@@ -109,7 +112,10 @@ public sealed record GroupPartition(
     public bool? IsNextRecordKeyed { get; init; }
 
     /// <summary>Whether the group consumes this partition and its lag cannot be determined.</summary>
-    public bool IsLagUnknown => Lag is null && (Owner is not null || EndOffset < 0);
+    public bool IsLagUnknown => Lag is null && (Owner is not null || EndOffset < 0 || IsOutOfRange);
+
+    /// <summary>Whether the committed offset is beyond the log end offset, which leaves the lag undefined.</summary>
+    public bool IsOutOfRange { get; init; }
 
     /// <summary>The sum of the known lag; null instead of 0 if some lag is unknown.</summary>
     public static long? SumLag(IEnumerable<GroupPartition> partitions, bool isSomeUnknown = false)

@@ -15,6 +15,7 @@ internal sealed class KafkaClusterSource : IClusterSource
     private static readonly TimeSpan QuorumPatience = TimeSpan.FromSeconds(2);
 
     private readonly AdminClient _admin;
+    private readonly ControllerClient _controller;
     private readonly BrokerMeters _meters;
     private readonly LimitedQuestions _questions;
     private readonly GroupLists _groups;
@@ -27,14 +28,16 @@ internal sealed class KafkaClusterSource : IClusterSource
     private IReadOnlyList<TopicMetadata> _topics = [];
     private int _partitions;
     private ClusterDescription? _listedFor;
+    private int? _lastController;
 
-    public KafkaClusterSource(AdminClient admin)
+    public KafkaClusterSource(AdminClient admin, ControllerClient controller)
     {
         _admin = admin;
+        _controller = controller;
         _meters = new BrokerMeters(admin);
         _questions = new LimitedQuestions(admin.Cluster.Options.TimeProvider);
         _groups = new GroupLists(admin.Cluster, _questions);
-        _missing = new MissingCopies(admin, _questions);
+        _missing = new MissingCopies(admin, controller, _questions);
         _offsets = new LeaderOffsets(admin, _questions);
         _nextRecords = new NextRecordReader(new KafkaRecordSource(admin.Cluster, admin), _questions);
     }
@@ -51,6 +54,8 @@ internal sealed class KafkaClusterSource : IClusterSource
         var counters = isLarge ? CountersAsync(_listedFor!.Brokers, cancellation) : null;
         if (counters is not null)
             plan = _news.Trim(plan, second, pause, _listedFor!.Brokers, await counters);
+        if (_groups.IsInDoubt)
+            plan = plan with { GroupList = true };
         var (cluster, topics) = await TopicsAsync(plan, cancellation);
         var controller = ActiveControllerAsync(cluster.ControllerId, cancellation);
         var missing = _missing.RefreshAsync(topics, cancellation);
@@ -69,9 +74,10 @@ internal sealed class KafkaClusterSource : IClusterSource
         return new ClusterFacts
         {
             Cluster = cluster,
-            ControllerId = await controller,
+            ControllerId = ConfirmedController(await controller),
             Topics = topics,
             Silent = _groups.Silent,
+            Unresponsive = _groups.Unresponsive,
             Adding = _missing.Adding,
             MinInSync = _missing.MinInSync,
             EndOffsets = ends is null ? null : await ends,
@@ -117,6 +123,14 @@ internal sealed class KafkaClusterSource : IClusterSource
     private static ClusterDescription Describe(ClusterMetadata metadata) => new(
         metadata.ClusterId ?? "", metadata.ControllerId, [.. metadata.Brokers.Values.OrderBy(broker => broker.Id)]);
 
+    // One failed request does not show that the quorum has no leader: the broker that forwards it may be the one that is slow.
+    private int? ConfirmedController(int? found)
+    {
+        var last = _lastController;
+        _lastController = found;
+        return found == NoController ? last : found;
+    }
+
     // With KRaft the metadata names any live broker, since each of them forwards: only the quorum knows who leads.
     private async Task<int?> ActiveControllerAsync(int inMetadata, CancellationToken cancellation)
     {
@@ -124,7 +138,7 @@ internal sealed class KafkaClusterSource : IClusterSource
         limit.CancelAfter(QuorumPatience);
         try
         {
-            return (await _admin.DescribeQuorumAsync(limit.Token)).LeaderId;
+            return (await _controller.Admin.DescribeQuorumAsync(limit.Token)).LeaderId;
         }
         catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
         {

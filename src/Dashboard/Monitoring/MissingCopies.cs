@@ -8,7 +8,7 @@ namespace Platform.Dashboard.Monitoring;
 /// What metadata leaves open where copies are missing: which of them a reassignment is only about to make, and how many a
 /// topic needs to be written with acks=all. Asks nothing while all copies are there.
 /// </summary>
-internal sealed class MissingCopies(AdminClient admin, LimitedQuestions questions)
+internal sealed class MissingCopies(AdminClient admin, ControllerClient controller, LimitedQuestions questions)
 {
     /// <summary>Most topics whose setting is asked for in one round; of more each gets its turn.</summary>
     private const int MaxTopicsPerRound = 200;
@@ -34,7 +34,7 @@ internal sealed class MissingCopies(AdminClient admin, LimitedQuestions question
             (Adding, MinInSync) = (NoMoves, NoSettings);
             return;
         }
-        var moves = questions.TryAsync(admin.ListPartitionReassignmentsAsync, cancellation);
+        var moves = questions.TryAsync(controller.Admin.ListPartitionReassignmentsAsync, cancellation);
         var asked = SamplePlan.Turn(behind, static topic => topic, _lastTopic, MaxTopicsPerRound);
         _lastTopic = asked[^1];
         var settings = await questions.TryAsync(limited => SettingsAsync(asked, limited), cancellation) ?? [];

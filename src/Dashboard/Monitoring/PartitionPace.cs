@@ -26,8 +26,20 @@ internal readonly record struct PartitionPace
     /// <summary>When the partition was last read for this group; 0 if never.</summary>
     public long ReadAtMs { get; private init; }
 
-    /// <summary>Consumer lag; null while the log end offset is unknown. It is 0 if only transaction markers and aborted records remain.</summary>
-    public long? Lag => End < 0 ? null : FirstUnconsumed >= End ? 0 : End - Position;
+    /// <summary>Whether the committed offset is beyond the log end offset.</summary>
+    public bool IsOutOfRange { get; private init; }
+
+    /// <summary>Consumer lag; null if the log end offset is unknown or the offset is out of range.
+    /// It is 0 if only transaction markers and aborted records remain.</summary>
+    public long? Lag
+    {
+        get
+        {
+            if (End < 0 || IsOutOfRange)
+                return null;
+            return FirstUnconsumed >= End ? 0 : End - Position;
+        }
+    }
 
     /// <summary>The committed offset, or the log start offset if retention has deleted the records before it.</summary>
     private long Position { get; init; }
@@ -38,6 +50,9 @@ internal readonly record struct PartitionPace
     private long FirstEnd { get; init; }
 
     private LagAge Age { get; init; }
+
+    /// <summary>The first committed offset that was seen beyond <see cref="End"/>, and when; the offset is 0 if there is none.</summary>
+    private (long Offset, long SeenAtMs) Ahead { get; init; }
 
     /// <summary>The state after another sample.</summary>
     public PartitionPace Next(long committed, long start, long end, long nowMs)
@@ -59,6 +74,17 @@ internal readonly record struct PartitionPace
         if (committed < Committed || !isSameLog)
             next = next with { FirstEnd = end, Age = LagAge.None };
         return next.WithAge(nowMs);
+    }
+
+    /// <summary>Checks the committed offset against a log end offset that was fetched at <paramref name="endAtMs"/>. A consumer that keeps up often
+    /// commits beyond an end that was fetched a moment earlier, so only an end that is newer than the commit shows that it is out of range.</summary>
+    public PartitionPace CheckRange(long endAtMs, long nowMs)
+    {
+        if (End < 0 || Committed <= End)
+            return this with { Ahead = default, IsOutOfRange = false };
+        if (Ahead.Offset <= End)
+            return this with { Ahead = (Committed, nowMs), IsOutOfRange = false };
+        return this with { IsOutOfRange = IsOutOfRange || endAtMs > Ahead.SeenAtMs };
     }
 
     /// <summary>The offset at which the partition should be read now; null if a read would add nothing.</summary>

@@ -31,6 +31,9 @@ internal sealed record SampleState
     public IReadOnlyDictionary<string, GroupMemory> Groups { get; init; } =
         ImmutableDictionary<string, GroupMemory>.Empty;
     public ImmutableDictionary<int, BrokerPace> BrokerPaces { get; init; } = ImmutableDictionary<int, BrokerPace>.Empty;
+
+    /// <summary>When the partition's log end offset was fetched; 0 if its leader did not respond and an older one was kept.</summary>
+    public long EndOffsetAtMs(TopicPartition partition) => Rates.ContainsKey(partition) ? EndOffsetsAtMs : 0;
 }
 
 /// <summary>What is remembered of a group between two rounds.</summary>

@@ -2,8 +2,8 @@ namespace Platform.Dashboard.Monitoring;
 
 /// <summary>Who reads a topic.</summary>
 /// <param name="Groups">Number of groups.</param>
-/// <param name="Lag">Records of it that they have still to read.</param>
-public readonly record struct TopicReaders(int Groups, long Lag)
+/// <param name="Lag">Records of it that they have still to read; null instead of 0 if some lag is unknown.</param>
+public readonly record struct TopicReaders(int Groups, long? Lag)
 {
     internal static Dictionary<string, TopicReaders> Count(IEnumerable<GroupState> groups)
     {
@@ -11,8 +11,11 @@ public readonly record struct TopicReaders(int Groups, long Lag)
         foreach (var group in groups)
             foreach (var topic in group.Partitions.GroupBy(row => row.Partition.Topic, StringComparer.Ordinal))
             {
-                var before = readers.GetValueOrDefault(topic.Key);
-                readers[topic.Key] = new TopicReaders(before.Groups + 1, before.Lag + topic.Sum(row => row.Lag ?? 0));
+                var before = readers.GetValueOrDefault(topic.Key, new TopicReaders(0, 0));
+                var lag = GroupPartition.SumLag(topic);
+                var known = (before.Lag ?? 0) + (lag ?? 0);
+                var isUnknown = known == 0 && (before.Lag is null || lag is null);
+                readers[topic.Key] = new TopicReaders(before.Groups + 1, isUnknown ? null : known);
             }
         return readers;
     }

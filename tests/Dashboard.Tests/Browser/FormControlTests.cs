@@ -48,6 +48,7 @@ public sealed class FormControlTests(Chromium chromium) : ConsolePage(chromium)
 
         await group.ClickAsync();
         await Expect(Page.GetByRole(AriaRole.Option)).ToHaveCountAsync(100);
+        await Expect(Page.GetByText("Type to find the others.")).ToBeVisibleAsync();
         await group.FillAsync("app-499");
         await Page.GetByRole(AriaRole.Option, new() { Name = "app-499" }).ClickAsync();
 

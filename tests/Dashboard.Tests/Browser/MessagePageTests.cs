@@ -196,6 +196,26 @@ public sealed class MessagePageTests(Chromium chromium) : PlatformPage(chromium)
     }
 
     [Fact]
+    public async Task A_null_header_differs_from_an_empty_one_and_from_the_text_null()
+    {
+        await WithTopicAsync("orders", messages: 0);
+        await using var producer = new KafkaProducer(new ProducerOptions { BootstrapServers = BootstrapServers });
+        await producer.SendAsync(new ProducerRecord("orders", "a"u8.ToArray())
+        {
+            Headers = new RecordHeader[] { new("none", (byte[]?)null), new("blank", Array.Empty<byte>()), new("word", "null"u8.ToArray()) },
+        });
+
+        await OpenAsync($"{Address}/0/0");
+
+        await Expect(Page.Locator(".message-detail td.whole")).ToHaveTextAsync(["null", "empty", "null"]);
+        await Expect(Page.Locator(".message-detail td.whole i")).ToHaveTextAsync(["null", "empty"]);
+
+        await OpenAsync($"{Address}?cols=headers.none%20headers.absent");
+
+        await Expect(Rows.Locator("span:nth-child(5), span:nth-child(6)")).ToHaveTextAsync(["null", ""]);
+    }
+
+    [Fact]
     public async Task A_masked_message_is_copied_with_its_mask_and_produced_to_another_topic_only_without_it()
     {
         await WithOrdersAsync(1);

@@ -22,7 +22,7 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
         { "stuck", "stuck-partition", "stuck-0 has been stalled at offset 0" },
         { "hot-key", "hot-partition", "hot-key-0 receives" },
         { "one-slow", "slow-member", "one-slow-reader on 127.0.0.1 consumes" },
-        { "too-few", "too-slow", "Start more consumers: one reads 2 partitions." },
+        { "too-few", "too-slow", "Start more consumers. The group has 1 consumer for 2 partitions." },
         { "at-the-limit", "at-the-ceiling", "More consumers do not help" },
         { "catching-up", "catching-up", "more than is produced" },
         { "expired", "expiring", "expired before the group consumed them" },

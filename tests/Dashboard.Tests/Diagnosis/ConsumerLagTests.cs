@@ -155,6 +155,46 @@ public sealed class ConsumerLagTests : IDisposable
         Assert.Empty(_everReported);
     }
 
+    [Theory]
+    [InlineData(0, HealthLevel.Healthy)]
+    [InlineData(1, HealthLevel.Degraded)]
+    public async Task An_offset_beyond_the_log_end_is_out_of_range_until_it_is_reset(int members, HealthLevel level)
+    {
+        await WatchAsync(seconds: 2, _ => Flow(produced: 10, members, committed: 500));
+
+        Assert.Null(Billing.Lag);
+        Assert.Null(_monitor.Current.Snapshot!.ReadersOf("orders").Lag);
+        var finding = Assert.Single(_monitor.Current.Findings).Finding;
+        Assert.Equal(level, finding.Level);
+        Assert.Equal("The committed offset of group billing is out of range: it is 500 in orders-0, but the log end offset is 10.", finding.Summary);
+
+        await WatchAsync(seconds: 1, _ => Flow(produced: 10, members, committed: 10));
+
+        Assert.Equal(0, Billing.Lag);
+        Assert.Empty(_monitor.Current.Findings);
+    }
+
+    [Fact]
+    public async Task Commits_that_are_newer_than_the_sampled_log_end_are_not_out_of_range()
+    {
+        await WatchAsync(seconds: 30, second => Flow(produced: second * 100, members: 1, committed: second * 100 + 20));
+
+        Assert.Equal(0, Billing.Lag);
+        Assert.Empty(_everReported);
+    }
+
+    [Fact]
+    public void An_offset_is_not_out_of_range_before_the_log_end_is_sampled_again()
+    {
+        Flow(produced: 10, members: 1, committed: 500);
+        var state = SnapshotBuilder.Next(SampleState.Empty, _cluster.Facts, nowMs: 1_000);
+
+        state = SnapshotBuilder.Next(state, _cluster.Facts with { EndOffsets = null }, nowMs: 2_000);
+        state = SnapshotBuilder.Next(state, _cluster.Facts with { EndOffsets = new Dictionary<TopicPartition, long>() }, nowMs: 3_000);
+
+        Assert.False(state.Snapshot!.Group("billing")!.IsOutOfRange);
+    }
+
     [Fact]
     public async Task One_sample_reads_a_bounded_number_of_topics_and_later_samples_read_the_rest()
     {

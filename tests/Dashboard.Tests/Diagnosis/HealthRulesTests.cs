@@ -41,7 +41,7 @@ public sealed class HealthRulesTests
         var finding = UnderReplicatedRule.Evaluate(snapshot)!;
 
         Assert.Equal(HealthLevel.Degraded, finding.Level);
-        Assert.Equal("4 partitions of 4 are under-replicated. Reads and writes work.",
+        Assert.Equal("4 partitions of 4 are under-replicated. Producers and consumers are not affected.",
             finding.Summary);
     }
 
@@ -96,7 +96,7 @@ public sealed class HealthRulesTests
 
         var finding = UnderReplicatedRule.Evaluate(_cluster.WithTopic("orders", 1, [1, 2, 3], isr: [1, 2]).Snapshot())!;
 
-        Assert.EndsWith("under-replicated. Reads work.", finding.Summary, StringComparison.Ordinal);
+        Assert.EndsWith("under-replicated. Consumers are not affected.", finding.Summary, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -30,6 +30,16 @@ public sealed class ResetPlanTests
         Assert.Equal([Orders], Plan(new ResetWish(ResetTo.By, 1, ""), []).Select(row => row.Partition));
 
     [Fact]
+    public void An_offset_beyond_the_log_end_does_not_count_as_records_to_consume_again()
+    {
+        static Dictionary<TopicPartition, long> At(long offset) => new() { [Orders] = offset };
+
+        var rows = ResetPlan.Of(new ResetWish(ResetTo.Earliest, 0, ""), committed: At(500), starts: At(0), ends: At(10), found: At(0));
+
+        Assert.Equal(10, Assert.Single(rows).Again);
+    }
+
+    [Fact]
     public void Only_partitions_that_the_other_group_has_read_follow_it() =>
         Assert.Equal([New], Plan(new ResetWish(ResetTo.Group, 0, "other"), new() { [New] = 20 }).Select(row => row.Partition));
 

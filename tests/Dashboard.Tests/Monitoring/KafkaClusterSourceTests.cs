@@ -9,6 +9,7 @@ public sealed class KafkaClusterSourceTests : IAsyncLifetime
 {
     private readonly Brokers _brokers = new Brokers(2).WithTopic("orders").WithTopic("payments", leader: 2);
     private readonly KafkaCluster _client;
+    private readonly ControllerClient _controller;
     private readonly KafkaClusterSource _source;
     private Func<FakeExchange, Reaction?> _instead = static _ => null;
 
@@ -18,13 +19,16 @@ public sealed class KafkaClusterSourceTests : IAsyncLifetime
         _brokers["orders"].Append("a", "b");
         _brokers["payments"].Append("c");
         _client = new KafkaCluster(new ClientOptions { BootstrapServers = _brokers.BootstrapServers });
-        _source = new KafkaClusterSource(new AdminClient(_client));
+        var admin = new AdminClient(_client);
+        _controller = new ControllerClient(admin);
+        _source = new KafkaClusterSource(admin, _controller);
     }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
+        await _controller.DisposeAsync();
         await _client.DisposeAsync();
         await _brokers.DisposeAsync();
     }
@@ -146,6 +150,30 @@ public sealed class KafkaClusterSourceTests : IAsyncLifetime
 
         Assert.Equal([2], facts.Adding[new TopicPartition("orders", 0)]);
         Assert.Equal([("orders", 2), ("payments", 2)], facts.MinInSync.Select(topic => (topic.Key, topic.Value)).Order());
+    }
+
+    [Fact]
+    public async Task A_broker_is_unresponsive_only_after_two_failures_in_a_row()
+    {
+        var reported = new List<int>();
+
+        foreach (var fails in new[] { true, false, true, true, false })
+        {
+            _instead = exchange => fails ? Broker2HangsUp(exchange) : null;
+            reported.Add((await SampleAsync()).Unresponsive.Count);
+        }
+
+        Assert.Equal([0, 0, 0, 1, 0], reported);
+    }
+
+    [Fact]
+    public async Task The_controller_is_missing_only_after_two_failures_in_a_row()
+    {
+        await SampleAsync();
+        _instead = static exchange => exchange.Request is DescribeQuorumRequest ? new Reaction.Disconnect() : null;
+
+        Assert.Equal(1, (await SampleAsync()).ControllerId);
+        Assert.Equal(-1, (await SampleAsync()).ControllerId);
     }
 
     [Fact]

@@ -30,7 +30,10 @@ public sealed record ResetWish(ResetTo To, long Number, string Other);
 internal sealed record ResetRow(TopicPartition Partition, long? Now, long Next)
 {
     /// <summary>Records that will be read a second time, or less than nothing when records are left out.</summary>
-    public long Again => Now is { } now ? now - Next : 0;
+    public long Again => Now is { } now ? Math.Min(now, End) - Next : 0;
+
+    /// <summary>The log end offset. A committed offset beyond it stands for no records.</summary>
+    public long End { get; init; } = long.MaxValue;
 }
 
 /// <summary>Turns a wish into offsets that exist.</summary>
@@ -51,7 +54,7 @@ internal static class ResetPlan
         {
             long? now = committed.TryGetValue(partition, out var offset) ? offset : null;
             if (Target(wish, now, start, ends[partition], found, partition) is { } next)
-                rows.Add(new ResetRow(partition, now, Math.Clamp(next, start, Math.Max(start, ends[partition]))));
+                rows.Add(new ResetRow(partition, now, Math.Clamp(next, start, Math.Max(start, ends[partition]))) { End = ends[partition] });
         }
         return rows;
     }

@@ -22,7 +22,7 @@ internal sealed class MessageWriter(ClusterCommands commands, RecordWriter write
         IReadOnlyList<RecordMetadata> written = [];
         try
         {
-            var error = await commands.ChangeAsync(Change.Records, topic, "write the message",
+            var error = await commands.ChangeAsync(Change.Records, topic, "produce the message",
                 async (_, cancellation) => written = await ToldApartAsync(write, cancellation));
             return (written, error);
         }

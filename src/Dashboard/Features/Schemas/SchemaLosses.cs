@@ -16,7 +16,7 @@ internal static class SchemaLosses
         var count = forGood ? subject.Versions.Count : subject.Versions.Count - subject.Deleted.Count;
         var losses = new List<string> { version is { } number ? $"Version {number} of {Words.Count(count, "version")}." : $"{Words.Count(count, "version")}." };
         if (SchemaText.TopicOf(subject.Name) is { } name && cluster?.Topic(name) is { } topic)
-            losses.Add($"The topic {name} holds about {Fmt.Count(topic.Messages)} records"
+            losses.Add($"The topic {name} holds about {Fmt.Count(topic.Messages)} {(topic.Messages == 1 ? "record" : "records")}"
                 + (topic.MessagesPerSecond > 0 ? $" and is receiving {Fmt.Rate(topic.MessagesPerSecond)}." : "."));
         return losses;
     }

@@ -26,7 +26,7 @@ internal sealed class CsvExport(IReadOnlyList<FieldPath> columns) : ExportFormat
         TimeOf(record.TimestampMs),
         TextOf(record.Key),
         TextOf(record.Value),
-        string.Join("; ", record.Headers().Select(static header => $"{header.Key}: {header.Value}")),
+        string.Join("; ", record.Headers().Select(static header => $"{header.Key}: {header.Value ?? "null"}")),
         .. columns.Select(record.TextOf),
     ]));
 

@@ -83,11 +83,11 @@ internal sealed class RecordView : IDisposable
     /// <summary>The last header of a name, which is the one that counts.</summary>
     public string? Header(string name) => Headers().LastOrDefault(header => header.Key == name).Value;
 
-    /// <summary>The text of a field; empty when there is none.</summary>
+    /// <summary>The text of a field; empty when there is none. A null header is written as a null JSON field is.</summary>
     public string TextOf(FieldPath field)
     {
         if (field.Header is { } name)
-            return Header(name) ?? "";
+            return Headers().LastOrDefault(header => header.Key == name) is { Key: not null } last ? last.Value ?? "null" : "";
         var content = field.Part == RecordPart.Key ? Key : Value;
         if (field.Steps.Count == 0)
             return content.Text.ToString();
