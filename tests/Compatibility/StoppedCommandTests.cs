@@ -26,7 +26,7 @@ public sealed class StoppedCommandTests(PlatformFixture fixture) : IClassFixture
         await RunAsync("consume", "typed", "--partition", "0", "--offset", "0", "--max-messages", "1");
 
         Assert.Equal(130, await InterruptAsync(verb));
-        Assert.Equal("sent 1 records to typed\n", await verb.StandardOutput.ReadToEndAsync());
+        Assert.Equal("sent 1 record to typed\n", await verb.StandardOutput.ReadToEndAsync());
     }
 
     [Theory]

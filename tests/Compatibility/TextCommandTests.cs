@@ -53,7 +53,7 @@ public sealed class TextCommandTests(PlatformFixture fixture) : IClassFixture<Pl
 
         var output = await ShellAsync($"printf 'a:1\\n\\nb;2\\nc:3\\n' | {Verb} produce keyed -K : -b {Servers} 2>&1; echo $?");
 
-        Assert.Contains("line 3 has no ':' between key and value; the 1 records before it were sent", output);
+        Assert.Contains("line 3 has no ':' between key and value; 1 record before it was sent", output);
         Assert.EndsWith("\n2\n", output);
     }
 

@@ -3,7 +3,7 @@ namespace Platform.Broker.Coordination;
 internal static partial class CoordinatorLog
 {
     [LoggerMessage(LogLevel.Information,
-        "{Partition}: coordinator loaded {Records} records in epoch {LeaderEpoch} within {Elapsed}")]
+        "{Partition}: coordinator loaded its log (records: {Records}, leader epoch: {LeaderEpoch}, time: {Elapsed})")]
     public static partial void Loaded(
         this ILogger logger, TopicPartition partition, int leaderEpoch, long records, TimeSpan elapsed);
 
@@ -25,7 +25,7 @@ internal static partial class CoordinatorLog
     public static partial void CreatedInternalTopic(this ILogger logger, string topic, int replicas);
 
     [LoggerMessage(LogLevel.Warning, "{Topic} cannot be created yet, so clients that need it are waiting: "
-        + "its replication factor is {Replicas}, but only {Brokers} brokers are registered. Start more brokers, or lower its replication factor")]
+        + "its replication factor is {Replicas}, but the number of registered brokers is {Brokers}. Start more brokers, or lower the factor")]
     public static partial void TooFewBrokers(this ILogger logger, string topic, int replicas, int brokers);
 
     [LoggerMessage(LogLevel.Error, "{Partition}: a coordinator operation failed unexpectedly")]

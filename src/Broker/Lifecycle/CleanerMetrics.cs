@@ -26,7 +26,7 @@ internal sealed class CleanerMetrics : NodeMetrics
         Counter("platform_log_scrubbed_bytes_total",
             "Bytes of closed segments that were compared with their checksums.", () => logs.Scrubber.BytesRead);
         Gauge("kafka_log_logcleaner_cleaner_recopy_percent",
-            "Share of the bytes that the last pass kept.", () => Recopied(workers()?.LastPass));
+            "Fraction of bytes that the last compaction pass retained.", () => Recopied(workers()?.LastPass));
 
         long Now() => time.GetUtcNow().ToUnixTimeMilliseconds();
     }

@@ -13,8 +13,8 @@ internal static partial class LifecycleLog
     [LoggerMessage(LogLevel.Information, "Loading logs: {Opened} of {Found} loaded")]
     public static partial void LoadingLogs(this ILogger logger, int opened, int found);
 
-    [LoggerMessage(LogLevel.Information, "Loaded {Logs} logs; {Unclean} log directories had an unclean shutdown. "
-        + "Recovery checked {Batches} batches, truncated {BytesTruncated} bytes and rebuilt the indexes of {Indexes} segments")]
+    [LoggerMessage(LogLevel.Information, "Logs loaded: {Logs}. Log directories without a clean shutdown: {Unclean}. "
+        + "Batches checked: {Batches}, bytes truncated: {BytesTruncated}, segments with rebuilt indexes: {Indexes}")]
     public static partial void LogsLoaded(
         this ILogger logger, int logs, int unclean, int batches, long bytesTruncated, int indexes);
 
@@ -25,7 +25,7 @@ internal static partial class LifecycleLog
     [LoggerMessage(LogLevel.Information, "Broker {Broker} registered in epoch {Epoch}")]
     public static partial void Registered(this ILogger logger, int broker, long epoch);
 
-    [LoggerMessage(LogLevel.Information, "Broker {Broker} is unfenced and serves clients")]
+    [LoggerMessage(LogLevel.Information, "Broker {Broker} is unfenced and ready for clients")]
     public static partial void Unfenced(this ILogger logger, int broker);
 
     [LoggerMessage(LogLevel.Warning, "The heartbeat of broker {Broker} failed and will be retried: {Reason}")]

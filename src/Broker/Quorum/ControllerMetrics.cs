@@ -15,9 +15,9 @@ internal sealed class ControllerMetrics : NodeMetrics
             () => quorum.Image.Cluster.UnfencedBrokers.Count());
         Gauge("kafka_controller_kafkacontroller_fencedbrokercount", "Registered brokers that are fenced.",
             () => quorum.Image.Cluster.Brokers.Values.Count(broker => broker.Fenced));
-        Gauge("kafka_controller_kafkacontroller_globaltopiccount", "Topics of the cluster.",
+        Gauge("kafka_controller_kafkacontroller_globaltopiccount", "Topics in the cluster.",
             () => quorum.Image.Topics.ByName.Count);
-        Gauge("kafka_controller_kafkacontroller_globalpartitioncount", "Partitions of the cluster.",
+        Gauge("kafka_controller_kafkacontroller_globalpartitioncount", "Partitions in the cluster.",
             () => quorum.Image.Topics.ByName.Values.Sum(static topic => topic.Partitions.Count));
         Gauge("kafka_controller_kafkacontroller_offlinepartitionscount", "Offline partitions, which have no leader.",
             () => Partitions(quorum, static partition => !partition.HasLeader));
@@ -29,7 +29,7 @@ internal sealed class ControllerMetrics : NodeMetrics
         Gauge("kafka_server_raftmetrics_current_leader", "Leader of the controller quorum as seen by this node, or -1.",
             () => quorum.Leader.LeaderId ?? -1);
         Gauge("kafka_server_raftmetrics_current_epoch", "Epoch of the quorum.", () => quorum.Leader.Epoch);
-        Gauge("kafka_controller_kafkacontroller_lastappliedrecordoffset", "Last metadata record applied here.",
+        Gauge("kafka_controller_kafkacontroller_lastappliedrecordoffset", "Offset of the last metadata record that this node applied.",
             () => quorum.Image.Offset);
         // Of clients whose requests this node decided on while it was active.
         var mutations = quorum.MutationQuotas.Counters;

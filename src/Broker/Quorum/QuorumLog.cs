@@ -9,7 +9,7 @@ internal static partial class QuorumLog
     [LoggerMessage(LogLevel.Information, "Controller: active in epoch {Epoch} from offset {Offset}")]
     public static partial void ControllerActive(this ILogger logger, int epoch, long offset);
 
-    [LoggerMessage(LogLevel.Information, "Controller: no longer active; failing {Waiting} pending operations")]
+    [LoggerMessage(LogLevel.Information, "Controller: no longer active; pending operations that fail: {Waiting}")]
     public static partial void ControllerInactive(this ILogger logger, int waiting);
 
     [LoggerMessage(LogLevel.Warning,
@@ -54,10 +54,10 @@ internal static partial class QuorumLog
     [LoggerMessage(LogLevel.Information, "Metadata: loaded the snapshot up to offset {Offset} of epoch {Epoch}")]
     public static partial void SnapshotLoaded(this ILogger logger, long offset, int epoch);
 
-    [LoggerMessage(LogLevel.Information, "Electing the preferred replicas as leaders of {Elections} partitions")]
+    [LoggerMessage(LogLevel.Information, "Running a preferred leader election (partitions: {Elections})")]
     public static partial void LeadersRebalanced(this ILogger logger, int elections);
 
     [LoggerMessage(LogLevel.Warning,
-        "Unclean leader election for {Elections} offline partitions, as unclean.leader.election.enable allows. The new leaders may lack records")]
+        "Unclean leader election (offline partitions: {Elections}) because unclean.leader.election.enable is true. Records may be lost")]
     public static partial void LeaderlessElected(this ILogger logger, int elections);
 }

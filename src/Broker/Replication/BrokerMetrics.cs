@@ -23,7 +23,7 @@ internal sealed class BrokerMetrics : NodeMetrics
         AddReplicationMetrics(fetchers, moves);
         AddLogGauges();
         AddThrottleGauges(throttled);
-        Gauge("kafka_server_socketservermetrics_connections", "Connections open now.", connections);
+        Gauge("kafka_server_socketservermetrics_connections", "Open connections.", connections);
         Gauge("kafka_server_broker_metadata_metrics_last_topic_change_offset",
             "Metadata offset of the last change to topics, partitions, brokers or ACLs.", topicsChangedAt);
     }
@@ -33,9 +33,10 @@ internal sealed class BrokerMetrics : NodeMetrics
         TopicCounter("kafka_server_brokertopicmetrics_bytesin_total", "Bytes of record batches appended.", c => Interlocked.Read(ref c.BytesIn));
         TopicCounter("kafka_server_brokertopicmetrics_bytesout_total", "Bytes of record batches sent to consumers.", c => Interlocked.Read(ref c.BytesOut));
         TopicCounter("kafka_server_brokertopicmetrics_messagesin_total", "Records appended.", c => Interlocked.Read(ref c.MessagesIn));
-        TopicCounter("kafka_server_brokertopicmetrics_totalproducerequests_total", "Partitions of produce requests.",
+        TopicCounter("kafka_server_brokertopicmetrics_totalproducerequests_total", "Produce requests, counted once per partition.",
             c => Interlocked.Read(ref c.ProduceRequests));
-        TopicCounter("kafka_server_brokertopicmetrics_totalfetchrequests_total", "Partitions of fetch requests.", c => Interlocked.Read(ref c.FetchRequests));
+        TopicCounter("kafka_server_brokertopicmetrics_totalfetchrequests_total", "Fetch requests, counted once per partition.",
+            c => Interlocked.Read(ref c.FetchRequests));
         TopicCounter("kafka_server_brokertopicmetrics_failedproducerequests_total", "Rejected appends.",
             c => Interlocked.Read(ref c.FailedProduceRequests));
         Counter("kafka_server_brokertopicmetrics_alltopics_bytesin_total", "Bytes of record batches appended to all topics.", () => _topics.BytesIn);
@@ -46,7 +47,7 @@ internal sealed class BrokerMetrics : NodeMetrics
 
     private void AddReplicaGauges()
     {
-        Gauge("kafka_server_replicamanager_partitioncount", "Partitions hosted here.", () => _replicas.Partitions.Count);
+        Gauge("kafka_server_replicamanager_partitioncount", "Partition replicas on this broker.", () => _replicas.Partitions.Count);
         Gauge("kafka_server_replicamanager_leadercount", "Partitions led by this broker.", () => _replicas.Partitions.Count(p => p.IsLeader));
         Gauge("kafka_server_replicamanager_underreplicatedpartitions", "Under-replicated partitions led by this broker.",
             () => _replicas.Partitions.Count(p => p.IsUnderReplicated));
@@ -65,7 +66,7 @@ internal sealed class BrokerMetrics : NodeMetrics
             "Replicas that are moving to another log directory.", () => moves.Count);
         Gauge("kafka_server_replicaalterlogdirsmanager_lag",
         "Lag of replicas that are moving to another log directory, in records.", () => moves.Lag);
-        Gauge("kafka_server_replicafetchermanager_maxlag", "Largest lag of a partition that is followed here, in records.",
+        Gauge("kafka_server_replicafetchermanager_maxlag", "Largest lag of a follower replica on this broker, in records.",
             () => fetchers.MaxLag);
         var counters = _replicas.Counters;
         Counter("kafka_server_replicamanager_isrshrinks_total", "ISR shrinks.", () => counters.IsrShrinks);
@@ -90,7 +91,7 @@ internal sealed class BrokerMetrics : NodeMetrics
 
     private void AddLogGauges()
     {
-        PartitionGauge("kafka_log_log_size", "Bytes of the log.", p => p.Log.SizeInBytes);
+        PartitionGauge("kafka_log_log_size", "Size of the log, in bytes.", p => p.Log.SizeInBytes);
         PartitionGauge("kafka_log_log_logendoffset", "Log end offset.", p => p.Log.LogEndOffset);
         PartitionGauge("kafka_log_log_logstartoffset", "Log start offset.", p => p.Log.LogStartOffset);
     }

@@ -5,7 +5,7 @@ namespace Platform.Broker.Replication;
 /// <summary>What replication says in the log.</summary>
 internal static partial class ReplicationLog
 {
-    [LoggerMessage(LogLevel.Warning, "{Count} ISR changes got no response and will be retried: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "The controller did not respond to ISR changes ({Count}), which will be retried: {Reason}")]
     public static partial void IsrChangesFailed(this ILogger logger, int count, string reason);
 
     [LoggerMessage(LogLevel.Information, "The ISR of {Partitions} changed to [{Isr}]")]
@@ -85,9 +85,9 @@ internal static partial class ReplicationLog
     [LoggerMessage(LogLevel.Information, "{Partition} is fully truncated and restarts at {Offset}, the log start offset of broker {Leader}")]
     public static partial void StartingOver(this ILogger logger, TopicPartition partition, long offset, int leader);
 
-    [LoggerMessage(LogLevel.Information, "Reported the log directories of {Count} replicas to the controller")]
+    [LoggerMessage(LogLevel.Information, "Reported log directory assignments ({Count}) to the controller")]
     public static partial void Assigned(this ILogger logger, int count);
 
-    [LoggerMessage(LogLevel.Warning, "Failed to report the log directories of {Count} replicas to the controller: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "Failed to report log directory assignments ({Count}) to the controller: {Reason}")]
     public static partial void AssignmentsFailed(this ILogger logger, int count, string reason);
 }

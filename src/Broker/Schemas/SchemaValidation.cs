@@ -91,7 +91,7 @@ internal sealed class SchemaValidation(
             ? new(ErrorCode.NotEnoughReplicas,
                 $"the schema cannot be validated, because {follower.Topic} cannot be read: {unreadable.Message}", [])
             : new(ErrorCode.InvalidRecord,
-                $"{violations.Count} records are rejected, the first because {violations[0].Message}", violations);
+                $"{violations.Count} of the batch's records failed schema validation, the first because {violations[0].Message}", violations);
 
     private static int Count(ProduceRequest request)
     {

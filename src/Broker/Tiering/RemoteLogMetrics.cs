@@ -56,9 +56,9 @@ internal sealed class RemoteLogMetrics : NodeMetrics
             c => c.Sum(static p => p.CopyLagBytes));
         TopicGauge("remotecopylagsegments", "Closed segments that are not in remote storage yet.",
             c => c.Sum(static p => p.CopyLagSegments));
-        TopicGauge("remotedeletelagbytes", "Bytes in remote storage that wait to be deleted.",
+        TopicGauge("remotedeletelagbytes", "Bytes in remote storage that are pending deletion.",
             c => c.Sum(static p => p.DeleteLagBytes));
-        TopicGauge("remotedeletelagsegments", "Segments in remote storage that wait to be deleted.",
+        TopicGauge("remotedeletelagsegments", "Segments in remote storage that are pending deletion.",
             c => c.Sum(static p => p.DeleteLagSegments));
         TopicGauge("remotelogsizebytes", "Bytes in remote storage.", c => c.Sum(static p => p.SizeBytes));
         TopicGauge("remotelogmetadatacount", "Segments in the remote log metadata.",

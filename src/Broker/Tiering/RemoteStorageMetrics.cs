@@ -10,7 +10,7 @@ internal sealed class RemoteStorageMetrics : NodeMetrics
         int brokerId, RemoteStorageCounters counters, Func<long> memoryBytes, Func<long> diskBytes)
         : base(brokerId)
     {
-        Counter("platform_remote_storage_requests_total", "Requests to object storage, every attempt counted.",
+        Counter("platform_remote_storage_requests_total", "Requests to object storage, including retries.",
             () => Interlocked.Read(ref counters.Requests));
         Counter("platform_remote_storage_retries_total", "Retried requests to object storage.",
             () => Interlocked.Read(ref counters.Retries));

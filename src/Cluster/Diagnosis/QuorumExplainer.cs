@@ -24,8 +24,8 @@ public static class QuorumExplainer
     private static string Elected(int leader, LeaderAndEpoch before, int epoch) => before switch
     {
         { LeaderId: { } last } when last != leader =>
-            $"node {leader} is the active controller since epoch {epoch}: a majority elected it to replace node {last} (epoch {before.Epoch})",
-        { LeaderId: null, Epoch: > 0 } => $"node {leader} is the active controller since epoch {epoch}: a majority of voters elected it",
+            $"node {leader} became the active controller in epoch {epoch}: a majority elected it to replace node {last} (epoch {before.Epoch})",
+        { LeaderId: null, Epoch: > 0 } => $"node {leader} became the active controller in epoch {epoch}: a majority of voters elected it",
         _ => $"node {leader} is the active controller, in epoch {epoch}",
     };
 

@@ -75,7 +75,8 @@ internal static class BrokersCommand
         for (var look = 1; await HeldAsync(admin, id, cancellation) is { Count: > 0 } held; look++)
         {
             if (look == Looks)
-                throw new UnfinishedException($"broker {id} still hosts {held.Count} partitions and must not be removed ({PartitionNames.InWords(held)}): "
+                throw new UnfinishedException($"broker {id} still hosts {Output.Count(held.Count, "partition")} "
+                    + $"and must not be removed ({PartitionNames.InWords(held)}): "
                     + $"{(problems.Count > 0 ? string.Join("; ", problems) : "drain it again")}");
             await Task.Delay(LookInterval, cancellation);
         }

@@ -53,7 +53,7 @@ internal static class CompletionCommand
     /// <summary>The verb.</summary>
     public static Command Create()
     {
-        var shell = new Argument<string>("shell") { Description = "bash, zsh, fish or powershell." }.AcceptOnlyFromAmong([.. Scripts.Keys]);
+        var shell = new Argument<string>("shell") { Description = "The shell: bash, zsh, fish or powershell." }.AcceptOnlyFromAmong([.. Scripts.Keys]);
         var command = new Command("completion", "Print the completion script for a shell.") { shell };
         command.SetAction(parsed => Console.WriteLine(Scripts[parsed.GetValue(shell)!]));
         return command;

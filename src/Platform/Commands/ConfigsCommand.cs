@@ -3,9 +3,13 @@ namespace Platform.Commands;
 /// <summary>`platform configs`: settings of topics, brokers, groups and subscriptions, with where each value comes from.</summary>
 internal static class ConfigsCommand
 {
-    private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "A topic." };
+    private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "Name of a topic." };
     private static readonly Option<string?> Broker = new("--broker") { Description = "Broker id, or 'default' for the cluster-wide default." };
-    private static readonly Option<string?> Group = new("--group", "-g") { Description = "A group." };
+    private static readonly Option<int?> BrokerLogger = new("--broker-logger")
+    {
+        Description = "Broker id. Its configs are the log levels, such as root=DEBUG. They are reset by a restart.",
+    };
+    private static readonly Option<string?> Group = new("--group", "-g") { Description = "Id of a group." };
     private static readonly Option<string?> ClientMetrics = new("--client-metrics")
     {
         Description = "Name of a client metrics subscription. Its configs are metrics, interval.ms and match.",
@@ -20,8 +24,8 @@ internal static class ConfigsCommand
     {
         ClientCommand.ForAdmin(
             "describe", "Show the configs that differ from their defaults, "
-                + "or all configs with --all.", DescribeAsync, Topic, Broker, Group, ClientMetrics, All),
-        ClientCommand.ForAdmin("alter", "Set or delete configs.", AlterAsync, Topic, Broker, Group, ClientMetrics, Set, Delete),
+                + "or all configs with --all.", DescribeAsync, Topic, Broker, BrokerLogger, Group, ClientMetrics, All),
+        ClientCommand.ForAdmin("alter", "Set or delete configs.", AlterAsync, Topic, Broker, BrokerLogger, Group, ClientMetrics, Set, Delete),
     };
 
     private static async Task DescribeAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
@@ -57,11 +61,12 @@ internal static class ConfigsCommand
         [
             parsed.GetValue(Topic) is { } topic ? ConfigResource.Topic(topic) : null,
             parsed.GetValue(Broker) is { } broker ? OfBroker(broker) : null,
+            parsed.GetValue(BrokerLogger) is { } id ? new ConfigResource(ConfigResourceType.BrokerLogger, $"{id}") : null,
             parsed.GetValue(Group) is { } group ? new ConfigResource(ConfigResourceType.Group, group) : null,
             parsed.GetValue(ClientMetrics) is { } subscription ? new ConfigResource(ConfigResourceType.ClientMetrics, subscription) : null,
         ];
         return given.OfType<ConfigResource>().ToList() is [var resource] ? resource
-            : throw new CommandException("specify one of --topic NAME, --broker ID, --group NAME and --client-metrics NAME");
+            : throw new CommandException("specify one of --topic NAME, --broker ID, --broker-logger ID, --group NAME and --client-metrics NAME");
     }
 
     private static ConfigResource OfBroker(string id) => id == "default" ? ConfigResource.BrokerDefaults

@@ -90,7 +90,7 @@ internal static class ConsoleUsersCommand
         if (users.RemoveAll(user => user.Name == name) == 0)
             throw new CommandException($"there is no user {name} in {path}");
         Write(path, users);
-        await Console.Out.WriteLineAsync($"{name} is deleted");
+        await Console.Out.WriteLineAsync($"{name} was deleted");
     }
 
     // A dashboard that looks just now sees the file of before or the new one, never a half of it.

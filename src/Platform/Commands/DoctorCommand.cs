@@ -42,7 +42,7 @@ internal static class DoctorCommand
         if (complaint.Finding.Summary != summary)
             Output.Line(complaint.Finding.Summary);
         if (complaint.Explanation.Causes.Count == 0)
-            Output.Line($"  What to do: {complaint.Finding.NextStep}");
+            Output.Line($"  Next step: {complaint.Finding.NextStep}");
         foreach (var cause in complaint.Explanation.Causes)
         {
             if (!complaint.Finding.Summary.EndsWith(cause.Answer, StringComparison.Ordinal))
@@ -58,6 +58,6 @@ internal static class DoctorCommand
         foreach (var fact in cause.Evidence)
             Output.Line($"    {fact.Fact}: {fact.Value}{(fact.Normal.Length > 0 ? $" (usual: {fact.Normal})" : "")}");
         if (cause.NextStep.Length > 0)
-            Output.Line($"    What to do: {cause.NextStep}");
+            Output.Line($"    Next step: {cause.NextStep}");
     }
 }

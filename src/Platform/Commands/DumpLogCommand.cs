@@ -14,7 +14,7 @@ internal static class DumpLogCommand
 
     private static readonly Option<string[]> FilesOption = new("--files")
     {
-        Description = "Same as the arguments, for compatibility with kafka-dump-log.",
+        Description = "Files to dump, as in kafka-dump-log. You can also pass them as arguments.",
     };
     private static readonly Option<bool> Deep = new("--deep", "--deep-iteration") { Description = "Print each record, not only the batches." };
     private static readonly Option<bool> Data = new("--print-data-log")

@@ -12,12 +12,15 @@ internal sealed class GroupRow(TopicPartition partition, long? offset, long? end
 
     public long? EndOffset => endOffset;
 
-    public long? Lag => endOffset - offset is { } lag ? Math.Max(0, lag) : null;
+    public long? Lag => OffsetOutOfRange ? null : endOffset - offset;
+
+    /// <summary>The log end offset is fetched after the committed offset, so a consumer that keeps up is never beyond it.</summary>
+    public bool OffsetOutOfRange => offset > endOffset;
 
     /// <summary>What people see of it.</summary>
     public static (string Title, Func<GroupRow, object?> Cell)[] Columns(bool isActivityTold) =>
     [
         ("TOPIC", static r => r.Topic), ("PARTITION", static r => r.Partition), ("OFFSET", static r => r.Offset), ("END", static r => r.EndOffset),
-        ("LAG", static r => r.Lag), .. ReaderColumns<GroupRow>(isActivityTold),
+        ("LAG", static r => r.OffsetOutOfRange ? "out of range" : r.Lag), .. ReaderColumns<GroupRow>(isActivityTold),
     ];
 }

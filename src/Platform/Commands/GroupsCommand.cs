@@ -4,7 +4,7 @@ namespace Platform.Commands;
 internal static class GroupsCommand
 {
     private static readonly Argument<string> Group = new("group") { Description = "Id of the group." };
-    private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "Only this topic." };
+    private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "Reset only the offsets of this topic." };
     private static readonly Option<string?> To = new("--to") { Description = "earliest, latest, an offset, or a time such as 2026-11-21T10:00:00Z." };
     private static readonly Option<long?> By = new("--by") { Description = "Shift the offsets by this number. A negative number shifts them back." };
     private static readonly Option<bool> Members = new("--members") { Description = "Print one row per member, including members without partitions." };
@@ -50,7 +50,10 @@ internal static class GroupsCommand
                 MemberRow.Columns(activity.Count > 0), output);
             return;
         }
-        Print(group, await PartitionRowsAsync(admin, group, activity, cancellation), GroupRow.Columns(activity.Count > 0), output);
+        var rows = await PartitionRowsAsync(admin, group, activity, cancellation);
+        Print(group, rows, GroupRow.Columns(activity.Count > 0), output);
+        if (!output.IsJson && rows.Exists(static row => row.OffsetOutOfRange))
+            Output.Line("out of range: the committed offset is beyond the log end offset. Stop the consumers, and correct it with reset-offsets");
         if (!output.IsJson && group.Members.Count(static member => member.Assignment.Count == 0) is > 0 and var idle)
             Output.Line($"members without partitions: {idle}; --members shows them");
     }
@@ -58,7 +61,7 @@ internal static class GroupsCommand
     private static void Print<T>(GroupDescription group, List<T> rows, (string Title, Func<T, object?> Cell)[] columns, Output output)
     {
         if (!output.IsJson)
-            Output.Line($"{group.GroupId}  {group.State}  {group.Members.Count} members  {group.Assignor}"
+            Output.Line($"{group.GroupId}  {group.State}  {Output.Count(group.Members.Count, "member")}  {group.Assignor}"
                 + (group.Epoch is { } epoch ? $"  epoch {epoch}" : ""));
         output.Rows(rows, columns);
     }

@@ -78,8 +78,8 @@ internal static class LogDirsCommand
         answers.ThrowIfAnyFailed();
         if (parsed.GetValue(Wait))
             await WaitAsync(admin, broker, [.. wanted.Keys], target, cancellation);
-        output.Done(parsed.GetValue(Wait) ? $"{wanted.Count} replicas of broker {broker} are now in {target}"
-            : $"broker {broker} is moving {wanted.Count} replicas to {target}; 'platform log-dirs describe' shows the progress",
+        output.Done(parsed.GetValue(Wait) ? $"moved {Output.Count(wanted.Count, "replica")} of broker {broker} to {target}"
+            : $"broker {broker} is moving {Output.Count(wanted.Count, "replica")} to {target}; 'platform log-dirs describe' shows the progress",
             new { Broker = broker, Directory = target, Partitions = wanted.Keys.Select(each => each.ToString()) });
     }
 

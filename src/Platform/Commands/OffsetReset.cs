@@ -17,7 +17,7 @@ internal static class OffsetReset
         if (topic is null || !group.IsMissing())
             group.ThrowIfMissing();
         if (group.Members.Count > 0)
-            throw new KafkaException(ErrorCode.NonEmptyGroup, $"group {group.GroupId} has {group.Members.Count} members");
+            throw new KafkaException(ErrorCode.NonEmptyGroup, $"group {group.GroupId} has {Output.Count(group.Members.Count, "member")}");
         var committed = (await CommittedAsync(admin, group, cancellation))
             .Where(entry => topic is null || entry.Key.Topic == topic).ToDictionary();
         if (topic is not null && by is null)

@@ -49,6 +49,9 @@ internal sealed class Output(bool json)
     /// <summary>Prints lines for people, which may hold names of others.</summary>
     public static void Line(string text) => Console.WriteLine(Printable.Lines(Encoding.UTF8.GetBytes(text)));
 
+    /// <summary>"1 record", "1200 records". The digits are not grouped, because scripts read them.</summary>
+    public static string Count(long count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
+
     /// <summary>Prints a warning on standard error.</summary>
     public static void Warning(string text) => Console.Error.WriteLine($"warning: {Printable.Line(text)}");
 

@@ -49,7 +49,7 @@ internal static class QuorumCommand
             .Concat(quorum.Observers.Select(replica => (Role: "observer", Replica: replica))).ToList();
         output.Rows(rows, ("NODE", row => row.Replica.Id), ("ROLE", row => row.Role),
             ("DIRECTORY", row => row.Replica.DirectoryId == Uuid.Zero ? null : row.Replica.DirectoryId),
-            ("END OFFSET", row => row.Replica.LogEndOffset), ("LAG", row => end - row.Replica.LogEndOffset),
+            ("END OFFSET", row => EndOffset(row.Replica)), ("LAG", row => end - EndOffset(row.Replica)),
             ("LAST FETCH", row => Time(row.Replica.LastFetchMs)),
             ("CAUGHT UP", row => Time(row.Replica.LastCaughtUpMs)));
     }
@@ -108,6 +108,9 @@ internal static class QuorumCommand
 
     private static string Role(QuorumReplica voter, QuorumDescription quorum) =>
         voter.Id == quorum.LeaderId ? "leader" : "voter";
+
+    // The leader reports -1 for a node that has not fetched since the last election.
+    private static long? EndOffset(QuorumReplica replica) => replica.LogEndOffset < 0 ? null : replica.LogEndOffset;
 
     private static string? Time(long ms) =>
         ms < 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(ms).ToString("yyyy-MM-ddTHH:mm:ss.fffZ");

@@ -60,7 +60,7 @@ internal static class QuotasCommand
         if (values.Count == 0)
             throw new CommandException("specify what to change: --add quota=value, or --remove quota");
         await admin.AlterClientQuotasAsync(entity, values, cancellation);
-        output.Done("done", new { Entity = entity, Quotas = values });
+        output.Done("altered the quotas", new { Entity = entity, Quotas = values });
     }
 
     private static double Number(KeyValuePair<string, string> quota) =>

@@ -10,7 +10,7 @@ internal static class RebalanceCommand
 
     private static readonly Option<int> MaxMoves = new("--max-moves")
     {
-        Description = "Maximum number of partitions in the plan. Without it, run executes plans until the cluster is balanced.",
+        Description = "Maximum number of partitions in the plan. Without it, `rebalance run` continues until the cluster is balanced.",
         DefaultValueFactory = _ => new RebalanceSettings().MaxMoves,
     };
 
@@ -61,7 +61,8 @@ internal static class RebalanceCommand
         }
         var (done, failed, last) = await TellingWhatIsLeftAsync(
             () => RebalanceRounds.RunAsync(PlanAsync, RunAsync, isOnce), runner, output);
-        output.Done($"done: {done} partitions changed, {failed.Count} rejected" + (last.IsBounded ? "; more reassignments remain, so run it again" : ""),
+        output.Done($"done: {Output.Count(done, "partition")} changed, {failed.Count} rejected"
+            + (last.IsBounded ? "; more reassignments remain, so run it again" : ""),
             new { Done = done, Failed = failed, last.Problems, last.IsBounded });
         if (failed.Count > 0)
             throw new KafkaException(ErrorCode.InvalidReplicaAssignment, string.Join("; ", failed));
@@ -137,6 +138,6 @@ internal static class RebalanceCommand
         var cluster = new AdminRebalanceCluster(admin, TimeProvider.System);
         var cancelled = await cluster.CancelAsync(cancellation);
         await cluster.UnthrottleAsync(cancellation);
-        output.Done($"cancelled {cancelled} reassignments", new { Cancelled = cancelled });
+        output.Done($"cancelled {Output.Count(cancelled, "reassignment")}", new { Cancelled = cancelled });
     }
 }

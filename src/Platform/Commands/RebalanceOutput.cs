@@ -27,8 +27,8 @@ internal sealed class RebalanceOutput(Output output, int moves)
     {
         var leaderOnly = plan.Moves.Count(move => move.IsLeaderOnly);
         Console.WriteLine(plan.Moves.Count == 0 ? "nothing to reassign"
-            : $"{plan.Moves.Count - leaderOnly} partitions to reassign ({Sizes.InWords(plan.BytesToCopy)}), "
-                + $"{leaderOnly} leader changes" + (plan.IsBounded ? "; more reassignments remain for a later plan" : ""));
+            : $"{Output.Count(plan.Moves.Count - leaderOnly, "partition")} to reassign ({Sizes.InWords(plan.BytesToCopy)}), "
+                + Output.Count(leaderOnly, "leader change") + (plan.IsBounded ? "; more reassignments remain for a later plan" : ""));
         foreach (var problem in plan.Problems)
             Console.WriteLine($"not possible: {problem}");
     }
@@ -42,7 +42,7 @@ internal sealed class RebalanceOutput(Output output, int moves)
             Output.Json(new { Moves = moves, Throttles = throttles, Brokers = plan.Before, PartitionsToMove = plan.Moves.Count });
             return;
         }
-        Console.WriteLine(moves.Count == 0 ? "no reassignments are in progress" : $"{moves.Count} partitions are being reassigned");
+        Console.WriteLine(moves.Count == 0 ? "no reassignments are in progress" : $"reassigning {Output.Count(moves.Count, "partition")}");
         if (moves.Count > 0)
             output.Rows(moves, ("PARTITION", move => move.Partition), ("ADDING", move => move.Adding),
                 ("REMOVING", move => move.Removing), ("COPIED", move => Sizes.InWords(move.CopiedBytes)),
@@ -53,7 +53,7 @@ internal sealed class RebalanceOutput(Output output, int moves)
                 + (moves.Count > 0 ? "" : "; unless a run is in progress, remove the throttle with 'platform rebalance stop'"));
         Loads(output, plan);
         Console.WriteLine(plan.Moves.Count == 0 ? "the brokers are balanced"
-            : $"{plan.Moves.Count} reassignments would balance the brokers: platform rebalance plan");
+            : $"{Output.Count(plan.Moves.Count, "reassignment")} would balance the brokers: platform rebalance plan");
     }
 
     /// <summary>Prints the progress of a run whenever it changes.</summary>

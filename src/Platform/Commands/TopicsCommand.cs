@@ -24,7 +24,7 @@ internal static class TopicsCommand
     private static readonly Option<int[]> Only = new("--partition") { Description = "Partition number; may be repeated. Default: all partitions." };
     private static readonly Option<bool> Unclean = new("--unclean")
     {
-        Description = "Elect any live replica as the leader of an offline partition. RECORDS THAT IT LACKS ARE LOST, including acknowledged ones.",
+        Description = "Elect any live replica as the leader of an offline partition. This can lose acknowledged records.",
     };
 
     /// <summary>The noun with its verbs.</summary>
@@ -85,7 +85,7 @@ internal static class TopicsCommand
             EndOffset = next[new(topic.Name, p.Index)],
         }).ToList();
         if (!output.IsJson)
-            Console.WriteLine($"{topic.Name}  id {topic.Id}  {topic.Partitions.Count} partitions");
+            Console.WriteLine($"{topic.Name}  id {topic.Id}  {Output.Count(topic.Partitions.Count, "partition")}");
         output.Rows(rows, ("PARTITION", r => r.Partition), ("LEADER", r => r.Leader), ("EPOCH", r => r.LeaderEpoch),
             ("REPLICAS", r => r.Replicas), ("ISR", r => r.Isr), ("ELR", r => r.Elr), ("LAST ELR", r => r.LastKnownElr),
             ("START", r => r.StartOffset), ("END", r => r.EndOffset));

@@ -18,12 +18,12 @@ internal static class TransactionsCommand
     };
 
     private static readonly Option<string?> Pattern = new("--pattern") { Description = "Only transactional ids that fully match this regular expression." };
-    private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "The topic." };
-    private static readonly Option<int?> Partition = new("--partition", "-p") { Description = "The partition." };
+    private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "Name of the topic." };
+    private static readonly Option<int?> Partition = new("--partition", "-p") { Description = "Partition number." };
     private static readonly Option<long?> StartOffset = new("--start-offset") { Description = "First offset of the transaction, as shown by find-hanging." };
     private static readonly Option<int> MaxTimeout = new("--max-transaction-timeout")
     {
-        Description = "Minutes after which an open transaction is checked for hanging.",
+        Description = "Check only transactions that have been open for longer than this many minutes.",
         DefaultValueFactory = _ => 15,
     };
 

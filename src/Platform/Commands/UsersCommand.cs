@@ -30,6 +30,6 @@ internal static class UsersCommand
     {
         var user = parsed.GetValue(Name)!;
         await admin.DeleteScramUserAsync(user, cancellation);
-        output.Done($"{user} is deleted", new { User = user });
+        output.Done($"{user} was deleted", new { User = user });
     }
 }

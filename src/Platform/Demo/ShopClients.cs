@@ -23,6 +23,10 @@ internal sealed class ShopClients(string bootstrapServers, ClientSecurity? secur
     /// <summary>The shop produces 40 page views per second on average, so a group that is limited to this rate falls behind.</summary>
     private const int AnalyticsRecordsPerSecond = 25;
 
+    /// <summary>About as much as the lagging group processes per partition and second. With the default of 1 MiB, it would fetch minutes of its
+    /// backlog at once and then nothing, and the throughput chart would show spikes.</summary>
+    private const int AnalyticsFetchBytes = 1024;
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan OneSecond = TimeSpan.FromSeconds(1);
 
@@ -66,8 +70,11 @@ internal sealed class ShopClients(string bootstrapServers, ClientSecurity? secur
         ConsumeAsync(Member("demo-fulfillment", $"fulfillment-{member}"), [Orders, Payments], stopping);
 
     /// <summary>The only member of the group that falls behind.</summary>
-    public Task AnalyzeAsync(CancellationToken stopping) =>
-        ConsumeAsync(Member("demo-analytics", "analytics-1") with { MaxPollRecords = AnalyticsRecordsPerSecond }, [PageViews], stopping);
+    public Task AnalyzeAsync(CancellationToken stopping)
+    {
+        var options = Member("demo-analytics", "analytics-1");
+        return ConsumeAsync(options with { MaxPollRecords = AnalyticsRecordsPerSecond, MaxPartitionFetchBytes = AnalyticsFetchBytes }, [PageViews], stopping);
+    }
 
     /// <summary>A member of the share group that uses its topic as a queue.</summary>
     public async Task SendEmailsAsync(int member, CancellationToken stopping)

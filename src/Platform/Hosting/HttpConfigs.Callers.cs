@@ -34,7 +34,7 @@ internal static partial class HttpConfigs
             + " a replaced file within 10 seconds.");
 
         public ConfigKey<string?> KeystoreType { get; } = group.OptionalString("ssl.keystore.type",
-            "JKS, PKCS12 or PEM. The format is detected from the content.");
+            "File format: JKS, PKCS12 or PEM. The format is detected from the content.");
 
         public ConfigKey<string?> KeystorePassword { get; } = group.OptionalPassword("ssl.keystore.password",
             "Password of the keystore. PEM files need none.");
@@ -46,7 +46,7 @@ internal static partial class HttpConfigs
             "Truststore with the CAs for callers and for other instances of the registry and REST proxy. Defaults to the operating system's CAs.");
 
         public ConfigKey<string?> TruststoreType { get; } = group.OptionalString("ssl.truststore.type",
-            "JKS, PKCS12 or PEM. The format is detected from the content.");
+            "File format: JKS, PKCS12 or PEM. The format is detected from the content.");
 
         public ConfigKey<string?> TruststorePassword { get; } = group.OptionalPassword("ssl.truststore.password", "Password of the truststore.");
 

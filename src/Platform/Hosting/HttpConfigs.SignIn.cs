@@ -29,10 +29,10 @@ internal static partial class HttpConfigs
             "File whose first line is the dashboard's client secret.");
 
         public ConfigKey<string?> TruststoreLocation { get; } = group.OptionalString($"{OidcPrefix}ssl.truststore.location",
-            "PEM, PKCS12 or JKS file with the CA of the provider; the CAs of the operating system when not set.");
+            "PEM, PKCS12 or JKS file with the provider's CA. Defaults to the operating system's CAs.");
 
         public ConfigKey<string?> TruststorePassword { get; } = group.OptionalPassword($"{OidcPrefix}ssl.truststore.password",
-            "Password of the keystore. PEM files need none.");
+            "Password of the truststore. PEM files need none.");
 
         public ConfigKey<IReadOnlyList<string>> Scopes { get; } = group.List("dashboard.oidc.scopes", "openid,profile",
             "Scopes that the dashboard requests.");
@@ -41,7 +41,7 @@ internal static partial class HttpConfigs
             "Claim that contains the user name.");
 
         public ConfigKey<string> RolesClaim { get; } = group.String("dashboard.oidc.roles.claim", "groups",
-            "Claim of the provider's ID token that decides the role. Dots select a nested claim, such as realm_access.roles.");
+            "Claim of the provider's ID token that determines the role. Dots select a nested claim, such as realm_access.roles.");
 
         /// <summary>What that claim must hold for each role.</summary>
         public IReadOnlyDictionary<Role, ConfigKey<IReadOnlyList<string>>> OfRole { get; } = Enum.GetValues<Role>().ToDictionary(

@@ -17,17 +17,17 @@ internal static partial class HttpConfigs
     private static readonly DashboardOptions Dashboard = new();
 
     public static readonly ConfigKey<string> BootstrapServers = Group.String("bootstrap.servers", Api.BootstrapServers,
-        "Brokers to connect to first, as a comma-separated list of host:port.");
+        "Bootstrap servers, as a comma-separated list of host:port.");
 
     public static readonly ConfigKey<string?> CommandConfig = Group.OptionalString("command.config",
         "Properties file with client configs for a secured cluster, as for Kafka's tools: security.protocol, sasl.* and ssl.*.");
 
     public static readonly ConfigKey<IPAddress> Host = Group.Custom("host", new ConfigValueType<IPAddress>(
             ConfigType.String, "an IP address such as 127.0.0.1 or 0.0.0.0", TryParseAddress, address => address.ToString(),
-            text => (text, "Not an IP address")), Api.BindAddress, "Address to listen on; 0.0.0.0 for all, as in a container.");
+            text => (text, "Not an IP address")), Api.BindAddress, "IP address to listen on. Use 0.0.0.0 for all interfaces, for example in a container.");
 
     public static readonly ConfigKey<string?> AdvertisedHost = Group.OptionalString("advertised.host",
-        "Host name under which other schema registries reach this process. For platform dev, it is also the brokers' advertised host, "
+        "Host name that other schema registry instances use to reach this one. For platform dev, it is also the brokers' advertised host, "
         + "which defaults to localhost if host is 0.0.0.0.");
 
     public static readonly ConfigKey<int> RegistryPort = Port("registry.port", Api.RegistryPort, "schema registry");
@@ -50,7 +50,7 @@ internal static partial class HttpConfigs
         "Disable all dashboard actions that change the cluster.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> AllowHost = Group.List("allow.host", "",
-        "Host names under which a reverse proxy on this machine serves the dashboard.");
+        "Public host names of the dashboard, if it is behind a reverse proxy on the same machine.");
 
     public static readonly ConfigKey<string?> SchemaRegistry = Group.Custom("schema.registry.url", ConfigValueTypes.Text<string?>(
             "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
@@ -62,26 +62,26 @@ internal static partial class HttpConfigs
         + "orders-* value.card.number last 4.");
 
     public static readonly ConfigKey<string?> ConsoleTopic = Group.OptionalString("console.topic",
-        "Topic in which the dashboard stores one day of events, the mutes, and 90 days of the audit log. Without it, they are lost on restart.");
+        "Topic in which the dashboard stores events (one day), muted alerts and the audit log (90 days). Without it, they are lost on restart.");
 
     public static readonly ConfigKey<string?> AlertWebhook = Group.Custom("alert.webhook", ConfigValueTypes.Text<string?>(
             "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
         "URL to which the dashboard posts alerts, in the format of Prometheus Alertmanager with an additional text field for chat services.");
 
     public static readonly ConfigKey<int> AlertLagSeconds = Seconds("alert.lag.seconds", Dashboard.Alerts.Lag,
-        "Time lag of a consumer group that raises an alert.");
+        "A consumer group raises an alert if its time lag exceeds this many seconds.");
 
     public static readonly ConfigKey<int> AlertStuckSeconds = Seconds("alert.stuck.seconds", Dashboard.Alerts.Standstill,
         "A consumer group raises an alert if it has lag and commits no new offset for this long.");
 
     public static readonly ConfigKey<int> AlertDiskPercent = Percent("alert.disk.percent", Dashboard.Alerts.DiskPercent,
-        "Disk usage of a broker that raises an alert.");
+        "A broker raises an alert when its disk usage reaches this percentage.");
 
     public static readonly ConfigKey<int> AlertDiskFullPercent = Percent("alert.disk.full.percent", Dashboard.Alerts.FullDiskPercent,
         "Disk usage at which the cluster's health changes from degraded to at risk.");
 
     public static readonly ConfigKey<int> AlertErrorsPerSecond = Group.Int("alert.errors.per.second", Dashboard.Alerts.RefusedPerSecond,
-        "Rejected produce batches per second on a broker that raise an alert.", min: 1);
+        "A broker raises an alert when it rejects this many produce batches per second.", min: 1);
 
     public static readonly ConfigKey<int> AlertForSeconds = Seconds("alert.for.seconds", Dashboard.Alerts.Hold,
         "How long a problem must last before it raises an alert.");
@@ -105,7 +105,7 @@ internal static partial class HttpConfigs
         + "max.message.bytes, up to 64 MB.", min: 1, max: Array.MaxLength / 4);
 
     public static readonly ConfigKey<string> ConsumerInstancesTopic = Group.String("consumer.instances.topic", Api.ConsumerInstancesTopic!,
-        "Topic that stores v2 consumer instances, so that they survive restarts and are reachable through any REST proxy. Empty disables it.");
+        "Topic that stores v2 consumer instances, so that they survive restarts and are reachable through any REST proxy. An empty value disables this.");
 
     public static readonly ConfigKey<int> ConsumerInstanceTimeoutMs = Milliseconds("consumer.instance.timeout.ms",
         Api.ConsumerInstanceTimeout, "Idle time after which a v2 consumer instance expires.", min: 1);
@@ -115,7 +115,7 @@ internal static partial class HttpConfigs
 
     public static readonly ConfigKey<int> StreamingConnectionGracePeriodMs = Milliseconds(
         "streaming.connection.max.duration.grace.period.ms", Api.StreamingConnectionMaxDurationGracePeriod,
-        "Time from the first record that is rejected for exceeding the duration until the stream is closed.");
+        "How long a produce stream stays open after it first rejects a record for exceeding its maximum duration.");
 
     public static readonly ConfigKey<int> ProduceBatchMaximumEntries = Group.Int("produce.batch.maximum.entries",
         Api.ProduceBatchMaximumEntries, "Maximum number of records in a v3 produce batch.", min: 1, max: ApiOptions.MostBatchEntries);

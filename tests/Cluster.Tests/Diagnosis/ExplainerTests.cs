@@ -158,10 +158,10 @@ public sealed class ExplainerTests
     }
 
     [Theory]
-    [InlineData(1, 4, 2, 5, "node 2 is the active controller since epoch 5: a majority elected it to replace node 1 (epoch 4)")]
+    [InlineData(1, 4, 2, 5, "node 2 became the active controller in epoch 5: a majority elected it to replace node 1 (epoch 4)")]
     [InlineData(1, 4, -1, 4,
         "node 3 lost contact with the active controller, node 1: no response within controller.quorum.fetch.timeout.ms. It is starting a pre-vote")]
-    [InlineData(-1, 4, 1, 5, "node 1 is the active controller since epoch 5: a majority of voters elected it")]
+    [InlineData(-1, 4, 1, 5, "node 1 became the active controller in epoch 5: a majority of voters elected it")]
     public void Elections_of_the_quorum_are_told(int leader, int epoch, int nextLeader, int nextEpoch, string expected)
     {
         var told = QuorumExplainer.Explain(3, At(leader, epoch), At(nextLeader, nextEpoch), NowMs);

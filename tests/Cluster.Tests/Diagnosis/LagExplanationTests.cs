@@ -65,8 +65,9 @@ public sealed class LagExplanationTests
     }
 
     [Theory]
-    [InlineData(1, "too-slow", "Start more consumers: one reads 2 partitions.")]
-    [InlineData(2, "at-the-ceiling", "More consumers do not help, because each partition already has its own. Speed up the consumers, or add partitions.")]
+    [InlineData(1, "too-slow", "Start more consumers. The group has 1 consumer for 2 partitions.")]
+    [InlineData(2, "at-the-ceiling",
+        "More consumers do not help, because each partition already has its own consumer. Speed up the consumers, or add partitions.")]
     public void A_group_that_reads_less_than_is_written_needs_consumers_only_where_they_find_work(int members, string rule, string next)
     {
         LagMember[] all = [Ann, Bob];

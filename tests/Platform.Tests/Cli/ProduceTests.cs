@@ -66,7 +66,7 @@ public sealed class ProduceTests(CliCluster cluster)
         Assert.Equal(2, result.ExitCode);
         Assert.StartsWith("error: line 3: ", result.Errors);
         Assert.Contains(expected, result.Errors);
-        Assert.Contains("the 1 records before it were sent", result.Errors);
+        Assert.Contains("1 record before it was sent", result.Errors);
         Assert.Equal("first\n", (await cluster.ConsumeAsync(topic)).Output);
     }
 

@@ -108,6 +108,6 @@ public sealed class SchemaTests(CliCluster cluster)
         var result = await cluster.ProduceAsync($"{await cluster.TopicAsync()} --subject {subject}", "{\"id\": 1}\n{\"id\": 1.5}\n");
 
         Assert.Equal(2, result.ExitCode);
-        Assert.StartsWith("error: line 2: a 64-bit integer is expected, not 1.5 (at /id); the 1 records before it were sent", result.Errors);
+        Assert.StartsWith("error: line 2: a 64-bit integer is expected, not 1.5 (at /id); 1 record before it was sent", result.Errors);
     }
 }

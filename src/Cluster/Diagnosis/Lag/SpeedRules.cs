@@ -84,7 +84,7 @@ internal static class SpeedRules
     /// <summary>What was committed last is never all that was read.</summary>
     public static Cause? BetweenCommits(LagFacts facts) =>
         facts.Lag > facts.ReadPerSecond * NormalSeconds || facts.Partitions.Any(static partition => partition.StandsStill > LongStandstill) ? null : new(
-        "between-commits", $"Nothing is wrong: {Count(facts.Lag, "record")} arrived since the last commit.", "", Share: 1)
+        "between-commits", $"This lag is normal: {Count(facts.Lag, "record")} arrived since the last commit.", "", Share: 1)
         {
             Evidence = Speeds(facts),
         };
@@ -119,8 +119,8 @@ internal static class SpeedRules
         return new(isAtCeiling ? "at-the-ceiling" : "too-slow",
             $"{Count(facts.Members.Count, "consumer")} {(isAlone ? "reads" : "read")} {Rate(facts.ReadPerSecond)}, "
             + $"but producers write {Rate(facts.WrittenPerSecond)}.",
-            isAtCeiling ? "More consumers do not help, because each partition already has its own. Speed up the consumers, or add partitions."
-                : $"Start more consumers: {(isAlone ? "one reads" : $"{facts.Members.Count} share")} {facts.Owned} partitions.",
+            isAtCeiling ? "More consumers do not help, because each partition already has its own consumer. Speed up the consumers, or add partitions."
+                : $"Start more consumers. The group has {Count(facts.Members.Count, "consumer")} for {Count(facts.Owned, "partition")}.",
             Share: 1)
         {
             Evidence = [.. Speeds(facts), new("Consumers", $"{facts.Members.Count}", $"up to {facts.Owned}")],

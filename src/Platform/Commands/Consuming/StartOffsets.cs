@@ -5,11 +5,11 @@ namespace Platform.Commands.Consuming;
 /// <summary>The options that say where `consume` starts.</summary>
 internal static class StartOffsets
 {
-    public static Option<bool> FromBeginning { get; } = new("--from-beginning") { Description = "Start at the first record instead of the next one." };
+    public static Option<bool> FromBeginning { get; } = new("--from-beginning") { Description = "Start at the first record instead of waiting for new ones." };
 
     public static Option<int?> Last { get; } = new("--last")
     {
-        Description = $"Start with the last N records of the topic, up to {LastRecords.MaxCount}. Timestamps decide between partitions.",
+        Description = $"Start with the last N records of the topic, up to {LastRecords.MaxCount}. Partitions are merged by timestamp.",
         HelpName = "N",
     };
 

@@ -36,6 +36,9 @@ internal sealed class Deliveries
         }
     }
 
+    /// <summary>The end of an error message about a line.</summary>
+    public string SentBefore => Count == 1 ? "1 record before it was sent" : $"the {Count} records before it were sent";
+
     /// <summary>Reports the first line that failed. Call it after a flush.</summary>
     public void ThrowIfAnyFailed()
     {
@@ -43,7 +46,7 @@ internal sealed class Deliveries
             return;
         // Later records may have been in flight when the failure arrived.
         var outcome = _lastSentLine < line
-            ? $"the {Count} records before it were sent"
+            ? SentBefore
             : $"{Count} records were sent: all before this line, and some up to line {_lastSentLine}";
         if (_unknownCount > 0)
             outcome += $"; {_unknownCount} more were not acknowledged but may have been written";

@@ -41,7 +41,7 @@ internal static class ProduceCommand
 
     private static readonly Option<string> Compression = new("--compression", "-z")
     {
-        Description = "none, gzip, snappy, lz4 or zstd.",
+        Description = "Compression codec: none, gzip, snappy, lz4 or zstd.",
         DefaultValueFactory = _ => "none",
         CompletionSources = { "none", "gzip", "snappy", "lz4", "zstd" },
     };
@@ -86,7 +86,7 @@ internal static class ProduceCommand
                 registry.Value.Dispose();
         }
         deliveries.ThrowIfAnyFailed();
-        output.Done($"sent {deliveries.Count} records to {topic}", new { Topic = topic, Records = deliveries.Count });
+        output.Done($"sent {Output.Count(deliveries.Count, "record")} to {topic}", new { Topic = topic, Records = deliveries.Count });
         cancellation.ThrowIfCancellationRequested();
     }
 
@@ -144,7 +144,7 @@ internal static class ProduceCommand
         {
             await sender.FlushAsync();
             deliveries.ThrowIfAnyFailed();
-            var sent = $"the {deliveries.Count} records before it were sent";
+            var sent = deliveries.SentBefore;
             throw error switch
             {
                 CommandException => new CommandException($"{error.Message}; {sent}"),
