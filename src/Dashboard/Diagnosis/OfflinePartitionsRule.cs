@@ -20,7 +20,7 @@ internal static class OfflinePartitionsRule
         return new Finding(
             Id,
             offline.Count * 2 > snapshot.Totals.Partitions ? HealthLevel.Down : HealthLevel.Impaired,
-            $"{Words.Count(offline.Count, "partition")} of {snapshot.Totals.Partitions} "
+            $"{Words.Number(offline.Count)} of {Words.Count(snapshot.Totals.Partitions, "partition")} "
             + $"{(offline.Count == 1 ? "has" : "have")} no leader ({first.Topic}-{first.Index}"
             + $"{(offline.Count > 1 ? " and others" : "")}): produce and fetch requests fail.",
             $"Start a broker that has a replica ({replicas}). If it is already running, check its log.",

@@ -17,7 +17,7 @@ internal static class SilentBrokerRule
         var one = silent.Count == 1;
         return new Finding(
             "silent-broker", leaders > 0 ? HealthLevel.Impaired : HealthLevel.Degraded,
-            $"{(one ? "Broker" : "Brokers")} {names} of {snapshot.Brokers.Count} {(one ? "is" : "are")} registered but "
+            $"{(one ? "Broker" : "Brokers")} {names} {(one ? "is" : "are")} registered but "
             + $"{(one ? "does" : "do")} not respond. {(one ? "It leads" : "They lead")} {Words.Count(leaders, "partition")}. "
             + $"{(one ? "Its" : "Their")} data in the dashboard is out of date.",
             $"Check that the dashboard can reach {addresses}, and check the broker's log. Restart the broker if it is unresponsive.",

@@ -25,7 +25,7 @@ internal static class UnderReplicatedRule
             : $"{Words.Count(last, "partition")} {(last == 1 ? "has" : "have")} only one in-sync replica, so another failure can lose data.";
         return new Finding(
             Id, last == 0 ? HealthLevel.Degraded : HealthLevel.AtRisk,
-            $"{Words.Count(behind.Count, "partition")} of {snapshot.Totals.Partitions} "
+            $"{Words.Number(behind.Count)} of {Words.Count(snapshot.Totals.Partitions, "partition")} "
             + $"{(behind.Count == 1 ? "is" : "are")} under-replicated. {risk}",
             $"Check broker {missing}: it must be running, have free disk space and be able to reach the leaders.",
             "topics?urp=1")
@@ -35,6 +35,6 @@ internal static class UnderReplicatedRule
     // Whether writes with acks=all are taken depends on a setting that not every cluster tells.
     private static string Works(List<PartitionState> behind) =>
         behind.TrueForAll(partition => partition is { MinInSync: not null, RefusesWrites: false })
-            ? "Producers and consumers are not affected."
-            : "Consumers are not affected.";
+            ? "This does not block reads or writes."
+            : "This does not block reads.";
 }

@@ -16,7 +16,7 @@ internal static class UnreachableBrokerRule
         var replicas = gone.Sum(broker => broker.Replicas);
         return new Finding(
             Id, HealthLevel.Degraded,
-            $"{(gone.Count == 1 ? "Broker" : "Brokers")} {names} of {snapshot.Brokers.Count} "
+            $"{(gone.Count == 1 ? "Broker" : "Brokers")} {names} "
             + $"{(gone.Count == 1 ? "is" : "are")} down; {Words.Count(replicas, "replica")} "
             + $"{(replicas == 1 ? "is" : "are")} offline.",
             $"Restart {Words.Brokers(gone.Select(broker => broker.Id))}. Replicas rejoin the ISR when they have caught up.",

@@ -17,7 +17,7 @@ internal static class WritesRefusedRule
             refusing.SelectMany(partition => partition.Replicas.Except(partition.InSyncReplicas)).Distinct().Order());
         return new Finding(
             Id, HealthLevel.Impaired,
-            $"{Words.Count(refusing.Count, "partition")} of {snapshot.Totals.Partitions} "
+            $"{Words.Number(refusing.Count)} of {Words.Count(snapshot.Totals.Partitions, "partition")} "
             + $"{(refusing.Count == 1 ? "rejects" : "reject")} writes with acks=all ({first.Topic}-{first.Index}"
             + $"{(refusing.Count > 1 ? " and others" : "")}): the ISR has {Words.Count(first.InSyncReplicas.Count, "replica")}, "
             + $"and min.insync.replicas is {first.MinInSync}.",

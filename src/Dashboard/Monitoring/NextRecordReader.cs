@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Platform.Client.Consuming;
 using Platform.Dashboard.Records.Reading;
 using Platform.Protocol.Records;
@@ -12,11 +13,19 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
 
     private const int MaxDecompressedBytes = 64 * 1024 * 1024;
 
+    private const int MaxRememberedTopics = 1_000;
+
+    /// <summary>The bytes per partition that each topic's next read needs. These reads count as the brokers' bytes out, so on a quiet cluster,
+    /// reading the maximum would dominate the throughput chart.</summary>
+    private readonly ConcurrentDictionary<string, int> _fetchBytes = new(StringComparer.Ordinal);
+
     /// <summary>Sends one fetch per topic and leader. A position is missing from the result if the response had no room for it.</summary>
     /// <param name="positions">At most one position per partition.</param>
     /// <param name="cancellation">Cancels the reads.</param>
     public async Task<IReadOnlyDictionary<LogPosition, NextRecord>> ReadAsync(IReadOnlyList<LogPosition> positions, CancellationToken cancellation)
     {
+        if (_fetchBytes.Count > MaxRememberedTopics)
+            _fetchBytes.Clear();
         var topics = await Task.WhenAll(positions.GroupBy(static position => position.Partition.Topic).Select(async topic =>
             await questions.TryAsync(limited => ReadTopicAsync(topic.Key, [.. topic], limited), cancellation)
             ?? topic.ToDictionary(static position => position, static position => new NextRecord(position.Offset, NextRecordKind.Unreadable))));
@@ -27,7 +36,8 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
     {
         var byPartition = positions.ToDictionary(static position => position.Partition.Partition);
         FetchFrom[] from = [.. positions.Select(static position => new FetchFrom(position.Partition.Partition, position.Offset, IsStable: false))];
-        using var response = await records.FetchAsync(topic, from, MaxBytesPerPartition, cancellation);
+        using var response = await records.FetchAsync(topic, from, _fetchBytes.GetValueOrDefault(topic, MaxBytesPerPartition), cancellation);
+        _fetchBytes[topic] = response.Partitions.Select(BytesNeeded).DefaultIfEmpty(MaxBytesPerPartition).Max();
 
         var found = new Dictionary<LogPosition, NextRecord>();
         foreach (var data in response.Partitions)
@@ -40,6 +50,15 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
         if (found.Count == 0)
             found[positions[0]] = new NextRecord(positions[0].Offset, NextRecordKind.Unreadable);
         return found;
+    }
+
+    // Twice the first batch leaves room for a larger one. A transactional batch must be read together with its marker.
+    private static int BytesNeeded(PartitionData data)
+    {
+        if (data.Records.Length < RecordBatchHeader.Size)
+            return MaxBytesPerPartition;
+        var header = RecordBatchHeader.Read(data.Records.Span);
+        return header.IsTransactional ? MaxBytesPerPartition : (int)Math.Clamp(2L * header.SizeInBytes, RecordBatchHeader.Size, MaxBytesPerPartition);
     }
 
     private static NextRecord? Find(PartitionData data, long offset)

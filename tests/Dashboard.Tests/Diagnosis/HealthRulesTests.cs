@@ -24,7 +24,7 @@ public sealed class HealthRulesTests
         var finding = OfflinePartitionsRule.Evaluate(snapshot)!;
 
         Assert.Equal(HealthLevel.Impaired, finding.Level);
-        Assert.Equal("1 partition of 3 has no leader (payments-0): produce and fetch requests fail.", finding.Summary);
+        Assert.Equal("1 of 3 partitions has no leader (payments-0): produce and fetch requests fail.", finding.Summary);
         Assert.Contains("2", finding.NextStep, StringComparison.Ordinal);
     }
 
@@ -41,7 +41,7 @@ public sealed class HealthRulesTests
         var finding = UnderReplicatedRule.Evaluate(snapshot)!;
 
         Assert.Equal(HealthLevel.Degraded, finding.Level);
-        Assert.Equal("4 partitions of 4 are under-replicated. Producers and consumers are not affected.",
+        Assert.Equal("4 of 4 partitions are under-replicated. This does not block reads or writes.",
             finding.Summary);
     }
 
@@ -75,7 +75,7 @@ public sealed class HealthRulesTests
 
         var finding = HealthRules.Evaluate(snapshot, [])[0].Finding;
         Assert.Equal(HealthLevel.Impaired, finding.Level);
-        Assert.Equal("1 partition of 1 rejects writes with acks=all (orders-0): the ISR has 1 replica, and min.insync.replicas is 2.",
+        Assert.Equal("1 of 1 partition rejects writes with acks=all (orders-0): the ISR has 1 replica, and min.insync.replicas is 2.",
             finding.Summary);
     }
 
@@ -96,7 +96,7 @@ public sealed class HealthRulesTests
 
         var finding = UnderReplicatedRule.Evaluate(_cluster.WithTopic("orders", 1, [1, 2, 3], isr: [1, 2]).Snapshot())!;
 
-        Assert.EndsWith("under-replicated. Consumers are not affected.", finding.Summary, StringComparison.Ordinal);
+        Assert.EndsWith("under-replicated. This does not block reads.", finding.Summary, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class HealthRulesTests
         var finding = SilentBrokerRule.Evaluate(_cluster.WithTopic("orders", 3, [2, 1], leader: 2).Snapshot())!;
 
         Assert.Equal(HealthLevel.Impaired, finding.Level);
-        Assert.Equal("Broker 2 of 2 is registered but does not respond. It leads 3 partitions. Its data in the dashboard is out of date.",
+        Assert.Equal("Broker 2 is registered but does not respond. It leads 3 partitions. Its data in the dashboard is out of date.",
             finding.Summary);
         Assert.Contains("broker-2:9092", finding.NextStep, StringComparison.Ordinal);
     }
@@ -142,7 +142,7 @@ public sealed class HealthRulesTests
     {
         var finding = UnreachableBrokerRule.Evaluate(_cluster.WithTopic("orders", 2, [1, 9], isr: [1]).Snapshot())!;
 
-        Assert.Equal("Broker 9 of 3 is down; 2 replicas are offline.", finding.Summary);
+        Assert.Equal("Broker 9 is down; 2 replicas are offline.", finding.Summary);
     }
 
     [Fact]

@@ -47,6 +47,24 @@ public sealed class NextRecordReaderTests
         Assert.Null((await ReadAsync(offset: 0)).TimestampMs);
     }
 
+    [Theory]
+    [InlineData(false, 100, 200)]
+    [InlineData(true, 16_384, 16_384)]
+    public async Task Later_reads_fetch_little_more_than_a_batch_unless_they_need_a_transaction_marker(bool isTransactional, int least, int most)
+    {
+        if (isTransactional)
+            AppendTransaction(isCommitted: true);
+        else
+            _topic.Append(0, 1_000, "small");
+        var reader = new NextRecordReader(_topic, new LimitedQuestions(TimeProvider.System));
+        LogPosition[] positions = [new(new TopicPartition("orders", 0), 0)];
+
+        var first = await reader.ReadAsync(positions, default);
+
+        Assert.Equal(first, await reader.ReadAsync(positions, default));
+        Assert.InRange(_topic.LastMaxBytes, least, most);
+    }
+
     [Fact]
     public async Task A_topic_that_the_dashboard_may_not_read_is_unreadable()
     {

@@ -51,11 +51,14 @@ internal sealed class FakeTopic(int partitions) : IRecordSource
             .Where(static found => found.Batch.Bytes.Length > 0)
             .ToDictionary(static found => found.partition, static found => found.Batch.Header.BaseOffset));
 
+    public int LastMaxBytes { get; private set; }
+
     public Task<FetchedData> FetchAsync(string topic, IReadOnlyList<FetchFrom> from, int maxBytes, CancellationToken cancellation)
     {
         OnFetch();
         cancellation.ThrowIfCancellationRequested();
         Fetches.AddRange(from);
+        LastMaxBytes = maxBytes;
         var left = MaxAnswerBytes;
         var answers = new List<PartitionData>();
         foreach (var one in from)
