@@ -91,7 +91,7 @@ public sealed class SecurityTests(SecurityTests.SecuredKafka kafka) : IClassFixt
 
         var file = new Config(("connector.class", "FileStreamSource"), ("topic", _name), ("file", kafka.PathOf("secret.txt")));
         Assert.Contains("connector.allowed.paths", await RejectionOfAsync(file), StringComparison.Ordinal);
-        Assert.Contains("Invalid value ${env:HOME} for configuration count", await RejectionOfAsync(Counter(_name, ("count", "${env:HOME}"))), StringComparison.Ordinal);
+        Assert.Contains("config.providers", await RejectionOfAsync(Counter(_name, ("count", "${env:HOME}"))), StringComparison.Ordinal);
         Assert.Contains("'None' policy", await RejectionOfAsync(Counter(_name, ("producer.override.acks", "1"))), StringComparison.Ordinal);
     }
 

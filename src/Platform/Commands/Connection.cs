@@ -31,7 +31,7 @@ internal sealed class Connection
         var store = ProfileStore.OfUser;
         // An address on the command line may be another cluster, which must not receive the credentials of the current profile.
         var isRegistryCommand = !parsed.CommandResult.Command.Options.Contains(BootstrapServer);
-        var hasAddress = parsed.Has(ConnectUrl) || parsed.Has(isRegistryCommand ? SchemaRegistry : BootstrapServer);
+        var hasAddress = parsed.Has(ConnectUrl) || (isRegistryCommand ? parsed.Has(SchemaRegistry) : parsed.Has(BootstrapServer));
         _profileName = parsed.GetValue(Profile) ?? (hasAddress ? null : store.Current);
         if (_profileName is not null)
             _profile = store.Load(_profileName);

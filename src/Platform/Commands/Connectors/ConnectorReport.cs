@@ -80,7 +80,7 @@ internal static class ConnectorReport
         var ends = await admin.ListOffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
 
         long LagOf(TopicPartition partition) => ends[partition].Offset
-            - Math.Max(starts[partition].Offset, committed.TryGetValue(partition, out var offset) ? offset.Offset : 0);
+            - Math.Max(starts[partition].Offset, committed?.GetValueOrDefault(partition).Offset ?? 0);
 
         var activities = new List<TopicActivity>();
         foreach (var topic in partitions.GroupBy(partition => partition.Topic))
