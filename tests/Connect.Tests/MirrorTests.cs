@@ -34,11 +34,13 @@ public sealed class MirrorTests : IAsyncLifetime
         await using var east = await TestWorker.StartAsync(_first.NewCluster());
         await using var west = await TestWorker.StartAsync(_second.NewCluster());
 
-        await east.PutAsync("beat", new Config(("connector.class", "MirrorHeartbeatConnector"), ("source.cluster.alias", "west"), ("target.cluster.alias", "east")));
+        await east.PutAsync("beat",
+            new Config(("connector.class", "MirrorHeartbeatConnector"), ("source.cluster.alias", "west"), ("target.cluster.alias", "east")));
         await east.PutAsync("mirror", Mirror("MirrorSourceConnector", _second.BootstrapServers, "west", ("target.cluster.alias", "east")));
         await west.PutAsync("mirror", Mirror("MirrorSourceConnector", _first.BootstrapServers, "east", ("target.cluster.alias", "west")));
 
-        await Eventually.AssertAsync(async () => Assert.Contains(await _second.ReadAllAsync("east.heartbeats"), beat => beat.Key == "\0\u0004west\0\u0004east"));
+        await Eventually.AssertAsync(
+            async () => Assert.Contains(await _second.ReadAllAsync("east.heartbeats"), beat => beat.Key == "\0\u0004west\0\u0004east"));
         // The other direction has looked for topics again by the time that it finds this one.
         await _second.ProduceAsync("orders-later", "two");
         await Eventually.AssertAsync(async () => Assert.Single(await _first.ReadAllAsync("west.orders-later")));
@@ -78,7 +80,8 @@ public sealed class MirrorTests : IAsyncLifetime
         await producer.AbortTransactionAsync();
         producer.BeginTransaction();
         RecordHeader[] headers = [new("trace", new byte[] { 0xff, 0 }), new("empty", null)];
-        await producer.SendAsync(new ProducerRecord("orders", new byte[] { 0, 0xfe }, "key"u8.ToArray()) { Partition = 1, Timestamp = 1_234, Headers = headers });
+        await producer.SendAsync(
+            new ProducerRecord("orders", new byte[] { 0, 0xfe }, "key"u8.ToArray()) { Partition = 1, Timestamp = 1_234, Headers = headers });
         await producer.SendAsync(new ProducerRecord("orders", null, "key"u8.ToArray()) { Partition = 1 });
         await producer.CommitTransactionAsync();
     }
@@ -94,7 +97,8 @@ public sealed class MirrorTests : IAsyncLifetime
         await Eventually.AssertAsync(async () =>
         {
             foreach (var record in await consumer.PollAsync(TimeSpan.FromMilliseconds(100)))
-                lines.Add($"{record.Timestamp} {Hex(record.Key)} {Hex(record.Value)} {string.Concat(record.Headers.ToArray().Select(h => h.Key + Hex(h.Value)))}");
+                lines.Add(
+                    $"{record.Timestamp} {Hex(record.Key)} {Hex(record.Value)} {string.Concat(record.Headers.ToArray().Select(h => h.Key + Hex(h.Value)))}");
             Assert.True(lines.Count >= count);
         });
         return lines;

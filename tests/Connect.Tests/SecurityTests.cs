@@ -122,7 +122,8 @@ public sealed class SecurityTests(SecurityTests.SecuredKafka kafka) : IClassFixt
             foreach (var user in (string[])["worker", "viewer", "operator"])
                 await Admin.SetScramPasswordAsync(user, $"{user}-secret");
             await AllowAsync("worker", AclResourceType.Group, "cluster-", AclOperation.Read);
-            await AllowAsync("worker", AclResourceType.Topic, "cluster-", AclOperation.Read, AclOperation.Write, AclOperation.Create, AclOperation.DescribeConfigs);
+            await AllowAsync("worker", AclResourceType.Topic, "cluster-", AclOperation.Read, AclOperation.Write, AclOperation.Create,
+                AclOperation.DescribeConfigs);
             await AllowAsync("worker", AclResourceType.TransactionalId, "cluster-", AclOperation.Write, AclOperation.Describe);
             await AllowAsync("viewer", AclResourceType.Cluster, AclBinding.ClusterName, AclOperation.Describe);
             await AllowAsync("operator", AclResourceType.Cluster, AclBinding.ClusterName, AclOperation.Alter);

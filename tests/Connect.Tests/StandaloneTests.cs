@@ -12,7 +12,8 @@ public sealed class StandaloneTests(KafkaFixture kafka) : IClassFixture<KafkaFix
         var directory = Directory.CreateDirectory(kafka.PathOf("quickstart")).FullName;
         string In(string name) => Path.Combine(directory, name);
         await File.WriteAllTextAsync(In("source.properties"), "name=file-source\nconnector.class=FileStreamSource\nfile=in.txt\ntopic=lines\n");
-        await File.WriteAllTextAsync(In("sink.json"), """{"name":"file-sink","config":{"connector.class":"FileStreamSink","file":"out.txt","topics":"lines"}}""");
+        await File.WriteAllTextAsync(In("sink.json"),
+            """{"name":"file-sink","config":{"connector.class":"FileStreamSink","file":"out.txt","topics":"lines"}}""");
         await File.WriteAllTextAsync(In("in.txt"), "one\ntwo\n");
         var config = kafka.NewStandalone(("offset.storage.file.filename", In("offsets")), ("connector.allowed.paths", directory));
         await using var worker = await WorkerProcess.StartAsync(config, directory, In("source.properties"), In("sink.json"));

@@ -124,7 +124,8 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
         await using var worker = await TestWorker.StartAsync(kafka.NewCluster(("consumer.metadata.max.age.ms", "100")));
         await worker.PutAsync(_name, Lines("", Output, ("topics.regex", $"{_name}-\\p{{Lower}}+")));
 
-        await worker.PutAsync("source", Counter($"{_name}-new", ("topic.creation.default.partitions", "4"), ("topic.creation.default.replication.factor", "1")));
+        await worker.PutAsync("source",
+            Counter($"{_name}-new", ("topic.creation.default.partitions", "4"), ("topic.creation.default.replication.factor", "1")));
 
         await Eventually.LinesAsync(Output, 10);
         Assert.Equal(4, (await kafka.Admin.DescribeTopicAsync($"{_name}-new")).Partitions.Count);
@@ -134,7 +135,8 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
     public async Task A_secret_from_a_provider_appears_in_no_topic_and_in_no_trace()
     {
         await File.WriteAllTextAsync(Output, "db=correct-horse");
-        var cluster = kafka.NewCluster(("config.providers", "file"), ("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider"));
+        var cluster =
+            kafka.NewCluster(("config.providers", "file"), ("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider"));
         await using var worker = await TestWorker.StartAsync(cluster);
 
         await worker.PutAsync(_name, Counter(_name, ("fail.at", "1"), ("password", $"${{file:{Output}:db}}")));

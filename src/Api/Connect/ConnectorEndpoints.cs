@@ -44,7 +44,8 @@ internal static class ConnectorEndpoints
         return Created(context.Request, views.Info(await operations.CreateAsync(request.Name, config, request.InitialState, context.RequestAborted)));
     }
 
-    private static async Task<ConnectorInfo> GetAsync(ConnectorName connector, ConnectorOperations operations, ConnectorViews views, CancellationToken cancellation) =>
+    private static async Task<ConnectorInfo> GetAsync(ConnectorName connector, ConnectorOperations operations, ConnectorViews views,
+        CancellationToken cancellation) =>
         views.Info(await operations.FindAsync(connector.Value, cancellation));
 
     private static async Task<NoContent> DeleteAsync(ConnectorName connector, ConnectorOperations operations, CancellationToken cancellation)
@@ -66,7 +67,8 @@ internal static class ConnectorEndpoints
         return isCreated ? Created(context.Request, views.Info(entry)) : TypedResults.Ok(views.Info(entry));
     }
 
-    private static async Task<ConnectorInfo> PatchConfigAsync(HttpContext context, ConnectorName connector, ConnectorOperations operations, ConnectorViews views)
+    private static async Task<ConnectorInfo> PatchConfigAsync(HttpContext context, ConnectorName connector, ConnectorOperations operations,
+        ConnectorViews views)
     {
         var patch = await RequestBody.ReadAsync(context, ConnectorDefinition.ReadPatch);
         var edited = patch.Where(config => config.Value is not null).ToDictionary(config => config.Key, config => config.Value!);

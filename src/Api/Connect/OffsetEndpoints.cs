@@ -43,7 +43,8 @@ internal static class OffsetEndpoints
         foreach (var entry in entries.EnumerateArray())
         {
             // A misspelled "offset" must not reset the partition.
-            if (entry.ValueKind != JsonValueKind.Object || !entry.TryGetProperty("partition", out var partition) || !entry.TryGetProperty("offset", out var offset))
+            if (entry.ValueKind != JsonValueKind.Object || !entry.TryGetProperty("partition", out var partition)
+                || !entry.TryGetProperty("offset", out var offset))
                 throw new FormatException("Each entry of offsets must be an object with a partition and an offset. An offset of null resets the partition.");
             offsets[JavaJson.ReadOffsetMap(partition)] = offset.ValueKind == JsonValueKind.Null ? null : JavaJson.ReadOffsetMap(offset);
         }

@@ -31,7 +31,8 @@ internal static class ConnectDocumentation
             page.SwaggerEndpoint(".." + ApiDocumentation.PathOf(DocumentName), Title);
         });
         app.MapGet(ApiDocumentation.PathOf(DocumentName), context => WriteAsync(context, isOlder: false)).ExcludeFromDescription();
-        app.MapGet(ApiDocumentation.PathOf(DocumentName + ApiDocumentation.OlderSuffix), context => WriteAsync(context, isOlder: true)).ExcludeFromDescription();
+        app.MapGet(ApiDocumentation.PathOf(DocumentName + ApiDocumentation.OlderSuffix), context => WriteAsync(context, isOlder: true))
+            .ExcludeFromDescription();
     }
 
     private static async Task WriteAsync(HttpContext context, bool isOlder)

@@ -76,7 +76,7 @@ internal static class ConnectorKeys
         ConfigKey.List(name, documentation).Select(CheckUnique) with { Group = group, Importance = Importance.Low };
 
     private static ConfigKey<string?> Converter(string part) =>
-        Common(ConfigKey.OptionalString($"{part}.converter", $"The converter for each record's {part}. Defaults to the worker's.")) with { Type = ConfigType.Class };
+        Common(ConfigKey.OptionalString($"{part}.converter", $"The {part} converter. Defaults to the worker's.")) with { Type = ConfigType.Class };
 
     private static string CheckName(string name) =>
         name.Any(char.IsControl) ? throw new FormatException("String may not contain control characters") : name;
@@ -93,25 +93,19 @@ internal static class SourceKeys
     public static readonly ConfigKey<IReadOnlyList<string>> TopicGroups = ConnectorKeys.Aliases("topic.creation.groups", "Topic Creation",
         "Aliases of groups of topics that are created with their own topic.creation.ALIAS.* configs.");
 
-    public static readonly ConfigKey<string> ExactlyOnce = ConfigKey.Choice("exactly.once.support",
-        "With required, the connector is rejected unless both it and the worker support exactly-once delivery.", "requested", "requested", "required")
-        with
-    { Group = ExactlyOnceGroup };
+    public static readonly ConfigKey<string> ExactlyOnce = InGroup(ExactlyOnceGroup, ConfigKey.Choice("exactly.once.support",
+        "With required, the connector is rejected unless both it and the worker support exactly-once delivery.", "requested", "requested", "required"));
 
-    public static readonly ConfigKey<TransactionBoundary> Boundary = ConfigKey.Choice<TransactionBoundary>("transaction.boundary",
-        "When an exactly-once task commits: after each poll, after an interval, or when the connector asks.", TransactionBoundary.Poll)
-        with
-    { Group = ExactlyOnceGroup };
+    public static readonly ConfigKey<TransactionBoundary> Boundary = InGroup(ExactlyOnceGroup, ConfigKey.Choice<TransactionBoundary>("transaction.boundary",
+        "When an exactly-once task commits: after each poll, after an interval, or when the connector asks.", TransactionBoundary.Poll));
 
-    public static readonly ConfigKey<long?> BoundaryIntervalMs = ConfigKey.OptionalInt64("transaction.boundary.interval.ms",
-        "The length of a transaction with transaction.boundary=interval. Defaults to offset.flush.interval.ms.", min: 0, max: int.MaxValue / 2)
-        with
-    { Group = ExactlyOnceGroup, Importance = Importance.Low };
+    public static readonly ConfigKey<long?> BoundaryIntervalMs = InGroup(ExactlyOnceGroup, ConfigKey.OptionalInt64("transaction.boundary.interval.ms",
+        "The length of a transaction with transaction.boundary=interval. Defaults to offset.flush.interval.ms.", min: 0, max: int.MaxValue / 2));
 
-    public static readonly ConfigKey<string?> OffsetsTopic = ConfigKey.OptionalString("offsets.storage.topic",
-        "A separate topic for this connector's offsets. The worker's topic keeps a copy.")
-        with
-    { Group = "offsets.topic", Importance = Importance.Low };
+    public static readonly ConfigKey<string?> OffsetsTopic = InGroup("offsets.topic", ConfigKey.OptionalString("offsets.storage.topic",
+        "A separate topic for this connector's offsets. The worker's topic keeps a copy."));
+
+    private static ConfigKey<T> InGroup<T>(string group, ConfigKey<T> key) => key with { Group = group, Importance = Importance.Low };
 }
 
 /// <summary>The configs that the worker reads for a sink connector.</summary>
@@ -119,16 +113,14 @@ internal static class SinkKeys
 {
     public static readonly ConfigKey<IReadOnlyList<string>> Topics = ConnectorKeys.Common(ConfigKey.List("topics", "The topics to consume."), Importance.High);
 
-    public static readonly ConfigKey<Regex?> TopicsPattern = ConnectorKeys.Common(ConfigKey.Pattern("topics.regex",
-        "A Java regular expression for the topics to consume, instead of topics.") with
-    { Default = "" }, Importance.High);
+    public static readonly ConfigKey<Regex?> TopicsPattern = ConnectorKeys.Common(
+        ConfigKey.Pattern("topics.regex", "A Java regular expression for the topics to consume, instead of topics.") with { Default = "" }, Importance.High);
 
     public static readonly ConfigKey<string> DeadLetterTopic = ConnectorKeys.Error(ConfigKey.String("errors.deadletterqueue.topic.name",
         "The dead-letter topic, which receives each bad record.", ""));
 
     public static readonly ConfigKey<int> DeadLetterReplicationFactor = ConnectorKeys.Error(ConfigKey.Int32("errors.deadletterqueue.topic.replication.factor",
-        "The replication factor of a new dead-letter topic. The default is limited to the number of brokers.", 3, min: -1, max: short.MaxValue) with
-    { Type = ConfigType.Short });
+        "The replication factor of a new dead-letter topic. The default is limited to the number of brokers.", 3, min: -1, max: short.MaxValue));
 
     public static readonly ConfigKey<bool> DeadLetterHeaders = ConnectorKeys.Error(ConfigKey.Boolean("errors.deadletterqueue.context.headers.enable",
         "Whether dead letters get __connect.errors.* headers with their origin and the error.", false));

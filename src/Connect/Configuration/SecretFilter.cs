@@ -46,11 +46,13 @@ internal sealed partial class SecretFilter
     /// <summary>Returns a logger that names the connector or task in each message, and filters messages and exceptions.</summary>
     public ILogger Guard(ILogger logger, string owner) => new FilteredLogger(logger, this, owner);
 
-    [GeneratedRegex(@"(password|passwd|secret|secret\.access\.key|secret\.?key|token|api\.key|private\.key|keystore\.key|jaas\.config|user\.info|authorization)$",
+    [GeneratedRegex(
+        @"(password|passwd|secret|secret\.access\.key|secret\.?key|token|api\.key|private\.key|keystore\.key|jaas\.config|user\.info|authorization)$",
         RegexOptions.IgnoreCase)]
     private static partial Regex SecretName();
 
-    [GeneratedRegex("""(?<=://[^/:@\s]*:)[^/\s]+(?=@)|(?<=(password|pwd|secret|token|api_?key)\s*=\s*")[^"]+|(?<=(password|pwd|secret|token|api_?key)=)[^&;\s"]+""",
+    [GeneratedRegex(
+        """(?<=://[^/:@\s]*:)[^/\s]+(?=@)|(?<=(password|pwd|secret|token|api_?key)\s*=\s*")[^"]+|(?<=(password|pwd|secret|token|api_?key)=)[^&;\s"]+""",
         RegexOptions.IgnoreCase)]
     private static partial Regex EmbeddedSecret();
 

@@ -15,7 +15,8 @@ internal static class WorkerKeys
 
     public static readonly ConfigKey<string> BootstrapServers = ConfigKey.String("bootstrap.servers", "The brokers of the Kafka cluster, as host:port.");
 
-    public static readonly ConfigKey<string> KeyConverter = ConfigKey.String("key.converter", "The default converter for keys. Its configs follow this prefix.");
+    public static readonly ConfigKey<string> KeyConverter =
+        ConfigKey.String("key.converter", "The default converter for keys. Its configs follow this prefix.");
 
     public static readonly ConfigKey<string> ValueConverter = ConfigKey.String("value.converter",
         "The default converter for values. Its configs follow this prefix.");
@@ -23,7 +24,8 @@ internal static class WorkerKeys
     public static readonly ConfigKey<string> HeaderConverter = ConfigKey.String("header.converter", "The default converter for headers.",
         "org.apache.kafka.connect.storage.SimpleHeaderConverter");
 
-    public static readonly ConfigKey<IReadOnlyList<string>> PluginPath = ConfigKey.List("plugin.path", "Directories with .NET plugins, one in each subdirectory.");
+    public static readonly ConfigKey<IReadOnlyList<string>> PluginPath =
+        ConfigKey.List("plugin.path", "Directories with .NET plugins, one in each subdirectory.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> AllowedPaths = ConfigKey.List(FileAccessPolicy.ConfigName,
         "Directories whose files connectors may read and write. Relative paths in connector configs start at the first one.");

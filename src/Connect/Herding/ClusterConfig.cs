@@ -37,7 +37,8 @@ internal sealed record ClusterConfig
         && (!item.IsTask || (connector.Target != TargetState.Stopped && item.Task < connector.Tasks.Configs.Count));
 
     /// <summary>The largest number of tasks that a connector of this name ever had. Task records are never deleted.</summary>
-    public int MostTasksOf(string connector) => TaskRecords.Keys.Where(task => task.Connector == connector).Select(task => task.Task + 1).DefaultIfEmpty().Max();
+    public int MostTasksOf(string connector) =>
+        TaskRecords.Keys.Where(task => task.Connector == connector).Select(task => task.Task + 1).DefaultIfEmpty().Max();
 
     /// <summary>Applies the next record. Records with other keys, such as the session keys of Java workers, change only the offset.</summary>
     /// <exception cref="FormatException">The value does not have the format of its key.</exception>

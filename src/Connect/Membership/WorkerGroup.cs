@@ -69,7 +69,8 @@ internal sealed class WorkerGroup(ClientOptions options, WorkerConfig config, st
         if (IsLeader && !joined.SkipAssignment)
         {
             var assignment = JsonSerializer.SerializeToUtf8Bytes(await assign([.. joined.Members.Select(LoadOf)]), GroupJson.Default.Assignment);
-            sync.Assignments = [.. joined.Members.Select(member => new SyncGroupRequest.SyncGroupRequestAssignment { MemberId = member.MemberId, Assignment = assignment })];
+            sync.Assignments =
+                [.. joined.Members.Select(member => new SyncGroupRequest.SyncGroupRequestAssignment { MemberId = member.MemberId, Assignment = assignment })];
         }
         var synced = await SendAsync(sync, _rebalanceTimeoutMs + JoinGraceMs, cancellation);
         Check(synced.ErrorCode);

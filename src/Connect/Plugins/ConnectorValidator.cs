@@ -37,11 +37,13 @@ internal sealed class ConnectorValidator(ConnectorSetup setup)
         if (Check(() => _ = setup.Context))
             await CheckConnectorAsync(cancellation);
         else
-            _errors.AddRange(PluginValidation.CheckKeys(setup.Connector.ConfigKeys, Config).Where(error => _errors.TrueForAll(other => other.Key != error.Key)));
+            _errors.AddRange(
+                PluginValidation.CheckKeys(setup.Connector.ConfigKeys, Config).Where(error => _errors.TrueForAll(other => other.Key != error.Key)));
 
         var errors = _errors.ToLookup(error => error.Key, error => setup.Secrets.Apply(error.Message));
         var undeclared = errors.Select(group => ConfigKey.OptionalString(group.Key, ""));
-        return [.. _keys.Concat(undeclared).DistinctBy(key => key.Name).Select(key => new ValidatedConfig(key, ValueOf(key), [.. errors[key.Name].Distinct()]))];
+        return [.. _keys.Concat(undeclared).DistinctBy(key => key.Name)
+            .Select(key => new ValidatedConfig(key, ValueOf(key), [.. errors[key.Name].Distinct()]))];
     }
 
     /// <summary>The configs that nothing reads.</summary>
@@ -127,7 +129,8 @@ internal sealed class ConnectorValidator(ConnectorSetup setup)
     {
         var predicate = Config.Get(slot.PredicateKey);
         if (predicate is null && Config.IsSet(slot.NegateKey))
-            Reject(slot.NegateKey, $"Config '{slot.NegateKey.Name}' was provided but there is no config '{slot.PredicateKey.Name}' defining a predicate to be negated.");
+            Reject(slot.NegateKey,
+                $"Config '{slot.NegateKey.Name}' was provided but there is no config '{slot.PredicateKey.Name}' defining a predicate to be negated.");
         if (predicate is not null && !Config.Get(ConnectorKeys.Predicates).Contains(predicate))
             _errors.Add(slot.PredicateKey.Invalid(predicate, "The alias is not listed in predicates"));
     }

@@ -62,7 +62,9 @@ internal sealed class PluginCatalog(Func<IEnumerable<Assembly>> builtIn, IReadOn
             .Select(plugin => (plugin.Name, Typos: plugin.ShortNames.Min(other => PropertyNames.EditDistance(simpleName, other))))
             .Where(plugin => plugin.Typos <= 2)
             .OrderBy(plugin => plugin.Typos).Select(plugin => plugin.Name).FirstOrDefault();
-        return nearest is null ? "GET /connector-plugins?connectorsOnly=false lists the installed plugins. Java plugins cannot be loaded" : $"Did you mean {nearest}?";
+        return nearest is null
+            ? "GET /connector-plugins?connectorsOnly=false lists the installed plugins. Java plugins cannot be loaded"
+            : $"Did you mean {nearest}?";
     }
 
     private List<PluginInfo> LoadNewIn(string directory)

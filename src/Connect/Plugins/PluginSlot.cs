@@ -31,10 +31,12 @@ internal sealed record PluginSlot(PluginKind Kind, Config Source, string Prefix,
     {
         var isHeader = key == ConnectorKeys.HeaderConverter;
         var typeKey = ConfigKey.String(key.Name, key.Documentation, isHeader ? WorkerKeys.HeaderConverter.Default : null);
-        return new PluginSlot(isHeader ? PluginKind.HeaderConverter : PluginKind.Converter, connector.IsSet(key) ? connector : worker.Values, $"{key.Name}.", typeKey);
+        return new PluginSlot(isHeader ? PluginKind.HeaderConverter : PluginKind.Converter, connector.IsSet(key) ? connector : worker.Values, $"{key.Name}.",
+            typeKey);
     }
 
-    public static PluginSlot ForTransformation(string alias, Config connector) => ForAlias(PluginKind.Transformation, ConnectorKeys.Transforms, alias, connector);
+    public static PluginSlot ForTransformation(string alias, Config connector) =>
+        ForAlias(PluginKind.Transformation, ConnectorKeys.Transforms, alias, connector);
 
     public static PluginSlot ForPredicate(string alias, Config connector) => ForAlias(PluginKind.Predicate, ConnectorKeys.Predicates, alias, connector);
 

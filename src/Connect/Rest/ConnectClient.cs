@@ -37,7 +37,8 @@ internal sealed class ConnectClient(Properties properties) : IDisposable
     public Task<ConnectorInfo> CreateAsync(ConnectorDefinition connector, CancellationToken cancellation)
     {
         var state = connector.InitialState is null or TargetState.Started ? null : connector.InitialState.Value.ToString().ToUpperInvariant();
-        return SendAsync<ConnectorInfo>(HttpMethod.Post, "connectors", Write(new CreateConnectorRequest(connector.Name, connector.Config, state)), cancellation);
+        return SendAsync<ConnectorInfo>(HttpMethod.Post, "connectors", Write(new CreateConnectorRequest(connector.Name, connector.Config, state)),
+            cancellation);
     }
 
     /// <summary>Creates a connector, or replaces its configs.</summary>

@@ -10,13 +10,14 @@ namespace Platform.Connect.Rest;
 /// <param name="masksSecrets">Whether configs are masked.</param>
 internal sealed class ConnectorViews(Worker worker, ConnectorOperations operations, bool masksSecrets)
 {
-    public static TaskState TaskStateOf(WorkItem task, WorkStatus status) => new(task.Task, NameOf(status.State), status.WorkerId, status.Version, status.Trace);
+    public static TaskState TaskStateOf(WorkItem task, WorkStatus status) =>
+        new(task.Task, NameOf(status.State), status.WorkerId, status.Version, status.Trace);
 
-    public ConnectorInfo Info(ConnectorEntry connector) => new(
-        connector.Name, Shown(connector.Properties), [.. connector.TaskItems.Select(task => new ConnectorTaskId(task.Connector, task.Task))], TypeOf(connector));
+    public ConnectorInfo Info(ConnectorEntry connector) =>
+        new(connector.Name, Shown(connector.Properties), [.. connector.TaskItems.Select(IdOf)], TypeOf(connector));
 
     public IReadOnlyList<TaskInfo> Tasks(ConnectorEntry connector) =>
-        [.. connector.TaskItems.Select(task => new TaskInfo(new ConnectorTaskId(task.Connector, task.Task), Shown(connector.Tasks.Configs[task.Task])))];
+        [.. connector.TaskItems.Select(task => new TaskInfo(IdOf(task), Shown(connector.Tasks.Configs[task.Task])))];
 
     public ConnectorStateInfo Status(ConnectorEntry connector) => Status(connector, operations.StatusesOf(connector));
 
@@ -24,7 +25,8 @@ internal sealed class ConnectorViews(Worker worker, ConnectorOperations operatio
     {
         var own = statuses[WorkItem.ConnectorOf(connector.Name)];
         var tasks = statuses.Where(work => work.Key.IsTask).Select(task => TaskStateOf(task.Key, task.Value));
-        return new ConnectorStateInfo(connector.Name, new ConnectorState(NameOf(own.State), own.WorkerId, own.Version, own.Trace), [.. tasks], TypeOf(connector));
+        return new ConnectorStateInfo(connector.Name, new ConnectorState(NameOf(own.State), own.WorkerId, own.Version, own.Trace), [.. tasks],
+            TypeOf(connector));
     }
 
     /// <summary>Unknown parts are ignored, as in Apache Kafka.</summary>
@@ -48,6 +50,8 @@ internal sealed class ConnectorViews(Worker worker, ConnectorOperations operatio
             throw RequestException.BadRequest(error.Message);
         }
     }
+
+    private static ConnectorTaskId IdOf(WorkItem task) => new(task.Connector, task.Task);
 
     private static string NameOf(WorkState state) => state.ToString().ToUpperInvariant();
 

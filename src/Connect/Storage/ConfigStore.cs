@@ -48,7 +48,8 @@ internal sealed class ConfigStore(StateLog log) : IStateMachine, IAsyncDisposabl
     public List<ConnectorEntry?> VersionsBetween(string name, long from, long before)
     {
         lock (_recent)
-            return [.. _recent.Where(version => version.Name == name && version.Offset >= from && version.Offset < before).Select(version => version.Connector)];
+            return [.. _recent.Where(version => version.Name == name && version.Offset >= from && version.Offset < before)
+                .Select(version => version.Connector)];
     }
 
     public void Apply(StateEntry entry, long offset)

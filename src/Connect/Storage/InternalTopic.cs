@@ -41,9 +41,11 @@ internal sealed record InternalTopic(string Name, WorkerConfig Worker, ConfigKey
 
         var (partitions, policy) = await admin.Cluster.RetryAsync(token => DescribeAsync(admin, token), cancellation);
         if (PartitionsKey is null && partitions != 1)
-            throw new ConnectException($"The topic '{Name}' has {partitions} partitions, but a config topic must have one. Name a new topic in config.storage.topic.");
+            throw new ConnectException(
+                $"The topic '{Name}' has {partitions} partitions, but a config topic must have one. Name a new topic in config.storage.topic.");
         if (policy?.Trim() != Compact)
-            throw new ConnectException($"The topic '{Name}' has {CleanupPolicy}={policy}, so it would lose Connect's state. Change it to {CleanupPolicy}={Compact}.");
+            throw new ConnectException(
+                $"The topic '{Name}' has {CleanupPolicy}={policy}, so it would lose Connect's state. Change it to {CleanupPolicy}={Compact}.");
         return partitions;
     }
 

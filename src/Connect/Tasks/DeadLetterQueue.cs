@@ -68,7 +68,9 @@ internal sealed class DeadLetterQueue(ConnectorSetup setup, string topic) : IAsy
     {
         if (failure.IsDenied())
             return AccessDenial.Explain(failure, _producer!.Cluster.Options, $"Write on the topic '{topic}'");
-        return failure.IsRetriable ? failure : new ConnectException($"A record cannot be written to the dead-letter topic '{topic}': {failure.Message}", failure);
+        return failure.IsRetriable
+            ? failure
+            : new ConnectException($"A record cannot be written to the dead-letter topic '{topic}': {failure.Message}", failure);
     }
 
     private IEnumerable<RecordHeader> ContextHeaders(TopicPartition origin, long offset, Stage stage, Exception error)

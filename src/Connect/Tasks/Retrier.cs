@@ -73,9 +73,11 @@ internal sealed class Retrier(ConnectorSetup setup, TaskCounters counters, Actio
     }, cancellation);
 
     /// <summary>Creates and starts a task. Each attempt gets a new instance.</summary>
-    public ValueTask<T> StartAsync<T>(Func<T> create, Func<T, ValueTask> start, CancellationToken cancellation) where T : IAsyncDisposable => RunAsync(async () =>
+    public ValueTask<T> StartAsync<T>(Func<T> create, Func<T, ValueTask> start, CancellationToken cancellation) where T : IAsyncDisposable =>
+        RunAsync(() => StartOrDisposeAsync(create(), start), cancellation);
+
+    private static async ValueTask<T> StartOrDisposeAsync<T>(T task, Func<T, ValueTask> start) where T : IAsyncDisposable
     {
-        var task = create();
         try
         {
             await start(task);
@@ -86,5 +88,5 @@ internal sealed class Retrier(ConnectorSetup setup, TaskCounters counters, Actio
             await task.DisposeAsync();
             throw;
         }
-    }, cancellation);
+    }
 }

@@ -43,7 +43,8 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         try
         {
             var connector = (SinkConnector)setup.Connector;
-            await using var task = await retrier.StartAsync(() => connector.CreateTask(this), created => created.StartAsync(control.Stopping), control.Stopping);
+            await using var task =
+                await retrier.StartAsync(() => connector.CreateTask(this), created => created.StartAsync(control.Stopping), control.Stopping);
             _task = task;
             SinkConsumer.Subscribe(_consumer, Config, this);
             await PutUntilStoppedAsync();

@@ -42,7 +42,8 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
     /// <summary>How long a stop waits for the cancelled calls of a plugin before it abandons the instance.</summary>
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly Properties _properties = item.IsTask ? config.Connectors[item.Connector].Tasks.Configs[item.Task] : config.Connectors[item.Connector].Properties;
+    private readonly Properties _properties =
+        item.IsTask ? config.Connectors[item.Connector].Tasks.Configs[item.Task] : config.Connectors[item.Connector].Properties;
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _aborting = new();
     private readonly Wakeup _changed = new(services.Worker.Time);

@@ -179,7 +179,8 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
         var (_, configs) = await ValidateAsync(properties, cancellation);
         if (configs.SelectMany(config => config.Errors).ToList() is not { Count: > 0 } errors)
             return;
-        throw RequestException.BadRequest($"Connector configuration is invalid and contains the following {errors.Count} error(s):\n{string.Join('\n', errors)}\n"
+        throw RequestException.BadRequest(
+            $"Connector configuration is invalid and contains the following {errors.Count} error(s):\n{string.Join('\n', errors)}\n"
             + "You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`");
     }
 

@@ -81,8 +81,10 @@ internal sealed class StatusPublisher(WorkerContext worker, StatusStore statuses
         var newTopics = _newTopics.OrderBy(topic => topic.Key.ToString(), StringComparer.Ordinal).ToList();
         List<StateEntry> entries =
         [
-            .. StatusPlan.Changes(stored, config, _local!(), workerId, member.Led).Select(change => ClusterStatus.Record(change.Item, change.Status, member.Generation)),
-            .. newTopics.Where(topic => config.Connectors.ContainsKey(topic.Key.Connector)).Select(topic => ClusterStatus.Record(topic.Key, topic.Value, nowMs)),
+            .. StatusPlan.Changes(stored, config, _local!(), workerId, member.Led)
+                .Select(change => ClusterStatus.Record(change.Item, change.Status, member.Generation)),
+            .. newTopics.Where(topic => config.Connectors.ContainsKey(topic.Key.Connector))
+                .Select(topic => ClusterStatus.Record(topic.Key, topic.Value, nowMs)),
         ];
         await statuses.WriteAsync(entries, cancellation);
         foreach (var topic in newTopics)

@@ -54,7 +54,8 @@ internal sealed class WorkerLoggers(ILoggerFactory target, LogLevel rootLevel, T
         // The target belongs to the caller.
     }
 
-    private static bool IsBelow(string name, string ancestor) => ancestor == Root || name == ancestor || name.StartsWith($"{ancestor}.", StringComparison.Ordinal);
+    private static bool IsBelow(string name, string ancestor) =>
+        ancestor == Root || name == ancestor || name.StartsWith($"{ancestor}.", StringComparison.Ordinal);
 
     private sealed class Logger(ILogger target, LoggerLevel level) : ILogger
     {

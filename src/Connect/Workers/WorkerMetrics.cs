@@ -41,10 +41,12 @@ internal sealed class WorkerMetrics : IDisposable
         AddCounter("task_error_total_record_errors", "Records that could not be processed.", null, task => task.Errors);
         AddCounter("task_error_total_records_skipped", "Records that were skipped because of errors.tolerance=all.", null, task => task.Skipped);
         AddCounter("task_error_total_retries", "Retries after temporary failures.", null, task => task.Retries);
-        AddCounter("task_error_deadletterqueue_produce_requests", "Records that were sent to the dead-letter topic.", PluginKind.Sink, task => task.DeadLetters);
+        AddCounter("task_error_deadletterqueue_produce_requests", "Records that were sent to the dead-letter topic.", PluginKind.Sink,
+            task => task.DeadLetters);
         Gauge("task_error_last_error_timestamp", "Time of the last bad record, in milliseconds since 1970.", [ConnectorLabel, TaskLabel],
             () => PerTask(null, task => task.LastErrorAtMs));
-        Gauge("sink_task_partition_count", "Partitions that a sink task owns.", [ConnectorLabel, TaskLabel], () => PerTask(PluginKind.Sink, task => task.Partitions));
+        Gauge("sink_task_partition_count", "Partitions that a sink task owns.", [ConnectorLabel, TaskLabel],
+            () => PerTask(PluginKind.Sink, task => task.Partitions));
     }
 
     private IEnumerable<WorkRunner> Connectors => _worker.Runners.Values.Where(runner => !runner.Item.IsTask);

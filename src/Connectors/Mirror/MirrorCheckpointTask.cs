@@ -97,7 +97,8 @@ internal sealed class MirrorCheckpointTask : SourceTask
             foreach (var (partition, offset) in await _source.ListGroupOffsetsAsync(group.GroupId, cancellation: cancellation))
             {
                 if (_translators.GetValueOrDefault(partition)?.Translate(offset.Offset) is { } downstream && _policy.IsReplicated(partition.Topic))
-                    checkpoints.Add(new Checkpoint(group.GroupId, new TopicPartition(_policy.TargetNameOf(partition.Topic), partition.Partition), offset, downstream));
+                    checkpoints.Add(
+                        new Checkpoint(group.GroupId, new TopicPartition(_policy.TargetNameOf(partition.Topic), partition.Partition), offset, downstream));
             }
         }
         return checkpoints;
@@ -110,7 +111,8 @@ internal sealed class MirrorCheckpointTask : SourceTask
         {
             var committed = await _target.ListGroupOffsetsAsync(group.Key, cancellation: cancellation);
             var ahead = group.Where(checkpoint => !committed.TryGetValue(checkpoint.Target, out var current) || current.Offset < checkpoint.Downstream)
-                .ToDictionary(checkpoint => checkpoint.Target, checkpoint => new OffsetAndMetadata(checkpoint.Downstream, Metadata: checkpoint.Upstream.Metadata));
+                .ToDictionary(checkpoint => checkpoint.Target,
+                    checkpoint => new OffsetAndMetadata(checkpoint.Downstream, Metadata: checkpoint.Upstream.Metadata));
             if (ahead.Count == 0)
                 continue;
             // The coordinator rejects the commit while the group has members.

@@ -76,7 +76,8 @@ internal sealed class MirrorClusters(PluginContext context)
         var replicas = context.Config.Get(replicationFactor);
         if (!context.Config.IsSet(replicationFactor))
             replicas = Math.Min(replicas, (await admin.DescribeClusterAsync(cancellation)).Brokers.Count);
-        var results = await admin.CreateTopicsAsync([.. topics.Select(topic => topic with { ReplicationFactor = (short)replicas })], cancellation: cancellation);
+        var results =
+            await admin.CreateTopicsAsync([.. topics.Select(topic => topic with { ReplicationFactor = (short)replicas })], cancellation: cancellation);
         if (results.FirstOrDefault(result => result.Error is not (ErrorCode.None or ErrorCode.TopicAlreadyExists)) is not { Exception: { } error } failed)
             return;
         var advice = error.Code == ErrorCode.InvalidConfig ? " Add the config to config.properties.exclude." : "";

@@ -14,7 +14,8 @@ public sealed class MirrorHeartbeatConnector : MirrorConnector
         {
             if (!context.Config.Get(Emit) || context.Config.Get(Interval) is null)
                 return [];
-            await new MirrorClusters(context).CreateInternalTopicAsync(MirrorClusters.Target, ReplicationPolicy.HeartbeatsTopic, ReplicationFactor, cancellation);
+            await new MirrorClusters(context)
+                .CreateInternalTopicAsync(MirrorClusters.Target, ReplicationPolicy.HeartbeatsTopic, ReplicationFactor, cancellation);
             return [new Config()];
         });
 

@@ -10,7 +10,7 @@ public sealed class MirrorSourceConnector : TopicMirrorConnector
     /// <summary>The partitions of a task, as <c>topic-0,topic-1</c>.</summary>
     internal const string AssignedPartitions = "task.assigned.partitions";
 
-    private const string ClusterSpecificConfigs = @"follower\.replication\.throttled\.replicas, leader\.replication\.throttled\.replicas, "
+    private const string LocalConfigs = @"follower\.replication\.throttled\.replicas, leader\.replication\.throttled\.replicas, "
         + @"message\.timestamp\.difference\.max\.ms, message\.timestamp\.type, unclean\.leader\.election\.enable, min\.insync\.replicas, platform\..*";
 
     internal static readonly ConfigKey<int> ReplicationFactor = ReplicationFactorKey("replication.factor", "new target topics", 2);
@@ -18,7 +18,7 @@ public sealed class MirrorSourceConnector : TopicMirrorConnector
         "Whether heartbeat topics are replicated even if topics does not match them.", true);
 
     internal static readonly ConfigKey<IReadOnlyList<Regex>> ExcludedConfigs =
-        ConfigKey.Patterns("config.properties.exclude", "Topic configs to leave out.", ClusterSpecificConfigs) with { Aliases = ["config.properties.blacklist"] };
+        ConfigKey.Patterns("config.properties.exclude", "Topic configs to skip.", LocalConfigs) with { Aliases = ["config.properties.blacklist"] };
 
     internal static readonly ConfigKey<bool> EmitOffsetSyncs = ConfigKey.Boolean("emit.offset-syncs.enabled",
         "Whether the offsets of replicated records are recorded. Checkpoints need them.", true);
@@ -29,9 +29,11 @@ public sealed class MirrorSourceConnector : TopicMirrorConnector
     private static readonly ConfigKey<int> OffsetSyncsReplicationFactor =
         ReplicationFactorKey("offset-syncs.topic.replication.factor", "the offset syncs topic", 3);
 
-    private static readonly ConfigKey<bool> RefreshTopics = ConfigKey.Boolean("refresh.topics.enabled", "Whether new topics and partitions are looked for.", true);
+    private static readonly ConfigKey<bool> RefreshTopics =
+        ConfigKey.Boolean("refresh.topics.enabled", "Whether new topics and partitions are looked for.", true);
     private static readonly ConfigKey<TimeSpan?> TopicsInterval = IntervalKey("refresh.topics", "looks for new topics and partitions", 600);
-    private static readonly ConfigKey<bool> SyncConfigs = ConfigKey.Boolean("sync.topic.configs.enabled", "Whether changed topic configs are replicated.", true);
+    private static readonly ConfigKey<bool> SyncConfigs =
+        ConfigKey.Boolean("sync.topic.configs.enabled", "Whether changed topic configs are replicated.", true);
     private static readonly ConfigKey<TimeSpan?> ConfigsInterval = IntervalKey("sync.topic.configs", "replicates topic configs", 600);
     private static readonly ConfigKey<bool> SyncAcls = ConfigKey.Boolean("sync.topic.acls.enabled", "Whether topic ACLs are replicated, without Write.", true);
     private static readonly ConfigKey<TimeSpan?> AclsInterval = IntervalKey("sync.topic.acls", "replicates topic ACLs", 600);
@@ -40,8 +42,8 @@ public sealed class MirrorSourceConnector : TopicMirrorConnector
     public override bool SupportsExactlyOnce(Config config) => true;
 
     /// <summary>One refresh does all three activities, at the shortest of their intervals.</summary>
-    public override TimeSpan? RefreshInterval(Config config) => ((TimeSpan?[])
-        [IntervalOf(config, RefreshTopics, TopicsInterval), IntervalOf(config, SyncConfigs, ConfigsInterval), IntervalOf(config, SyncAcls, AclsInterval)]).Min();
+    public override TimeSpan? RefreshInterval(Config config) => Enumerable.Min(
+        [IntervalOf(config, RefreshTopics, TopicsInterval), IntervalOf(config, SyncConfigs, ConfigsInterval), IntervalOf(config, SyncAcls, AclsInterval)]);
 
     /// <inheritdoc/>
     public override ValueTask<IReadOnlyList<Config>> DivideAsync(PluginContext context, int maxTasks, CancellationToken cancellation) =>
@@ -70,9 +72,11 @@ public sealed class MirrorSourceConnector : TopicMirrorConnector
     {
         foreach (var (partition, offset) in offsets.Where(entry => entry.Value is not null))
         {
-            var isPartition = (partition["cluster"].Kind, partition["topic"].Kind, partition["partition"].Kind) is (ValueKind.String, ValueKind.String, ValueKind.Integer);
+            var isPartition =
+                (partition["cluster"].Kind, partition["topic"].Kind, partition["partition"].Kind) is (ValueKind.String, ValueKind.String, ValueKind.Integer);
             if (!isPartition || offset!["offset"].Kind != ValueKind.Integer || offset["offset"].AsInt64() < -1)
-                throw new ConnectException("A partition needs cluster, topic and partition. Its offset needs offset, which is that of the last replicated record.");
+                throw new ConnectException(
+                    "A partition needs cluster, topic and partition. Its offset needs offset, which is that of the last replicated record.");
         }
         return new(true);
     }
@@ -80,5 +84,6 @@ public sealed class MirrorSourceConnector : TopicMirrorConnector
     /// <inheritdoc/>
     public override SourceTask CreateTask(SourceTaskContext context) => new MirrorSourceTask(context);
 
-    private static TimeSpan? IntervalOf(Config config, ConfigKey<bool> isEnabled, ConfigKey<TimeSpan?> interval) => config.Get(isEnabled) ? config.Get(interval) : null;
+    private static TimeSpan? IntervalOf(Config config, ConfigKey<bool> isEnabled, ConfigKey<TimeSpan?> interval) =>
+        config.Get(isEnabled) ? config.Get(interval) : null;
 }

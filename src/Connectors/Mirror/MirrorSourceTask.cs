@@ -23,7 +23,8 @@ internal sealed class MirrorSourceTask : SourceTask
         {
             var hyphen = name.LastIndexOf('-');
             var partition = new TopicPartition(name[..hyphen], int.Parse(name[(hyphen + 1)..], CultureInfo.InvariantCulture));
-            var source = new OffsetMap(("cluster", context.Config.Get(MirrorConnector.SourceAlias)), ("partition", partition.Partition), ("topic", partition.Topic));
+            var source =
+                new OffsetMap(("cluster", context.Config.Get(MirrorConnector.SourceAlias)), ("partition", partition.Partition), ("topic", partition.Topic));
             _routes[partition] = (source, policy.TargetNameOf(partition.Topic));
         }
         _consumer = new KafkaConsumer(new MirrorClusters(context.Plugin).Consumer(MirrorClusters.Source));

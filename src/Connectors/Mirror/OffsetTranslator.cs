@@ -37,7 +37,8 @@ internal sealed class OffsetTranslator
     // Most groups are near the end. A group's error then stays a small fraction of its lag.
     private void RemoveLeastUseful()
     {
-        double RelativeGapWithout(int index) => (double)(_syncs[index + 1].Upstream - _syncs[index - 1].Upstream) / (_syncs[^1].Upstream - _syncs[index].Upstream);
+        double RelativeGapWithout(int index) =>
+            (double)(_syncs[index + 1].Upstream - _syncs[index - 1].Upstream) / (_syncs[^1].Upstream - _syncs[index].Upstream);
 
         _syncs.RemoveAt(Enumerable.Range(1, _syncs.Count - 2).MinBy(RelativeGapWithout));
     }

@@ -39,7 +39,8 @@ internal sealed class ReplicationPolicy(Config config)
 
     public bool IsReplicated(string topic)
     {
-        var isInternal = topic.StartsWith("__", StringComparison.Ordinal) || topic.StartsWith('.') || topic.EndsWith(CheckpointsSuffix, StringComparison.Ordinal)
+        var isInternal =
+            topic.StartsWith("__", StringComparison.Ordinal) || topic.StartsWith('.') || topic.EndsWith(CheckpointsSuffix, StringComparison.Ordinal)
             || (topic.StartsWith("mm2", StringComparison.Ordinal) && topic.EndsWith($"{_separator}internal", StringComparison.Ordinal));
         // A topic that has come from the target must not go back there.
         var isCycle = (!_keepsNames || IsHeartbeats(topic)) && topic.Split(_separator).SkipLast(1).Contains(_target);

@@ -72,12 +72,14 @@ internal sealed class TopicReplicator(PluginContext context, AdminClient source,
             return topics;
         // Within one cluster, the connector would replicate its own output without end.
         if (context.Config.Get(MirrorConnector.KeepsTopicNames))
-            throw new ConnectException("The source and the target are the same cluster, so each topic would be appended to itself. Check their bootstrap.servers.");
+            throw new ConnectException(
+                "The source and the target are the same cluster, so each topic would be appended to itself. Check their bootstrap.servers.");
         return topics.FindAll(topic => !topic.Name.StartsWith(_policy.TargetNameOf(""), StringComparison.Ordinal));
     }
 
     /// <summary>The configs that are set on each topic itself, without the excluded ones.</summary>
-    private async Task<Dictionary<string, Dictionary<string, string?>>> ConfigsOfAsync(AdminClient admin, IEnumerable<string> topics, CancellationToken cancellation)
+    private async Task<Dictionary<string, Dictionary<string, string?>>> ConfigsOfAsync(
+        AdminClient admin, IEnumerable<string> topics, CancellationToken cancellation)
     {
         var excluded = context.Config.Get(MirrorSourceConnector.ExcludedConfigs);
         var configs = new Dictionary<string, Dictionary<string, string?>>();

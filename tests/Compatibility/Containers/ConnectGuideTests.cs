@@ -5,7 +5,8 @@ public sealed class ConnectGuideTests
 {
     private static readonly string[] Scripts =
     [
-        .. File.ReadAllText(Path.Combine(ClientScript.Folder, "..", "..", "docs", "connect.md")).Split("```bash\n").Skip(1).Select(rest => rest.Split("```")[0]),
+        .. File.ReadAllText(Path.Combine(ClientScript.Folder, "..", "..", "docs", "connect.md")).Split("```bash\n").Skip(1)
+            .Select(rest => rest.Split("```")[0]),
     ];
 
     [ContainerFact]

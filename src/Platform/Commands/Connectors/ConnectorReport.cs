@@ -21,7 +21,8 @@ internal static class ConnectorReport
         var failedRecords = connector.FailedRecords ?? [];
         if (output.IsJson)
         {
-            Output.Json(new { Name = name, status.Type, State = ConnectClient.OverallState(status), status.Connector, status.Tasks, failedRecords, topics, config });
+            Output.Json(
+                new { Name = name, status.Type, State = ConnectClient.OverallState(status), status.Connector, status.Tasks, failedRecords, topics, config });
             return;
         }
 
@@ -31,7 +32,8 @@ internal static class ConnectorReport
         foreach (var task in status.Tasks)
             PrintCause($"task {task.Id}", task.Trace);
         foreach (var record in failedRecords)
-            Output.Line($"\nTo see the record that task {record.Task} failed on: platform consume {record.Topic} -p {record.Partition} -o {record.Offset} -n 1");
+            Output.Line(
+                $"\nTo see the record that task {record.Task} failed on: platform consume {record.Topic} -p {record.Partition} -o {record.Offset} -n 1");
         if (topics.Count > 0)
         {
             Output.Line("");
@@ -44,7 +46,8 @@ internal static class ConnectorReport
     private static void PrintCause(string subject, string? trace)
     {
         if (trace is not null)
-            Output.Line($"\n{subject}: {string.Join("\n  ", trace.Split('\n').Where(line => line.Length > 0 && !char.IsWhiteSpace(line[0]) && line[0] != '-'))}");
+            Output.Line(
+                $"\n{subject}: {string.Join("\n  ", trace.Split('\n').Where(line => line.Length > 0 && !char.IsWhiteSpace(line[0]) && line[0] != '-'))}");
     }
 
     private static async Task<List<TopicActivity>> MeasureAsync(
