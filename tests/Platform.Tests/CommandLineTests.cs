@@ -43,7 +43,7 @@ public sealed class CommandLineTests
     }
 
     [Theory]
-    [InlineData("", "con", "configs console-users consume")]
+    [InlineData("", "con", "configs connect connectors console-users consume")]
     [InlineData("schemas", "", "check delete get list register")]
     [InlineData("consume orders", "--to", "--to-end")]
     [InlineData("consume orders --to-end", "--he", "--help")]

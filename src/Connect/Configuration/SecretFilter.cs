@@ -64,7 +64,7 @@ internal sealed partial class SecretFilter
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (!IsEnabled(logLevel))
+            if (!target.IsEnabled(logLevel))
                 return;
             var text = exception is null ? formatter(state, null) : $"{formatter(state, exception)}{Environment.NewLine}{exception}";
             target.Log(logLevel, eventId, $"[{owner}] {secrets.Apply(text)}", null, static (message, _) => message);
