@@ -11,6 +11,8 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
     /// <summary>A broker returns the first batch of a response whatever its size, so a partition with a larger batch is read in a later sample.</summary>
     private const int MaxBytesPerPartition = 16 * 1024;
 
+    private const int MinBytesPerPartition = 1024;
+
     private const int MaxDecompressedBytes = 64 * 1024 * 1024;
 
     private const int MaxRememberedTopics = 1_000;
@@ -36,8 +38,10 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
     {
         var byPartition = positions.ToDictionary(static position => position.Partition.Partition);
         FetchFrom[] from = [.. positions.Select(static position => new FetchFrom(position.Partition.Partition, position.Offset, IsStable: false))];
-        using var response = await records.FetchAsync(topic, from, _fetchBytes.GetValueOrDefault(topic, MaxBytesPerPartition), cancellation);
-        _fetchBytes[topic] = response.Partitions.Select(BytesNeeded).DefaultIfEmpty(MaxBytesPerPartition).Max();
+        var bytes = _fetchBytes.GetValueOrDefault(topic, MaxBytesPerPartition);
+        using var response = await records.FetchAsync(topic, from, bytes, cancellation);
+        var needed = response.Partitions.Select(data => BytesNeeded(data, bytes)).DefaultIfEmpty(bytes).Max();
+        _fetchBytes[topic] = (int)Math.Clamp(needed, MinBytesPerPartition, MaxBytesPerPartition);
 
         var found = new Dictionary<LogPosition, NextRecord>();
         foreach (var data in response.Partitions)
@@ -53,12 +57,13 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
     }
 
     // Twice the first batch leaves room for a larger one. A transactional batch must be read together with its marker.
-    private static int BytesNeeded(PartitionData data)
+    private static long BytesNeeded(PartitionData data, int requested)
     {
+        // The batch did not fit.
         if (data.Records.Length < RecordBatchHeader.Size)
-            return MaxBytesPerPartition;
+            return 2L * requested;
         var header = RecordBatchHeader.Read(data.Records.Span);
-        return header.IsTransactional ? MaxBytesPerPartition : (int)Math.Clamp(2L * header.SizeInBytes, RecordBatchHeader.Size, MaxBytesPerPartition);
+        return header.IsTransactional ? MaxBytesPerPartition : 2L * header.SizeInBytes;
     }
 
     private static NextRecord? Find(PartitionData data, long offset)

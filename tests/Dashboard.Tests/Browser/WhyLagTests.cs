@@ -26,7 +26,7 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
         { "at-the-limit", "at-the-ceiling", "More consumers do not help" },
         { "catching-up", "catching-up", "more than is produced" },
         { "expired", "expiring", "expired before the group consumed them" },
-        { "well", "between-commits", "Nothing is wrong" },
+        { "well", "between-commits", "This lag is normal" },
     };
 
     public async Task InitializeAsync() => _page = await chromium.NewPageAsync(groups.Address);

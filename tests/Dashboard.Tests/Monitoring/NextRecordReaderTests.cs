@@ -48,9 +48,9 @@ public sealed class NextRecordReaderTests
     }
 
     [Theory]
-    [InlineData(false, 100, 200)]
-    [InlineData(true, 16_384, 16_384)]
-    public async Task Later_reads_fetch_little_more_than_a_batch_unless_they_need_a_transaction_marker(bool isTransactional, int least, int most)
+    [InlineData(false, 1_024)]
+    [InlineData(true, 16_384)]
+    public async Task Later_reads_of_small_batches_are_small_unless_they_need_a_transaction_marker(bool isTransactional, int bytes)
     {
         if (isTransactional)
             AppendTransaction(isCommitted: true);
@@ -62,7 +62,7 @@ public sealed class NextRecordReaderTests
         var first = await reader.ReadAsync(positions, default);
 
         Assert.Equal(first, await reader.ReadAsync(positions, default));
-        Assert.InRange(_topic.LastMaxBytes, least, most);
+        Assert.Equal(bytes, _topic.LastMaxBytes);
     }
 
     [Fact]
