@@ -63,7 +63,7 @@ internal sealed class JsonDataWriter(JsonOutput output, NullDefaults defaults, b
             output.Number(JavaDate.ToNumber(value));
         else if (writesDecimalsAsNumbers)
             output.Raw(JavaText.Of(value));
-        else if (value.AsDecimal() is var number && number.Scale == layout.Scale)
+        else if (value.AsDecimal() is var number && (number.Scale == layout.Scale || number.Unscaled.IsZero))
             output.Bytes(DecimalBytes.Write(layout.Schema.DataType, number));
         else
             throw new DataException($"Decimal value{SchemaRules.Where(layout.Field)} has mismatching scale for given Decimal schema. "

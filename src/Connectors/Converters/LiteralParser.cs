@@ -96,7 +96,8 @@ internal ref partial struct LiteralParser
             keys.Add(key);
             values.Add(value);
         }
-        var schema = new Schema(SchemaType.Map) { KeySchema = CommonSchema(keys), ValueSchema = CommonSchema(values) };
+        var valueSchema = CommonSchema(values);
+        var schema = new Schema(SchemaType.Map) { KeySchema = valueSchema is null ? null : CommonSchema(keys), ValueSchema = valueSchema };
         var entries = keys.Zip(values, (key, value) => KeyValuePair.Create(Widen(key.Value, schema.KeySchema), Widen(value.Value, schema.ValueSchema)));
         return new(schema, MapBuilder.Build(entries.ToList()));
     }
@@ -154,10 +155,8 @@ internal ref partial struct LiteralParser
     {
         if (text.Length > MaxDigits || !BigDecimal.TryParse(text, out var number) || Math.Abs(number.Scale) > MaxDigits)
             return null;
-        if (number.TryRescale(0, out var whole))
+        if (number.TryRescale(0, out var whole) && whole.Unscaled.GetBitLength() < 64)
         {
-            if (whole.Unscaled.GetBitLength() >= 64)
-                return new(Schema.Decimal(number.Scale), number);
             var integer = (long)whole.Unscaled;
             ReadOnlySpan<Schema> bySize = [Schema.Int8, Schema.Int16, Schema.Int32, Schema.Int64];
             foreach (var schema in bySize)
@@ -166,6 +165,8 @@ internal ref partial struct LiteralParser
                     return new(schema, integer);
             }
         }
+        if (number.Scale == 0)
+            return new(Schema.Decimal(0), number);
         var single = float.Parse(text, CultureInfo.InvariantCulture);
         if (BigDecimal.TryParse(single.ToString(CultureInfo.InvariantCulture), out var printed) && printed == number)
             return new(Schema.Float32, single);

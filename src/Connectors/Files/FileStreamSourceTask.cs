@@ -138,7 +138,7 @@ internal sealed class FileStreamSourceTask(SourceTaskContext context) : SourceTa
         if (!_isReplaced && !reader.IsTruncated)
         {
             // The next poll reads the old file to its end.
-            _isReplaced = reader.IsReplacedAt(FilePaths.Resolve(context.Plugin, FileName, _name));
+            _isReplaced = !reader.TryReopen(FilePaths.Resolve(context.Plugin, FileName, _name));
             return _isReplaced;
         }
         _logger.LogWarning("The file {File} was truncated or replaced after byte {Position}. The task reads it from the start.", _name, reader.Position);

@@ -8,7 +8,7 @@ internal sealed class LineReader : IDisposable
     private const int MaxLineBytes = 64 * 1024 * 1024;
     private const int AnchorBytes = 256;
 
-    private readonly SafeFileHandle _file;
+    private SafeFileHandle _file;
     private byte[] _buffer = new byte[64 * 1024];
 
     // The bytes from _start to _end are read but not returned. The first _scanned of them contain no line break.
@@ -23,6 +23,9 @@ internal sealed class LineReader : IDisposable
     {
         _file = Open(path);
         Position = position;
+        var recent = new byte[Math.Min(position, AnchorBytes)];
+        if (RandomAccess.Read(_file, recent, position - recent.Length) == recent.Length)
+            _anchor = recent;
     }
 
     /// <summary>The position after the last line that was returned.</summary>
@@ -33,15 +36,8 @@ internal sealed class LineReader : IDisposable
 
     public bool IsTruncated => !HasAnchor(_file);
 
-    /// <summary>Whether <see cref="Position"/> follows a byte that does not end a line.</summary>
-    public bool IsInsideLine
-    {
-        get
-        {
-            Span<byte> previous = stackalloc byte[1];
-            return Position > 0 && RandomAccess.Read(_file, previous, Position - 1) == 1 && previous[0] != '\n';
-        }
-    }
+    /// <summary>Whether the bytes that were read end inside a line.</summary>
+    public bool IsInsideLine => _anchor is [.., not (byte)'\n'];
 
     private long ReadPosition => Position + Pending;
 
@@ -90,20 +86,33 @@ internal sealed class LineReader : IDisposable
         return true;
     }
 
-    /// <summary>Whether the path now names another file, and a writer has started on it. Until then it may still write to this one.</summary>
-    public bool IsReplacedAt(string path)
+    /// <summary>Opens the path again. If that file has the bytes that were read last, it is this file or an editor's copy of it, and reading
+    /// continues there.</summary>
+    /// <returns>False if it is another file, and a writer has started on it. Until then, the writer may still append to this one.</returns>
+    public bool TryReopen(string path)
     {
-        var before = Stamp(_file);
-        using var current = Open(path);
-        var stamp = Stamp(current);
-        return stamp.Length > 0 && (stamp != before || !HasAnchor(current)) && Stamp(_file) == before;
+        var other = Open(path);
+        try
+        {
+            if (RandomAccess.GetLength(other) == 0)
+                return true;
+            // Bytes that were appended to this file in the meantime are read first.
+            if (RandomAccess.GetLength(_file) > ReadPosition)
+                return true;
+            if (!HasAnchor(other))
+                return false;
+            (_file, other) = (other, _file);
+            return true;
+        }
+        finally
+        {
+            other.Dispose();
+        }
     }
 
     public void Dispose() => _file.Dispose();
 
     private static SafeFileHandle Open(string path) => File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-
-    private static (long Length, DateTime Modified) Stamp(SafeFileHandle file) => (RandomAccess.GetLength(file), File.GetLastWriteTimeUtc(file));
 
     private bool HasAnchor(SafeFileHandle file)
     {

@@ -22,13 +22,13 @@ public abstract class Cast : PartTransformation
 
     private protected override SchemaAndValue Transform(SchemaAndValue data, ConnectRecord record)
     {
+        if (data.Value.IsNull)
+            return data;
         if (data.Schema is not { } schema)
-            return data.Value.IsNull ? data : new(null, CastSchemaless(data.Value));
+            return new(null, CastSchemaless(data.Value));
         var (updated, targets) = _plans[schema];
         if (_whole is { } type)
-            return new(updated, Casts.To(type, Defaults.Apply(schema, data.Value, null), null));
-        if (data.Value.IsNull)
-            return new(updated, Value.Null);
+            return new(updated, Casts.To(type, data.Value, null));
         var values = Defaults.Copy(schema, Members.RequireStruct(data.Value, Purpose));
         for (var index = 0; index < values.Length; index++)
         {

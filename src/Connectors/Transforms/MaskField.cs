@@ -55,6 +55,7 @@ public abstract class MaskField : PartTransformation
         ValueKind.Integer when _number is { } number => Casts.To(schema?.Type ?? SchemaType.Int64, number, field),
         ValueKind.Float when _number is { } number => Casts.To(SchemaType.Float32, number, field),
         ValueKind.Double when _number is { } number => Casts.To(SchemaType.Float64, number, field),
+        ValueKind.Decimal when _replacement is null => default(BigDecimal),
         // Converters reject a decimal that does not have the scale of its schema.
         ValueKind.Decimal when _number is { } number => number.TryRescale(schema?.Scale ?? number.Scale, out var scaled) ? scaled : number,
         _ when _replacement is not null => throw new DataException($"Cannot mask the {value.Kind} value{SchemaRules.Where(field)} with this replacement."),
