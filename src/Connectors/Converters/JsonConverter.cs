@@ -7,7 +7,8 @@ namespace Platform.Connectors.Converters;
 public sealed class JsonConverter : LocalConverter
 {
     internal static readonly ConfigKey<bool> NumericDecimals = ConfigKey.Choice("decimal.format",
-        "Whether a Decimal is written as base64 text or as a JSON number. Both forms are read.", "BASE64", "BASE64", "NUMERIC").Select(word => word == "NUMERIC");
+        "Whether a Decimal is written as base64 text or as a JSON number. Both forms are read.", "BASE64", "BASE64", "NUMERIC")
+        .Select(word => word == "NUMERIC");
 
     private static readonly ConfigKey<bool> SchemasEnable = ConfigKey.Boolean("schemas.enable",
         "Whether each record is an envelope with the members schema and payload. Set it to false for plain JSON.", true) with { Importance = Importance.High };

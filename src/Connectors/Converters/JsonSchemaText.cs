@@ -103,7 +103,9 @@ internal static class JsonSchemaText
             Name = Text(json, "name"),
             Version = Member(json, "version") is { ValueKind: JsonValueKind.Number } number && number.TryGetInt32(out var version) ? version : null,
             Doc = Text(json, "doc"),
-            Parameters = Member(json, "parameters") is { ValueKind: JsonValueKind.Object } parameters ? [.. parameters.EnumerateObject().Select(Parameter)] : [],
+            Parameters = Member(json, "parameters") is { ValueKind: JsonValueKind.Object } parameters
+                ? [.. parameters.EnumerateObject().Select(Parameter)]
+                : [],
         };
         if (Member(json, "default") is not { ValueKind: not (JsonValueKind.Undefined or JsonValueKind.Null) } value)
             return schema;

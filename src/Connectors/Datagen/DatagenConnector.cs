@@ -13,7 +13,9 @@ public sealed class DatagenConnector : SourceConnector
     internal static readonly ConfigKey<string> Topic = ConfigKey.String("kafka.topic", "The topic to produce to.");
 
     internal static readonly ConfigKey<string?> Quickstart = ConfigKey.OptionalString("quickstart", "The name of a built-in schema.")
-        .Select(name => name is null || Quickstarts.All.ContainsKey(name) ? name : throw new FormatException($"Use one of: {string.Join(", ", Quickstarts.All.Keys)}"))
+        .Select(name => name is null || Quickstarts.All.ContainsKey(name)
+            ? name
+            : throw new FormatException($"Use one of: {string.Join(", ", Quickstarts.All.Keys)}"))
         with { Choices = [.. Quickstarts.All.Keys], Importance = Importance.High };
 
     internal static readonly ConfigKey<string?> SchemaString = ConfigKey.OptionalString("schema.string", "An Avro record schema, with arg.properties.");

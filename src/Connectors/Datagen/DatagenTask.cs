@@ -56,7 +56,7 @@ internal sealed class DatagenTask(SourceTaskContext context) : SourceTask
         ];
         _iteration++;
         if (_iteration == _limit)
-            context.Plugin.Logger.LogInformation("The task has generated its {Count} records, and stays idle.", _limit);
+            context.Plugin.Logger.LogInformation("The task has generated all its iterations, and stays idle.");
         // The offset describes the next start.
         var offset = new OffsetMap((GenerationKey, _generation + 1), (IterationKey, _iteration));
         return new SourceRecord { Topic = _topic, Key = key, Value = value, Headers = headers, SourcePartition = _partition, SourceOffset = offset };

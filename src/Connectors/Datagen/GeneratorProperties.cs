@@ -2,7 +2,8 @@ using System.Text.Json;
 
 namespace Platform.Connectors.Datagen;
 
-/// <summary>The <c>arg.properties</c> of an Avro type, or an object inside them. Each method throws <see cref="FormatException"/> for an invalid value.</summary>
+/// <summary>The <c>arg.properties</c> of an Avro type, or an object inside them.</summary>
+/// <remarks>Each method throws <see cref="FormatException"/> for an invalid value.</remarks>
 internal readonly record struct GeneratorProperties(JsonElement Json)
 {
     private const int MaxLength = 100_000;
@@ -23,7 +24,9 @@ internal readonly record struct GeneratorProperties(JsonElement Json)
     {
         if (!IsSet)
             return null;
-        return Json.ValueKind == JsonValueKind.Number && Json.TryGetDecimal(out var number) && Math.Abs(number) <= long.MaxValue ? number : throw Invalid("a number");
+        return Json.ValueKind == JsonValueKind.Number && Json.TryGetDecimal(out var number) && Math.Abs(number) <= long.MaxValue
+            ? number
+            : throw Invalid("a number");
     }
 
     /// <summary>Reads <c>min</c>, which is inclusive, and <c>max</c>, which is exclusive.</summary>

@@ -156,7 +156,9 @@ internal sealed class ValueGenerators(Random random, long firstIteration)
     private int Count(int size)
     {
         _size += size;
-        return _size <= MaxRecordSize ? size : throw new DataException($"A generated record has more than {MaxRecordSize} items or characters. Reduce the lengths.");
+        return _size <= MaxRecordSize
+            ? size
+            : throw new DataException($"A generated record has more than {MaxRecordSize} items or characters. Reduce the lengths.");
     }
 
     private byte[] Bytes(int length)

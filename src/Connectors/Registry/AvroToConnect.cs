@@ -45,7 +45,8 @@ internal sealed class AvroToConnect
 
     private static Schema EnumOf(EnumSchema avro) => Schema.String with
     {
-        Parameters = [new(ConfluentNames.AvroEnum, avro.Name.FullName), .. avro.Symbols.Select(one => KeyValuePair.Create($"{ConfluentNames.AvroEnum}.{one}", one))],
+        Parameters = [new(ConfluentNames.AvroEnum, avro.Name.FullName),
+            .. avro.Symbols.Select(one => KeyValuePair.Create($"{ConfluentNames.AvroEnum}.{one}", one))],
     };
 
     private Schema SchemaOf(AvroSchema avro, DataType type) => _guard.Enter(() => avro is UnionSchema union ? UnionOf(union, type) : Annotate(avro, avro switch
@@ -76,7 +77,8 @@ internal sealed class AvroToConnect
         var branches = union.Branches.Zip(type.Branches).Where(branch => branch.First.Type != AvroType.Null).ToList();
         var schema = branches is [var only]
             ? SchemaOf(only.First, only.Second)
-            : Schema.Struct(ConfluentNames.AvroUnion, branches.Select(one => new SchemaField(BranchName(one.First), SchemaOf(one.First, one.Second).Optional())));
+            : Schema.Struct(ConfluentNames.AvroUnion,
+                branches.Select(one => new SchemaField(BranchName(one.First), SchemaOf(one.First, one.Second).Optional())));
         return schema with { IsOptional = type.IsNullable };
     }
 

@@ -161,7 +161,8 @@ internal sealed class ConnectToAvro
             new JsonObject { ["key"] = DefaultOf(schema.KeySchema!, entry.Key), ["value"] = DefaultOf(schema.ValueSchema!, entry.Value) })]),
         ValueKind.Struct when ConfluentNames.IsUnion(schema) => DefaultOf(schema.Fields[0].Schema, value.AsStruct()[0]),
         ValueKind.Struct =>
-            new JsonObject(schema.Fields.Select((field, index) => KeyValuePair.Create(_options.NameOf(field.Name), DefaultOf(field.Schema, value.AsStruct()[index])))),
+            new JsonObject(schema.Fields.Select((field, index) =>
+                KeyValuePair.Create(_options.NameOf(field.Name), DefaultOf(field.Schema, value.AsStruct()[index])))),
         _ => JsonNode.Parse(JavaText.Of(value)),
     };
 }

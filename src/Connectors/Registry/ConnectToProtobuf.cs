@@ -33,7 +33,8 @@ internal sealed class ConnectToProtobuf(MappingOptions options, bool usesOptiona
 
     private static string WrapperOf(Schema schema) => CultureInfo.InvariantCulture.TextInfo.ToTitleCase(ScalarOf(schema)) + "Value";
 
-    private (string Package, string Name) NameOf(Schema schema) => schema.Name is null ? ("", $"{ConfluentNames.DefaultName}{++_unnamed}") : options.Split(schema.Name);
+    private (string Package, string Name) NameOf(Schema schema) =>
+        schema.Name is null ? ("", $"{ConfluentNames.DefaultName}{++_unnamed}") : options.Split(schema.Name);
 
     private string MessageOf(string name, Schema schema)
     {
@@ -48,7 +49,8 @@ internal sealed class ConnectToProtobuf(MappingOptions options, bool usesOptiona
                 continue;
             }
             var oneof = options.ValidNameOf(field.Schema.Name![ConfluentNames.ProtobufUnionPrefix.Length..]);
-            body.Append("oneof ").Append(oneof).Append(" {\n").AppendJoin("", field.Schema.Fields.Select(one => FieldOf(one, scope, isInOneof: true))).Append("}\n");
+            body.Append("oneof ").Append(oneof).Append(" {\n")
+                .AppendJoin("", field.Schema.Fields.Select(one => FieldOf(one, scope, isInOneof: true))).Append("}\n");
         }
         return $"message {name} {{\n{body}{scope.Nested}}}\n";
     }
@@ -107,7 +109,8 @@ internal sealed class ConnectToProtobuf(MappingOptions options, bool usesOptiona
         (string Name, object? Value)[] all = schema.Logical == LogicalKind.Decimal
             ? [("precision", schema.Precision), ("scale", SchemaRules.ScaleOf(schema))]
             : [(ConfluentNames.Type, schema.Type < SchemaType.Int32 ? ConfluentNames.TypeName(schema) : null)];
-        var parameters = all.Where(parameter => parameter.Value is not null).Select(parameter => $"{{ key: \"{parameter.Name}\", value: \"{parameter.Value}\" }}");
+        var parameters = all.Where(parameter => parameter.Value is not null)
+            .Select(parameter => $"{{ key: \"{parameter.Name}\", value: \"{parameter.Value}\" }}");
         return parameters.Any() ? $" [{Imported(ProtoMeta.Field, ProtoMeta.Path)} = {{ params: [{string.Join(", ", parameters)}] }}]" : "";
     }
 

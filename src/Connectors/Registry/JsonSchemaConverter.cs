@@ -16,7 +16,8 @@ public sealed class JsonSchemaConverter() : RegistryConverter(SchemaTypes.Json, 
     private static readonly ConfigKey<bool> AdditionalProperties =
         ConfigKey.Boolean("object.additional.properties", "Whether the JSON schema of a struct allows further properties.", true);
 
-    private static readonly ConfigKey<bool> Validate = ConfigKey.Boolean("json.fail.invalid.schema", "Whether data is validated against its JSON schema.", false);
+    private static readonly ConfigKey<bool> Validate =
+        ConfigKey.Boolean("json.fail.invalid.schema", "Whether data is validated against its JSON schema.", false);
 
     private bool _usesOptional;
     private bool _allowsAdditional;

@@ -48,7 +48,8 @@ internal sealed class JsonSchemaToConnect(bool usesOptionalForNonRequired)
         ArrayNode { All: ObjectNode entry } when ConnectType(node) == "map" =>
             Schema.Map(Convert(entry.Properties.GetValueOrDefault("key")), Convert(entry.Properties.GetValueOrDefault("value"))),
         ArrayNode array => Schema.Array(Convert(array.Tuple.Count == 0 ? array.All : null)),
-        ObjectNode { Properties.Count: 0, Patterns.Count: 0, Additional: not (null or EmptyNode or FalseNode) } map => Schema.Map(Schema.String, Convert(map.Additional)),
+        ObjectNode { Properties.Count: 0, Patterns.Count: 0, Additional: not (null or EmptyNode or FalseNode) } map =>
+            Schema.Map(Schema.String, Convert(map.Additional)),
         ObjectNode fields when fields.Properties.Count > 0 || Property(node, "properties") is not null => StructOf(fields),
         ReferenceNode reference => Convert(reference.Target),
         CombinedNode { Criterion: CombinedCriterion.AllOf } all => Convert(Merge(all)),
@@ -76,7 +77,8 @@ internal sealed class JsonSchemaToConnect(bool usesOptionalForNonRequired)
         var branches = choice.Branches.Where(branch => branch is not NullNode).Select(Convert).ToList();
         var schema = branches is [var only]
             ? only
-            : Schema.Struct(ConfluentNames.JsonOneOf, branches.Select((branch, index) => new SchemaField($"{ConfluentNames.JsonOneOf}.field.{index}", branch.Optional())));
+            : Schema.Struct(ConfluentNames.JsonOneOf,
+                branches.Select((branch, index) => new SchemaField($"{ConfluentNames.JsonOneOf}.field.{index}", branch.Optional())));
         return branches.Count < choice.Branches.Count ? schema.Optional() : schema;
     }
 

@@ -16,7 +16,8 @@ public sealed class ProtobufConverter() : RegistryConverter(SchemaTypes.Protobuf
         ConfigKey.Boolean("optional.for.nullables", "Whether an optional field gets the label optional, so that it can be null.", false);
 
     private static readonly ConfigKey<bool> WrapperForNullables =
-        ConfigKey.Boolean("wrapper.for.nullables", "Whether an optional field is a wrapper such as google.protobuf.StringValue, so that it can be null.", false);
+        ConfigKey.Boolean("wrapper.for.nullables",
+            "Whether an optional field is a wrapper such as google.protobuf.StringValue, so that it can be null.", false);
 
     private bool _usesOptional;
     private bool _usesWrappers;

@@ -58,7 +58,8 @@ internal sealed class ProtobufToConnect(ProtoSchema proto, bool usesFullNames, b
         ProtobufLogicalTypes.Date => Schema.Date,
         ProtobufLogicalTypes.Time => Schema.Time,
         _ when type.Kind == DataKind.Struct => MessageOf(declared, type),
-        _ when !usesWrappers && declared.Message?.Fields is [{ Name: "value" }] => Schema.Struct(NameOf(declared), new SchemaField("value", ScalarOf(type).Optional())),
+        _ when !usesWrappers && declared.Message?.Fields is [{ Name: "value" }] =>
+            Schema.Struct(NameOf(declared), new SchemaField("value", ScalarOf(type).Optional())),
         _ => ScalarOf(type),
     };
 }

@@ -31,7 +31,8 @@ internal static class RegistryConfig
         "Whether null stays null in an optional field that has a default value.", false);
 
     public static readonly ConfigKey<int> CacheSize =
-        ConfigKey.Int32("schemas.cache.config", "The maximum number of schemas that the converter caches.", 1000, min: 1) with { Aliases = ["schemas.cache.size"] };
+        ConfigKey.Int32("schemas.cache.config", "The maximum number of schemas that the converter caches.", 1000, min: 1)
+            with { Aliases = ["schemas.cache.size"] };
 
     public static readonly string[] Prefixes = ["schema.registry.", "basic.auth.", "bearer.auth.", "latest.cache."];
 

@@ -14,8 +14,9 @@ internal static class SchemaJson
     {
         if (schema.Version is { } version)
             json[ConfluentNames.Version] = version;
+        var parameters = schema.Parameters.Select(parameter => KeyValuePair.Create(parameter.Key, (JsonNode?)parameter.Value));
         if (schema.Parameters.Count > 0)
-            json[ConfluentNames.Parameters] = new JsonObject(schema.Parameters.Select(parameter => KeyValuePair.Create(parameter.Key, (JsonNode?)parameter.Value)));
+            json[ConfluentNames.Parameters] = new JsonObject(parameters);
     }
 
     public static Schema WithVersionAndParameters(Schema schema, Func<string, JsonElement?> property)

@@ -108,7 +108,9 @@ internal sealed class ValueImporter
 
     private Value ToFloatingPoint(string digits)
     {
-        var number = _kind == ValueKind.Float ? (Value)float.Parse(digits, CultureInfo.InvariantCulture) : (Value)double.Parse(digits, CultureInfo.InvariantCulture);
+        var number = _kind == ValueKind.Float
+            ? (Value)float.Parse(digits, CultureInfo.InvariantCulture)
+            : (Value)double.Parse(digits, CultureInfo.InvariantCulture);
         return double.IsFinite(number.AsDouble()) ? number : Value.Absent;
     }
 

@@ -6,7 +6,8 @@ namespace Platform.Connectors.Transforms;
 [Plugin(ChangeEvents.Package + "ByLogicalTableRouter", ChangeEvents.Package + "ToLogicalTopicRouter")]
 public sealed class ByLogicalTableRouter : Transformation
 {
-    private static readonly ConfigKey<NamePattern> TopicPattern = NamePattern.Key("topic.regex", "A Java regular expression that must match the whole topic name.");
+    private static readonly ConfigKey<NamePattern> TopicPattern =
+        NamePattern.Key("topic.regex", "A Java regular expression that must match the whole topic name.");
     private static readonly ConfigKey<string> TopicReplacement = ConfigKey.String("topic.replacement", "The new topic name. $1 stands for the first group.");
 
     private static readonly ConfigKey<bool> EnforceUniqueness =

@@ -79,10 +79,12 @@ public abstract class Cast : PartTransformation
         {
             // The name of a logical type would contradict the new type.
             var basics = schema.Logical == LogicalKind.None ? schema : Schema.String;
-            return (CastSchema(schema, whole, null) with { Name = basics.Name, Version = basics.Version, Doc = schema.Doc, Parameters = basics.Parameters }, []);
+            var cast = CastSchema(schema, whole, null);
+            return (cast with { Name = basics.Name, Version = basics.Version, Doc = schema.Doc, Parameters = basics.Parameters }, []);
         }
         SchemaType?[] targets = [.. schema.Fields.Select(field => _fields.TryGetValue(field.Name, out var type) ? type : (SchemaType?)null)];
-        var fields = schema.Fields.Zip(targets, (field, target) => target is { } type ? field with { Schema = CastSchema(field.Schema, type, field.Name) } : field);
+        var fields = schema.Fields.Zip(targets, (field, target) =>
+            target is { } type ? field with { Schema = CastSchema(field.Schema, type, field.Name) } : field);
         return (schema.WithFields(fields) with { IsOptional = schema.IsOptional }, targets);
     }
 }

@@ -66,7 +66,8 @@ internal static class Casts
         if (digits is [.., (>= '0' and <= '9') or '.', 'f' or 'F' or 'd' or 'D'])
             digits = digits[..^1];
         var isWord = digits is [.., > '9'];
-        if ((isWord && digits.TrimStart("+-") is not ("NaN" or "Infinity")) || !double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out var real))
+        if ((isWord && digits.TrimStart("+-") is not ("NaN" or "Infinity"))
+            || !double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out var real))
             return null;
         return type == SchemaType.Float32 ? (Value)float.Parse(digits, NumberStyles.Float, CultureInfo.InvariantCulture) : (Value)real;
     }

@@ -21,7 +21,8 @@ internal static class ChangeEvents
 
     /// <summary>Declares whether names are changed so that Avro accepts them.</summary>
     public static ConfigKey<bool> AdjustmentMode(string name, string subject) => ConfigKey.Choice(name,
-        $"With avro, the characters of {subject} that Avro does not allow are replaced with underscores.", "none", "none", "avro").Select(mode => mode == "avro");
+        $"With avro, the characters of {subject} that Avro does not allow are replaced with underscores.", "none", "none", "avro")
+        .Select(mode => mode == "avro");
 
     public static string ToAvroName(string name)
     {

@@ -81,7 +81,8 @@ public sealed class EventRouter : Transformation
     {
         if (Options.UpdateSeverity == LogLevel.Critical)
             throw new DataException($"A row of the outbox table behind {topic} was updated. An outbox table allows only inserts and deletes.");
-        _logger!.Log(Options.UpdateSeverity, "Skipped an update in {Topic}. An outbox table allows only inserts and deletes.", topic);
+        if (_logger!.IsEnabled(Options.UpdateSeverity))
+            _logger.Log(Options.UpdateSeverity, "Skipped an update in {Topic}. An outbox table allows only inserts and deletes.", topic);
     }
 
     private SchemaAndValue PayloadOf(SchemaAndValue row)

@@ -12,7 +12,8 @@ public sealed class ExtractNewRecordState : Transformation
         "tombstone", "tombstone", "drop", "rewrite", "rewrite-with-tombstone", "delete-to-tombstone");
 
     private static readonly ConfigKey<string> OldMode = ConfigKey.Choice("delete.handling.mode",
-        "The older config for deletes. It applies if it or drop.tombstones is set, and delete.tombstone.handling.mode is not.", "drop", "drop", "rewrite", "none");
+        "The older config for deletes. It applies if it or drop.tombstones is set, and delete.tombstone.handling.mode is not.",
+        "drop", "drop", "rewrite", "none");
 
     private static readonly ConfigKey<bool> DropTombstones = ConfigKey.Boolean("drop.tombstones", "The older config for tombstones.", true);
     private static readonly ConfigKey<string?> RouteByField = ConfigKey.OptionalString("route.by.field", "The column whose value becomes the topic name.");
@@ -21,11 +22,14 @@ public sealed class ExtractNewRecordState : Transformation
         "Metadata to add to the value, such as op, table, source.ts_ms or lsn:position.") with { Aliases = ["add.source.fields"] };
 
     private static readonly ConfigKey<string> FieldPrefix = ConfigKey.String("add.fields.prefix", "The prefix of added fields.", "__");
-    private static readonly ConfigKey<IReadOnlyList<string>> AddHeaders = ConfigKey.List("add.headers", "Metadata to add as headers, written as in add.fields.");
+    private static readonly ConfigKey<IReadOnlyList<string>> AddHeaders =
+        ConfigKey.List("add.headers", "Metadata to add as headers, written as in add.fields.");
     private static readonly ConfigKey<string> HeaderPrefix = ConfigKey.String("add.headers.prefix", "The prefix of added headers.", "__");
-    private static readonly ConfigKey<bool> OperationHeader = ConfigKey.Boolean("operation.header", "The older way to add the header __debezium-operation.", false);
+    private static readonly ConfigKey<bool> OperationHeader =
+        ConfigKey.Boolean("operation.header", "The older way to add the header __debezium-operation.", false);
     private static readonly ConfigKey<string?> DropHeader = ConfigKey.OptionalString("drop.fields.header.name", "A header that lists fields to remove.");
-    private static readonly ConfigKey<bool> DropFromKey = ConfigKey.Boolean("drop.fields.from.key", "Whether those fields are also removed from the key.", false);
+    private static readonly ConfigKey<bool> DropFromKey =
+        ConfigKey.Boolean("drop.fields.from.key", "Whether those fields are also removed from the key.", false);
 
     private static readonly ConfigKey<bool> KeepRequired =
         ConfigKey.Boolean("drop.fields.keep.schema.compatible", "Whether only optional fields are removed.", true);

@@ -9,7 +9,8 @@ public sealed class InsertHeader : Transformation
     private static readonly ConfigKey<string> HeaderName = ConfigKey.String("header", "The name of the header.");
 
     private static readonly ConfigKey<SchemaAndValue> Literal = new("value.literal", ConfigType.String,
-        "The value. Its type is inferred as SimpleHeaderConverter does.", text => LiteralParser.Parse(text ?? throw new FormatException("A value is required")));
+        "The value. Its type is inferred as SimpleHeaderConverter does.",
+        text => LiteralParser.Parse(text ?? throw new FormatException("A value is required")));
 
     private ConnectHeader _header;
 

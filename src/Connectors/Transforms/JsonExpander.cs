@@ -41,7 +41,8 @@ internal sealed class JsonExpander(bool keepsNulls, bool adjustsNames)
             [ValueKind.Boolean] => BooleanSchema,
             [ValueKind.Integer] => values.TrueForAll(value => SchemaRules.IsInRange(SchemaType.Int32, value.AsInt64())) ? Int32Schema : Int64Schema,
             [ValueKind.Double] or [ValueKind.Integer, ValueKind.Double] => DoubleSchema,
-            [ValueKind.Array] => Infer(name, values.SelectMany(value => value.AsArray().ToArray()), depth + 1) is { } items ? Schema.Array(items).Optional() : null,
+            [ValueKind.Array] =>
+                Infer(name, values.SelectMany(value => value.AsArray().ToArray()), depth + 1) is { } items ? Schema.Array(items).Optional() : null,
             [ValueKind.Map] => Schema.Struct(name, InferFields(name, values, depth)).Optional(),
             _ => throw new DataException($"The array '{DataMismatchException.Excerpt(name)}' has items of different types."),
         };
@@ -62,8 +63,8 @@ internal sealed class JsonExpander(bool keepsNulls, bool adjustsNames)
     {
         if (value.Kind == ValueKind.Array)
             return Value.FromArray([.. value.AsArray().ToArray().Select(item => Convert(schema.ValueSchema!, item))]);
-        if (value.Kind == ValueKind.Integer && schema.Type == SchemaType.Float64)
-            return ScalarConversion.TryConvert(schema.DataType, ref value) is null ? value : throw new DataException("A double cannot hold one of its integers.");
+        if (value.Kind == ValueKind.Integer && schema.Type == SchemaType.Float64 && ScalarConversion.TryConvert(schema.DataType, ref value) is not null)
+            throw new DataException("A double cannot hold one of its integers.");
         if (value.Kind != ValueKind.Map)
             return value;
         var fields = new Value[schema.Fields.Count];

@@ -15,10 +15,12 @@ internal static class Members
 
     public static int RequireField(Schema schema, string name) => schema.IndexOf(name) is var index and >= 0
         ? index
-        : throw new DataException($"Unknown field: {name}. The schema has: {DataMismatchException.Excerpt(string.Join(", ", schema.Fields.Select(one => one.Name)))}");
+        : throw new DataException($"Unknown field: {name}. The schema has: "
+            + DataMismatchException.Excerpt(string.Join(", ", schema.Fields.Select(field => field.Name))));
 
     /// <summary>Gets an entry, or null.</summary>
-    public static Value Get(ReadOnlySpan<KeyValuePair<Value, Value>> map, string name) => IndexOf(map, name) is var index and >= 0 ? map[index].Value : Value.Null;
+    public static Value Get(ReadOnlySpan<KeyValuePair<Value, Value>> map, string name) =>
+        IndexOf(map, name) is var index and >= 0 ? map[index].Value : Value.Null;
 
     /// <summary>Returns a copy of a map in which an entry is replaced or added.</summary>
     public static KeyValuePair<Value, Value>[] With(ReadOnlySpan<KeyValuePair<Value, Value>> map, string name, Value value)

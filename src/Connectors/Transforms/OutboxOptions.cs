@@ -24,7 +24,8 @@ internal sealed class OutboxOptions(PluginContext context)
         ConfigKey.OptionalString("table.field.event.schema.version", "The column for the schema version of a value that is an envelope.");
 
     private static readonly ConfigKey<(string Column, OutboxPlace Place, string Alias)[]> PlacementKey = ConfigKey.List("table.fields.additional.placement",
-        "Further columns, as column:place or column:place:alias. The place is header, envelope or partition.").Select(items => items.Select(ParsePlacement).ToArray());
+        "Further columns, as column:place or column:place:alias. The place is header, envelope or partition.")
+        .Select(items => items.Select(ParsePlacement).ToArray());
 
     private static readonly ConfigKey<bool> ErrorOnMissingKey =
         ConfigKey.Boolean("table.fields.additional.error.on.missing", "Whether it is an error if the table lacks such a column.", true);
@@ -43,7 +44,8 @@ internal sealed class OutboxOptions(PluginContext context)
     private static readonly ConfigKey<string> TopicReplacementKey =
         ConfigKey.String("route.topic.replacement", "The topic name, as the replacement for route.topic.regex.", "outbox.event.${routedByValue}");
 
-    private static readonly ConfigKey<bool> TombstoneKey = ConfigKey.Boolean("route.tombstone.on.empty.payload", "Whether an empty payload is a tombstone.", false);
+    private static readonly ConfigKey<bool> TombstoneKey =
+        ConfigKey.Boolean("route.tombstone.on.empty.payload", "Whether an empty payload is a tombstone.", false);
 
     private static readonly ConfigKey<string> InvalidOperationKey = ConfigKey.Choice("table.op.invalid.behavior",
         "Whether an update of the table is logged as a warning, is logged as an error, or fails the record.", "warn", "warn", "error", "fatal")

@@ -20,7 +20,8 @@ public sealed class RegexRouter : Transformation
     }
 
     /// <inheritdoc/>
-    public override ConnectRecord? Apply(ConnectRecord record) => _pattern!.Replace(record.Topic, _replacement) is { } topic ? record with { Topic = topic } : record;
+    public override ConnectRecord? Apply(ConnectRecord record) =>
+        _pattern!.Replace(record.Topic, _replacement) is { } topic ? record with { Topic = topic } : record;
 }
 
 /// <summary>Adds the record's timestamp to the topic name.</summary>
@@ -31,7 +32,8 @@ public sealed class TimestampRouter : Transformation
         ConfigKey.String("topic.format", "The new topic name, with the placeholders ${topic} and ${timestamp}.", "${topic}-${timestamp}");
 
     private static readonly ConfigKey<SimpleDateFormat> TimestampFormat =
-        ConfigKey.String("timestamp.format", "The SimpleDateFormat pattern of the timestamp, in UTC.", "yyyyMMdd").Select(pattern => new SimpleDateFormat(pattern));
+        ConfigKey.String("timestamp.format", "The SimpleDateFormat pattern of the timestamp, in UTC.", "yyyyMMdd")
+            .Select(pattern => new SimpleDateFormat(pattern));
 
     private string _topicFormat = "";
     private SimpleDateFormat? _timestampFormat;

@@ -10,14 +10,16 @@ public abstract class TimestampConverter : PartTransformation
 
     private static readonly ConfigKey<string?> FieldName = ConfigKey.OptionalString("field", "The field to convert. The default is the whole key or value.");
 
-    private static readonly ConfigKey<Schema> Target = ConfigKey.Choice("target.type", "The type of the result.", null, "string", "unix", "Date", "Time", "Timestamp")
+    private static readonly ConfigKey<Schema> Target =
+        ConfigKey.Choice("target.type", "The type of the result.", null, "string", "unix", "Date", "Time", "Timestamp")
         .Select(word => word switch { "string" => Schema.String, "unix" => Schema.Int64, "Date" => Schema.Date, "Time" => Schema.Time, _ => Schema.Timestamp });
 
     private static readonly ConfigKey<SimpleDateFormat?> Format = ConfigKey.OptionalString("format",
         "The SimpleDateFormat pattern of a string input or result, in UTC.").Select(pattern => pattern is null ? null : new SimpleDateFormat(pattern));
 
     private static readonly ConfigKey<long> UnitsPerSecond = ConfigKey.Choice("unix.precision", "The unit of a Unix time input or result.",
-        "milliseconds", "seconds", "milliseconds", "microseconds", "nanoseconds").Select(word => word == "seconds" ? 1 : (long)Enum.Parse<TimeUnit>(word, true));
+        "milliseconds", "seconds", "milliseconds", "microseconds", "nanoseconds")
+        .Select(word => word == "seconds" ? 1 : (long)Enum.Parse<TimeUnit>(word, true));
 
     private readonly SchemaCache<Schema> _schemas;
     private string? _field;
@@ -99,7 +101,9 @@ public abstract class TimestampConverter : PartTransformation
     private long Rescale(long count, long fromPerSecond, long toPerSecond)
     {
         var result = (Int128)count * toPerSecond / fromPerSecond;
-        return result == (long)result ? (long)result : throw new DataException($"The time{SchemaRules.Where(_field)} is out of range. Check {UnitsPerSecond.Name}.");
+        return result == (long)result
+            ? (long)result
+            : throw new DataException($"The time{SchemaRules.Where(_field)} is out of range. Check {UnitsPerSecond.Name}.");
     }
 
     private long Parse(string text)

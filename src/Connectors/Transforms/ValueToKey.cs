@@ -23,7 +23,10 @@ public sealed class ValueToKey : PartTransformation
     {
         var (schema, value) = record.Value;
         if (schema is null)
-            return new(null, Value.FromMap([.. _fields.Select(name => new KeyValuePair<Value, Value>(name, Members.Get(Members.RequireMap(value, Purpose), name)))]));
+        {
+            var entries = _fields.Select(name => new KeyValuePair<Value, Value>(name, Members.Get(Members.RequireMap(value, Purpose), name)));
+            return new(null, Value.FromMap([.. entries]));
+        }
         var fields = Members.RequireStruct(value, Purpose);
         return _keys[schema].Apply(schema, fields, Defaults);
     }

@@ -19,7 +19,8 @@ internal sealed class RecordedPipeline
 
     public RecordedPipeline(Config config)
     {
-        foreach (var alias in config.Values.GetValueOrDefault("transforms", "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        foreach (var alias in config.Values.GetValueOrDefault("transforms", "")
+            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             var own = config.WithPrefix($"transforms.{alias}.");
             var transformation = Create<Transformation>(own.Values["type"]);
@@ -115,7 +116,8 @@ internal sealed class RecordedPipeline
             return "dropped";
         if (!isSource)
             return Print(record, [null, null]);
-        List<ReadOnlyMemory<byte>?> wire = [At("KEY_CONVERTER", () => _keys?.Serialize(record.Key)), At("VALUE_CONVERTER", () => _values?.Serialize(record.Value))];
+        List<ReadOnlyMemory<byte>?> wire =
+            [At("KEY_CONVERTER", () => _keys?.Serialize(record.Key)), At("VALUE_CONVERTER", () => _values?.Serialize(record.Value))];
         foreach (var header in record.Headers)
             wire.Add(At("HEADER_CONVERTER", () => _headers.FromConnectHeader(record.Topic, header)) is { } bytes ? bytes : default(ReadOnlyMemory<byte>?));
         return Print(record, wire);

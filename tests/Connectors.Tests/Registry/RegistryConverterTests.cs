@@ -80,7 +80,8 @@ public sealed class RegistryConverterTests : IDisposable
     [Fact]
     public void The_Avro_schema_has_the_form_that_Confluent_registers()
     {
-        var schema = Schema.Struct(null, new("n", Schema.Int16.Optional()), new("d", Schema.Decimal(2)), new("s", Schema.String.Optional() with { Default = "x" }));
+        var schema = Schema.Struct(null,
+            new("n", Schema.Int16.Optional()), new("d", Schema.Decimal(2)), new("s", Schema.String.Optional() with { Default = "x" }));
         var expected = JsonNode.Parse("""
             {"type":"record","name":"ConnectDefault","namespace":"io.confluent.connect.avro","fields":[
               {"name":"n","type":["null",{"type":"int","connect.type":"int16"}],"default":null},
@@ -104,7 +105,8 @@ public sealed class RegistryConverterTests : IDisposable
             .Read(null!, new Avro.IO.BinaryDecoder(new MemoryStream(bytes[5..])));
 
         Assert.Equal([0, 0, 0, 0, 1], bytes[..5]);
-        Assert.Equal([7, 19_783, -1L, null, "Bern"], [record["id"], record["day"], record["at"], record["note"], ((Avro.Generic.GenericRecord)record["to"])["city"]]);
+        Assert.Equal([7, 19_783, -1L, null, "Bern"],
+            [record["id"], record["day"], record["at"], record["note"], ((Avro.Generic.GenericRecord)record["to"])["city"]]);
     }
 
     [Theory]
@@ -150,7 +152,8 @@ public sealed class RegistryConverterTests : IDisposable
 
         var value = (await converter.ToConnectDataAsync("t", bytes, default)).Value;
 
-        Assert.Equal([1, "a", 2.0, 1.5, """{"x":[1.10]}""", Value.Null], [value["id"], value["kind"], value["rate"], value["either"].AsStruct()[1], value["free"], value["note"]]);
+        Assert.Equal([1, "a", 2.0, 1.5, """{"x":[1.10]}""", Value.Null],
+            [value["id"], value["kind"], value["rate"], value["either"].AsStruct()[1], value["free"], value["note"]]);
         var error = await Assert.ThrowsAsync<DataException>(async () => await strict.ToConnectDataAsync("t", bytes, default));
         Assert.Contains("use.optional.for.nonrequired", error.Message);
     }
