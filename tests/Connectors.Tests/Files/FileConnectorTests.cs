@@ -53,7 +53,7 @@ public sealed class FileConnectorTests : IDisposable
     }
 
     [Fact]
-    public async Task With_a_timeout_a_last_line_needs_no_line_break_and_a_late_one_is_no_empty_line()
+    public async Task With_a_timeout_a_last_line_needs_no_line_break_and_a_late_one_is_not_an_empty_line()
     {
         File.WriteAllText(FilePath, "one");
         await using var source = await StartSourceAsync("unterminated.line.timeout.ms=0");
