@@ -19,6 +19,11 @@ public abstract class SourceTaskContext(PluginContext plugin)
     /// <summary>Stores an offset without producing a record, once all records that were polled before or in this call are acknowledged.</summary>
     public abstract void AdvanceOffset(OffsetMap partition, OffsetMap offset);
 
+    /// <summary>Asks the worker to store the offsets of the current poll before it polls again, without waiting for <c>offset.flush.interval.ms</c>.</summary>
+    public virtual void RequestCommit()
+    {
+    }
+
     /// <summary>Reports source data that cannot be converted to a record exactly. It returns if <c>errors.tolerance=all</c>, and the task
     /// then skips that data.</summary>
     /// <exception cref="ConnectException">The connector does not tolerate errors. Let the exception fail the task.</exception>

@@ -16,6 +16,7 @@ public sealed class SourceTaskDriver : IAsyncDisposable
     private readonly Dictionary<OffsetMap, OffsetMap> _committed = [];
     private SourceTask? _task;
     private long _nextOffset;
+    private bool _isCommitRequested;
 
     /// <summary>Prepares a task with these configs.</summary>
     public SourceTaskDriver(SourceConnector connector, Config config)
@@ -105,6 +106,8 @@ public sealed class SourceTaskDriver : IAsyncDisposable
 
     private async Task FetchAsync(CancellationToken cancellation)
     {
+        if (Interlocked.Exchange(ref _isCommitRequested, false))
+            await CommitAsync();
         foreach (var record in await Running.PollAsync(cancellation))
             _polled.Enqueue(record);
         foreach (var advance in _advances)
@@ -136,6 +139,8 @@ public sealed class SourceTaskDriver : IAsyncDisposable
 
         public override void AdvanceOffset(OffsetMap partition, OffsetMap offset) =>
             driver._advances.Add(new SourceRecord { Topic = "", SourcePartition = partition, SourceOffset = offset });
+
+        public override void RequestCommit() => driver._isCommitRequested = true;
 
         public override void ReportError(DataException error)
         {

@@ -18,11 +18,14 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
 
     /// <summary>The records of this poll that end a transaction, with true for a commit.</summary>
     private readonly Dictionary<SourceRecord, bool> _boundaries = new(ReferenceEqualityComparer.Instance);
+    private bool _isCommitRequested;
 
     public override async ValueTask<IReadOnlyDictionary<OffsetMap, OffsetMap>> ReadOffsetsAsync(CancellationToken cancellation) =>
         await _offsets.ReadAsync(cancellation);
 
     public override void AdvanceOffset(OffsetMap partition, OffsetMap offset) => _advances.Add((partition, offset));
+
+    public override void RequestCommit() => _isCommitRequested = true;
 
     public override void ReportError(DataException error) => _errors.OnSourceError(new Stage(Stage.Poll, setup.Plugin.Name), error, record: null);
 
@@ -95,6 +98,8 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
             control.Counters.Read += records.Count;
             await SendAllAsync(records, pipeline, writer);
             await writer.EndPollAsync();
+            if (Interlocked.Exchange(ref _isCommitRequested, false))
+                await writer.FlushAsync(isFailed: false);
 
             var idleMs = startedAtMs + EmptyPollIntervalMs - setup.Worker.Time.SteadyMs();
             if (records.Count == 0 && idleMs > 0)
