@@ -49,6 +49,7 @@ public sealed class SourceTaskDriver : IAsyncDisposable
         _polled.Clear();
         _advances.Clear();
         _uncommitted.Clear();
+        _isCommitRequested = false;
         _task = _connector.CreateTask(new Context(this, await TaskDriver.PrepareAsync(_connector, _context)));
         await _task.StartAsync(CancellationToken.None);
     }

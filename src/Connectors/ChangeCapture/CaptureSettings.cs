@@ -66,6 +66,15 @@ internal sealed class CaptureSettings
 
     public bool Snapshots(TableId table) => Captures(table) && _snapshotTables.Allows(table.ToString());
 
+    /// <summary>Handles a log that no longer has the stored position. It returns if the task may start anew.</summary>
+    public void OnGap(string cause, string position)
+    {
+        var problem = $"{cause}. The changes after the stored position {position} are not available";
+        if (Snapshot != SnapshotMode.WhenNeeded)
+            throw new ConnectException($"{problem}. Reset the connector's offsets, or set snapshot.mode=when_needed to take a new snapshot.");
+        Plugin.Logger.LogWarning("{Problem}. The connector takes a new snapshot", problem);
+    }
+
     public string TopicName(params string[] parts) => CaptureKeys.InvalidTopicCharacter().Replace(string.Join(_delimiter, parts), "_");
 
     public string SchemaName(string name) => string.Join('.', name.Split('.').Select(part => Adjust(part, _schemaNames)));

@@ -63,8 +63,9 @@ internal sealed class CapturedTable
     /// <summary>Completes a row of which the log has only the key: NOT NULL columns get zero or empty values, as in Debezium.</summary>
     public Value[] FillRequired(Value[] raw)
     {
-        foreach (var (index, column) in _columns.Index())
+        for (var index = 0; index < _columns.Length; index++)
         {
+            var column = _columns[index];
             if (raw[index].IsNull && !column.IsOptional && column.Type is not null)
                 raw[index] = column.Default.IsNull ? column.Type.Zero : column.Default;
         }

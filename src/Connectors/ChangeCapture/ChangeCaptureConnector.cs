@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture;
@@ -38,6 +39,16 @@ public abstract class ChangeCaptureConnector : SourceConnector
         return [];
     }
 
+    public override ValueTask<bool> AlterOffsetsAsync(PluginContext context, IReadOnlyDictionary<OffsetMap, OffsetMap?> offsets, CancellationToken cancellation)
+    {
+        foreach (var offset in offsets.Values.OfType<OffsetMap>())
+            CheckOffset(offset);
+        return new(true);
+    }
+
+    /// <summary>Throws a <see cref="ConnectException"/> if a task could not start at the offset.</summary>
+    private protected abstract void CheckOffset(OffsetMap offset);
+
     /// <summary>Throws a <see cref="ConfigException"/> if the configs do not fit together, or the server is not set up for change capture.</summary>
     private protected abstract Task CheckAsync(PluginContext context, CancellationToken cancellation);
 
@@ -47,4 +58,25 @@ public abstract class ChangeCaptureConnector : SourceConnector
 
 /// <summary>The task of a <see cref="ChangeCaptureConnector"/>.</summary>
 internal abstract class ChangeCaptureTask(SourceTaskContext context) : DatabaseSourceTask(
-    context, context.Config.Get(CaptureKeys.MaxBatchSize), context.Config.Get(CaptureKeys.MaxQueueSize), context.Config.Get(CaptureKeys.MaxQueueBytes));
+    context, context.Config.Get(CaptureKeys.MaxBatchSize), context.Config.Get(CaptureKeys.MaxQueueSize), context.Config.Get(CaptureKeys.MaxQueueBytes))
+{
+    private bool _hasOffset;
+    private OffsetMap? _initialOffset;
+
+    /// <summary>Returns the offset to continue at. With <c>snapshot.mode=always</c>, only an offset of this task counts.</summary>
+    protected OffsetMap? StartOffset(CaptureSettings settings, IReadOnlyDictionary<OffsetMap, OffsetMap> offsets)
+    {
+        var offset = offsets.GetValueOrDefault(settings.Partition);
+        if (!_hasOffset)
+            _initialOffset = offset;
+        _hasOffset = true;
+        return settings.Snapshot == SnapshotMode.Always && ReferenceEquals(offset, _initialOffset) ? null : offset;
+    }
+
+    /// <summary>Waits until the task stops, as it does after the snapshot of <c>snapshot.mode=initial_only</c>.</summary>
+    protected async Task IdleAsync(DbConnection connection, CancellationToken cancellation)
+    {
+        await connection.CloseAsync();
+        await Task.Delay(Timeout.InfiniteTimeSpan, Context.Plugin.Time, cancellation);
+    }
+}

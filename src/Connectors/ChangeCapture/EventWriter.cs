@@ -40,6 +40,9 @@ internal sealed class EventWriter
 
     public void Advance(OffsetMap offset) => Queue.Advance(_settings.Partition, offset);
 
+    /// <summary>Stores an offset before any further record is produced.</summary>
+    public void Checkpoint(OffsetMap offset) => Queue.Checkpoint(_settings.Partition, offset);
+
     public void Begin(ILogPosition position)
     {
         if (_transaction is null || position.TransactionId is not { } id)

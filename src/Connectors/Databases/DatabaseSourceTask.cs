@@ -90,6 +90,8 @@ internal abstract class DatabaseSourceTask(SourceTaskContext context, int maxBat
                 Context.ReportError(entry.Error);
             if (entry.Record is not null)
                 records.Add(entry.Record);
+            if (entry.IsCheckpoint)
+                Context.RequestCommit();
             if (entry.Offset is null)
                 continue;
             if (!ReferenceEquals(entry.Partition, last.Partition))

@@ -39,6 +39,9 @@ internal sealed class RecordQueue(int maxRecords, long maxBytes)
     /// <summary>Adds an offset that has no record.</summary>
     public void Advance(OffsetMap partition, OffsetMap offset) => Add(new Entry(null, partition, offset, null, 0));
 
+    /// <summary>Adds an offset that the worker stores before it gets any further record.</summary>
+    public void Checkpoint(OffsetMap partition, OffsetMap offset) => Add(new Entry(null, partition, offset, null, 0, IsCheckpoint: true));
+
     /// <summary>Adds the error of a row that cannot be converted. The task applies <c>errors.tolerance</c> when it reaches that position.</summary>
     public void Report(DataException error) => Add(new Entry(null, null, null, error, 0));
 
@@ -64,6 +67,8 @@ internal sealed class RecordQueue(int maxRecords, long maxBytes)
             {
                 batch.Add(_entries.Dequeue());
                 _bytes -= entry.Size;
+                if (entry.IsCheckpoint)
+                    break;
             }
             if (IsFull)
                 return;
@@ -83,5 +88,5 @@ internal sealed class RecordQueue(int maxRecords, long maxBytes)
         }
     }
 
-    internal readonly record struct Entry(SourceRecord? Record, OffsetMap? Partition, OffsetMap? Offset, DataException? Error, int Size);
+    internal readonly record struct Entry(SourceRecord? Record, OffsetMap? Partition, OffsetMap? Offset, DataException? Error, int Size, bool IsCheckpoint = false);
 }

@@ -17,7 +17,7 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
         await driver.StartAsync();
         await database.RunAsync($"copy items from stdin;\n{string.Join('\n', Enumerable.Range(0, Rows))}\n\\.\ninsert into items values ({Rows}), ({Rows + 1})");
 
-        var records = await ReadWithKillsAsync(driver, 1, 1, 700, Rows - 703, 1, 1, 1);
+        var records = await driver.ReadWithKillsAsync(1, 1, 700, Rows - 703, 1, 1, 1);
 
         Assert.Equal(records[0].SourceOffset!["lsn"], records[1].SourceOffset!["lsn"]);
         Assert.Equal(Enumerable.Range(0, Rows + 2).Select(id => $"c {id}"), records.Select(record => record.Describe()));
@@ -31,7 +31,7 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
         await driver.StartAsync();
         await database.RunAsync("update items set id = 2; insert into items values (3)");
 
-        var records = await ReadWithKillsAsync(driver, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+        var records = await driver.ReadWithKillsAsync(1, 1, 1, 1, 1, 1, 1, 1, 1);
 
         Assert.Equal(["r 1", "BEGIN null", "d 1", "tombstone", "c 2", "END 2", "BEGIN null", "c 3", "END 1"], records.Select(record =>
             record.Topic == "shop.transaction" ? $"{record.Value.Value["status"]} {record.Value.Value["event_count"]}" : record.Describe()));
@@ -56,13 +56,13 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
         await driver.RestartAsync();
         await database.RunAsync("insert into b values (3)");
 
-        var records = await ReadWithKillsAsync(driver, 5, 2, 3);
+        var records = await driver.ReadWithKillsAsync(5, 2, 3);
 
         Assert.Equal(["r D|1|2", "r e|1|1", "r 1", "r 2", "u a|1|1", "u B|9|1", "c A|1|1", "d a|1|null", "u B|10|2", "c 3"], records.Select(r => r.Describe()));
     }
 
     [Fact]
-    public async Task A_row_that_is_deleted_before_the_first_offset_commit_gets_its_delete_event()
+    public async Task A_row_that_is_deleted_after_an_uncommitted_snapshot_has_delivered_it_gets_its_delete_event()
     {
         var database = await servers.PostgresAsync(Items);
         await using var driver = new SourceTaskDriver(new PostgresConnector(), database.CaptureConfig());
@@ -106,11 +106,10 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
         var database = await servers.PostgresAsync(Items);
         await using var driver = new SourceTaskDriver(new PostgresConnector(), database.CaptureConfig());
         await driver.StartAsync();
-        await driver.DisposeAsync();
+        await driver.ReadAsync(1);
         await database.RunAsync("insert into items values (2)");
 
-        var reset = new Dictionary<OffsetMap, OffsetMap?> { [new OffsetMap(("server", "shop"))] = null };
-        Assert.True(await new PostgresConnector().AlterOffsetsAsync(new PluginContext(database.CaptureConfig()), reset, CancellationToken.None));
+        driver.Offsets.Clear();
 
         await driver.RestartAsync();
         await database.RunAsync("insert into items values (3)");
@@ -144,16 +143,4 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
 
     private static SourceTaskDriver Driver(TestDatabase database, params (string, string)[] configs) =>
         new(new PostgresConnector(), database.CaptureConfig(configs)) { IsExactlyOnce = true };
-
-    internal static async Task<List<SourceRecord>> ReadWithKillsAsync(SourceTaskDriver driver, params int[] counts)
-    {
-        var records = new List<SourceRecord>();
-        foreach (var count in counts)
-        {
-            records.AddRange(await driver.ReadAsync(count));
-            await driver.CommitAsync();
-            await driver.RestartAsync();
-        }
-        return records;
-    }
 }

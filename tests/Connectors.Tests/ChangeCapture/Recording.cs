@@ -32,7 +32,7 @@ internal sealed class Recording
 
     public List<JsonObject> Records { get; } = [];
 
-    public int SnapshotSize => Records.Count(record => (string?)record["value"]?["op"] == "r");
+    public int SnapshotSize => Records.Count(record => record["value"]?["source"]?["snapshot"] is not null);
 
     public string this[string config] => (string)_config[config]!;
 
@@ -65,6 +65,13 @@ internal sealed class Recording
         Assert.Equal(Records.Select(record => (string?)record["topic"]), actual.Select(record => (string?)record["topic"]));
         var differences = Records.Zip(actual).SelectMany((pair, index) => Differences($"{index} {pair.First["topic"]}", pair.First, pair.Second)).ToList();
         Assert.True(differences.Count == 0, string.Join('\n', differences));
+    }
+
+    /// <summary>Removes what the manual lists as a difference: the connector parses no DDL.</summary>
+    public void ClearTableChanges()
+    {
+        foreach (var record in Records)
+            (record["value"]?["tableChanges"] as JsonArray)?.Clear();
     }
 
     private static IEnumerable<string> Differences(string path, JsonNode? expected, JsonNode? actual)

@@ -22,6 +22,19 @@ internal static class DriverExtensions
         }
     }
 
+    /// <summary>Reads each number of records, commits exactly those, and kills the task.</summary>
+    public static async Task<List<SourceRecord>> ReadWithKillsAsync(this SourceTaskDriver driver, params int[] counts)
+    {
+        var records = new List<SourceRecord>();
+        foreach (var count in counts)
+        {
+            records.AddRange(await driver.ReadAsync(count));
+            await driver.CommitAsync();
+            await driver.RestartAsync();
+        }
+        return records;
+    }
+
     /// <summary>Polls and commits until a condition holds, and returns the records.</summary>
     public static async Task<List<SourceRecord>> PollUntilAsync(this SourceTaskDriver driver, Func<Task<bool>> condition)
     {

@@ -5,17 +5,6 @@ using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Postgres;
 
-/// <summary>A table as the server describes it.</summary>
-/// <param name="Captured">Its schemas.</param>
-/// <param name="Columns">The names of the columns in a raw row.</param>
-/// <param name="Key">The primary key, if the log identifies rows by it.</param>
-internal sealed record PostgresTable(CapturedTable Captured, IReadOnlyList<string> Columns, IReadOnlyList<KeyColumn> Key);
-
-/// <summary>A column of a primary key.</summary>
-/// <param name="Index">Its place in a raw row.</param>
-/// <param name="Cast">The SQL that gives a text the column's type and collation.</param>
-internal sealed record KeyColumn(int Index, string Cast);
-
 /// <summary>Reads tables and types from the system catalogs.</summary>
 internal sealed partial class PostgresCatalog(NpgsqlConnection connection, CaptureSettings settings)
 {
@@ -111,8 +100,9 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
             columns.Add(new Column(attribute.Name, type.Name, mapped, attribute.IsOptional) { Default = defaultValue, Length = length, Scale = scale });
         }
         var captured = new CapturedTable(settings, id, columns, [.. key.Select(attribute => attribute.Name)]);
-        KeyColumn[] logged = key.TrueForAll(part => part.LogHasKey) ? [.. key.Select(part => new KeyColumn(attributes.IndexOf(part), part.Cast))] : [];
-        return new PostgresTable(captured, [.. attributes.Select(attribute => attribute.Name)], logged);
+        var logged = key.TrueForAll(part => part.LogHasKey) ? key : [];
+        return new PostgresTable(captured, attributes.ConvertAll(attribute => attribute.Name), logged.ConvertAll(attributes.IndexOf),
+            logged.ConvertAll(part => part.Cast));
     }
 
     private async Task<PostgresType> ResolveAsync(uint oid, int modifier, CancellationToken cancellation)

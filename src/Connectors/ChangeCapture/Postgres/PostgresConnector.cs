@@ -12,28 +12,7 @@ public sealed class PostgresConnector : ChangeCaptureConnector
 
     public override SourceTask CreateTask(SourceTaskContext context) => new PostgresTask(context);
 
-    public override async ValueTask<bool> AlterOffsetsAsync(
-        PluginContext context, IReadOnlyDictionary<OffsetMap, OffsetMap?> offsets, CancellationToken cancellation)
-    {
-        foreach (var offset in offsets.Values.OfType<OffsetMap>())
-            _ = new PostgresOffset(offset).Start;
-        var settings = PostgresTask.ReadSettings(context);
-        if (settings.Snapshot == SnapshotMode.NoData || !offsets.TryGetValue(settings.Partition, out var own) || own is not null)
-            return true;
-        try
-        {
-            // The next snapshot contains the changes that wait in the slot.
-            await using var connection = await PostgresTask.ConnectAsync(context, cancellation);
-            if (await ReplicationSlot.FindAsync(connection, context.Config, cancellation) is { IsInvalidated: false })
-                await connection.ExecuteAsync("SELECT pg_replication_slot_advance($1, pg_current_wal_lsn())", cancellation, context.Config.Get(PostgresKeys.Slot));
-            return true;
-        }
-        catch (Exception error) when (DatabaseErrors.IsFromDatabase(error) || error is RetriableException)
-        {
-            context.Logger.LogWarning("The replication slot was not advanced, so its changes will follow the next snapshot: {Reason}", error.Message);
-            return false;
-        }
-    }
+    private protected override void CheckOffset(OffsetMap offset) => _ = new PostgresOffset(offset).Start;
 
     private protected override async Task CheckAsync(PluginContext context, CancellationToken cancellation)
     {

@@ -3,7 +3,7 @@ using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Postgres;
 
-/// <summary>Reads the existing rows in one transaction, ordered by table name and primary key, so that another task can resume after any row.</summary>
+/// <summary>Reads the existing rows in one transaction.</summary>
 internal sealed class PostgresSnapshot(NpgsqlConnection connection, CaptureSettings settings, EventWriter events, SnapshotOverlap overlap)
 {
     private readonly PostgresCatalog _catalog = new(connection, settings);
@@ -21,42 +21,37 @@ internal sealed class PostgresSnapshot(NpgsqlConnection connection, CaptureSetti
     /// <summary>Delivers the rows after <paramref name="mark"/>. Streaming will start at <paramref name="startLsn"/>.</summary>
     public async Task ReadAsync(long startLsn, SnapshotMark? mark, bool isViaRoot, CancellationToken cancellation)
     {
-        var tables = (await _catalog.ListAsync(cancellation)).FindAll(table => settings.Snapshots(table.Id)
-            && (isViaRoot ? !table.IsPartition : !table.IsPartitioned) && string.CompareOrdinal(table.Id.ToString(), mark?.Table) >= 0);
-        // A table that is rewritten after the transaction has started would appear empty.
-        foreach (var table in tables)
-            await connection.ExecuteAsync($"LOCK TABLE {From(table)} IN ACCESS SHARE MODE", cancellation);
-
         var transactionId = (await connection.QueryAsync("SELECT txid_snapshot_xmax(txid_current_snapshot())", row => row.GetInt64(0), cancellation))[0];
         var micros = SourceInfo.Micros(settings.Plugin.Time.GetUtcNow());
         var database = settings.Config.Get(PostgresKeys.Database);
-        var writer = new SnapshotWriter(events, (table, marker) => settings.Source.Create(settings.Prefix, micros, marker, database,
-            $"[null,\"{startLsn}\"]", table.Schema, table.Name, transactionId, startLsn, Value.Null, Value.Null, Value.Null), isResumed: mark is not null);
-        (string, Value)[] position = [(PostgresOffset.Lsn, startLsn), (PostgresOffset.TransactionId, transactionId), (PostgresOffset.Micros, micros)];
+        var position = overlap.Offset((PostgresOffset.Lsn, startLsn), (PostgresOffset.TransactionId, transactionId), (PostgresOffset.Micros, micros));
+        var writer = new SnapshotWriter(events, position, mark, (table, marker) => settings.Source.Create(settings.Prefix, micros, marker, database,
+            $"[null,\"{startLsn}\"]", table.Schema, table.Name, transactionId, startLsn, Value.Null, Value.Null, Value.Null));
+        writer.Begin();
+
+        var tables = (await _catalog.ListAsync(cancellation)).FindAll(table =>
+            settings.Snapshots(table.Id) && (isViaRoot ? !table.IsPartition : !table.IsPartitioned) && writer.IsPending(table.Id));
+        // A table that is rewritten after the transaction has started would appear empty.
         foreach (var table in tables)
-        {
-            var offset = overlap.Offset([.. position, (PostgresOffset.Snapshot, "INITIAL"), (PostgresOffset.SnapshotCompleted, false),
-                (PostgresOffset.SnapshotTable, table.Id.ToString())]);
-            await ReadTableAsync(table, table.Id.ToString() == mark?.Table ? mark.Key : [], [.. offset.Entries], writer, cancellation);
-        }
+            await connection.ExecuteAsync($"LOCK TABLE {From(table)} IN ACCESS SHARE MODE", cancellation);
+        foreach (var table in tables)
+            await ReadTableAsync(table, writer, cancellation);
         await connection.ExecuteAsync("COMMIT", cancellation);
-        writer.Complete(overlap.Offset(position));
+        writer.Complete();
         settings.Plugin.Logger.LogInformation("The snapshot is complete");
     }
 
     private static string From(PostgresCatalog.ListedTable table) => table.IsPartitioned ? table.Id.Quoted() : $"ONLY {table.Id.Quoted()}";
 
-    private async Task ReadTableAsync(
-        PostgresCatalog.ListedTable listed, string[] afterKey, (string, Value)[] offset, SnapshotWriter writer, CancellationToken cancellation)
+    private async Task ReadTableAsync(PostgresCatalog.ListedTable listed, SnapshotWriter writer, CancellationToken cancellation)
     {
         var table = await _catalog.DescribeAsync(listed, cancellation);
-        var key = string.Join(", ", table.Key.Select(column => SqlCommands.Quote(table.Columns[column.Index])));
-        var isResumed = afterKey.Length > 0 && afterKey.Length == table.Key.Count;
+        var key = string.Join(", ", table.Key.Select(column => SqlCommands.Quote(table.Columns[column])));
+        var after = writer.ResumeKey(table);
         var query = $"SELECT {string.Join(", ", table.Columns.Select(column => SqlCommands.Quote(column)))} FROM {From(listed)}"
-            + (isResumed ? $" WHERE ({key}) > {SnapshotOverlap.KeyParameters(table, first: 1)}" : "") + (key.Length > 0 ? $" ORDER BY {key}" : "");
-        await connection.ExecuteAsync($"DECLARE rows NO SCROLL CURSOR FOR {query}", cancellation, isResumed ? [.. afterKey] : []);
+            + (after is null ? "" : $" WHERE ({key}) > {table.KeyParameters(first: 1)}") + (key.Length > 0 ? $" ORDER BY {key}" : "");
+        await connection.ExecuteAsync($"DECLARE rows NO SCROLL CURSOR FOR {query}", cancellation, [.. after ?? []]);
 
-        (string Name, Value Value)[] template = [.. offset, .. table.Key.Select((_, index) => ($"{PostgresOffset.SnapshotKeyPrefix}{index}", Value.Null))];
         await using var fetch = new NpgsqlCommand($"FETCH {_fetchSize} FROM rows", connection) { AllResultTypesAreUnknown = true };
         for (var fetched = _fetchSize; fetched == _fetchSize;)
         {
@@ -66,11 +61,7 @@ internal sealed class PostgresSnapshot(NpgsqlConnection connection, CaptureSetti
                 var row = new Value[table.Columns.Count];
                 for (var index = 0; index < row.Length; index++)
                     row[index] = reader.IsDBNull(index) ? Value.Null : reader.GetString(index);
-                var entries = template[..];
-                for (var index = 0; index < table.Key.Count; index++)
-                    entries[offset.Length + index].Value = row[table.Key[index].Index];
-                writer.Add(table.Captured, row, new OffsetMap(entries));
-                await events.Queue.WaitForRoomAsync(cancellation);
+                await writer.AddAsync(table, row, cancellation);
             }
         }
         await connection.ExecuteAsync("CLOSE rows", cancellation);

@@ -33,7 +33,11 @@ internal sealed class PostgresStartup(NpgsqlConnection connection, string connec
             settings.Plugin.Logger.LogWarning("The connector uses pgoutput instead of {Plugin}", plugin);
         var slot = await ReplicationSlot.FindAsync(connection, settings.Config, cancellation);
         if (stored is not null && ReplicationSlot.FindGap(slot, stored, await ReadServerLsnAsync(connection, cancellation)) is { } gap)
-            stored = StartAfterGap(stored, gap);
+        {
+            if (!settings.Config.Get(PostgresKeys.DropSlot))
+                settings.OnGap($"The replication slot {_slot} {gap}", ReplicationSlot.Print(stored.Start));
+            stored = null;
+        }
         // The publication must be older than the slot, because the server looks it up as of each change.
         var isViaRoot = await Publication.PrepareAsync(connection, settings, cancellation);
         if (slot is { IsInvalidated: true })
@@ -54,18 +58,9 @@ internal sealed class PostgresStartup(NpgsqlConnection connection, string connec
                 resumptions.Add(new SnapshotResumption(mark, created));
             return new StartPoint(stored.Start, stored, isViaRoot) { NeedsSnapshot = true, Mark = mark, Resumptions = resumptions };
         }
-        // Without exactly-once support, an earlier task may have delivered rows and stored no offset. Only the slot knows if those were deleted since.
-        var replaysSlot = slot is not null && (!isExactlyOnce || stored is not null) && settings.Snapshot != SnapshotMode.Always;
-        return new StartPoint(replaysSlot ? slot!.Confirmed : created, Offset: null, isViaRoot) { NeedsSnapshot = needsSnapshot };
-    }
-
-    private PostgresOffset? StartAfterGap(PostgresOffset stored, string gap)
-    {
-        var problem = $"The replication slot {_slot} {gap}. The changes after the stored position {ReplicationSlot.Print(stored.Start)} are not available";
-        if (settings.Snapshot != SnapshotMode.WhenNeeded && !settings.Config.Get(PostgresKeys.DropSlot))
-            throw new ConnectException($"{problem}. Reset the connector's offsets, or set snapshot.mode=when_needed to take a new snapshot.");
-        settings.Plugin.Logger.LogWarning("{Problem}. The connector starts anew", problem);
-        return null;
+        // An interrupted snapshot of Debezium starts again, and the stream replays what has happened to its rows since.
+        var isRepeated = slot is not null && stored is not null;
+        return new StartPoint(isRepeated ? slot!.Confirmed : created, Offset: null, isViaRoot) { NeedsSnapshot = needsSnapshot };
     }
 
     /// <summary>Creates a slot and returns its position. A temporary slot serves only to start a snapshot at an exactly known position.</summary>

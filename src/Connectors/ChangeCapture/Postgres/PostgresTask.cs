@@ -15,9 +15,6 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
     private readonly CaptureSettings _settings = ReadSettings(context.Plugin);
     private readonly string _connectionString = PostgresKeys.ConnectionString(context.Plugin);
     private readonly string _slot = context.Config.Get(PostgresKeys.Slot);
-
-    // The offset that the task started with. With snapshot.mode=always, a later offset shows that this task has taken its snapshot.
-    private OffsetMap? _initialOffset;
     private bool _hasStarted;
 
     // The slot may release everything before this position, because the worker has stored it.
@@ -66,12 +63,7 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
 
     protected override async Task ReadAsync(RecordQueue queue, IReadOnlyDictionary<OffsetMap, OffsetMap> offsets, CancellationToken cancellation)
     {
-        var offset = offsets.GetValueOrDefault(_settings.Partition);
-        if (!_hasStarted)
-            _initialOffset = offset;
-        var stored = offset is null ? null : new PostgresOffset(offset);
-        if (_settings.Snapshot == SnapshotMode.Always && ReferenceEquals(offset, _initialOffset))
-            stored = null;
+        var stored = StartOffset(_settings, offsets) is { } offset ? new PostgresOffset(offset) : null;
         await using var connection = await ConnectAsync(Context.Plugin, cancellation);
         var events = new EventWriter(_settings, queue);
         if (_settings.Snapshot == SnapshotMode.InitialOnly)
@@ -86,7 +78,7 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
         if (start.NeedsSnapshot)
             await new PostgresSnapshot(connection, _settings, events, overlap).ReadAsync(start.Lsn, start.Mark, start.IsViaRoot, cancellation);
         else if (start.Offset is null)
-            events.Advance(new OffsetMap((PostgresOffset.Lsn, start.Lsn)));
+            events.Checkpoint(new OffsetMap((PostgresOffset.Lsn, start.Lsn)));
         await StreamAsync(connection, events, overlap, new WalPosition(_settings, overlap, start.Lsn, start.Offset), cancellation);
     }
 
@@ -102,8 +94,7 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
             await new PostgresSnapshot(connection, _settings, events, new SnapshotOverlap(connection, _settings, []))
                 .ReadAsync(lsn, stored?.Mark, Context.Config.Get(PostgresKeys.ViaPartitionRoot), cancellation);
         }
-        await connection.CloseAsync();
-        await Task.Delay(Timeout.InfiniteTimeSpan, Context.Plugin.Time, cancellation);
+        await IdleAsync(connection, cancellation);
     }
 
     private async Task StreamAsync(NpgsqlConnection connection, EventWriter events, SnapshotOverlap overlap, WalPosition position, CancellationToken cancellation)

@@ -9,6 +9,7 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
 {
     private static readonly Schema MessageKey = PostgresTask.Source.Struct("MessageKey", new SchemaField("prefix", SourceInfo.OptionalString));
 
+    private readonly RowChanges _changes = new(events, position, overlap);
     private readonly NameFilter _messagePrefixes = new(settings.Config, PostgresKeys.IncludeMessages, PostgresKeys.ExcludeMessages);
     private readonly ColumnType _messageContent = settings.Types.Binary(raw => raw.AsBytes().ToArray());
     private Schema? _messageValue;
@@ -54,11 +55,8 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
     private async ValueTask InsertAsync(InsertMessage insert, CancellationToken cancellation)
     {
         position.MoveTo(insert, "INSERT");
-        if (_tables[insert.Relation.RelationId] is not { } table)
-            return;
-        var row = await ReadAsync(insert.NewRow, cancellation);
-        if (!await overlap.ContainsAsync(table, row, cancellation))
-            events.Create(table.Captured, row, position);
+        if (_tables[insert.Relation.RelationId] is { } table)
+            await _changes.InsertAsync(table, await ReadAsync(insert.NewRow, cancellation), cancellation);
     }
 
     private async ValueTask UpdateAsync(UpdateMessage update, CancellationToken cancellation)
@@ -66,7 +64,6 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
         position.MoveTo(update, "UPDATE");
         if (_tables[update.Relation.RelationId] is not { } table)
             return;
-        var isWholeRow = update is FullUpdateMessage;
         var oldRow = (update as FullUpdateMessage)?.OldRow ?? (update as IndexUpdateMessage)?.Key;
         var before = oldRow is null ? null : await ReadAsync(oldRow, cancellation);
         var after = await ReadAsync(update.NewRow, cancellation);
@@ -76,19 +73,7 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
             if (after[index].Kind == ValueKind.Absent && !before[index].IsNull)
                 after[index] = before[index];
         }
-        var isInSnapshot = await overlap.ContainsAsync(table, after, cancellation);
-        if (before is null || !table.Captured.ChangesKey(before, after, isWholeRow))
-        {
-            if (!isInSnapshot)
-                events.Update(table.Captured, isWholeRow ? before : null, after, position);
-            return;
-        }
-        if (!isWholeRow)
-            table.Captured.FillRequired(before);
-        if (!await overlap.ContainsAsync(table, before, cancellation))
-            events.DeleteOldKey(table.Captured, before, after, position);
-        if (!isInSnapshot)
-            events.CreateNewKey(table.Captured, before, after, position);
+        await _changes.UpdateAsync(table, before, update is FullUpdateMessage, after, cancellation);
     }
 
     private async ValueTask DeleteAsync(DeleteMessage delete, CancellationToken cancellation)
@@ -99,8 +84,7 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
         var row = delete is FullDeleteMessage full
             ? await ReadAsync(full.OldRow, cancellation)
             : table.Captured.FillRequired(await ReadAsync(((KeyDeleteMessage)delete).Key, cancellation));
-        if (!await overlap.ContainsAsync(table, row, cancellation))
-            events.Delete(table.Captured, row, position);
+        await _changes.DeleteAsync(table, row, cancellation);
     }
 
     private void Truncate(TruncateMessage truncate)
@@ -108,8 +92,8 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
         foreach (var relation in truncate.Relations)
         {
             position.MoveTo(truncate, "TRUNCATE");
-            if (_tables[relation.RelationId] is { } table && !overlap.ContainsTruncate(table))
-                events.Truncate(table.Captured, position);
+            if (_tables[relation.RelationId] is { } table)
+                _changes.Truncate(table.Captured);
         }
     }
 

@@ -1,0 +1,35 @@
+namespace Platform.Connectors.ChangeCapture.MySql;
+
+/// <summary>Captures the changes of a MySQL or MariaDB server from its binlog. Both classes read both servers, and differ only in the names in their records.</summary>
+public abstract class BinlogConnector : ChangeCaptureConnector
+{
+    private readonly SourceInfo _source;
+
+    private protected BinlogConnector(string name) => _source = new SourceInfo(name, new("table", SourceInfo.OptionalString), new("server_id", Schema.Int64),
+        new("gtid", SourceInfo.OptionalString), new("file", Schema.String), new("pos", Schema.Int64), new("row", Schema.Int32),
+        new("thread", SourceInfo.OptionalInt64), new("query", SourceInfo.OptionalString));
+
+    private protected override IReadOnlyList<ConfigKey> OwnKeys => ConfigKey.DeclaredIn(typeof(MySqlKeys));
+
+    public override SourceTask CreateTask(SourceTaskContext context) => new MySqlTask(context, ReadSettings(context.Plugin));
+
+    private protected override void CheckOffset(OffsetMap offset) => _ = new MySqlOffset(offset).Start;
+
+    private protected override async Task CheckAsync(PluginContext context, CancellationToken cancellation)
+    {
+        var settings = ReadSettings(context);
+        await using var connection = await new MySqlEndpoint(context).ConnectAsync(cancellation);
+        await new MySqlCatalog(connection, settings).ReadVariablesAsync(cancellation);
+    }
+
+    private CaptureSettings ReadSettings(PluginContext plugin) =>
+        new(plugin, _source, new NameFilter(plugin.Config, MySqlKeys.IncludeDatabases, MySqlKeys.ExcludeDatabases), plugin.Config.Get(MySqlKeys.Times));
+}
+
+/// <summary>Change capture under the name of Debezium's MySQL connector.</summary>
+[Plugin("io.debezium.connector.mysql.MySqlConnector", TaskClass = "io.debezium.connector.mysql.MySqlConnectorTask")]
+public sealed class MySqlCaptureConnector() : BinlogConnector("mysql");
+
+/// <summary>Change capture under the name of Debezium's MariaDB connector.</summary>
+[Plugin("io.debezium.connector.mariadb.MariaDbConnector", TaskClass = "io.debezium.connector.mariadb.MariaDbConnectorTask")]
+public sealed class MariaDbConnector() : BinlogConnector("mariadb");

@@ -1,0 +1,52 @@
+using System.Data.Common;
+using System.Text.Json;
+
+namespace Platform.Connectors.ChangeCapture;
+
+/// <summary>Finds the changes that a resumed snapshot already contains, so that an exactly-once task does not deliver them again.</summary>
+/// <remarks>Streaming starts where the snapshot first started, but the rows after each interruption were read at a later position.</remarks>
+internal sealed class SnapshotOverlap(DbConnection connection, CaptureSettings settings, List<SnapshotResumption> resumptions)
+{
+    private string? _json;
+
+    private bool IsEmpty => resumptions.Count == 0;
+
+    /// <summary>Creates an offset that also stores the overlap.</summary>
+    public OffsetMap Offset(params (string Name, Value Value)[] entries) =>
+        IsEmpty ? new(entries) : new([.. entries, (CaptureOffset.Resumptions, _json ??= JsonSerializer.Serialize(resumptions))]);
+
+    /// <summary>Forgets the resumptions that the stream has passed.</summary>
+    public void Pass(long position)
+    {
+        if (!IsEmpty && resumptions.RemoveAll(resumption => resumption.Position <= position) > 0)
+            _json = null;
+    }
+
+    /// <summary>Whether the snapshot read a row after the current transaction had committed.</summary>
+    public async ValueTask<bool> ContainsAsync(SourceTable table, Value[] row, CancellationToken cancellation)
+    {
+        if (IsEmpty || !settings.Snapshots(table.Captured.Id))
+            return false;
+        if (IsAfterAnyMark(table.Captured))
+            return true;
+        var mark = resumptions.Find(resumption => resumption.After.Table == table.Captured.Name)?.After;
+        if (mark is null || mark.Key.Length == 0 || mark.Key.Length != table.Key.Count || table.Key.Any(column => row[column].IsNull))
+            return false;
+        return await table.IsAfterAsync(connection, [.. table.Key.Select(column => SourceTable.KeyText(row[column]))], mark.Key, cancellation);
+    }
+
+    /// <summary>Whether the snapshot read a whole table after the current transaction had truncated it.</summary>
+    public bool ContainsTruncate(CapturedTable table)
+    {
+        if (IsEmpty || !settings.Snapshots(table.Id))
+            return false;
+        if (IsAfterAnyMark(table))
+            return true;
+        // The event also removes the rows that were read later, so all further changes must be delivered.
+        if (resumptions.Exists(resumption => resumption.After.Table == table.Name))
+            resumptions.Clear();
+        return false;
+    }
+
+    private bool IsAfterAnyMark(CapturedTable table) => resumptions.Exists(resumption => string.CompareOrdinal(table.Name, resumption.After.Table) > 0);
+}
