@@ -91,7 +91,7 @@ public sealed class SecurityTests(SecurityTests.SecuredKafka kafka) : IClassFixt
 
         var file = new Config(("connector.class", "FileStreamSource"), ("topic", _name), ("file", kafka.PathOf("secret.txt")));
         Assert.Contains("connector.allowed.paths", await RejectionOfAsync(file), StringComparison.Ordinal);
-        Assert.Contains("Invalid value ${env:HOME} for configuration count", await RejectionOfAsync(Counter(_name, ("count", "${env:HOME}"))), StringComparison.Ordinal);
+        Assert.Contains("config.providers", await RejectionOfAsync(Counter(_name, ("count", "${env:HOME}"))), StringComparison.Ordinal);
         Assert.Contains("'None' policy", await RejectionOfAsync(Counter(_name, ("producer.override.acks", "1"))), StringComparison.Ordinal);
     }
 
@@ -122,7 +122,8 @@ public sealed class SecurityTests(SecurityTests.SecuredKafka kafka) : IClassFixt
             foreach (var user in (string[])["worker", "viewer", "operator"])
                 await Admin.SetScramPasswordAsync(user, $"{user}-secret");
             await AllowAsync("worker", AclResourceType.Group, "cluster-", AclOperation.Read);
-            await AllowAsync("worker", AclResourceType.Topic, "cluster-", AclOperation.Read, AclOperation.Write, AclOperation.Create, AclOperation.DescribeConfigs);
+            await AllowAsync("worker", AclResourceType.Topic, "cluster-", AclOperation.Read, AclOperation.Write, AclOperation.Create,
+                AclOperation.DescribeConfigs);
             await AllowAsync("worker", AclResourceType.TransactionalId, "cluster-", AclOperation.Write, AclOperation.Describe);
             await AllowAsync("viewer", AclResourceType.Cluster, AclBinding.ClusterName, AclOperation.Describe);
             await AllowAsync("operator", AclResourceType.Cluster, AclBinding.ClusterName, AclOperation.Alter);
