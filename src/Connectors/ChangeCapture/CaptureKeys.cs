@@ -24,7 +24,8 @@ internal static partial class CaptureKeys
 
     public static readonly ConfigKey<IReadOnlyList<string>> InitialStatements = ConfigKey
         .String("database.initial.statements", "Statements for each new SQL connection, separated by semicolons. Two semicolons stand for one.", "")
-        .Select<IReadOnlyList<string>>(text => [.. SplitAtSemicolons(text.Replace(";;", "\0", StringComparison.Ordinal)).Select(sql => sql.Replace('\0', ';'))]);
+        .Select<IReadOnlyList<string>>(text => [.. SplitAtSemicolons(text.Replace(";;", "\0", StringComparison.Ordinal))
+            .Select(sql => sql.Replace('\0', ';'))]);
 
     public static readonly ConfigKey<IReadOnlyList<Regex>> IncludeTables =
         Names("table.include.list", "Regular expressions for the tables to capture, as schema.table.", "table.whitelist") with { Importance = Importance.High };
@@ -91,11 +92,13 @@ internal static partial class CaptureKeys
         with { Aliases = ["heartbeat.topics.prefix"] };
 
     public static readonly ConfigKey<string?> HeartbeatQuery = ConfigKey.OptionalString("heartbeat.action.query", "A statement to run with each heartbeat.");
-    public static readonly ConfigKey<bool> ContextHeaders = ConfigKey.Boolean("extended.headers.enabled", "Whether to add the __debezium.context headers.", true);
+    public static readonly ConfigKey<bool> ContextHeaders =
+        ConfigKey.Boolean("extended.headers.enabled", "Whether to add the __debezium.context headers.", true);
 
     public static readonly ConfigKey<string> SchemaNames = NameAdjustment("schema.name.adjustment.mode", "schema");
     public static readonly ConfigKey<string> FieldNames = NameAdjustment("field.name.adjustment.mode", "field");
-    public static readonly ConfigKey<bool> SanitizeFieldNames = ConfigKey.Boolean("sanitize.field.names", "The old form of field.name.adjustment.mode=avro.", false);
+    public static readonly ConfigKey<bool> SanitizeFieldNames =
+        ConfigKey.Boolean("sanitize.field.names", "The old form of field.name.adjustment.mode=avro.", false);
 
     public static readonly ConfigKey<IReadOnlyList<Regex>> PropagateColumns =
         Names("column.propagate.source.type", "Regular expressions for the columns whose schemas carry the database type, as schema.table.column.");

@@ -152,7 +152,8 @@ internal sealed class CapturedTable
     private Schema PropagateType(Schema schema, Column column)
     {
         const string Prefix = "__debezium.source.column.";
-        if (!NameFilter.Matches(_settings.PropagatedColumns, $"{Name}.{column.Name}") && !NameFilter.Matches(_settings.PropagatedTypes, $"{Name}.{column.TypeName}"))
+        if (!NameFilter.Matches(_settings.PropagatedColumns, $"{Name}.{column.Name}")
+            && !NameFilter.Matches(_settings.PropagatedTypes, $"{Name}.{column.TypeName}"))
             return schema;
         schema = schema.WithParameter(Prefix + "type", column.TypeName.ToUpperInvariant());
         if (column.Length is { } length)

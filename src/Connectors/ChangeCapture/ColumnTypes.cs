@@ -123,6 +123,7 @@ internal sealed class ColumnTypes(Config config, TimeMode times)
         var value = PostgresText.Decimal(text);
         if (scale is not { } wanted || value.AsDecimal().Scale == wanted)
             return value;
-        return value.AsDecimal().TryRescale(wanted, out var rescaled) ? rescaled : throw new FormatException($"The value has more than {wanted} decimal places");
+        return value.AsDecimal().TryRescale(wanted, out var rescaled) ? rescaled
+            : throw new FormatException($"The value has more than {wanted} decimal places");
     }
 }

@@ -102,7 +102,8 @@ internal sealed class EventWriter
         _transaction is not null && position.TransactionId is { } id ? _transaction.Count(id, table) : Value.Null;
 
     public void Add(string topic, SchemaAndValue key, SchemaAndValue value, OffsetMap? offset, IReadOnlyList<ConnectHeader> headers, int size = 0) =>
-        Queue.Add(new SourceRecord { Topic = topic, Key = key, Value = value, Headers = headers, SourcePartition = _settings.Partition, SourceOffset = offset }, size);
+        Queue.Add(
+            new SourceRecord { Topic = topic, Key = key, Value = value, Headers = headers, SourcePartition = _settings.Partition, SourceOffset = offset }, size);
 
     public void Report(DataException error)
     {

@@ -25,7 +25,8 @@ internal sealed class SnapshotWriter(EventWriter events, OffsetMap position, Sna
     public bool IsPending(TableId table) => string.CompareOrdinal(table.ToString(), mark?.Table) >= 0;
 
     /// <summary>Returns the key after which a table continues, or null to read all of it.</summary>
-    public string[]? ResumeKey(SourceTable table) => mark?.Table == table.Captured.Name && table.Key.Count > 0 && mark.Key.Length == table.Key.Count ? mark.Key : null;
+    public string[]? ResumeKey(SourceTable table) =>
+        mark?.Table == table.Captured.Name && table.Key.Count > 0 && mark.Key.Length == table.Key.Count ? mark.Key : null;
 
     public Task AddAsync(SourceTable table, Value[] row, CancellationToken cancellation)
     {

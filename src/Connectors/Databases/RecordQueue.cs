@@ -88,5 +88,6 @@ internal sealed class RecordQueue(int maxRecords, long maxBytes)
         }
     }
 
-    internal readonly record struct Entry(SourceRecord? Record, OffsetMap? Partition, OffsetMap? Offset, DataException? Error, int Size, bool IsCheckpoint = false);
+    internal readonly record struct Entry(SourceRecord? Record, OffsetMap? Partition,
+        OffsetMap? Offset, DataException? Error, int Size, bool IsCheckpoint = false);
 }

@@ -126,7 +126,8 @@ internal sealed class ColumnEncoder(SinkSettings settings, Schema? schema, SqlCo
         return Timestamp(micros, isInstant: value.Kind == ValueKind.Timestamp);
     }
 
-    private string Date(long days) => column.Kind == SqlKind.ZonedTimestamp ? Timestamp(checked(days * SqlTime.MicrosPerDay), isInstant: false) : _dialect.DateText(days);
+    private string Date(long days) =>
+        column.Kind == SqlKind.ZonedTimestamp ? Timestamp(checked(days * SqlTime.MicrosPerDay), isInstant: false) : _dialect.DateText(days);
 
     private string Time(long micros) => SqlTime.Time(CheckDigits(micros));
 

@@ -29,7 +29,8 @@ internal sealed class CursorColumns
         {
             var id = (Mapped(SourceKeys.IdMapping)?[0] ?? config.Get(SourceKeys.IdColumn)) is { } name
                 ? Find(name, SourceKeys.IdColumn)
-                : columns.Find(column => column.IsAutoIncrement) ?? throw new ConnectException($"{source} has no auto-increment column. Set {SourceKeys.IdColumn.Name}.");
+                : columns.Find(column => column.IsAutoIncrement)
+                    ?? throw new ConnectException($"{source} has no auto-increment column. Set {SourceKeys.IdColumn.Name}.");
             Id = dialect.Quote(id.Name);
             used.Add([id]);
         }
@@ -45,7 +46,8 @@ internal sealed class CursorColumns
             used.Add(times);
         }
         if (table is not null && config.Get(SourceKeys.ValidateNonNull) && used.Find(group => group.All(column => column.IsNullable)) is [var nullable, ..])
-            throw new ConnectException($"The column {table}.{nullable.Name} accepts NULL, and such rows would never be read. Make it NOT NULL, or set validate.non.null=false.");
+            throw new ConnectException(
+                $"The column {table}.{nullable.Name} accepts NULL, and such rows would never be read. Make it NOT NULL, or set validate.non.null=false.");
     }
 
     /// <summary>The SQL for the incrementing column, or null.</summary>

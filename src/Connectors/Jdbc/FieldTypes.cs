@@ -12,7 +12,8 @@ internal static class FieldTypes
         return kind switch
         {
             SqlKind.Decimal => column with { Precision = schema.Precision, Scale = schema.Scale },
-            SqlKind.Bits when int.TryParse(schema.Parameter(DebeziumTypes.LengthParameter), CultureInfo.InvariantCulture, out var bits) && bits < int.MaxValue =>
+            SqlKind.Bits when int.TryParse(schema.Parameter(DebeziumTypes.LengthParameter), CultureInfo.InvariantCulture, out var bits)
+                && bits < int.MaxValue =>
                 column with { Precision = bits },
             SqlKind.Time or SqlKind.Timestamp when MicrosPerUnit(schema) == 1000 => column with { Scale = 3 },
             SqlKind.Array => column with { Item = ColumnFor(name, schema.ValueSchema!) },
@@ -32,7 +33,8 @@ internal static class FieldTypes
     {
         { Logical: LogicalKind.Decimal } or { Name: DebeziumTypes.VariableScaleDecimal } => SqlKind.Decimal,
         { Logical: LogicalKind.Date } or { Name: DebeziumTypes.Date or DebeziumTypes.IsoDate } => SqlKind.Date,
-        { Logical: LogicalKind.Time } or { Name: DebeziumTypes.Time or DebeziumTypes.MicroTime or DebeziumTypes.NanoTime or DebeziumTypes.IsoTime } => SqlKind.Time,
+        { Logical: LogicalKind.Time } or { Name: DebeziumTypes.Time or DebeziumTypes.MicroTime or DebeziumTypes.NanoTime or DebeziumTypes.IsoTime } =>
+            SqlKind.Time,
         { Logical: LogicalKind.Timestamp } => SqlKind.Timestamp,
         { Name: DebeziumTypes.Timestamp or DebeziumTypes.MicroTimestamp or DebeziumTypes.NanoTimestamp or DebeziumTypes.IsoTimestamp } => SqlKind.Timestamp,
         { Name: DebeziumTypes.ZonedTimestamp } => SqlKind.ZonedTimestamp,

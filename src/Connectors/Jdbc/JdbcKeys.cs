@@ -14,7 +14,8 @@ internal static class JdbcKeys
     public static readonly ConfigKey<string?> User =
         ConfigKey.OptionalString("connection.user", "The database user.") with { Aliases = ["connection.username"], Importance = Importance.High };
 
-    public static readonly ConfigKey<string?> Password = ConfigKey.Password("connection.password", "The user's password.") with { Importance = Importance.High };
+    public static readonly ConfigKey<string?> Password =
+        ConfigKey.Password("connection.password", "The user's password.") with { Importance = Importance.High };
 
     public static readonly ConfigKey<TimeZoneInfo> TimeZone = ConfigKey
         .String("db.timezone", "The time zone of times and timestamps that have none in the database. It never moves a date.", "UTC")

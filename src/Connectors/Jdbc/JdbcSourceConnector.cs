@@ -76,7 +76,8 @@ public sealed class JdbcSourceConnector : SourceConnector
             [
                 .. from table in await dialect.ListTablesAsync(connection, config.Get(SourceKeys.Catalog), cancellation)
                    let forms = new[] { table.Id.Name, table.Id.ToString(), $"{connection.Database}.{table.Id}" }
-                   where types.Any(type => type.EndsWith(table.Type, StringComparison.OrdinalIgnoreCase)) && (schemas is null || schemas.IsMatch(table.Id.Schema))
+                   where types.Any(type => type.EndsWith(table.Type, StringComparison.OrdinalIgnoreCase))
+                       && (schemas is null || schemas.IsMatch(table.Id.Schema))
                    where names.Count + patterns.Count == 0 || forms.Any(form => names.Contains(form) || patterns.Any(pattern => pattern.IsMatch(form)))
                    where !forms.Any(form => excludedNames.Contains(form) || excludedPatterns.Any(pattern => pattern.IsMatch(form)))
                    orderby forms[1]

@@ -154,12 +154,15 @@ internal sealed class MySqlDialect : SqlDialect
         var where = WhereKey(shape, _ => "?");
         if (shape.Kind is WriteKind.Update or WriteKind.Delete)
         {
-            var statement = shape.Kind == WriteKind.Delete ? $"DELETE FROM {shape.Table}{where}" : $"UPDATE {shape.Table} SET {Assignments(shape, _ => "?")}{where}";
+            var statement = shape.Kind == WriteKind.Delete
+                ? $"DELETE FROM {shape.Table}{where}"
+                : $"UPDATE {shape.Table} SET {Assignments(shape, _ => "?")}{where}";
             return string.Join(';', Enumerable.Repeat(statement, rows));
         }
         var row = $"({string.Join(',', shape.Columns.Select(_ => '?'))})";
         var insert = $"INSERT INTO {shape.Table} ({Names(shape.Columns)}) VALUES {string.Join(',', Enumerable.Repeat(row, rows))}";
-        return shape.Kind == WriteKind.Insert ? insert : $"{insert} ON DUPLICATE KEY UPDATE {Assignments(shape, index => $"VALUES({Quote(shape.Columns[index].Name)})")}";
+        return shape.Kind == WriteKind.Insert ? insert
+            : $"{insert} ON DUPLICATE KEY UPDATE {Assignments(shape, index => $"VALUES({Quote(shape.Columns[index].Name)})")}";
     }
 
     private static MySqlSslMode SslModeOf(JdbcUrl url)

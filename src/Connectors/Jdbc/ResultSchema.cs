@@ -21,7 +21,8 @@ internal sealed class ResultSchema
     {
         _source = name ?? "the query";
         _zone = zone;
-        var numerics = config.Get(SourceKeys.PrecisionMapping) && !config.IsSet(SourceKeys.Numerics) ? NumericMapping.PrecisionOnly : config.Get(SourceKeys.Numerics);
+        var numerics = config.Get(SourceKeys.PrecisionMapping) && !config.IsSet(SourceKeys.Numerics) ? NumericMapping.PrecisionOnly
+            : config.Get(SourceKeys.Numerics);
         var types = columns.Select(column => TypeOf(column, numerics, config.Get(SourceKeys.Granularity))).ToList();
         _converters = [.. types.Select(type => type.Convert)];
         _schema = Schema.Struct(name, columns.Zip(types, (column, type) => new SchemaField(column.Name, type.Schema with { IsOptional = column.IsNullable })));
@@ -67,7 +68,8 @@ internal sealed class ResultSchema
             _variable.Contains(index) ? field with { Schema = Schema.Decimal(ScaleOf(index)) with { IsOptional = field.Schema.IsOptional } } : field));
     }
 
-    private (Schema Schema, Func<Value, Value> Convert) TypeOf(SqlColumn column, NumericMapping numerics, TimestampGranularity granularity) => column.Kind switch
+    private (Schema Schema, Func<Value, Value> Convert) TypeOf(
+        SqlColumn column, NumericMapping numerics, TimestampGranularity granularity) => column.Kind switch
     {
         SqlKind.Boolean => (Schema.Boolean, raw => raw.Kind == ValueKind.String ? raw.AsString() is "t" or "true" : raw.AsInt64() != 0),
         SqlKind.Int8 => Integer(Schema.Int8),

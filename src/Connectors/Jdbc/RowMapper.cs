@@ -74,9 +74,11 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
     private TableId NameTable(SinkRecord record) =>
         settings.TableFor(record.Topic, name => RecordLayout.FieldOf(RecordLayout.FieldOf(record.Value, "source"), name).Value);
 
-    private RowShape Shape(TableId table, WriteKind kind, IReadOnlyList<SqlColumn> columns, int keyCount) => new(settings.Dialect.Quote(table), kind, columns, keyCount);
+    private RowShape Shape(TableId table, WriteKind kind, IReadOnlyList<SqlColumn> columns, int keyCount) =>
+        new(settings.Dialect.Quote(table), kind, columns, keyCount);
 
-    private async Task<RowPlan?> CreatePlanAsync(string topic, TableId table, WriteKind kind, RecordLayout key, RecordLayout value, CancellationToken cancellation)
+    private async Task<RowPlan?> CreatePlanAsync(
+        string topic, TableId table, WriteKind kind, RecordLayout key, RecordLayout value, CancellationToken cancellation)
     {
         if (value.IsPrimitive)
             throw new DataException("The record's value has no fields. Use a converter that reads structs or JSON objects, or the HoistField transformation.");
@@ -102,7 +104,8 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
         if (settings.KeyMode == KeyMode.None)
             return [];
         if (settings.KeyMode == KeyMode.Kafka)
-            return [new(names[0], Schema.String, FieldOrigin.Topic), new(names[1], Schema.Int32, FieldOrigin.Partition), new(names[2], Schema.Int64, FieldOrigin.Offset)];
+            return [new(names[0], Schema.String, FieldOrigin.Topic), new(names[1], Schema.Int32, FieldOrigin.Partition),
+                new(names[2], Schema.Int64, FieldOrigin.Offset)];
         var (layout, origin, part) = settings.KeyMode == KeyMode.RecordKey ? (key, FieldOrigin.Key, "key") : (value, FieldOrigin.Value, "value");
         if (layout.Names.Length == 0)
             throw new DataException($"The record has no {part}, but {SinkKeys.PrimaryKeyMode.Name} takes the primary key from it.");

@@ -20,7 +20,8 @@ internal static class SinkKeys
         with { Aliases = ["primary.key.fields"] };
 
     public static readonly ConfigKey<string> TableName = ConfigKey
-        .String("table.name.format", "The table, as name or schema.name. It may contain ${topic} and, for change events, ${source.table} or the like.", "${topic}")
+        .String("table.name.format",
+            "The table, as name or schema.name. It may contain ${topic} and, for change events, ${source.table} or the like.", "${topic}")
         with { Aliases = ["collection.name.format"] };
 
     public static readonly ConfigKey<bool> AutoCreate = ConfigKey.Boolean("auto.create", "Whether to create a missing table from the record's schema.", false);
@@ -37,7 +38,8 @@ internal static class SinkKeys
     public static readonly ConfigKey<IReadOnlyList<string>> IncludeFields =
         ConfigKey.List("fields.whitelist", "The value fields to write, as field or topic:field. The default is all.") with { Aliases = ["field.include.list"] };
 
-    public static readonly ConfigKey<IReadOnlyList<string>> ExcludeFields = ConfigKey.List("field.exclude.list", "The value fields to omit, as field or topic:field.");
+    public static readonly ConfigKey<IReadOnlyList<string>> ExcludeFields =
+        ConfigKey.List("field.exclude.list", "The value fields to omit, as field or topic:field.");
 
     public static readonly ConfigKey<bool> KeepCase = ConfigKey
         .Choice("quote.sql.identifiers", "With never, PostgreSQL names are folded to lowercase. That is the default under Debezium's class name.", "always",

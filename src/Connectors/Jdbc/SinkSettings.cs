@@ -36,7 +36,8 @@ internal sealed partial class SinkSettings
         if (InsertMode != WriteKind.Insert && KeyMode == KeyMode.None)
             throw SinkKeys.PrimaryKeyMode.Invalid("none", $"{SinkKeys.InsertMode.Name} needs a primary key unless it is insert");
         if (KeyMode == KeyMode.Kafka && KeyFields.Count is not (0 or 3))
-            throw SinkKeys.PrimaryKeyFields.Invalid(string.Join(',', KeyFields), "pk.mode=kafka needs three names: for the topic, the partition and the offset");
+            throw SinkKeys.PrimaryKeyFields.Invalid(string.Join(',', KeyFields),
+                "pk.mode=kafka needs three names: for the topic, the partition and the offset");
         if (KeyMode == KeyMode.Kafka && KeyFields.Count == 0)
             KeyFields = ["__connect_topic", "__connect_partition", "__connect_offset"];
     }

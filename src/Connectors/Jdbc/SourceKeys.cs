@@ -11,7 +11,8 @@ internal enum TimestampGranularity { ConnectLogical, MicrosLong, MicrosString, M
 internal static class SourceKeys
 {
     public static readonly ConfigKey<(bool UsesTimestamp, bool UsesId)> Mode = ConfigKey
-        .Choice("mode", "How the connector finds new rows. bulk reads the whole table each time.", null, "bulk", "incrementing", "timestamp", "timestamp+incrementing")
+        .Choice("mode", "How the connector finds new rows. bulk reads the whole table each time.", null,
+            "bulk", "incrementing", "timestamp", "timestamp+incrementing")
         .Select(word => (word.StartsWith("timestamp", StringComparison.Ordinal), word.EndsWith("incrementing", StringComparison.Ordinal)));
 
     public static readonly ConfigKey<string> TopicPrefix =
@@ -46,23 +47,31 @@ internal static class SourceKeys
 
     public static readonly ConfigKey<IReadOnlyList<string>> Blacklist = ConfigKey.List("table.blacklist", "The tables not to read, as name or schema.name.");
     public static readonly ConfigKey<IReadOnlyList<Regex>> Include = ConfigKey.Patterns("table.include.list", "Regular expressions for the tables to read.");
-    public static readonly ConfigKey<IReadOnlyList<Regex>> Exclude = ConfigKey.Patterns("table.exclude.list", "Regular expressions for the tables not to read.");
+    public static readonly ConfigKey<IReadOnlyList<Regex>> Exclude =
+        ConfigKey.Patterns("table.exclude.list", "Regular expressions for the tables not to read.");
 
     public static readonly ConfigKey<Regex?> SchemaPattern = ConfigKey.OptionalString("schema.pattern", "The PostgreSQL schemas to read, as a LIKE pattern.")
-        .Select(like => like is null ? null : new Regex($"^{Regex.Escape(like).Replace("%", ".*", StringComparison.Ordinal).Replace('_', '.')}$", RegexOptions.NonBacktracking));
+        .Select(like => like is null ? null
+            : new Regex($"^{Regex.Escape(like).Replace("%", ".*", StringComparison.Ordinal).Replace('_', '.')}$", RegexOptions.NonBacktracking));
 
-    public static readonly ConfigKey<string?> Catalog = ConfigKey.OptionalString("catalog.pattern", "The MySQL database to read. The default is that of the URL.");
+    public static readonly ConfigKey<string?> Catalog =
+        ConfigKey.OptionalString("catalog.pattern", "The MySQL database to read. The default is that of the URL.");
     public static readonly ConfigKey<IReadOnlyList<string>> TableTypes = ConfigKey.List("table.types", "The kinds of tables to read: TABLE and VIEW.", "TABLE");
-    public static readonly ConfigKey<string?> Query = ConfigKey.OptionalString("query", "A query to read instead of tables.") with { Aliases = ["query.masked"] };
+    public static readonly ConfigKey<string?> Query =
+        ConfigKey.OptionalString("query", "A query to read instead of tables.") with { Aliases = ["query.masked"] };
+    public static readonly ConfigKey MaskedQuery = ConfigKey.Password("query.masked", "The same as query, but hidden like a password.");
     public static readonly ConfigKey<string> QuerySuffix = ConfigKey.String("query.suffix", "SQL that ends each query, such as a LIMIT.", "");
     public static readonly ConfigKey<int> PollIntervalMs = ConfigKey.Int32("poll.interval.ms", "The time between queries of a table.", 5000, min: 0);
-    public static readonly ConfigKey<int> BatchSize = ConfigKey.Int32("batch.max.rows", "The maximum number of records in one poll.", 1000, min: 1, max: 1_000_000);
+    public static readonly ConfigKey<int> BatchSize =
+        ConfigKey.Int32("batch.max.rows", "The maximum number of records in one poll.", 1000, min: 1, max: 1_000_000);
     public static readonly ConfigKey<int> TablePollIntervalMs = ConfigKey.Int32("table.poll.interval.ms", "How often to look for new tables.", 60_000, min: 1);
 
     public static readonly ConfigKey<NumericMapping> Numerics = ConfigKey.Choice<NumericMapping>("numeric.mapping",
-        "Whether NUMERIC columns become integers or doubles. JSON shows decimals as base64 unless the converter has decimal.format=NUMERIC.", NumericMapping.None);
+        "Whether NUMERIC columns become integers or doubles. JSON shows decimals as base64 unless the converter has decimal.format=NUMERIC.",
+        NumericMapping.None);
 
-    public static readonly ConfigKey<bool> PrecisionMapping = ConfigKey.Boolean("numeric.precision.mapping", "The old form of numeric.mapping=precision_only.", false);
+    public static readonly ConfigKey<bool> PrecisionMapping =
+        ConfigKey.Boolean("numeric.precision.mapping", "The old form of numeric.mapping=precision_only.", false);
 
     public static readonly ConfigKey<TimestampGranularity> Granularity = ConfigKey.Choice<TimestampGranularity>("timestamp.granularity",
         "The type of timestamp columns. connect_logical rounds down to milliseconds.", TimestampGranularity.ConnectLogical);
@@ -72,11 +81,13 @@ internal static class SourceKeys
 
     public static readonly ConfigKey<int> RetryBackoffMs = ConfigKey.Int32("connection.backoff.ms", "The longest backoff between retries.", 10_000, min: 1);
 
-    public static readonly ConfigKey Isolation = UnsupportedConfig.Declare("transaction.isolation.mode", "Each query reads committed rows at one point in time.",
+    public static readonly ConfigKey Isolation = UnsupportedConfig.Declare("transaction.isolation.mode",
+        "Each query reads committed rows at one point in time.",
         "DEFAULT", "READ_COMMITTED", "REPEATABLE_READ", "SERIALIZABLE");
 
     private static ConfigKey<IReadOnlyList<(Regex, string[])>> Mapping(string name, string documentation) =>
-        ConfigKey.List(name, documentation).Select<IReadOnlyList<(Regex, string[])>>(entries => [.. entries.Select(entry => entry.LastIndexOf(':') is var colon and > 0
+        ConfigKey.List(name, documentation).Select<IReadOnlyList<(Regex, string[])>>(entries => [.. entries.Select(entry =>
+            entry.LastIndexOf(':') is var colon and > 0
             ? (Protocol.JavaRegex.JavaPattern.Whole(entry[..colon]), entry[(colon + 1)..].Trim('[', ']', ' ').Split('|', StringSplitOptions.TrimEntries))
             : throw new FormatException("Each entry must have the form regex:column"))]);
 }

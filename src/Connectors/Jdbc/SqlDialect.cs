@@ -73,7 +73,8 @@ internal abstract class SqlDialect
     public abstract Value Read(DbDataReader row, int column);
 
     /// <summary>Lists the open transactions that have written to a table, or to any table if it is null.</summary>
-    public virtual Task<List<string>> FindWritersAsync(DbConnection connection, TableId? table, CancellationToken cancellation) => Task.FromResult<List<string>>([]);
+    public virtual Task<List<string>> FindWritersAsync(DbConnection connection, TableId? table, CancellationToken cancellation) =>
+        Task.FromResult<List<string>>([]);
 
     /// <summary>Wraps a timestamp column so that it is comparable with <see cref="TimestampLiteral"/>.</summary>
     public virtual string ComparableTimestamp(string sql) => sql;
@@ -110,5 +111,6 @@ internal abstract class SqlDialect
         : " WHERE " + string.Join(" AND ", shape.Columns.Take(shape.KeyCount).Select((key, index) => $"{qualifier}{Quote(key.Name)} = {valueOf(index)}"));
 
     protected string OnConflict(RowShape shape) => shape.Kind != WriteKind.Upsert ? ""
-        : $" ON CONFLICT ({Names(shape.Columns.Take(shape.KeyCount))}) DO UPDATE SET {Assignments(shape, index => $"excluded.{Quote(shape.Columns[index].Name)}")}";
+        : $" ON CONFLICT ({Names(shape.Columns.Take(shape.KeyCount))}) "
+            + $"DO UPDATE SET {Assignments(shape, index => $"excluded.{Quote(shape.Columns[index].Name)}")}";
 }

@@ -44,7 +44,8 @@ internal sealed class TableDefinitions(SinkSettings settings, DbConnection conne
         if (field.Name.Length == 0 || field.Name.Contains('\0', StringComparison.Ordinal))
             throw new DataException("The record has a field whose name is not valid for a column.");
         if (field.Schema is not { } schema)
-            throw new DataException($"The column {table}.{field.Name} cannot be created, because the record has no schema. Create it, or use a converter with schemas.");
+            throw new DataException(
+                $"The column {table}.{field.Name} cannot be created, because the record has no schema. Create it, or use a converter with schemas.");
         var column = FieldTypes.ColumnFor(field.Name, schema);
         var definition = $"{NameOf(field)} {_dialect.TypeFor(column, isKey)}";
         var hasDefault = !isKey && !schema.Default.IsNull;
@@ -62,7 +63,8 @@ internal sealed class TableDefinitions(SinkSettings settings, DbConnection conne
         try
         {
             await connection.ExecuteAsync(statement, cancellation);
-            logger.LogInformation("Changed the table {Table}: {Statement}", table.Name, statement);
+            if (logger.IsEnabled(LogLevel.Information))
+                logger.LogInformation("Changed the table {Table}: {Statement}", table.Name, statement);
         }
         catch (DbException error) when (!DatabaseErrors.IsTransient(error))
         {

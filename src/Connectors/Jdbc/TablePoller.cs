@@ -147,7 +147,8 @@ internal sealed class TablePoller
             _last = position;
         try
         {
-            queue.Add(new SourceRecord { Topic = _topic, Value = schema.Convert(row), SourcePartition = _partition, SourceOffset = offset }, RecordQueue.SizeOf(row));
+            queue.Add(new SourceRecord { Topic = _topic, Value = schema.Convert(row), SourcePartition = _partition, SourceOffset = offset },
+                RecordQueue.SizeOf(row));
         }
         catch (DataException error)
         {

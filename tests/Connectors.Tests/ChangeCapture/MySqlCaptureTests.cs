@@ -162,16 +162,19 @@ public sealed class MySqlCaptureTests(DatabaseServers servers)
         var directory = Directory.CreateTempSubdirectory("tls-").FullName;
         var authority = new TestAuthority();
         var certificate = authority.Issue("CN=localhost");
-        await File.WriteAllTextAsync($"{directory}/server.pem", $"{certificate.ExportCertificatePem()}\n{certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}");
+        await File.WriteAllTextAsync($"{directory}/server.pem",
+            $"{certificate.ExportCertificatePem()}\n{certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}");
         await File.WriteAllTextAsync($"{directory}/ca.pem", authority.Certificate.ExportCertificatePem());
         await File.WriteAllTextAsync($"{directory}/other.pem", new TestAuthority().Certificate.ExportCertificatePem());
-        await using var server = await MariaDbServer.StartAsync($"--ssl-cert={directory}/server.pem", $"--ssl-key={directory}/server.pem", "--max-allowed-packet=64M");
+        await using var server = await MariaDbServer.StartAsync(
+            $"--ssl-cert={directory}/server.pem", $"--ssl-key={directory}/server.pem", "--max-allowed-packet=64M");
         var database = new TestDatabase(server, await server.CreateDatabaseAsync("create table t (v longtext); alter user tester require ssl"));
         await using var driver = await StartAsync(database, ("database.ssl.mode", "verify_ca"), ("database.ssl.truststore", $"{directory}/ca.pem"));
         await database.RunAsync("insert into t values (repeat('a', 20000000))");
 
         Assert.Equal(20_000_000, (await driver.ReadAsync(1))[0].Value.Value["after"]["v"].AsString().Length);
-        await Assert.ThrowsAsync<ConfigException>(() => StartAsync(database, ("database.ssl.mode", "verify_ca"), ("database.ssl.truststore", $"{directory}/other.pem")));
+        await Assert.ThrowsAsync<ConfigException>(() =>
+            StartAsync(database, ("database.ssl.mode", "verify_ca"), ("database.ssl.truststore", $"{directory}/other.pem")));
         Directory.Delete(directory, recursive: true);
     }
 

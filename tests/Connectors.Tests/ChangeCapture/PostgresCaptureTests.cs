@@ -30,7 +30,8 @@ public sealed class PostgresCaptureTests(DatabaseServers servers)
     public async Task Values_outside_the_range_of_dotnet_types_are_exact()
     {
         const string Row = "'0044-03-15 BC', '24:00', '12345-06-07 08:09:10.5+00', 'infinity', 1e40, '-1 year 3 days -00:00:01.5'";
-        var database = await servers.PostgresAsync($"create table t (d date, t time, z timestamptz(1), e date, n numeric, i interval); insert into t values ({Row})");
+        var database = await servers.PostgresAsync(
+            $"create table t (d date, t time, z timestamptz(1), e date, n numeric, i interval); insert into t values ({Row})");
         await using var driver = await StartAsync(database, ("decimal.handling.mode", "string"), ("interval.handling.mode", "string"));
         await database.RunAsync($"insert into t values ({Row})");
 
@@ -78,7 +79,8 @@ public sealed class PostgresCaptureTests(DatabaseServers servers)
     {
         const string Insert = "insert into other values (1); insert into \"My People\" values (default, 'test', 'secret', 'test', 'abcdef', 'hidden');";
         var database = await servers.PostgresAsync(
-            $"create table other (id int); create table \"My People\" (id serial primary key, email text, pin text, name varchar(12), note text, x text); {Insert}");
+            $"create table other (id int); create table \"My People\" (id serial primary key, email text, pin text, name varchar(12), note text, x text); "
+            + Insert);
         await using var driver = await StartAsync(database, ("table.whitelist", "public.my.*"), ("column.exclude.list", ".*\\.x"),
             ("publication.autocreate.mode", "filtered"), ("message.key.columns", "public.My People:note,id"), ("column.mask.with.3.chars", ".*pin"),
             ("column.mask.hash.SHA-256.with.salt.CzQMA0cB5K", ".*name"), ("column.truncate.to.2.chars", ".*email"));

@@ -15,7 +15,8 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
         var database = await servers.PostgresAsync("create table items (id int primary key)");
         await using var driver = Driver(database, ("snapshot.mode", "no_data"));
         await driver.StartAsync();
-        await database.RunAsync($"copy items from stdin;\n{string.Join('\n', Enumerable.Range(0, Rows))}\n\\.\ninsert into items values ({Rows}), ({Rows + 1})");
+        await database.RunAsync(
+            $"copy items from stdin;\n{string.Join('\n', Enumerable.Range(0, Rows))}\n\\.\ninsert into items values ({Rows}), ({Rows + 1})");
 
         var records = await driver.ReadWithKillsAsync(1, 1, 700, Rows - 703, 1, 1, 1);
 

@@ -82,7 +82,8 @@ internal sealed class Recording
             return first.SelectMany((item, index) => Differences($"{path}/{index}", item, second[index]));
         var isTransactionId = path.EndsWith("/id", StringComparison.Ordinal) && path.Contains("transaction", StringComparison.Ordinal);
         // Debezium prints a Java object's identity as the collection of a logical decoding message.
-        var isVolatile = isTransactionId || Volatile.Contains(path[(path.LastIndexOf('/') + 1)..]) || $"{expected}".Contains("MessageId@", StringComparison.Ordinal);
+        var isVolatile = isTransactionId || Volatile.Contains(path[(path.LastIndexOf('/') + 1)..])
+            || $"{expected}".Contains("MessageId@", StringComparison.Ordinal);
         var isEqual = isVolatile ? expected?.GetValueKind() == actual?.GetValueKind() : JsonNode.DeepEquals(expected, actual);
         return isEqual ? [] : [$"{path}: {expected?.ToJsonString()} != {actual?.ToJsonString()}"];
     }

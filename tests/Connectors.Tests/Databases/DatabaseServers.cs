@@ -27,5 +27,6 @@ public sealed class DatabaseServers : ICollectionFixture<DatabaseServers>, IAsyn
             await (await _mariaDb.Value).DisposeAsync();
     }
 
-    private static async Task<TestDatabase> CreateAsync(DatabaseServer server, string sql, string? name) => new(server, await server.CreateDatabaseAsync(sql, name));
+    private static async Task<TestDatabase> CreateAsync(DatabaseServer server, string sql, string? name) =>
+        new(server, await server.CreateDatabaseAsync(sql, name));
 }

@@ -74,9 +74,11 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
     [MemberData(nameof(Kinds))]
     public async Task Records_that_the_table_rejects_are_reported_and_the_others_written(string kind)
     {
-        using var target = await JdbcTarget.CreateAsync(servers, kind, "create table items (id int primary key, name varchar(3) not null check (name <> 'no'))");
+        using var target = await JdbcTarget.CreateAsync(servers, kind,
+            "create table items (id int primary key, name varchar(3) not null check (name <> 'no'))");
         (SchemaAndValue, SchemaAndValue)[] records =
-            [Row(1, "a"), Row(1, "b"), Row(2, null), Row(3, "no"), Json("""{"id":4,"more":1}"""), Json("""{"id":5.5,"name":"c"}"""), Json("7"), Tombstone(1), Row(6, "d")];
+            [Row(1, "a"), Row(1, "b"), Row(2, null), Row(3, "no"), Json("""{"id":4,"more":1}"""), Json("""{"id":5.5,"name":"c"}"""),
+                Json("7"), Tombstone(1), Row(6, "d")];
         await using var strict = await StartAsync(target.Config());
         await Assert.ThrowsAsync<ConnectException>(() => strict.PutAsync("items", records));
         Assert.Empty(await target.RunAsync("select * from items"));
@@ -110,7 +112,8 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
     [Fact]
     public async Task Plain_JSON_takes_its_types_from_the_table()
     {
-        var database = await servers.PostgresAsync("create table t (id int, at timestamp, u uuid, tags text[], doc jsonb, price numeric(5, 2), note text default 'x')");
+        var database = await servers.PostgresAsync(
+            "create table t (id int, at timestamp, u uuid, tags text[], doc jsonb, price numeric(5, 2), note text default 'x')");
         await using var sink = await StartAsync(database.JdbcConfig());
 
         await sink.PutAsync("t", Json("""

@@ -124,7 +124,8 @@ public sealed class JdbcSourceTests(DatabaseServers servers)
     [Fact]
     public async Task Tables_are_divided_among_the_tasks()
     {
-        using var target = await JdbcTarget.CreateAsync(servers, "sqlite", "create table a (n); create table b (n); create table c (n); create view v as select 1");
+        using var target = await JdbcTarget.CreateAsync(servers, "sqlite",
+            "create table a (n); create table b (n); create table c (n); create view v as select 1");
         var context = new PluginContext(target.Config(("mode", "bulk"), ("table.exclude.list", "b")));
 
         var tasks = await new JdbcSourceConnector().DivideAsync(context, maxTasks: 5, CancellationToken.None);

@@ -1,14 +1,16 @@
 using Platform.Connectors.ChangeCapture.Postgres;
 using Platform.Connectors.Converters;
 using Platform.Connectors.Jdbc;
+using Platform.Connectors.Registry;
 using Platform.Connectors.Tests.ChangeCapture;
 using Platform.Connectors.Tests.Databases;
+using Platform.Connectors.Tests.Registry;
 
 namespace Platform.Connectors.Tests.Jdbc;
 
 /// <summary>Copies tables with change capture, a converter and the JDBC sink.</summary>
 [Collection(DatabaseServers.Name)]
-public sealed class TableCopyTests(DatabaseServers servers)
+public sealed class TableCopyTests(DatabaseServers servers) : IDisposable
 {
     private const string Large = """
         create table docs (id int primary key, name text, body text not null, doc jsonb, blob bytea, list int[], words text[], ids uuid[]);
@@ -20,6 +22,15 @@ public sealed class TableCopyTests(DatabaseServers servers)
         repeat('a', 100000), to_jsonb(repeat('b', 9000)), repeat('c', 9000)::bytea, array_fill(1, array[3000]), array[repeat('d', 9000)],
         array_fill(gen_random_uuid(), array[600])
         """;
+
+    private readonly FakeRegistry _registry = new();
+    private Converter _converter = new JsonConverter();
+
+    public void Dispose()
+    {
+        (_converter as IDisposable)?.Dispose();
+        _registry.Dispose();
+    }
 
     [Theory]
     [InlineData("default")]
@@ -49,9 +60,12 @@ public sealed class TableCopyTests(DatabaseServers servers)
         Assert.Contains("REPLICA IDENTITY FULL", (await Assert.ThrowsAsync<ConnectException>(() => CopyAsync(source, 4, copy))).Message);
     }
 
-    [Fact]
-    public async Task Numbers_keep_all_digits_and_null_does_not_become_the_default()
+    [Theory]
+    [InlineData(typeof(JsonConverter))]
+    [InlineData(typeof(AvroConverter))]
+    public async Task Numbers_keep_all_digits_and_null_does_not_become_the_default(Type converter)
     {
+        _converter = (Converter)Activator.CreateInstance(converter)!;
         const string Row = "123456789012345678901234567890.123456, 123456789012345678.123456789012345678, null";
         var origin = await servers.PostgresAsync(
             $"create table rates (id int primary key, amount numeric, rate numeric(36, 18), status text default 'new'); insert into rates values (1, {Row})");
@@ -70,7 +84,8 @@ public sealed class TableCopyTests(DatabaseServers servers)
     [Fact]
     public async Task Key_changes_deletes_and_truncates_reach_MariaDB()
     {
-        var origin = await servers.PostgresAsync("create table t (id text primary key, at timestamptz, n numeric(5, 2)); insert into t values ('x', null, null)");
+        var origin = await servers.PostgresAsync(
+            "create table t (id text primary key, at timestamptz, n numeric(5, 2)); insert into t values ('x', null, null)");
         var copy = await servers.MariaDbAsync();
         await using var source = await CaptureAsync(origin, ("skipped.operations", "none"));
         await origin.RunAsync("""
@@ -83,11 +98,15 @@ public sealed class TableCopyTests(DatabaseServers servers)
         Assert.Equal(["A|NULL|NULL", "a|2024-03-01 08:00:00.000001|1.50"], await copy.RunAsync("select * from t order by id"));
     }
 
-    [ContractFact]
-    public async Task Every_recorded_type_arrives_unchanged()
+    [ContractTheory]
+    [InlineData(typeof(JsonConverter))]
+    [InlineData(typeof(AvroConverter))]
+    public async Task Every_recorded_type_arrives_unchanged(Type converter)
     {
+        _converter = (Converter)Activator.CreateInstance(converter)!;
         // Debezium's types drop these details: the offset of timetz, leading zeros of varbit, trailing zeros of numeric, and composite types.
-        var script = Recording.Script("postgres-before") + "alter table times drop tz; alter table numbers drop bits, drop n; alter table texts drop composite;";
+        var script = Recording.Script("postgres-before")
+            + "alter table times drop tz; alter table numbers drop bits, drop n; alter table texts drop composite;";
         var origin = await servers.PostgresAsync(script);
         var copy = await servers.PostgresAsync(script + "truncate numbers, times, texts, arrays, defaults");
         await using var source = await CaptureAsync(origin, ("interval.handling.mode", "string"));
@@ -109,12 +128,12 @@ public sealed class TableCopyTests(DatabaseServers servers)
     }
 
     /// <summary>Writes the next records to the copy in one batch.</summary>
-    private static async Task<IReadOnlyList<SourceRecord>> CopyAsync(SourceTaskDriver source, int count, TestDatabase copy, params (string, string)[] configs)
+    private async Task<IReadOnlyList<SourceRecord>> CopyAsync(SourceTaskDriver source, int count, TestDatabase copy, params (string, string)[] configs)
     {
-        var converter = new JsonConverter();
-        converter.Configure(new PluginContext(new Config(("replace.null.with.default", "false"))), isKey: false);
+        var keepNulls = new Config(("replace.null.with.default", "false"), ("ignore.default.for.nullables", "true"), ("schema.registry.url", _registry.Url));
+        _converter.Configure(new PluginContext(keepNulls), isKey: false);
         async Task<SchemaAndValue> RoundTripAsync(SchemaAndValue data) =>
-            await converter.ToConnectDataAsync("", await converter.FromConnectDataAsync("", data, CancellationToken.None), CancellationToken.None);
+            await _converter.ToConnectDataAsync("t", await _converter.FromConnectDataAsync("t", data, CancellationToken.None), CancellationToken.None);
 
         await using var sink = new SinkTaskDriver(new JdbcSinkConnector(), copy.JdbcConfig(
         [

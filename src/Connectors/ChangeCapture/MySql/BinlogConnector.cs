@@ -1,6 +1,6 @@
 namespace Platform.Connectors.ChangeCapture.MySql;
 
-/// <summary>Captures the changes of a MySQL or MariaDB server from its binlog. Both classes read both servers, and differ only in the names in their records.</summary>
+/// <summary>Captures the changes of a MySQL or MariaDB server from its binlog. The two classes differ only in the names in their records.</summary>
 public abstract class BinlogConnector : ChangeCaptureConnector
 {
     private readonly SourceInfo _source;

@@ -86,7 +86,8 @@ internal sealed class BinlogDecoder(
         var content = HasChecksums ? bytes[..^ChecksumSize] : bytes;
         if (HasChecksums && type != EventType.FormatDescription
             && Crc32.HashToUInt32(content.Span) != BinaryPrimitives.ReadUInt32LittleEndian(bytes.Span[^ChecksumSize..]))
-            throw new ConnectException($"A binlog event after {position.Transaction} is corrupt. Check the file with mysqlbinlog, or reset the connector's offsets.");
+            throw new ConnectException($"A binlog event after {position.Transaction} is corrupt. "
+                + "Check the file with mysqlbinlog, or reset the connector's offsets.");
         return (type, new PacketReader(content[HeaderSize..]), originId);
     }
 

@@ -4,7 +4,8 @@ using Platform.Connectors.Databases;
 namespace Platform.Connectors.ChangeCapture.MySql;
 
 /// <summary>Follows the stream's position. A task reads a partly delivered transaction again, and this class recognizes its delivered records.</summary>
-internal sealed class BinlogPosition(CaptureSettings settings, SnapshotOverlap overlap, long serverId, BinlogCoordinates start, MySqlOffset? stored) : ILogPosition
+internal sealed class BinlogPosition(CaptureSettings settings, SnapshotOverlap overlap, long serverId, BinlogCoordinates start, MySqlOffset? stored)
+    : ILogPosition
 {
     private readonly BinlogCoordinates _resumedTransaction = start;
 

@@ -34,7 +34,8 @@ internal static class BinlogValues
             bytes[index] ^= 0xff;
         var groups = new PacketReader(bytes);
         var digits = new StringBuilder();
-        void Append(int count) => digits.Append(count == 0 ? "" : groups.BigEndian(GroupSizes[count]).ToString(CultureInfo.InvariantCulture).PadLeft(count, '0'));
+        void Append(int count) =>
+            digits.Append(count == 0 ? "" : groups.BigEndian(GroupSizes[count]).ToString(CultureInfo.InvariantCulture).PadLeft(count, '0'));
 
         Append(whole % DigitsPerGroup);
         for (var group = 0; group < (whole / DigitsPerGroup) + (scale / DigitsPerGroup); group++)

@@ -43,7 +43,8 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
         var missing = RequiredVariables.Where(required => variables.GetValueOrDefault(required.Name) != required.Value).Select(Print)
             .Concat(UnsupportedVariables.Where(other => variables.GetValueOrDefault(other.Name) == other.Value).Select(other => $"no {Print(other)}")).ToList();
         return missing.Count == 0 ? variables
-            : throw new ConfigException(CaptureKeys.Hostname.Name, $"Change capture needs a server with {string.Join(", ", missing)}. Change its configuration.");
+            : throw new ConfigException(CaptureKeys.Hostname.Name,
+                $"Change capture needs a server with {string.Join(", ", missing)}. Change its configuration.");
 
         static string Print((string Name, string Value) variable) => $"{variable.Name}={variable.Value}";
     }
@@ -66,7 +67,8 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
     /// <summary>Lists the captured tables in the order of their names.</summary>
     public async Task<List<TableId>> ListAsync(CancellationToken cancellation)
     {
-        var tables = await connection.QueryAsync("SELECT table_schema, table_name FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')",
+        var tables = await connection.QueryAsync(
+            "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')",
             row => new TableId(row.GetString(0), row.GetString(1)), cancellation);
         return [.. tables.Where(Captures).OrderBy(table => table.ToString(), StringComparer.Ordinal)];
     }

@@ -73,7 +73,8 @@ internal sealed class MySqlEndpoint
     {
         if (!VerifiesServer)
             return true;
-        if (certificate is not X509Certificate2 presented || (SslMode == MySqlSslMode.VerifyFull && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)))
+        if (certificate is not X509Certificate2 presented
+            || (SslMode == MySqlSslMode.VerifyFull && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)))
             return false;
         using var chain = new X509Chain { ChainPolicy = CertificateTrust.Policy(_trusted, ServerAuthentication) };
         chain.ChainPolicy.ExtraStore.AddRange(sent?.ChainPolicy.ExtraStore ?? []);

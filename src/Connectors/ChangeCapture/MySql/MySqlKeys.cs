@@ -12,7 +12,8 @@ internal static class MySqlKeys
         ConfigKey.Int64("database.server.id", "The connector's id as a replica. No other replica or connector may have it.", min: 1, max: uint.MaxValue);
 
     public static readonly ConfigKey<IReadOnlyList<Regex>> IncludeDatabases =
-        CaptureKeys.Names("database.include.list", "Regular expressions for the databases to capture.", "database.whitelist") with { Importance = Importance.High };
+        CaptureKeys.Names("database.include.list", "Regular expressions for the databases to capture.", "database.whitelist")
+            with { Importance = Importance.High };
 
     public static readonly ConfigKey<IReadOnlyList<Regex>> ExcludeDatabases =
         CaptureKeys.Names("database.exclude.list", "Regular expressions for the databases not to capture.", "database.blacklist");
@@ -21,7 +22,8 @@ internal static class MySqlKeys
         .Choice("database.ssl.mode", "Whether to use TLS and to verify the server.", "preferred", [.. MySqlValues.SslModes.Keys])
         .Select(word => MySqlValues.SslModes[word]);
 
-    public static readonly ConfigKey<string?> TrustStore = ConfigKey.OptionalString("database.ssl.truststore", "A PEM, PKCS12 or JKS file with the trusted CAs.");
+    public static readonly ConfigKey<string?> TrustStore =
+        ConfigKey.OptionalString("database.ssl.truststore", "A PEM, PKCS12 or JKS file with the trusted CAs.");
     public static readonly ConfigKey<string?> TrustStorePassword = ConfigKey.Password("database.ssl.truststore.password", "The password of the trust store.");
     public static readonly ConfigKey<string?> KeyStore = ConfigKey.OptionalString("database.ssl.keystore", "A PEM, PKCS12 or JKS file with the client's key.");
     public static readonly ConfigKey<string?> KeyStorePassword = ConfigKey.Password("database.ssl.keystore.password", "The password of the key store.");

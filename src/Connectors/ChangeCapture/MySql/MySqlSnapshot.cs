@@ -62,7 +62,8 @@ internal sealed class MySqlSnapshot(MySqlConnection connection, MySqlCatalog cat
 
         List<(TableId, string)> statements =
         [
-            (new TableId("", ""), await TextAsync("SELECT CONCAT('SET character_set_server=', @@character_set_server, ', collation_server=', @@collation_server)")),
+            (new TableId("", ""),
+                await TextAsync("SELECT CONCAT('SET character_set_server=', @@character_set_server, ', collation_server=', @@collation_server)")),
             .. tables.Select(table => (table, $"DROP TABLE IF EXISTS {table.Quoted('`')}")),
         ];
         foreach (var group in tables.GroupBy(table => table.Schema))

@@ -13,7 +13,8 @@ internal sealed record MySqlTable(CapturedTable Captured, IReadOnlyList<string> 
         var types = new MySqlTypes(settings);
         var captured = new CapturedTable(settings, id, columns.ConvertAll(column => types.Map(column, isSnapshot)), primaryKey);
         List<MySqlColumn> key = [.. primaryKey.Select(name => columns.Find(column => column.Name == name)!)];
-        if (!key.TrueForAll(column => column.IsInteger || IsBinary(column) || column is { Type: "decimal" or "uuid" } or { Type: "char" or "varchar", Collation: not null }))
+        if (!key.TrueForAll(column => column.IsInteger || IsBinary(column)
+            || column is { Type: "decimal" or "uuid" } or { Type: "char" or "varchar", Collation: not null }))
             key = [];
         return new MySqlTable(captured, columns.ConvertAll(column => column.Name), key.ConvertAll(columns.IndexOf), key);
     }

@@ -55,13 +55,15 @@ internal sealed class MySqlTypes(CaptureSettings settings)
 
     private ColumnType? Number(MySqlColumn column) => (column.Type, column.IsUnsigned) switch
     {
-        ("boolean", _) => new(Schema.Boolean, raw => Integer(raw) is var number and (0 or 1) ? number == 1 : throw new FormatException("A boolean must be 0 or 1")),
+        ("boolean", _) => new(Schema.Boolean,
+            raw => Integer(raw) is var number and (0 or 1) ? number == 1 : throw new FormatException("A boolean must be 0 or 1")),
         ("tinyint", _) or ("smallint", false) => new(Schema.Int16, raw => Integer(raw)),
         ("smallint" or "mediumint", _) or ("int", false) => new(Schema.Int32, raw => Integer(raw)),
         ("bigint", true) when settings.Config.Get(MySqlKeys.UnsignedBigints) == "precise" => new(Schema.Decimal(0), raw => BigDecimal.Parse(raw.ToString())),
         ("int" or "bigint", _) => new(Schema.Int64, raw => Integer(raw)),
         ("year", _) => new(Schema.Int32.Named(DebeziumTypes.Year), raw => Integer(raw)),
-        ("float", _) => new(Schema.Float32, raw => raw.Kind == ValueKind.String ? float.Parse(raw.AsString(), CultureInfo.InvariantCulture) : (float)raw.AsDouble()),
+        ("float", _) => new(Schema.Float32,
+            raw => raw.Kind == ValueKind.String ? float.Parse(raw.AsString(), CultureInfo.InvariantCulture) : (float)raw.AsDouble()),
         ("double", _) => new(Schema.Float64, raw => raw.Kind == ValueKind.String ? double.Parse(raw.AsString(), CultureInfo.InvariantCulture) : raw.AsDouble()),
         ("decimal", _) => _shared.Decimal(column.Length, column.Scale),
         ("bit", _) when column.Length == 1 => new(Schema.Boolean, raw => Integer(raw) != 0),
@@ -105,7 +107,8 @@ internal sealed class MySqlTypes(CaptureSettings settings)
     }
 
     // A geometry is its SRID and well-known binary, whose header has five bytes.
-    private static double Coordinate(Value raw, int index) => BinaryPrimitives.ReadDoubleLittleEndian(Geometry(raw)[(SridSize + 5 + (index * sizeof(double)))..]);
+    private static double Coordinate(Value raw, int index) =>
+        BinaryPrimitives.ReadDoubleLittleEndian(Geometry(raw)[(SridSize + 5 + (index * sizeof(double)))..]);
 
     private static Value Srid(Value raw) => BinaryPrimitives.ReadInt32LittleEndian(Geometry(raw)) is var srid and not 0 ? srid : Value.Null;
 

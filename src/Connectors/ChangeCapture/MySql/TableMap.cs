@@ -55,8 +55,10 @@ internal sealed class TableMap
         foreach (var (index, column) in Columns.Where(column => column.IsNumeric).Index())
             column.Column = column.Column with { IsUnsigned = index / 8 < signs.Length && (signs[index / 8] & (0x80 >> (index % 8))) != 0 };
         AssignCharsets(Metadata.DefaultCharset, Metadata.ColumnCharsets, charsets, Columns.FindAll(column =>
-            column.Type is BinlogType.String or BinlogType.Varchar or BinlogType.Blob or BinlogType.Vector || (isMariaDb && column.Type == BinlogType.Geometry)));
-        AssignCharsets(Metadata.LabelDefaultCharset, Metadata.LabelCharsets, charsets, Columns.FindAll(column => column.Type is BinlogType.Enum or BinlogType.Set));
+            column.Type is BinlogType.String or BinlogType.Varchar or BinlogType.Blob or BinlogType.Vector
+                || (isMariaDb && column.Type == BinlogType.Geometry)));
+        AssignCharsets(Metadata.LabelDefaultCharset, Metadata.LabelCharsets, charsets,
+            Columns.FindAll(column => column.Type is BinlogType.Enum or BinlogType.Set));
         foreach (var column in Columns)
             column.Column = Complete(column);
         PrimaryKey = ReadPrimaryKey();
@@ -64,7 +66,8 @@ internal sealed class TableMap
 
     private enum Metadata : byte
     {
-        Signedness = 1, DefaultCharset, ColumnCharsets, Names, SetLabels, EnumLabels, GeometryTypes, PrimaryKey, PrefixedPrimaryKey, LabelDefaultCharset, LabelCharsets,
+        Signedness = 1, DefaultCharset, ColumnCharsets, Names, SetLabels, EnumLabels, GeometryTypes,
+        PrimaryKey, PrefixedPrimaryKey, LabelDefaultCharset, LabelCharsets,
     }
 
     public List<BinlogColumn> Columns { get; }
@@ -103,8 +106,8 @@ internal sealed class TableMap
                 stored.Size = sizes.Byte() | (((real & 0x30) ^ 0x30) << 4);
                 break;
             case var _ when !Enum.IsDefined(type):
-                throw new ConnectException($"The column {_table}.{column.Name} has the binlog type {(int)type}, which is not supported. It is compressed or has "
-                    + "an old time format. Convert it with ALTER TABLE, or exclude the table.");
+                throw new ConnectException($"The column {_table}.{column.Name} has the binlog type {(int)type}, which is not supported. "
+                    + "It is compressed or has an old time format. Convert it with ALTER TABLE, or exclude the table.");
         }
         return stored;
     }

@@ -65,7 +65,8 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
         foreach (var column in relation.Columns)
         {
             var isKey = hasKeyFlags && column.Flags.HasFlag(RelationMessage.Column.ColumnFlags.PartOfKey);
-            var known = current.Find(attribute => attribute.Name == column.ColumnName) ?? new Attribute(column.ColumnName, 0, -1, !isKey, null, null, "", false);
+            var known = current.Find(attribute => attribute.Name == column.ColumnName)
+                ?? new Attribute(column.ColumnName, 0, -1, !isKey, null, null, "", false);
             var defaultSql = known.Type == column.DataTypeId ? known.Default : null;
             attributes.Add(known with { Type = column.DataTypeId, Modifier = column.TypeModifier, Default = defaultSql });
             if (isKey)

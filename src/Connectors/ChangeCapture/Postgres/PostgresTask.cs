@@ -21,7 +21,8 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
     private long _committedLsn;
     private volatile LogicalReplicationConnection? _streaming;
 
-    public static SourceInfo Source { get; } = new("postgresql", new("schema", Schema.String), new("table", Schema.String), new("txId", SourceInfo.OptionalInt64),
+    public static SourceInfo Source { get; } = new("postgresql", new("schema", Schema.String), new("table", Schema.String),
+        new("txId", SourceInfo.OptionalInt64),
         new("lsn", SourceInfo.OptionalInt64), new("xmin", SourceInfo.OptionalInt64), new("origin", SourceInfo.OptionalString),
         new("origin_lsn", SourceInfo.OptionalInt64));
 
@@ -97,7 +98,8 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
         await IdleAsync(connection, cancellation);
     }
 
-    private async Task StreamAsync(NpgsqlConnection connection, EventWriter events, SnapshotOverlap overlap, WalPosition position, CancellationToken cancellation)
+    private async Task StreamAsync(
+        NpgsqlConnection connection, EventWriter events, SnapshotOverlap overlap, WalPosition position, CancellationToken cancellation)
     {
         var statusInterval = TimeSpan.FromMilliseconds(Context.Config.Get(PostgresKeys.StatusIntervalMs));
         await using var replication = new LogicalReplicationConnection(_connectionString) { WalReceiverStatusInterval = statusInterval };

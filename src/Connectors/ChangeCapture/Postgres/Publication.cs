@@ -37,7 +37,8 @@ internal static class Publication
         var isViaRoot = settings.Config.Get(PostgresKeys.ViaPartitionRoot);
         try
         {
-            await connection.ExecuteAsync($"CREATE PUBLICATION {SqlCommands.Quote(name)} {scope} WITH (publish_via_partition_root = {isViaRoot})", cancellation);
+            await connection.ExecuteAsync(
+                $"CREATE PUBLICATION {SqlCommands.Quote(name)} {scope} WITH (publish_via_partition_root = {isViaRoot})", cancellation);
         }
         catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.DuplicateObject or PostgresErrorCodes.UniqueViolation)
         {

@@ -27,7 +27,8 @@ internal sealed record ReplicationSlot(long Confirmed, bool IsInvalidated)
                 + $"connector needs pgoutput and {connection.Database}. Set {PostgresKeys.Slot.Name} to another name.");
         }
         if (found.Process is not null)
-            throw new RetriableException($"The replication slot {name} is in use by process {found.Process}. Each connector needs its own {PostgresKeys.Slot.Name}.");
+            throw new RetriableException(
+                $"The replication slot {name} is in use by process {found.Process}. Each connector needs its own {PostgresKeys.Slot.Name}.");
         return found.Slot;
     }
 
