@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Microsoft.Data.Sqlite;
 using MySqlConnector;
 using Npgsql;
@@ -60,6 +61,9 @@ internal static class DatabaseErrors
 
     private static bool IsTransient(MySqlException error)
     {
+        // The driver reports a rejected certificate as a host that it cannot reach.
+        if (error.InnerException is AuthenticationException)
+            return false;
         if (error.IsTransient || error.SqlState is ['0', '8', ..] or "70100" || error.InnerException is IOException or SocketException)
             return true;
         return error.ErrorCode is MySqlErrorCode.CommandTimeoutExpired or MySqlErrorCode.DiskFull or MySqlErrorCode.RecordFileFull

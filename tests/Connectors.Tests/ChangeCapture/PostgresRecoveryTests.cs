@@ -118,6 +118,7 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
     public async Task A_task_continues_after_the_last_polled_record_when_the_server_is_back()
     {
         var database = await servers.PostgresAsync(Items);

@@ -146,6 +146,7 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
     [Theory]
     [InlineData("postgres")]
     [InlineData("mariadb")]
+    [Trait("Suite", "Slow")]
     public async Task A_batch_is_retried_while_the_database_is_down(string kind)
     {
         var database = await servers.CreateAsync(kind, "create table items (id int primary key, name text)");
