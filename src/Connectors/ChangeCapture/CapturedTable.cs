@@ -63,8 +63,9 @@ internal sealed class CapturedTable
     /// <summary>Completes a row of which the log has only the key: NOT NULL columns get zero or empty values, as in Debezium.</summary>
     public Value[] FillRequired(Value[] raw)
     {
-        foreach (var (index, column) in _columns.Index())
+        for (var index = 0; index < _columns.Length; index++)
         {
+            var column = _columns[index];
             if (raw[index].IsNull && !column.IsOptional && column.Type is not null)
                 raw[index] = column.Default.IsNull ? column.Type.Zero : column.Default;
         }
@@ -151,7 +152,8 @@ internal sealed class CapturedTable
     private Schema PropagateType(Schema schema, Column column)
     {
         const string Prefix = "__debezium.source.column.";
-        if (!NameFilter.Matches(_settings.PropagatedColumns, $"{Name}.{column.Name}") && !NameFilter.Matches(_settings.PropagatedTypes, $"{Name}.{column.TypeName}"))
+        if (!NameFilter.Matches(_settings.PropagatedColumns, $"{Name}.{column.Name}")
+            && !NameFilter.Matches(_settings.PropagatedTypes, $"{Name}.{column.TypeName}"))
             return schema;
         schema = schema.WithParameter(Prefix + "type", column.TypeName.ToUpperInvariant());
         if (column.Length is { } length)

@@ -40,6 +40,9 @@ internal sealed class EventWriter
 
     public void Advance(OffsetMap offset) => Queue.Advance(_settings.Partition, offset);
 
+    /// <summary>Stores an offset before any further record is produced.</summary>
+    public void Checkpoint(OffsetMap offset) => Queue.Checkpoint(_settings.Partition, offset);
+
     public void Begin(ILogPosition position)
     {
         if (_transaction is null || position.TransactionId is not { } id)
@@ -99,7 +102,8 @@ internal sealed class EventWriter
         _transaction is not null && position.TransactionId is { } id ? _transaction.Count(id, table) : Value.Null;
 
     public void Add(string topic, SchemaAndValue key, SchemaAndValue value, OffsetMap? offset, IReadOnlyList<ConnectHeader> headers, int size = 0) =>
-        Queue.Add(new SourceRecord { Topic = topic, Key = key, Value = value, Headers = headers, SourcePartition = _settings.Partition, SourceOffset = offset }, size);
+        Queue.Add(
+            new SourceRecord { Topic = topic, Key = key, Value = value, Headers = headers, SourcePartition = _settings.Partition, SourceOffset = offset }, size);
 
     public void Report(DataException error)
     {

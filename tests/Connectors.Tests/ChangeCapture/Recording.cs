@@ -32,7 +32,7 @@ internal sealed class Recording
 
     public List<JsonObject> Records { get; } = [];
 
-    public int SnapshotSize => Records.Count(record => (string?)record["value"]?["op"] == "r");
+    public int SnapshotSize => Records.Count(record => record["value"]?["source"]?["snapshot"] is not null);
 
     public string this[string config] => (string)_config[config]!;
 
@@ -67,6 +67,13 @@ internal sealed class Recording
         Assert.True(differences.Count == 0, string.Join('\n', differences));
     }
 
+    /// <summary>Removes what the manual lists as a difference: the connector parses no DDL.</summary>
+    public void ClearTableChanges()
+    {
+        foreach (var record in Records)
+            (record["value"]?["tableChanges"] as JsonArray)?.Clear();
+    }
+
     private static IEnumerable<string> Differences(string path, JsonNode? expected, JsonNode? actual)
     {
         if (expected is JsonObject left && actual is JsonObject right)
@@ -75,7 +82,8 @@ internal sealed class Recording
             return first.SelectMany((item, index) => Differences($"{path}/{index}", item, second[index]));
         var isTransactionId = path.EndsWith("/id", StringComparison.Ordinal) && path.Contains("transaction", StringComparison.Ordinal);
         // Debezium prints a Java object's identity as the collection of a logical decoding message.
-        var isVolatile = isTransactionId || Volatile.Contains(path[(path.LastIndexOf('/') + 1)..]) || $"{expected}".Contains("MessageId@", StringComparison.Ordinal);
+        var isVolatile = isTransactionId || Volatile.Contains(path[(path.LastIndexOf('/') + 1)..])
+            || $"{expected}".Contains("MessageId@", StringComparison.Ordinal);
         var isEqual = isVolatile ? expected?.GetValueKind() == actual?.GetValueKind() : JsonNode.DeepEquals(expected, actual);
         return isEqual ? [] : [$"{path}: {expected?.ToJsonString()} != {actual?.ToJsonString()}"];
     }
