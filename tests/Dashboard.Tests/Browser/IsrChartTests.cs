@@ -40,12 +40,12 @@ public sealed class IsrChartTests(Chromium chromium) : PlatformPage(chromium)
     {
         await WithTopicAsync("orders", messages: 1);
         await Page.OpenAsync("/c/local");
-        await Expect(Page.Locator("section", new() { HasText = "Recent events" })).ToContainTextAsync("orders", Patient);
+        await Expect(Page.Locator("section", new() { HasText = "What has happened" })).ToContainTextAsync("orders", Patient);
 
         // With another partition count, the event is not folded into the first one.
         await Admin.CreateTopicsAsync([new NewTopic("payments", 3, 2)]).ThrowIfAnyFailed();
 
-        await Expect(Page.Locator("section", new() { HasText = "Recent events" })).ToContainTextAsync("payments", Patient);
+        await Expect(Page.Locator("section", new() { HasText = "What has happened" })).ToContainTextAsync("payments", Patient);
         await Expect(Page.Locator("[data-chart-events*='payments']")).ToBeAttachedAsync();
 
         await Admin.CreateTopicsAsync([new NewTopic("refunds", 2, 2), new NewTopic("returns", 2, 2)]).ThrowIfAnyFailed();
