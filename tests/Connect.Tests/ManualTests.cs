@@ -1,3 +1,7 @@
+using Platform.Connect.Herding;
+using Platform.Connect.Plugins;
+using Platform.Connect.Rest;
+
 namespace Platform.Connect.Tests;
 
 /// <summary>The examples in the Connect pages of the manual.</summary>
@@ -11,6 +15,25 @@ public sealed class ManualTests(KafkaFixture kafka) : IClassFixture<KafkaFixture
         string[] files = [await File.ReadAllTextAsync(Path.Combine(samples, "InboxSource.cs")),
             await File.ReadAllTextAsync(Path.Combine(samples, "InboxSourceTests.cs"))];
         Assert.Equal(files, Manual.Blocks("connect-plugins.md", "csharp"));
+    }
+
+    [Fact]
+    public async Task Each_connector_example_has_only_valid_configs_that_take_effect()
+    {
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster(("connector.allowed.paths", kafka.PathOf(""))));
+        var examples = from page in Directory.GetFiles(Path.Combine(Repository.Root, "docs"), "connect-*.md")
+                       from block in Manual.Blocks(page, "json").Concat(Manual.Blocks(page, "properties"))
+                       where block.Contains("connector.class", StringComparison.Ordinal)
+                       select new Config(ConnectorDefinition.FromFile(Encoding.UTF8.GetBytes(block)).Config).With([new("name", "example")]);
+
+        // The connectors' own validation is left out, because it would contact the hosts in the examples.
+        Assert.NotEmpty(examples);
+        Assert.All(examples, example =>
+        {
+            var setup = new ConnectorSetup(worker.Server.Worker.Context, WorkItem.ConnectorOf("example"), example.Values);
+            Assert.Empty(PluginValidation.CheckKeys(setup.Connector.ConfigKeys, setup.Config));
+            Assert.Empty(new ConnectorValidator(setup).FindUnused());
+        });
     }
 
     [Fact]

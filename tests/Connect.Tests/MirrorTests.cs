@@ -21,7 +21,7 @@ public sealed class MirrorTests : IAsyncLifetime
     [JavaFact, Trait("Suite", "Slow")]
     public async Task The_same_holds_from_and_to_Apache_Kafka()
     {
-        await using var apache = await ApacheKafkaProcess.StartAsync(_first.PathOf("apache"));
+        await using var apache = await KafkaProcess.StartApacheAsync(_first.PathOf("apache"));
 
         await MirrorAsync(_first.BootstrapServers, apache.BootstrapServers, "platform");
         await MirrorAsync(apache.BootstrapServers, _second.BootstrapServers, "apache");

@@ -26,7 +26,7 @@ internal sealed class WorkerProcess : WorkerApi
         var port = Ports.Free();
         var file = Path.Combine(Directory.CreateDirectory(directory).FullName, $"worker-{port}.properties");
         await File.WriteAllLinesAsync(file, LinesOf(config.With([new("listeners", $"http://127.0.0.1:{port}")])));
-        return await StartAsync(port, ["dotnet", Path.Combine(Artifacts.DirectoryOf("Platform"), "platform.dll"), "connect", file, .. connectorFiles]);
+        return await StartAsync(port, ["dotnet", Artifacts.Binary, "connect", file, .. connectorFiles]);
     }
 
     /// <summary>Starts Apache Kafka's worker, with the Java twins of the test plugins.</summary>
