@@ -28,7 +28,10 @@ public sealed class PostgresGuideTests : IDisposable
         Assert.Equal("sudo systemctl restart postgresql", commands[1]);
         await postgres.KillAsync();
         await postgres.StartAgainAsync();
-        var output = await RunAsync(postgres, string.Join('\n', commands[2..]));
+        await RunAsync(postgres, $"{commands[2]}\n{commands[3]}");
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = dev.BootstrapServers });
+        await Eventually.AssertAsync(async () => Assert.Contains(await admin.ListTopicsAsync(), topic => topic.Name == "shop.public.orders"));
+        var output = await RunAsync(postgres, commands[4]);
 
         Assert.Contains("\"after\":{\"id\":1,\"item\":\"book\"}", output, StringComparison.Ordinal);
     }

@@ -1,19 +1,22 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Platform.Connect.Rest;
 using Platform.Connectors.Tests;
 
 namespace Platform.Connect.Tests;
 
 /// <summary>Connector configs from public repositories. Their systems are unreachable here, so a task may retry but must not fail.</summary>
-public sealed class PublishedConfigTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
+public sealed partial class PublishedConfigTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
 {
     private static readonly string[] BuiltIn = ["file-", "datagen-", "debezium-", "jdbc-", "mirror-"];
 
-    [ContractFact]
+    [ContractFact, Trait("Suite", "Slow")]
     public async Task Each_config_starts_unless_it_names_a_Java_class_that_is_not_built_in()
     {
         var directory = Directory.CreateDirectory(kafka.PathOf("files")).FullName;
-        await using var worker = await TestWorker.StartAsync(kafka.NewCluster(("connector.allowed.paths", directory)));
+        await CreateFilesAsync(directory);
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster(("connector.allowed.paths", directory),
+            ("config.providers", "file"), ("config.providers.file.class", "org.apache.kafka.common.config.provider.FileConfigProvider")));
         var problems = new List<string>();
         var started = new List<string>();
 
@@ -22,11 +25,12 @@ public sealed class PublishedConfigTests(KafkaFixture kafka) : IClassFixture<Kaf
             var name = row[0];
             if (!BuiltIn.Any(family => name.StartsWith(family, StringComparison.Ordinal)))
                 continue;
-            var (status, response) = await worker.SendAsync("PUT", $"/connectors/{name}/config", JsonSerializer.Serialize(Localize(name)));
-            var javaClass = row[^1].Split(' ')[0];
-            if (javaClass.Length == 0 && status == 201)
+            var config = JsonSerializer.Serialize(Localize(name, directory));
+            var (status, response) = await worker.SendAsync("PUT", $"/connectors/{name}/config", config);
+            var needsJava = config.Contains("jdbc:sqlserver:", StringComparison.Ordinal) ? "need the Java connector" : row[^1].Split(' ')[0];
+            if (status == 201)
                 started.Add(name);
-            else if (javaClass.Length == 0 || !$"{response!["message"]}".Contains(javaClass, StringComparison.Ordinal))
+            else if (needsJava.Length == 0 || !$"{response!["message"]}".Contains(needsJava, StringComparison.Ordinal))
                 problems.Add($"{name}: {status} {response!["message"]}");
         }
 
@@ -41,14 +45,28 @@ public sealed class PublishedConfigTests(KafkaFixture kafka) : IClassFixture<Kaf
         Assert.NotEmpty(started);
     }
 
-    // No server listens on that loopback address.
-    private static Dictionary<string, string> Localize(string file)
+    private static async Task CreateFilesAsync(string directory)
+    {
+        await File.WriteAllTextAsync(Path.Combine(directory, "postgres.properties"), "username=user\npassword=secret\n");
+        await File.WriteAllTextAsync(Path.Combine(directory, "clickstream_users_schema.avro"),
+            """{"type":"record","name":"User","fields":[{"name":"user_id","type":"int"}]}""");
+        foreach (var database in (string[])["retail.db", "geos.db"])
+            await File.WriteAllBytesAsync(Path.Combine(directory, database), []);
+    }
+
+    /// <summary>Moves the config's files into a directory, and its servers to a loopback address on which none listens.</summary>
+    private static Dictionary<string, string> Localize(string file, string directory)
     {
         var published = ConnectorDefinition.FromFile(File.ReadAllBytes(ConnectContract.PathOf($"configs/{file}"))).Config;
-        var config = published.ToDictionary(entry => entry.Key, entry => entry.Value.Replace("127.0.0.1", "127.77.0.1", StringComparison.Ordinal));
+        var config = published.ToDictionary(entry => entry.Key,
+            entry => AuthorsDirectory().Replace(entry.Value, directory).Replace("127.0.0.1", "127.77.0.1", StringComparison.Ordinal));
         config["name"] = file;
+        config["errors.retry.timeout"] = "-1";
         if (config.ContainsKey("file"))
             config["file"] = file;
         return config;
     }
+
+    [GeneratedRegex("(?<=^|:)/(usr/local/lib|tmp|project|secrets)(?=/)")]
+    private static partial Regex AuthorsDirectory();
 }
