@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Runtime.InteropServices;
 using MySqlConnector;
 
 namespace Platform.Connectors.Databases;
@@ -53,6 +54,7 @@ internal static class MySqlValues
             TimeSpan time => SqlTime.Time(time.Ticks / TimeSpan.TicksPerMicrosecond),
             MySqlDateTime time => DateTimeText(time.Year, time.Month, time.Day,
                 (((((time.Hour * 60L) + time.Minute) * 60) + time.Second) * SqlTime.MicrosPerSecond) + time.Microsecond),
+            ReadOnlyMemory<float> vector => MemoryMarshal.AsBytes(vector.Span).ToArray(),
             Guid id => id.ToString(),
             var number => Convert.ToInt64(number, CultureInfo.InvariantCulture),
         };

@@ -186,7 +186,7 @@ internal sealed class MySqlDialect : SqlDialect
         "float" => SqlKind.Float32,
         "double" => SqlKind.Float64,
         "decimal" => SqlKind.Decimal,
-        "binary" or "varbinary" or "tinyblob" or "blob" or "mediumblob" or "longblob" => SqlKind.Bytes,
+        "binary" or "varbinary" or "tinyblob" or "blob" or "mediumblob" or "longblob" or "vector" => SqlKind.Bytes,
         "bit" => SqlKind.Bits,
         "date" => SqlKind.Date,
         "time" => SqlKind.Time,
