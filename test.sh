@@ -4,7 +4,7 @@
 #   ./test.sh --all    also the tests with the trait Suite=Slow, the installation tests, and the portable I/O code that Windows and macOS use
 #   ./test.sh --long   only the campaigns with the trait Suite=Long, which take minutes each; run them before a release
 # Set KAFKA_HOME to an Apache Kafka 4.x directory to include the tests that need its Java clients and tools.
-# Set CONNECT_CONTRACT to a directory with recordings of Kafka Connect and Debezium to include the tests that compare with them.
+# Set TEST_CONNECT_CONTRACT to a directory with recordings of Kafka Connect and Debezium to include the tests that compare with them.
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
 cd "$(dirname "$0")"
