@@ -123,7 +123,8 @@ internal sealed class CapturedTable
         var time = SourceInfo.OptionalInt64;
         EnvelopeSchema = Schema.Struct(_settings.SchemaName($"{Topic}.Envelope"),
             new("before", RowSchema), new("after", RowSchema), new("source", _settings.Source.Schema), new("transaction", TransactionTracker.BlockSchema),
-            new("op", Schema.String), new("ts_ms", time), new("ts_us", time), new("ts_ns", time)) with { Version = 2 };
+            new("op", Schema.String), new("ts_ms", time), new("ts_us", time), new("ts_ns", time)) with
+        { Version = 2 };
     }
 
     private Member CreateMember(int index, ColumnType type)

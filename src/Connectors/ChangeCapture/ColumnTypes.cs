@@ -11,7 +11,8 @@ internal sealed class ColumnTypes(Config config, TimeMode times)
     private const int MillisecondDigits = 3;
 
     private static readonly Schema PointSchema = Schema.Struct(DebeziumTypes.Point, new("x", Schema.Float64), new("y", Schema.Float64),
-        new("wkb", Schema.Bytes.Optional()), new("srid", Schema.Int32.Optional())) with { Version = 1, Doc = "Geometry (POINT)" };
+        new("wkb", Schema.Bytes.Optional()), new("srid", Schema.Int32.Optional())) with
+    { Version = 1, Doc = "Geometry (POINT)" };
 
     private readonly DecimalMode _decimals = config.Get(CaptureKeys.Decimals);
     private readonly string _binaries = config.Get(CaptureKeys.Binaries);

@@ -103,7 +103,8 @@ internal sealed class EventWriter
 
     public void Add(string topic, SchemaAndValue key, SchemaAndValue value, OffsetMap? offset, IReadOnlyList<ConnectHeader> headers, int size = 0) =>
         Queue.Add(
-            new SourceRecord { Topic = topic, Key = key, Value = value, Headers = headers, SourcePartition = _settings.Partition, SourceOffset = offset }, size);
+            new SourceRecord { Topic = topic, Key = key, Value = value, Headers = headers, SourcePartition = _settings.Partition, SourceOffset = offset },
+            size);
 
     public void Report(DataException error)
     {

@@ -23,7 +23,8 @@ internal sealed class SourceInfo(string connector, params SchemaField[] fields)
         new("version", Schema.String), new("connector", Schema.String), new("name", Schema.String), new("ts_ms", Schema.Int64),
         new("snapshot", OptionalString.Named(DebeziumTypes.Enum).WithParameter("allowed", SnapshotMarkers) with { Default = "false" }),
         new("db", Schema.String), new("sequence", OptionalString), new("ts_us", OptionalInt64), new("ts_ns", OptionalInt64), .. fields,
-    ]) with { Version = 1 };
+    ]) with
+    { Version = 1 };
 
     public static long Micros(DateTimeOffset time) => (time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
 

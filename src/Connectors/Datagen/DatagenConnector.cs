@@ -16,7 +16,8 @@ public sealed class DatagenConnector : SourceConnector
         .Select(name => name is null || Quickstarts.All.ContainsKey(name)
             ? name
             : throw new FormatException($"Use one of: {string.Join(", ", Quickstarts.All.Keys)}"))
-        with { Choices = [.. Quickstarts.All.Keys], Importance = Importance.High };
+        with
+    { Choices = [.. Quickstarts.All.Keys], Importance = Importance.High };
 
     internal static readonly ConfigKey<string?> SchemaString = ConfigKey.OptionalString("schema.string", "An Avro record schema, with arg.properties.");
     internal static readonly ConfigKey<string?> SchemaFile = ConfigKey.OptionalString("schema.filename", "A file on the worker that holds such a schema.");

@@ -70,25 +70,25 @@ internal sealed class ResultSchema
 
     private (Schema Schema, Func<Value, Value> Convert) TypeOf(
         SqlColumn column, NumericMapping numerics, TimestampGranularity granularity) => column.Kind switch
-    {
-        SqlKind.Boolean => (Schema.Boolean, raw => raw.Kind == ValueKind.String ? raw.AsString() is "t" or "true" : raw.AsInt64() != 0),
-        SqlKind.Int8 => Integer(Schema.Int8),
-        SqlKind.Int16 => Integer(Schema.Int16),
-        SqlKind.Int32 => Integer(Schema.Int32),
-        SqlKind.Int64 => Integer(Schema.Int64),
-        SqlKind.Float32 => (Schema.Float32, raw => raw.Kind == ValueKind.Float ? raw : float.Parse(raw.ToString(), CultureInfo.InvariantCulture)),
-        SqlKind.Float64 => Double(),
-        SqlKind.Decimal => Decimal(column, column.TypeName == "numeric" ? numerics : NumericMapping.None),
-        SqlKind.Bytes when column.TypeName == "bytea" => (Schema.Bytes, raw => PostgresText.Bytes(raw.AsString())),
-        SqlKind.Bytes => (Schema.Bytes, raw => raw.Kind == ValueKind.Bytes ? raw : Encoding.UTF8.GetBytes(raw.ToString())),
-        SqlKind.Date => (Schema.Date, raw => Value.FromDays(raw.Kind == ValueKind.String
-            ? SqlTime.ParseDate(raw.AsString())
-            : (int)SqlTime.FloorDivide(MicrosOf(raw), SqlTime.MicrosPerDay))),
-        SqlKind.Time or SqlKind.ZonedTime => (Schema.Time, raw => Time(raw, column.Kind == SqlKind.ZonedTime)),
-        SqlKind.Timestamp or SqlKind.ZonedTimestamp => Timestamp(granularity,
-            raw => column.Kind == SqlKind.Timestamp && raw.Kind == ValueKind.String ? _zone.ToUtc(MicrosOf(raw)) : MicrosOf(raw)),
-        _ => (Schema.String, raw => raw.ToString()),
-    };
+        {
+            SqlKind.Boolean => (Schema.Boolean, raw => raw.Kind == ValueKind.String ? raw.AsString() is "t" or "true" : raw.AsInt64() != 0),
+            SqlKind.Int8 => Integer(Schema.Int8),
+            SqlKind.Int16 => Integer(Schema.Int16),
+            SqlKind.Int32 => Integer(Schema.Int32),
+            SqlKind.Int64 => Integer(Schema.Int64),
+            SqlKind.Float32 => (Schema.Float32, raw => raw.Kind == ValueKind.Float ? raw : float.Parse(raw.ToString(), CultureInfo.InvariantCulture)),
+            SqlKind.Float64 => Double(),
+            SqlKind.Decimal => Decimal(column, column.TypeName == "numeric" ? numerics : NumericMapping.None),
+            SqlKind.Bytes when column.TypeName == "bytea" => (Schema.Bytes, raw => PostgresText.Bytes(raw.AsString())),
+            SqlKind.Bytes => (Schema.Bytes, raw => raw.Kind == ValueKind.Bytes ? raw : Encoding.UTF8.GetBytes(raw.ToString())),
+            SqlKind.Date => (Schema.Date, raw => Value.FromDays(raw.Kind == ValueKind.String
+                ? SqlTime.ParseDate(raw.AsString())
+                : (int)SqlTime.FloorDivide(MicrosOf(raw), SqlTime.MicrosPerDay))),
+            SqlKind.Time or SqlKind.ZonedTime => (Schema.Time, raw => Time(raw, column.Kind == SqlKind.ZonedTime)),
+            SqlKind.Timestamp or SqlKind.ZonedTimestamp => Timestamp(granularity,
+                raw => column.Kind == SqlKind.Timestamp && raw.Kind == ValueKind.String ? _zone.ToUtc(MicrosOf(raw)) : MicrosOf(raw)),
+            _ => (Schema.String, raw => raw.ToString()),
+        };
 
     private static (Schema, Func<Value, Value>) Integer(Schema schema) => (schema, raw => IntegerOf(raw));
 
