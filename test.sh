@@ -82,7 +82,7 @@ run_portable() {
 
 # The installation tests build the product. They do so at the lowest priority, in the CPU time that the other tests leave idle.
 install=tests/Install/Install.csproj
-[ -z "$mode" ] || hang_timeout=40m run Install "$install" "$filter" &
+[ -z "$mode" ] || hang_timeout=60m run Install "$install" "$filter" &
 # The simulator needs only CPU time and has no real timeouts, so it also runs at a low priority.
 simulation=tests/Simulation/Simulation.csproj
 niceness=12 hang_timeout=40m run Simulation "$simulation" "$filter" &

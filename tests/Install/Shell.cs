@@ -3,8 +3,8 @@ namespace Platform.Install;
 /// <summary>Commands as a user types them.</summary>
 public static class Shell
 {
-    // A command may include a whole build that gets only idle CPU time.
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(35);
+    // A command may include a whole build that gets only idle CPU time. On two cores there is none until the other tests have ended.
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(55);
 
     /// <summary>Runs a command to its end.</summary>
     public static async Task<(int ExitCode, string Output, string Errors)> TryAsync(string? input, string command, params string[] arguments)

@@ -7,6 +7,7 @@ using Platform.Connect.Tasks;
 namespace Platform.Connect.Workers;
 
 /// <summary>The metrics of a worker, under the Prometheus names that Strimzi gives Apache Kafka's. A failed task keeps its metrics.</summary>
+/// <remarks>Prometheus reserves the suffix <c>_count</c> for histograms, so gauges end in a plural instead.</remarks>
 internal sealed class WorkerMetrics : IDisposable
 {
     private const string Prefix = "kafka_connect_";
@@ -20,8 +21,8 @@ internal sealed class WorkerMetrics : IDisposable
     public WorkerMetrics(Worker worker)
     {
         _worker = worker;
-        AddWorkerGauge("worker_connector_count", "Connectors on this worker.", () => Connectors.Count());
-        AddWorkerGauge("worker_task_count", "Tasks on this worker.", () => Tasks.Count());
+        AddWorkerGauge("worker_connectors", "Connectors on this worker.", () => Connectors.Count());
+        AddWorkerGauge("worker_tasks", "Tasks on this worker.", () => Tasks.Count());
         AddWorkerGauge("worker_rebalance_epoch", "Generation of the worker's group; -1 while the worker is not a member.", () => worker.Member.Generation);
         Gauge("connector_status", "1 for the current state of each connector.", [ConnectorLabel, StatusLabel],
             () => Connectors.Select(runner => Measure(1, (ConnectorLabel, runner.Item.Connector), (StatusLabel, NameOf(runner.Status.State)))));
@@ -45,7 +46,7 @@ internal sealed class WorkerMetrics : IDisposable
             task => task.DeadLetters);
         Gauge("task_error_last_error_timestamp", "Time of the last bad record, in milliseconds since 1970.", [ConnectorLabel, TaskLabel],
             () => PerTask(null, task => task.LastErrorAtMs));
-        Gauge("sink_task_partition_count", "Partitions that a sink task owns.", [ConnectorLabel, TaskLabel],
+        Gauge("sink_task_partitions", "Partitions that a sink task owns.", [ConnectorLabel, TaskLabel],
             () => PerTask(PluginKind.Sink, task => task.Partitions));
     }
 
@@ -70,7 +71,7 @@ internal sealed class WorkerMetrics : IDisposable
     private void AddWorkerGauge(string name, string description, Func<long> read) => Gauge(name, description, [], () => [Measure(read())]);
 
     private void AddTaskCount(string state, string description, Func<WorkRunner, bool> isCounted) =>
-        Gauge($"worker_connector_{state}_task_count", description, [ConnectorLabel],
+        Gauge($"worker_connector_{state}_tasks", description, [ConnectorLabel],
             () => Tasks.GroupBy(runner => runner.Item.Connector).Select(tasks => Measure(tasks.Count(isCounted), (ConnectorLabel, tasks.Key))));
 
     private void AddCounter(string name, string description, PluginKind? kind, Func<TaskCounters, long> read) =>

@@ -54,11 +54,12 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
         await using var kafka = new ComparedNode(Implementation.ApacheKafka) { PluginPaths = [program.Classes] };
         await using var platform = new ComparedNode(Implementation.Platform);
         await Task.WhenAll(
-            kafka.StartAsync([.. Configs, .. KafkaConfigs, $"rsm.config.directory.path={kafka.Folder}/remote"]),
+            StartKafkaAsync(kafka),
             platform.StartAsync(
                 [.. Configs, "remote.log.storage.manager.class.name=directory", $"rsm.config.directory.path={platform.Folder}/remote"]));
 
-        var outcomes = await RunAsync(program, seed, kafka, platform);
+        var outcomes = await RunAsync(program, seed, ".*", kafka, platform);
+        await RepeatKafkasFailuresAsync(program, seed, outcomes);
 
         var scenarios = outcomes.Keys.Select(static key => key.Scenario).Distinct().Order().ToList();
         Assert.Subset(scenarios.ToHashSet(), IntendedDifferences.Keys.ToHashSet());
@@ -71,11 +72,29 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
         });
     }
 
+    private static Task StartKafkaAsync(ComparedNode kafka) =>
+        kafka.StartAsync([.. Configs, .. KafkaConfigs, $"rsm.config.directory.path={kafka.Folder}/remote"]);
+
+    // On a busy machine, Apache Kafka sometimes times out and yields no outcome to compare with. Platform gets no second attempt.
+    private async Task RepeatKafkasFailuresAsync(
+        JavaProgram program, string seed, Dictionary<(Implementation Implementation, string Scenario), string> outcomes)
+    {
+        var failed = outcomes
+            .Where(static outcome => outcome.Key.Implementation == Implementation.ApacheKafka && outcome.Value.StartsWith(Failed, StringComparison.Ordinal))
+            .Select(static outcome => outcome.Key.Scenario).ToList();
+        if (failed.Count == 0)
+            return;
+        await using var kafka = new ComparedNode(Implementation.ApacheKafka) { PluginPaths = [program.Classes] };
+        await StartKafkaAsync(kafka);
+        foreach (var (key, outcome) in await RunAsync(program, seed, string.Join('|', failed), kafka))
+            outcomes[key] = outcome;
+    }
+
     private async Task<Dictionary<(Implementation Implementation, string Scenario), string>> RunAsync(
-        JavaProgram program, string seed, params ComparedNode[] nodes)
+        JavaProgram program, string seed, string scenarioPattern, params ComparedNode[] nodes)
     {
         var brokers = nodes.Select(static node => $"{node.Implementation}={node.BootstrapServers}");
-        using var java = program.Start("GroupScenarios", [seed, Path.Combine(nodes[0].Folder, "streams"), .. brokers]);
+        using var java = program.Start("GroupScenarios", [seed, Path.Combine(nodes[0].Folder, "streams"), scenarioPattern, .. brokers]);
         using var timeout = new CancellationTokenSource(RunTimeout);
         var errors = java.StandardError.ReadToEndAsync();
         var outcomes = new Dictionary<(Implementation, string), string>();

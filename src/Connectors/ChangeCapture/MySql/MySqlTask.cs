@@ -36,9 +36,10 @@ internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings setti
             resumptions.Add(new SnapshotResumption(mark, now.Order));
         var overlap = new SnapshotOverlap(connection, settings, resumptions);
         var position = new BinlogPosition(settings, overlap, serverId, stored?.Start ?? now, stored);
-        queue.MarkReady();
         if (needsSnapshot)
             await snapshot.ReadAsync(position, stored?.Mark, cancellation);
+        else
+            queue.MarkReady();
         if (settings.Snapshot == SnapshotMode.InitialOnly)
             await IdleAsync(connection, cancellation);
 

@@ -13,7 +13,8 @@ import org.apache.kafka.clients.admin.Admin;
 /**
  * Runs every scenario against every given broker, all at the same time.
  *
- * <p>Arguments: a seed, a directory for state, then LABEL=HOST:PORT for each broker.
+ * <p>Arguments: a seed, a directory for state, a pattern for the names of the scenarios,
+ * then LABEL=HOST:PORT for each broker.
  * Each outcome is printed as label, scenario and text, separated by tabs.
  * When only scenarios that wait for a crash are left, the program prints CRASH and waits for a line
  * on its input. The caller kills and restarts the brokers in between.
@@ -29,12 +30,13 @@ public class GroupScenarios {
         ShareScenarios.addTo(scenarios);
         ConsumerScenarios.addTo(scenarios);
         StreamsScenarios.addTo(scenarios);
+        scenarios.keySet().removeIf(name -> !name.matches(arguments[2]));
 
         var seed = Long.parseLong(arguments[0]);
         StreamsScenarios.stateDirectory = Path.of(arguments[1]);
         var crash = new CrashBarrier();
         var threads = new ArrayList<Thread>();
-        for (var broker : List.of(arguments).subList(2, arguments.length)) {
+        for (var broker : List.of(arguments).subList(3, arguments.length)) {
             var label = broker.split("=")[0];
             var servers = broker.split("=")[1];
             var admin = Admin.create(Map.of("bootstrap.servers", servers, "default.api.timeout.ms", Run.TIMEOUT_MS));
