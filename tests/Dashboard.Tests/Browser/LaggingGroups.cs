@@ -15,6 +15,9 @@ namespace Platform.Dashboard.Tests.Browser;
 /// the dashboard's clock goes a minute forward.</summary>
 public sealed class LaggingGroups : IAsyncLifetime
 {
+    /// <summary>How long each cause lasts at least: longer than all tests of these groups take on a busy machine.</summary>
+    private const int LifetimeMs = 900_000;
+
     private readonly List<IAsyncDisposable> _going = [];
     private readonly HastyClock _clock = new();
     private readonly PrometheusExporter _metrics = new();
@@ -54,7 +57,7 @@ public sealed class LaggingGroups : IAsyncLifetime
             GoAsync("one-slow", new([10, 10], [1, 9]) { Members = 2 }),
             GoAsync("too-few", new([10, 10], [5, 5])),
             GoAsync("at-the-limit", new([10], [5])),
-            GoAsync("catching-up", new([0], [20]) { Backlog = 20_000 }),
+            GoAsync("catching-up", new([0], [2]) { Backlog = 20 * LifetimeMs / 1_000 }),
             GoAsync("well", new([2], [2]) { Backlog = 5 }));
     }
 
@@ -94,8 +97,7 @@ public sealed class LaggingGroups : IAsyncLifetime
         {
             BootstrapServers = _nodes.BootstrapServers,
             TransactionalId = transaction,
-            // Longer than all tests of these groups take on a busy machine.
-            TransactionTimeoutMs = 600_000,
+            TransactionTimeoutMs = LifetimeMs,
         });
         lock (_going)
             _going.Add(producer);
@@ -142,7 +144,7 @@ public sealed class LaggingGroups : IAsyncLifetime
             await consumer.PollAsync(TimeSpan.FromMilliseconds(100));
     }
 
-    private KafkaConsumer Consumer(string name, int maxPollIntervalMs = 300_000)
+    private KafkaConsumer Consumer(string name, int maxPollIntervalMs = LifetimeMs)
     {
         var consumer = new KafkaConsumer(new ConsumerOptions
         {
