@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Platform.Connectors.ChangeCapture.MySql;
 using Platform.Connectors.ChangeCapture.Postgres;
@@ -25,7 +24,7 @@ public sealed partial class PublishedDatabaseConfigTests(DatabaseServers servers
     {
         const string Outbox = "create table outbox_events (id int primary key);";
         var database = await servers.CreateAsync(kind, kind == "postgres" ? $"{Outbox} create publication dbz_publication" : Outbox);
-        foreach (var (index, published) in Read(family).Index())
+        foreach (var (index, published) in PublishedConfigs.Read(family).Index())
         {
             var own = database.CaptureConfig().Values.Where(config => ConnectionKeys.Contains(config.Key)).Append(new("slot.name", $"published_{index}"));
             await using var driver = new SourceTaskDriver((SourceConnector)Activator.CreateInstance(connector)!, published.With(own));
@@ -40,7 +39,7 @@ public sealed partial class PublishedDatabaseConfigTests(DatabaseServers servers
     public async Task JDBC_configs_start_unless_they_name_another_database(string family)
     {
         var (postgres, mariaDb) = (await servers.PostgresAsync(), await servers.MariaDbAsync());
-        foreach (var published in Read(family))
+        foreach (var published in PublishedConfigs.Read(family))
         {
             var url = published.Values["connection.url"];
             var database = url.StartsWith("jdbc:mysql", StringComparison.Ordinal) ? mariaDb : postgres;
@@ -59,21 +58,6 @@ public sealed partial class PublishedDatabaseConfigTests(DatabaseServers servers
             else
                 Assert.Null(error);
         }
-    }
-
-    private static List<Config> Read(string family)
-    {
-        List<Config> configs = [.. Directory.GetFiles(ConnectContract.PathOf("configs"), $"{family}-*").Order().Select(ReadFile)];
-        Assert.NotEmpty(configs);
-        return configs;
-    }
-
-    private static Config ReadFile(string path)
-    {
-        if (path.EndsWith(".properties", StringComparison.Ordinal))
-            return new([.. File.ReadLines(path).Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2).Select(pair => (pair[0], pair[1]))]);
-        var request = JsonNode.Parse(File.ReadAllText(path))!;
-        return new([.. (request["config"] ?? request).AsObject().Select(config => (config.Key, $"{config.Value}"))]);
     }
 
     [GeneratedRegex("//[^?]*")]

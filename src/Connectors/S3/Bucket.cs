@@ -1,0 +1,75 @@
+using System.Net;
+using Amazon;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+
+namespace Platform.Connectors.S3;
+
+/// <summary>The requests to one bucket. The worker does the retries.</summary>
+internal sealed class Bucket : IDisposable
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(4);
+
+    private readonly AmazonS3Client _client;
+    private readonly Config _config;
+    private readonly string _name;
+    private readonly TimeProvider _time;
+
+    public Bucket(PluginContext context)
+    {
+        _config = context.Config;
+        _time = context.Time;
+        _name = _config.Get(S3Keys.Bucket);
+        var options = new AmazonS3Config { ForcePathStyle = _config.Get(S3Keys.PathStyle), MaxErrorRetry = 0 };
+        if (_config.Get(S3Keys.Endpoint) is { } endpoint)
+        {
+            options.ServiceURL = endpoint.ToString();
+            options.AuthenticationRegion = _config.Get(S3Keys.Region);
+        }
+        else
+        {
+            options.RegionEndpoint = RegionEndpoint.GetBySystemName(_config.Get(S3Keys.Region));
+        }
+        _client = _config.Get(S3Keys.AccessKeyId) is { } id ? new(new BasicAWSCredentials(id, _config.Get(S3Keys.SecretKey)), options) : new(options);
+    }
+
+    public async Task PutAsync(string key, ArraySegment<byte> content, CancellationToken cancellation)
+    {
+        using var stream = new MemoryStream(content.Array!, content.Offset, content.Count, writable: false);
+        var request = new PutObjectRequest { BucketName = _name, Key = key, InputStream = stream, UseChunkEncoding = false, CalculateContentMD5Header = true };
+        if (_config.Get(S3Keys.Encryption) is { } encryption)
+            request.ServerSideEncryptionMethod = encryption;
+        if (_config.Get(S3Keys.KmsKey) is { } kmsKey)
+            request.ServerSideEncryptionKeyManagementServiceKeyId = kmsKey;
+        if (_config.Get(S3Keys.Acl) is { } acl)
+            request.CannedACL = acl;
+        await CallAsync("write", key, token => _client.PutObjectAsync(request, token), cancellation);
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    private static bool IsTemporary(AmazonServiceException error) => error.ErrorCode is "RequestTimeout" or "OperationAborted"
+        || error.StatusCode is 0 or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests
+        || error.StatusCode is >= HttpStatusCode.InternalServerError and not HttpStatusCode.NotImplemented;
+
+    private async Task<T> CallAsync<T>(string action, string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(RequestTimeout, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        try
+        {
+            return await call(either.Token);
+        }
+        catch (AmazonServiceException error) when (!IsTemporary(error))
+        {
+            throw new ConnectException(
+                $"Failed to {action} s3://{_name}/{key}: {error.ErrorCode}: {error.Message} Check {S3Keys.Bucket.Name}, the credentials and their permissions.");
+        }
+        catch (Exception error) when (!cancellation.IsCancellationRequested
+            && error is AmazonServiceException or HttpRequestException or IOException or WebException or OperationCanceledException or TimeoutException)
+        {
+            throw new RetriableException($"Failed to {action} s3://{_name}/{key}: {error.Message}", error);
+        }
+    }
+}

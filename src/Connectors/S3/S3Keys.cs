@@ -1,0 +1,59 @@
+using Platform.Connectors.Databases;
+
+namespace Platform.Connectors.S3;
+
+/// <summary>The configs that locate a bucket and protect its objects, under Confluent's and Aiven's names.</summary>
+internal static class S3Keys
+{
+    private const string RoleAdvice = "Set aws.access.key.id and aws.secret.access.key, or give the role to the worker.";
+
+    public static readonly ConfigKey<string> Bucket =
+        ConfigKey.String("s3.bucket.name", "The bucket. It must exist.") with { Aliases = ["aws.s3.bucket.name"] };
+
+    public static readonly ConfigKey<string> Region =
+        ConfigKey.String("s3.region", "The AWS region of the bucket.", "us-west-2") with { Aliases = ["aws.s3.region"] };
+
+    public static readonly ConfigKey<Uri?> Endpoint = ConfigKey.OptionalString("store.url", "The URL of an S3-compatible service. The default is Amazon S3.")
+        .Select(text => text is null ? null : ParseUrl(text)) with { Aliases = ["aws.s3.endpoint"] };
+
+    public static readonly ConfigKey<bool> PathStyle =
+        ConfigKey.Boolean("s3.path.style.access.enabled", "Whether the bucket is part of the URL's path instead of its host.", true);
+
+    public static readonly ConfigKey<string?> AccessKeyId =
+        ConfigKey.OptionalString("aws.access.key.id", "The access key. Without it, the connector uses the worker's default AWS credentials.");
+
+    public static readonly ConfigKey<string?> SecretKey = ConfigKey.Password("aws.secret.access.key", "The secret of the access key.");
+
+    public static readonly ConfigKey<string?> Encryption =
+        ConfigKey.OptionalString("s3.ssea.name", "The server-side encryption of new objects: AES256 or aws:kms.")
+        .Select(name => name is null or "AES256" or "aws:kms"
+        ? name : throw new FormatException("Use AES256 or aws:kms")) with { Aliases = ["aws.s3.sse.algorithm"] };
+
+    public static readonly ConfigKey<string?> KmsKey = ConfigKey.OptionalString("s3.sse.kms.key.id", "The KMS key for s3.ssea.name=aws:kms.");
+
+    public static readonly ConfigKey<string?> Acl =
+        ConfigKey.OptionalString("s3.acl.canned", "The canned ACL of new objects, such as bucket-owner-full-control.");
+
+    public static readonly ConfigKey CustomerKey =
+        UnsupportedConfig.Declare("s3.sse.customer.key", "Use s3.ssea.name.") with { Type = ConfigType.Password };
+
+    public static readonly ConfigKey Provider = UnsupportedConfig.Declare("s3.credentials.provider.class", RoleAdvice,
+        "com.amazonaws.auth.DefaultAWSCredentialsProviderChain", "software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider")
+        with { Aliases = ["aws.credentials.provider"] };
+
+    public static readonly ConfigKey Role = UnsupportedConfig.Declare("aws.sts.role.arn", RoleAdvice);
+
+    public static readonly ConfigKey Proxy = UnsupportedConfig.Declare("s3.proxy.url", "Set HTTPS_PROXY in the worker's environment.");
+
+    /// <exception cref="ConfigException">The configs contradict each other.</exception>
+    public static void Check(Config config)
+    {
+        if (config.IsSet(AccessKeyId) != config.IsSet(SecretKey))
+            throw new ConfigException(SecretKey.Name, $"Set both {AccessKeyId.Name} and {SecretKey.Name}, or neither.");
+        if (config.IsSet(KmsKey) && config.Get(Encryption) != "aws:kms")
+            throw new ConfigException(KmsKey.Name, $"{KmsKey.Name} requires {Encryption.Name}=aws:kms.");
+    }
+
+    private static Uri ParseUrl(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" ? url : throw new FormatException("Use an http or https URL");
+}

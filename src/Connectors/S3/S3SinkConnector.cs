@@ -1,0 +1,144 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Platform.Connectors.Converters;
+using Platform.Connectors.Databases;
+using Platform.Connectors.Registry;
+
+namespace Platform.Connectors.S3;
+
+/// <summary>Writes records exactly once to JSON, Avro, Parquet or raw objects in Amazon S3 or a compatible service.</summary>
+[Plugin("io.confluent.connect.s3.S3SinkConnector")]
+public sealed class S3SinkConnector : SinkConnector
+{
+    private const string Package = "io.confluent.connect.s3.format.";
+    private const string Json = Package + "json.JsonFormat";
+    private const string Avro = Package + "avro.AvroFormat";
+    private const string Parquet = Package + "parquet.ParquetFormat";
+    private const string Bytes = Package + "bytearray.ByteArrayFormat";
+
+    internal static readonly ConfigKey<string> OnNull =
+        ConfigKey.Choice("behavior.on.null.values", "Whether a tombstone is an error or is skipped.", "fail", "fail", "ignore");
+
+    private static readonly ConfigKey<string> Format = ConfigKey.Choice("format.class", "The format of the objects.", null, Json, Avro, Parquet, Bytes);
+
+    private static readonly ConfigKey<int> FlushSize =
+        ConfigKey.Int32("flush.size", "The number of records of a partition after which they are uploaded.", min: 1);
+
+    private static readonly ConfigKey<long> RotateMs =
+        ConfigKey.Int64("rotate.interval.ms", "The longest span of time, by timestamp.extractor, between the records of one upload. -1 disables it.", -1);
+
+    private static readonly ConfigKey<long> ScheduleMs =
+        ConfigKey.Int64("rotate.schedule.interval.ms", "Uploads at each multiple of this interval on the clock, even without new records. -1 disables it.", -1);
+
+    private static readonly ConfigKey<string> TopicsDirectory = ConfigKey.String("topics.dir", "The directory above the directories of the topics.", "topics");
+
+    private static readonly ConfigKey<string> FileDelimiter = ConfigKey.String("file.delim", "The text between topic, partition and offset in a name.", "+");
+
+    private static readonly ConfigKey<int> OffsetWidth =
+        ConfigKey.Int32("filename.offset.zero.pad.width", "The minimum number of digits of the offset in a name.", 10, min: 0, max: 100);
+
+    private static readonly ConfigKey<string> Compression =
+        ConfigKey.Choice("s3.compression.type", "The compression of JsonFormat and ByteArrayFormat.", "none", "none", "gzip");
+
+    private static readonly ConfigKey<string> Decimals =
+        ConfigKey.Choice("json.decimal.format", "Whether JsonFormat writes a Decimal as base64 text or as a number.", "BASE64", "BASE64", "NUMERIC");
+
+    private static readonly ConfigKey<string> AvroCodec = ConfigKey.Choice("avro.codec", "The compression of AvroFormat.", "null", "null", "deflate", "snappy");
+
+    private static readonly ConfigKey<string> ParquetCodec =
+        ConfigKey.Choice("parquet.codec", "The compression of ParquetFormat.", "snappy", "none", "uncompressed", "snappy", "gzip", "zstd");
+
+    private static readonly ConfigKey<bool> Enhanced =
+        ConfigKey.Boolean("enhanced.avro.schema.support", "Whether AvroFormat keeps enums and namespaces.", true);
+
+    private static readonly ConfigKey<bool> ConnectMetadata =
+        ConfigKey.Boolean("connect.meta.data", "Whether Avro schemas get the connect.* properties.", true);
+
+    private static readonly ConfigKey<string> BytesExtension = ConfigKey.String("format.bytearray.extension", "The extension of ByteArrayFormat.", ".bin");
+
+    private static readonly ConfigKey<byte[]> BytesSeparator = ConfigKey
+        .String("format.bytearray.separator", @"The text after each record of ByteArrayFormat. It can contain escapes such as \n and \u0000.", @"\n")
+        .Select(text => Encoding.UTF8.GetBytes(Regex.Unescape(text)));
+
+    private static readonly ConfigKey[] Others =
+    [
+        ConfigKey.Choice("storage.class", "Has no effect.", "io.confluent.connect.s3.storage.S3Storage", "io.confluent.connect.s3.storage.S3Storage"),
+        ConfigKey.OptionalInt64("s3.part.size", "Has no effect. Each object is uploaded in one request."),
+        UnsupportedConfig.Declare("schema.compatibility", "Each change of the schema starts new objects.", "NONE"),
+        UnsupportedConfig.Declare("directory.delim", "Directories are separated by slashes.", "/"),
+        UnsupportedConfig.Declare("store.kafka.keys", "Use Aiven's class with format.output.fields=key,value.", "false"),
+        UnsupportedConfig.Declare("store.kafka.headers", "Copy headers into the value with HeaderToValue.", "false"),
+        UnsupportedConfig.Declare("s3.object.tagging", "The start offset is part of each name.", "false"),
+        UnsupportedConfig.Declare("s3.schema.partition.affix.type", "Route each schema to its own topic.", "NONE"),
+    ];
+
+    public override IReadOnlyList<ConfigKey> ConfigKeys => [.. ConfigKey.DeclaredIn(typeof(S3Keys)), .. base.ConfigKeys,
+        .. ConfigKey.DeclaredIn(typeof(Partitioner)), SinkPlan.BufferBytes, MappingOptions.ScrubNamesKey, .. Others];
+
+    public override SinkTask CreateTask(SinkTaskContext context) => new S3SinkTask(context, PlanOf(context.Config));
+
+    public override ValueTask<IReadOnlyList<ConfigException>> ValidateAsync(PluginContext context, CancellationToken cancellation)
+    {
+        S3Keys.Check(context.Config);
+        PlanOf(context.Config);
+        return new([]);
+    }
+
+    private static SinkPlan PlanOf(Config config)
+    {
+        var partitioner = new Partitioner(config);
+        var format = FormatOf(config);
+        var root = config.Get(TopicsDirectory).Trim('/') is { Length: > 0 } top ? $"{top}/" : "";
+        var delimiter = config.Get(FileDelimiter) is { Length: > 0 } text ? text : throw FileDelimiter.Invalid("", "String may not be empty");
+        var zone = config.Get(Partitioner.Zone);
+        var rotateMs = config.Get(RotateMs);
+        var scheduleMs = config.Get(ScheduleMs);
+        return new SinkPlan
+        {
+            CreateWriter = format.CreateWriter,
+            NameOf = (record, wallclockMs) =>
+            {
+                var directory = partitioner.DirectoryOf(record, wallclockMs);
+                // The name has the original topic, because two topics that are routed to one directory have the same offsets.
+                var (topic, partition) = record.Origin;
+                return ($"{root}{ObjectPaths.Escape(record.Topic)}/{directory}/{topic}{delimiter}{partition}{delimiter}", format.Extension);
+            },
+            OffsetFormat = $"D{config.Get(OffsetWidth)}",
+            MaxRecords = config.Get(FlushSize),
+            IsExpired = (beganMs, nowMs) => partitioner.HasMoved(beganMs, nowMs)
+                || (rotateMs > 0 && partitioner.UsesWallclock && nowMs - beganMs >= rotateMs)
+                || (scheduleMs > 0 && ObjectPaths.PeriodOf(beganMs, scheduleMs, zone) != ObjectPaths.PeriodOf(nowMs, scheduleMs, zone)),
+            RecordRotation = rotateMs > 0 && !partitioner.UsesWallclock ? (partitioner.TimeOf, rotateMs) : null,
+            OnNull = config.Get(OnNull),
+            RotatesOnSchemaChange = true,
+        };
+    }
+
+    private static ObjectFormat FormatOf(Config config)
+    {
+        var usesGzip = config.Get(Compression) == "gzip";
+        var compressed = usesGzip ? ".gz" : "";
+        switch (config.Get(Format))
+        {
+            case Json:
+                var json = PlainJson.CreateConverter(config.Get(Decimals) == "NUMERIC");
+                return new($".json{compressed}", _ => new LineWriter(record => json.ToJson(record.Value), [(byte)'\n'], usesGzip));
+            case Bytes:
+                var separator = config.Get(BytesSeparator);
+                return new(config.Get(BytesExtension) + compressed, _ => new LineWriter(BytesOf, separator, usesGzip));
+            case Avro:
+                return AvroFileWriter.Format(config.Get(AvroCodec), new MappingOptions
+                {
+                    IsEnhanced = config.Get(Enhanced),
+                    HasConnectMetadata = config.Get(ConnectMetadata),
+                    ScrubsNames = config.Get(MappingOptions.ScrubNamesKey),
+                });
+            default:
+                return ParquetFileWriter.Format(config.Get(ParquetCodec));
+        }
+    }
+
+    private static ReadOnlySpan<byte> BytesOf(SinkRecord record) => record.Value.Value.Kind == ValueKind.Bytes
+        ? record.Value.Value.AsBytes().Span
+        : throw new DataException("ByteArrayFormat requires values that are bytes. Set value.converter to ByteArrayConverter.");
+}

@@ -1,0 +1,32 @@
+namespace Platform.Connectors.S3;
+
+/// <summary>How a sink names, fills and rotates its objects. Confluent's and Aiven's configs both translate to it.</summary>
+internal sealed record SinkPlan
+{
+    public static readonly ConfigKey<long> BufferBytes = ConfigKey.Int64("s3.buffer.bytes",
+        "The most data that a task holds in memory. Above it, the task uploads the objects of its largest partition early.", 128L << 20, 1, 1L << 30);
+
+    public required Func<Schema?, IObjectWriter> CreateWriter { get; init; }
+
+    /// <summary>Returns the key of a record's object without the start offset, which stands between the two parts. Its second argument
+    /// is the clock time at which the batch began.</summary>
+    public required Func<SinkRecord, long, (string Prefix, string Suffix)> NameOf { get; init; }
+
+    /// <summary>The format string of the start offset.</summary>
+    public required string OffsetFormat { get; init; }
+
+    public required int MaxRecords { get; init; }
+
+    /// <summary>Whether a batch that began at the first clock time must end at the second.</summary>
+    public required Func<long, long, bool> IsExpired { get; init; }
+
+    /// <summary>The time of a record and the longest span of a batch, if batches rotate by the time of their records.</summary>
+    public (Func<SinkRecord, long> TimeOf, long SpanMs)? RecordRotation { get; init; }
+
+    /// <summary>What happens to a null value: fail, ignore or write.</summary>
+    public required string OnNull { get; init; }
+
+    public bool FlushesOnCommit { get; init; }
+
+    public bool RotatesOnSchemaChange { get; init; }
+}
