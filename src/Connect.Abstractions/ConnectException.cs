@@ -7,7 +7,11 @@ public class ConnectException(string message, Exception? cause = null) : Excepti
 public sealed class DataException(string message, Exception? cause = null) : ConnectException(message, cause);
 
 /// <summary>A temporary failure, such as a target that is down. The worker repeats the call with backoff before it fails the task.</summary>
-public sealed class RetriableException(string message, Exception? cause = null) : ConnectException(message, cause);
+public sealed class RetriableException(string message, Exception? cause = null) : ConnectException(message, cause)
+{
+    /// <summary>Whether the call did part of its work before it failed. The worker then counts the retries from the start.</summary>
+    public bool HasProgress { get; init; }
+}
 
 /// <summary>A config is missing or invalid.</summary>
 /// <param name="key">The name of the config.</param>

@@ -126,6 +126,12 @@ public sealed record ConfigKey<T> : ConfigKey
         Importance = Importance,
     };
 
+    /// <summary>Returns a copy that also has these names.</summary>
+    public ConfigKey<T> WithAliases(params string[] aliases) => this with { Aliases = aliases };
+
+    /// <summary>Returns a copy that a form shows more or less prominently.</summary>
+    public ConfigKey<T> WithImportance(Importance importance) => this with { Importance = importance };
+
     internal T Read(Config config)
     {
         var text = config.TextOf(this);

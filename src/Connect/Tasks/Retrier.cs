@@ -23,6 +23,8 @@ internal sealed class Retrier(ConnectorSetup setup, TaskCounters counters, Actio
     public TimeSpan OnFailure(RetriableException error)
     {
         var nowMs = setup.Worker.Time.SteadyMs();
+        if (error.HasProgress)
+            _retries = 0;
         if (_retries == 0)
             _firstFailureAtMs = nowMs;
         var hasRetryLeft = _policy.MaxRetries < 0 || _retries < _policy.MaxRetries;

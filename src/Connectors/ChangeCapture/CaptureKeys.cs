@@ -16,8 +16,7 @@ internal static partial class CaptureKeys
     public static readonly ConfigKey<string> TopicPrefix = ConfigKey
         .String("topic.prefix", "The first part of every topic name. It also identifies the connector's offsets, so do not change it.")
         .Select(text => InvalidTopicCharacter().IsMatch(text) ? throw new FormatException("Use only letters, digits, '.', '_' and '-'") : text)
-        with
-    { Aliases = ["database.server.name"] };
+        .WithAliases("database.server.name");
 
     public static readonly ConfigKey<string> Hostname = ConfigKey.String("database.hostname", "The host of the database server.");
     public static readonly ConfigKey<string> User = ConfigKey.String("database.user", "A database user with the replication privilege.");
@@ -90,8 +89,7 @@ internal static partial class CaptureKeys
 
     public static readonly ConfigKey<string> HeartbeatPrefix =
         ConfigKey.String("topic.heartbeat.prefix", "The first part of the heartbeat topic's name.", "__debezium-heartbeat")
-        with
-        { Aliases = ["heartbeat.topics.prefix"] };
+        .WithAliases("heartbeat.topics.prefix");
 
     public static readonly ConfigKey<string?> HeartbeatQuery = ConfigKey.OptionalString("heartbeat.action.query", "A statement to run with each heartbeat.");
     public static readonly ConfigKey<bool> ContextHeaders =

@@ -11,8 +11,8 @@ public sealed class JsonConverter : LocalConverter
         .Select(word => word == "NUMERIC");
 
     private static readonly ConfigKey<bool> SchemasEnable = ConfigKey.Boolean("schemas.enable",
-        "Whether each record is an envelope with the members schema and payload. Set it to false for plain JSON.", true) with
-    { Importance = Importance.High };
+        "Whether each record is an envelope with the members schema and payload. Set it to false for plain JSON.", true)
+        .WithImportance(Importance.High);
 
     private static readonly ConfigKey<int> CacheSize =
         ConfigKey.Int32("schemas.cache.size", "The maximum number of schemas that the converter caches.", SchemaCache<Schema>.DefaultCapacity, min: 0);

@@ -9,6 +9,5 @@ internal static class UnsupportedConfig
     public static ConfigKey<string?> Declare(string name, string advice, params string[] harmless) =>
         ConfigKey.OptionalString(name, $"Not supported. {advice}").Select(text =>
             text is null || harmless.Contains(text, StringComparer.OrdinalIgnoreCase) ? text : throw new FormatException($"This is not supported. {advice}"))
-        with
-        { Importance = Importance.Low };
+        .WithImportance(Importance.Low);
 }

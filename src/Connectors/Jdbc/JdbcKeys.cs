@@ -20,8 +20,7 @@ internal static class JdbcKeys
     public static readonly ConfigKey<TimeZoneInfo> TimeZone = ConfigKey
         .String("db.timezone", "The time zone of times and timestamps that have none in the database. It never moves a date.", "UTC")
         .Select(id => TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) ? zone : throw new FormatException("Use a zone such as UTC or Europe/Paris"))
-        with
-    { Aliases = ["use.time.zone", "database.time_zone"] };
+        .WithAliases("use.time.zone", "database.time_zone");
 
     public static readonly ConfigKey Credentials = UnsupportedConfig.Declare("jdbc.credentials.provider.class", "Use a config provider.",
         "io.confluent.connect.jdbc.util.DefaultJdbcCredentialsProvider");

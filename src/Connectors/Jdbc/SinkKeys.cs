@@ -9,24 +9,21 @@ internal static class SinkKeys
 {
     public static readonly ConfigKey<WriteKind> InsertMode = ConfigKey
         .Choice("insert.mode", "The statement that writes a record. With upsert, a redelivered record does no harm.", "insert", "insert", "upsert", "update")
-        .Select(word => Enum.Parse<WriteKind>(word, ignoreCase: true)) with
-    { Importance = Importance.High };
+        .Select(word => Enum.Parse<WriteKind>(word, ignoreCase: true))
+        .WithImportance(Importance.High);
 
     public static readonly ConfigKey<KeyMode> PrimaryKeyMode =
         ConfigKey.Choice<KeyMode>("pk.mode", "Where the primary key comes from. kafka uses the topic, partition and offset.", KeyMode.None)
-        with
-        { Aliases = ["primary.key.mode"], Importance = Importance.High };
+        .WithAliases("primary.key.mode").WithImportance(Importance.High);
 
     public static readonly ConfigKey<IReadOnlyList<string>> PrimaryKeyFields =
         ConfigKey.List("pk.fields", "The fields of the primary key, or its column names if the key has no fields. The default is all fields.")
-        with
-        { Aliases = ["primary.key.fields"] };
+        .WithAliases("primary.key.fields");
 
     public static readonly ConfigKey<string> TableName = ConfigKey
         .String("table.name.format",
             "The table, as name or schema.name. It may contain ${topic} and, for change events, ${source.table} or the like.", "${topic}")
-        with
-    { Aliases = ["collection.name.format"] };
+        .WithAliases("collection.name.format");
 
     public static readonly ConfigKey<bool> AutoCreate = ConfigKey.Boolean("auto.create", "Whether to create a missing table from the record's schema.", false);
     public static readonly ConfigKey<bool> AutoEvolve = ConfigKey.Boolean("auto.evolve", "Whether to add missing columns.", false);
@@ -48,8 +45,8 @@ internal static class SinkKeys
     public static readonly ConfigKey<bool> KeepCase = ConfigKey
         .Choice("quote.sql.identifiers", "With never, PostgreSQL names are folded to lowercase. That is the default under Debezium's class name.", "always",
             "always", "never", "true", "false")
-        .Select(word => word is "always" or "true") with
-    { Aliases = ["quote.identifiers"] };
+        .Select(word => word is "always" or "true")
+        .WithAliases("quote.identifiers");
 
     public static readonly ConfigKey<string> Placeholder = UnavailableValue.Key;
     public static readonly ConfigKey<int> BatchSize = ConfigKey.Int32("batch.size", "The maximum number of records in one transaction.", 3000, min: 0);
@@ -62,8 +59,7 @@ internal static class SinkKeys
 
     public static readonly ConfigKey TableNaming = UnsupportedConfig.Declare("collection.naming.strategy", "Use table.name.format.",
         "io.debezium.sink.naming.DefaultCollectionNamingStrategy", "io.debezium.connector.jdbc.naming.DefaultTableNamingStrategy")
-        with
-    { Aliases = ["table.naming.strategy"] };
+        .WithAliases("table.naming.strategy");
 
     public static readonly ConfigKey ColumnNaming = UnsupportedConfig.Declare("column.naming.strategy", "Use the ReplaceField transformation.",
         "io.debezium.connector.jdbc.naming.DefaultColumnNamingStrategy");

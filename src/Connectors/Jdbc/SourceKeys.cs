@@ -17,8 +17,7 @@ internal static class SourceKeys
 
     public static readonly ConfigKey<string> TopicPrefix =
         ConfigKey.String("topic.prefix", "The start of each topic name, before the table's name. With query, it is the whole name.", "")
-        with
-        { Importance = Importance.High };
+        .WithImportance(Importance.High);
 
     public static readonly ConfigKey<string?> IdColumn =
         ConfigKey.OptionalString("incrementing.column.name", "An integer column that grows with each new row. The default is the auto-increment column.");

@@ -10,12 +10,10 @@ internal static class RegistryConfig
     public static readonly ConfigKey<string> Url = ConfigKey.String("schema.registry.url", "The URLs of the schema registry, separated by commas.");
 
     public static readonly ConfigKey<string?> UserInfo = ConfigKey.Password("basic.auth.user.info", "The registry's credentials, as user:password.")
-        with
-    { Aliases = ["schema.registry.basic.auth.user.info"] };
+        .WithAliases("schema.registry.basic.auth.user.info");
 
     public static readonly ConfigKey<string?> BearerToken = ConfigKey.Password("bearer.auth.token", "A bearer token for the registry.")
-        with
-    { Aliases = ["schema.registry.bearer.auth.token"] };
+        .WithAliases("schema.registry.bearer.auth.token");
 
     public static readonly ConfigKey<bool> AutoRegister = ConfigKey.Boolean("auto.register.schemas", "Whether new schemas are registered.", true);
 
@@ -34,8 +32,7 @@ internal static class RegistryConfig
 
     public static readonly ConfigKey<int> CacheSize =
         ConfigKey.Int32("schemas.cache.config", "The maximum number of schemas that the converter caches.", 1000, min: 1)
-            with
-        { Aliases = ["schemas.cache.size"] };
+        .WithAliases("schemas.cache.size");
 
     public static readonly string[] Prefixes = ["schema.registry.", "basic.auth.", "bearer.auth.", "latest.cache."];
 

@@ -19,8 +19,8 @@ public sealed class ExtractNewRecordState : Transformation
     private static readonly ConfigKey<string?> RouteByField = ConfigKey.OptionalString("route.by.field", "The column whose value becomes the topic name.");
 
     private static readonly ConfigKey<IReadOnlyList<string>> AddFields = ConfigKey.List("add.fields",
-        "Metadata to add to the value, such as op, table, source.ts_ms or lsn:position.") with
-    { Aliases = ["add.source.fields"] };
+        "Metadata to add to the value, such as op, table, source.ts_ms or lsn:position.")
+        .WithAliases("add.source.fields");
 
     private static readonly ConfigKey<string> FieldPrefix = ConfigKey.String("add.fields.prefix", "The prefix of added fields.", "__");
     private static readonly ConfigKey<IReadOnlyList<string>> AddHeaders =

@@ -49,8 +49,7 @@ internal sealed class OutboxOptions(PluginContext context)
 
     private static readonly ConfigKey<string> InvalidOperationKey = ConfigKey.Choice("table.op.invalid.behavior",
         "Whether an update of the table is logged as a warning, is logged as an error, or fails the record.", "warn", "warn", "error", "fatal")
-        with
-    { Aliases = ["debezium.op.invalid.behavior"] };
+        .WithAliases("debezium.op.invalid.behavior");
 
     public string Id { get; } = context.Config.Get(IdKey);
 

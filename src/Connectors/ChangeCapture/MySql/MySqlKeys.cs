@@ -13,8 +13,7 @@ internal static class MySqlKeys
 
     public static readonly ConfigKey<IReadOnlyList<Regex>> IncludeDatabases =
         CaptureKeys.Names("database.include.list", "Regular expressions for the databases to capture.", "database.whitelist")
-            with
-        { Importance = Importance.High };
+        .WithImportance(Importance.High);
 
     public static readonly ConfigKey<IReadOnlyList<Regex>> ExcludeDatabases =
         CaptureKeys.Names("database.exclude.list", "Regular expressions for the databases not to capture.", "database.blacklist");
