@@ -5,6 +5,7 @@
 #   ./test.sh --long   only the campaigns with the trait Suite=Long, which take minutes each; run them before a release
 # Set KAFKA_HOME to an Apache Kafka 4.x directory to include the tests that need its Java clients and tools.
 # Set TEST_CONNECT_CONTRACT to a directory with recordings of Kafka Connect and Debezium to include the tests that compare with them.
+# --all installs OpenSearch from conda-forge if micromamba is there. Otherwise its tests are skipped, unless TEST_OPENSEARCH names such an environment.
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
 cd "$(dirname "$0")"
@@ -52,11 +53,22 @@ install_node_clients() {
 }
 install_node_clients &
 npm=$!
-dotnet build Platform.sln -c Release --nologo -v q || fail "the build failed"
-wait "$npm" || fail "npm ci failed"
 
 results=$(mktemp -d)
-trap 'rm -rf "$results"' EXIT
+programs=$(mktemp -d)
+trap 'rm -rf "$results" "$programs"' EXIT
+# OpenSearch runs as another user, who must be able to read it.
+chmod 755 "$programs"
+if [ "$mode" = --all ] && [ -z "${TEST_OPENSEARCH:-}" ] && command -v micromamba >/dev/null; then
+  micromamba create -y -q -p "$programs/opensearch" -c conda-forge --override-channels 'opensearch=3' >/dev/null &
+  opensearch=$!
+fi
+dotnet build Platform.sln -c Release --nologo -v q || fail "the build failed"
+wait "$npm" || fail "npm ci failed"
+if [ -n "${opensearch:-}" ] && wait "$opensearch"; then
+  export TEST_OPENSEARCH=$programs/opensearch
+fi
+
 # Debian's krb5.conf names KDCs in the internet, which no test may ask. Those that need one bring their own.
 printf '[libdefaults]\ndns_lookup_kdc = false\ndns_lookup_realm = false\n' >"$results/krb5.conf"
 export KRB5_CONFIG=$results/krb5.conf

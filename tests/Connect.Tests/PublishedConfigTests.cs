@@ -8,7 +8,7 @@ namespace Platform.Connect.Tests;
 /// <summary>Connector configs from public repositories. Their systems are unreachable here, so a task may retry but must not fail.</summary>
 public sealed partial class PublishedConfigTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
 {
-    private static readonly string[] BuiltIn = ["file-", "datagen-", "debezium-", "jdbc-", "mirror-"];
+    private static readonly string[] BuiltIn = ["file-", "datagen-", "debezium-", "jdbc-", "mirror-", "s3-", "search-", "http-"];
 
     [ContractFact, Trait("Suite", "Slow")]
     public async Task Each_config_starts_unless_it_names_a_Java_class_that_is_not_built_in()

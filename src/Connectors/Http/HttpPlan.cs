@@ -19,13 +19,17 @@ internal enum OnRejection
     Ignore,
 }
 
-/// <summary>The OAuth client whose token authenticates the requests.</summary>
-internal sealed record OAuthClient(Uri TokenUrl, string Id, string Secret, string? Scope);
-
 /// <summary>How a sink builds its requests. Confluent's and Aiven's configs both translate to it.</summary>
 internal sealed record HttpPlan
 {
     public const string TlsPrefix = "https.";
+    public const string TemporaryStatuses = "408,429,500-";
+
+    // A slow server must finish all requests of a poll within max.poll.interval.ms.
+    private const int RequestsPerPoll = 8;
+
+    public static readonly ConfigKey<int> BackoffMs =
+        ConfigKey.Int32("retry.backoff.ms", "The backoff before the first retry. It doubles up to 30 seconds.", 3_000, min: 0);
 
     public required UrlTemplate Url { get; init; }
 
@@ -52,7 +56,34 @@ internal sealed record HttpPlan
 
     public OnRejection OnRejection { get; init; }
 
-    public Func<int, bool> IsRetried { get; init; } = status => status is 408 or 429 or >= 500;
+    public Func<int, bool> IsRetried { get; init; } = ParseStatuses(TemporaryStatuses.Split(','));
+
+    public int RecordsPerPoll => (int)Math.Min((long)BatchSize * RequestsPerPoll, int.MaxValue);
+
+    public static RetryPolicy RetryPolicyOf(Config config, ConfigKey<int> maxRetries) =>
+        RetryPolicy.Default with { MaxRetries = config.Get(maxRetries), InitialBackoff = TimeSpan.FromMilliseconds(config.Get(BackoffMs)) };
+
+    /// <summary>Parses status codes and ranges such as <c>429</c>, <c>500-504</c> and <c>500-</c>.</summary>
+    /// <exception cref="FormatException">An item has another form.</exception>
+    public static Func<int, bool> ParseStatuses(IReadOnlyList<string> items)
+    {
+        var ranges = new List<(int First, int Last)>();
+        foreach (var bounds in items.Select(item => item.Split('-', 2)))
+        {
+            var last = int.MaxValue;
+            if (!int.TryParse(bounds[0], out var first) || (bounds[^1].Length > 0 && !int.TryParse(bounds[^1], out last)) || last < first)
+                throw new FormatException("Use status codes and ranges, such as 429,500-504");
+            ranges.Add((first, last));
+        }
+        return status => ranges.Exists(range => status >= range.First && status <= range.Last);
+    }
+
+    /// <summary>Reads the texts around records. Their white space counts, and <c>\n</c> stands for a line break.</summary>
+    public static (string Prefix, string Separator, string Suffix) FrameOf(Config config, ConfigKey prefix, ConfigKey separator, ConfigKey suffix)
+    {
+        string TextOf(ConfigKey key) => config.Values.GetValueOrDefault(key.Name, key.Default ?? "").Replace(@"\n", "\n", StringComparison.Ordinal);
+        return (TextOf(prefix), TextOf(separator), TextOf(suffix));
+    }
 
     /// <summary>Parses headers of the form <c>Name: value</c>.</summary>
     /// <exception cref="ConfigException">A header has another form.</exception>

@@ -14,6 +14,8 @@ internal sealed class HttpSinkTask(SinkTaskContext context, HttpPlan plan) : Sin
     /// <summary>The records of the current put that are done. If the worker repeats the put, they are not sent again.</summary>
     private readonly HashSet<(TopicPartition Partition, long Offset)> _done = [];
 
+    public override async ValueTask StartAsync(CancellationToken cancellation) => await _reporter.StartAsync(cancellation);
+
     public override async ValueTask PutAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
     {
         var doneBefore = _done.Count;

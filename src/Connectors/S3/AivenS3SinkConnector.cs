@@ -41,7 +41,7 @@ public sealed partial class AivenS3SinkConnector : SinkConnector
 
     private static readonly ConfigKey[] Others = [UnsupportedConfig.Declare("aws.s3.prefix", "Use file.name.template.")];
 
-    public override IReadOnlyList<ConfigKey> ConfigKeys => [.. ConfigKey.DeclaredIn(typeof(S3Keys)), .. base.ConfigKeys, SinkPlan.BufferBytes, .. Others];
+    public override IReadOnlyList<ConfigKey> ConfigKeys => [.. S3Keys.Access, .. S3Keys.Uploads, .. base.ConfigKeys, SinkPlan.BufferBytes, .. Others];
 
     public override SinkTask CreateTask(SinkTaskContext context) => new S3SinkTask(context, PlanOf(context.Config));
 

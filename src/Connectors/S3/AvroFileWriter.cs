@@ -15,8 +15,9 @@ namespace Platform.Connectors.S3;
 /// <summary>Writes an Avro object container file.</summary>
 internal sealed class AvroFileWriter : IObjectWriter
 {
+    public const int SyncMarkerBytes = 16;
+
     private const int BlockBytes = 64 * 1024;
-    private const int SyncMarkerBytes = 16;
 
     private readonly ArrayBufferWriter<byte> _file = new();
     private readonly ArrayBufferWriter<byte> _block = new();
@@ -29,13 +30,15 @@ internal sealed class AvroFileWriter : IObjectWriter
         _layout = layout;
         _codec = codec;
         byte[][] metadata = ["avro.schema"u8.ToArray(), layout.Text, "avro.codec"u8.ToArray(), Encoding.UTF8.GetBytes(codec)];
-        _file.Write("Obj\u0001"u8);
+        _file.Write(Magic);
         WriteLong(metadata.Length / 2);
         foreach (var bytes in metadata)
             WriteBytes(bytes);
         WriteLong(0);
         _file.Write(layout.SyncMarker);
     }
+
+    public static ReadOnlySpan<byte> Magic => "Obj\u0001"u8;
 
     public long Size => _file.WrittenCount + _block.WrittenCount;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.CompilerServices;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -47,7 +48,46 @@ internal sealed class Bucket : IDisposable
         await CallAsync("write", key, token => _client.PutObjectAsync(request, token), cancellation);
     }
 
+    /// <summary>Lists the objects that have content.</summary>
+    public async IAsyncEnumerable<(string Key, string ETag)> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var request = new ListObjectsV2Request { BucketName = _name, Prefix = prefix };
+        do
+        {
+            var page = await CallAsync("list", prefix, token => _client.ListObjectsV2Async(request, token), cancellation);
+            foreach (var item in (page.S3Objects ?? []).Where(item => item.Size > 0))
+                yield return (item.Key, item.ETag.Trim('"'));
+            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
+        }
+        while (request.ContinuationToken is not null);
+    }
+
+    /// <summary>Copies an object to a file that is deleted when it is closed. Returns null if the object does not exist.</summary>
+    public Task<(Stream File, string ETag)?> DownloadAsync(string key, CancellationToken cancellation) =>
+        CallAsync("read", key, token => CopyToFileAsync(key, token), cancellation);
+
     public void Dispose() => _client.Dispose();
+
+    private async Task<(Stream File, string ETag)?> CopyToFileAsync(string key, CancellationToken cancellation)
+    {
+        var file = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Delete);
+        // The open file stays readable, and nothing is left behind if the worker is killed.
+        File.Delete(file.Name);
+        try
+        {
+            using var response = await _client.GetObjectAsync(_name, key, cancellation);
+            await response.ResponseStream.CopyToAsync(file, cancellation);
+            file.Position = 0;
+            return (file, response.ETag.Trim('"'));
+        }
+        catch (Exception error)
+        {
+            await file.DisposeAsync();
+            if (error is AmazonS3Exception { ErrorCode: "NoSuchKey" })
+                return null;
+            throw;
+        }
+    }
 
     private static bool IsTemporary(AmazonServiceException error) => error.ErrorCode is "RequestTimeout" or "OperationAborted"
         || error.StatusCode is 0 or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests

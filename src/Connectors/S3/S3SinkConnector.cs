@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using Platform.Connectors.Converters;
 using Platform.Connectors.Databases;
 using Platform.Connectors.Registry;
@@ -10,16 +8,11 @@ namespace Platform.Connectors.S3;
 [Plugin("io.confluent.connect.s3.S3SinkConnector")]
 public sealed class S3SinkConnector : SinkConnector
 {
-    private const string Package = "io.confluent.connect.s3.format.";
-    private const string Json = Package + "json.JsonFormat";
-    private const string Avro = Package + "avro.AvroFormat";
-    private const string Parquet = Package + "parquet.ParquetFormat";
-    private const string Bytes = Package + "bytearray.ByteArrayFormat";
-
     internal static readonly ConfigKey<string> OnNull =
         ConfigKey.Choice("behavior.on.null.values", "Whether a tombstone is an error or is skipped.", "fail", "fail", "ignore");
 
-    private static readonly ConfigKey<string> Format = ConfigKey.Choice("format.class", "The format of the objects.", null, Json, Avro, Parquet, Bytes);
+    private static readonly ConfigKey<string> Format =
+        ConfigKey.Choice("format.class", "The format of the objects.", null, S3Keys.Json, S3Keys.Avro, S3Keys.Parquet, S3Keys.Bytes);
 
     private static readonly ConfigKey<int> FlushSize =
         ConfigKey.Int32("flush.size", "The number of records of a partition after which they are uploaded.", min: 1);
@@ -29,10 +22,6 @@ public sealed class S3SinkConnector : SinkConnector
 
     private static readonly ConfigKey<long> ScheduleMs =
         ConfigKey.Int64("rotate.schedule.interval.ms", "Uploads at each multiple of this interval on the clock, even without new records. -1 disables it.", -1);
-
-    private static readonly ConfigKey<string> TopicsDirectory = ConfigKey.String("topics.dir", "The directory above the directories of the topics.", "topics");
-
-    private static readonly ConfigKey<string> FileDelimiter = ConfigKey.String("file.delim", "The text between topic, partition and offset in a name.", "+");
 
     private static readonly ConfigKey<int> OffsetWidth =
         ConfigKey.Int32("filename.offset.zero.pad.width", "The minimum number of digits of the offset in a name.", 10, min: 0, max: 100);
@@ -54,14 +43,12 @@ public sealed class S3SinkConnector : SinkConnector
     private static readonly ConfigKey<bool> ConnectMetadata =
         ConfigKey.Boolean("connect.meta.data", "Whether Avro schemas get the connect.* properties.", true);
 
-    private static readonly ConfigKey<string> BytesExtension = ConfigKey.String("format.bytearray.extension", "The extension of ByteArrayFormat.", ".bin");
-
-    private static readonly ConfigKey<byte[]> BytesSeparator = ConfigKey
-        .String("format.bytearray.separator", @"The text after each record of ByteArrayFormat. It can contain escapes such as \n and \u0000.", @"\n")
-        .Select(text => Encoding.UTF8.GetBytes(Regex.Unescape(text)));
-
     private static readonly ConfigKey[] Others =
     [
+        S3Keys.TopicsDirectory,
+        S3Keys.FileDelimiter,
+        S3Keys.BytesExtension,
+        S3Keys.BytesSeparator,
         ConfigKey.Choice("storage.class", "Has no effect.", "io.confluent.connect.s3.storage.S3Storage", "io.confluent.connect.s3.storage.S3Storage"),
         ConfigKey.OptionalInt64("s3.part.size", "Has no effect. Each object is uploaded in one request."),
         UnsupportedConfig.Declare("schema.compatibility", "Each change of the schema starts new objects.", "NONE"),
@@ -72,7 +59,7 @@ public sealed class S3SinkConnector : SinkConnector
         UnsupportedConfig.Declare("s3.schema.partition.affix.type", "Route each schema to its own topic.", "NONE"),
     ];
 
-    public override IReadOnlyList<ConfigKey> ConfigKeys => [.. ConfigKey.DeclaredIn(typeof(S3Keys)), .. base.ConfigKeys,
+    public override IReadOnlyList<ConfigKey> ConfigKeys => [.. S3Keys.Access, .. S3Keys.Uploads, .. base.ConfigKeys,
         .. ConfigKey.DeclaredIn(typeof(Partitioner)), SinkPlan.BufferBytes, MappingOptions.ScrubNamesKey, .. Others];
 
     public override SinkTask CreateTask(SinkTaskContext context) => new S3SinkTask(context, PlanOf(context.Config));
@@ -88,8 +75,8 @@ public sealed class S3SinkConnector : SinkConnector
     {
         var partitioner = new Partitioner(config);
         var format = FormatOf(config);
-        var root = config.Get(TopicsDirectory).Trim('/') is { Length: > 0 } top ? $"{top}/" : "";
-        var delimiter = config.Get(FileDelimiter) is { Length: > 0 } text ? text : throw FileDelimiter.Invalid("", "String may not be empty");
+        var root = S3Keys.RootOf(config);
+        var delimiter = config.Get(S3Keys.FileDelimiter);
         var zone = config.Get(Partitioner.Zone);
         var rotateMs = config.Get(RotateMs);
         var scheduleMs = config.Get(ScheduleMs);
@@ -120,13 +107,13 @@ public sealed class S3SinkConnector : SinkConnector
         var compressed = usesGzip ? ".gz" : "";
         switch (config.Get(Format))
         {
-            case Json:
+            case S3Keys.Json:
                 var json = PlainJson.CreateConverter(config.Get(Decimals) == "NUMERIC");
                 return new($".json{compressed}", _ => new LineWriter(record => json.ToJson(record.Value), [(byte)'\n'], usesGzip));
-            case Bytes:
-                var separator = config.Get(BytesSeparator);
-                return new(config.Get(BytesExtension) + compressed, _ => new LineWriter(BytesOf, separator, usesGzip));
-            case Avro:
+            case S3Keys.Bytes:
+                var separator = config.Get(S3Keys.BytesSeparator);
+                return new(config.Get(S3Keys.BytesExtension) + compressed, _ => new LineWriter(BytesOf, separator, usesGzip));
+            case S3Keys.Avro:
                 return AvroFileWriter.Format(config.Get(AvroCodec), new MappingOptions
                 {
                     IsEnhanced = config.Get(Enhanced),

@@ -2,9 +2,14 @@ using Platform.Testing.S3;
 
 namespace Platform.Connectors.Tests.S3;
 
-/// <summary>One S3 service for a class of tests.</summary>
+[CollectionDefinition(S3Fixture.Collection)]
+public sealed class S3Collection : ICollectionFixture<S3Fixture>;
+
+/// <summary>One S3 service for all tests.</summary>
 public sealed class S3Fixture : IAsyncLifetime
 {
+    public const string Collection = "S3";
+
     private int _buckets;
 
     public S3Server Server { get; private set; } = null!;

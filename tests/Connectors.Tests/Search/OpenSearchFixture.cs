@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using Platform.Testing.Servers;
+
+namespace Platform.Connectors.Tests.Search;
+
+/// <summary>A test that is skipped where OpenSearch is not installed.</summary>
+public sealed class OpenSearchFactAttribute : FactAttribute
+{
+    public OpenSearchFactAttribute() => Skip = OpenSearchServer.SkipReason;
+}
+
+/// <summary>One OpenSearch node for a class of tests.</summary>
+public sealed class OpenSearchFixture : IAsyncLifetime, IDisposable
+{
+    private readonly OpenSearchServer _server = new();
+    private readonly HttpClient _http = new();
+
+    public Uri Address => _server.Address;
+
+    public Task InitializeAsync() => OpenSearchServer.SkipReason is null ? _server.StartAsync() : Task.CompletedTask;
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose()
+    {
+        _http.Dispose();
+        _server.Dispose();
+    }
+
+    public async Task<JsonNode> SendAsync(string method, string path, string? json = null)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Parse(method), new Uri(Address, path));
+        request.Content = json is null ? null : new StringContent(json, Encoding.UTF8, "application/json");
+        using var response = await _http.SendAsync(request);
+        var body = await response.Content.ReadAsStringAsync();
+        Assert.True(response.IsSuccessStatusCode, body);
+        return JsonNode.Parse(body)!;
+    }
+
+    /// <summary>Returns a line with the id and the source of each document.</summary>
+    public async Task<string[]> DocumentsAsync(string index, string query = "*")
+    {
+        await SendAsync("POST", $"{index}/_refresh");
+        var hits = (await SendAsync("GET", $"{index}/_search?size=100&q={Uri.EscapeDataString(query)}"))["hits"]!["hits"]!.AsArray();
+        return [.. hits.Select(hit => $"{hit!["_id"]} {hit["_source"]!.ToJsonString()}").Order(StringComparer.Ordinal)];
+    }
+}
