@@ -28,19 +28,19 @@ stop() { kill $(pgrep -u platform); wait; }
 read_all() { kcat -C -b 127.0.0.1:9092 -t kept -e -q | paste -sd' '; }
 
 dpkg -i "$package"
-for unit in platform platform-api platform-dashboard; do
+for unit in platform platform-api platform-dashboard platform-connect; do
   systemd-analyze verify "$unit.service" 2>&1 | grep "$unit" && fail "$unit.service"
 done
 [ "$(stat -c %U:%a /var/lib/platform)" = platform:750 ] || fail "the data's folder belongs to somebody else"
 [ -e /etc/systemd/system/multi-user.target.wants/platform.service ] || fail "the service does not start with the machine"
 serve
 echo first | kcat -P -b 127.0.0.1:9092 -t kept
-# The other two services, with the shipped environment file.
+# The other services, with the shipped environment file.
 set -a; . /etc/platform/environment; set +a
-for unit in platform-api platform-dashboard; do
+for unit in platform-api platform-dashboard platform-connect; do
   eval "runuser -u platform -- $(sed -n 's/^ExecStart=//p' "/usr/lib/systemd/system/$unit.service")" >"/tmp/$unit.log" 2>&1 &
 done
-for port in 9404 8082 8080; do
+for port in 9404 8082 8080 8083; do
   curl -fsS --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors "http://127.0.0.1:$port/health/ready" >/dev/null 2>&1 \
     || { cat /tmp/platform-*.log; fail "the service on port $port is not ready"; }
 done

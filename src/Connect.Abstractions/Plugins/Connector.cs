@@ -11,12 +11,9 @@ public sealed record RetryPolicy(int MaxRetries, TimeSpan InitialBackoff, TimeSp
 }
 
 /// <summary>Divides a job into tasks. A connector keeps no state: the worker may create a new instance for each call.</summary>
+/// <remarks>Derive from <see cref="SourceConnector"/> or <see cref="SinkConnector"/>.</remarks>
 public abstract class Connector : Plugin
 {
-    private protected Connector()
-    {
-    }
-
     /// <summary>Configs that apply unless the user sets them, for example a converter that suits the connector better than the worker's.</summary>
     public virtual Config DefaultConfigs => new();
 

@@ -103,8 +103,8 @@ internal sealed class Bucket : IDisposable
         }
         catch (AmazonServiceException error) when (!IsTemporary(error))
         {
-            throw new ConnectException(
-                $"Failed to {action} s3://{_name}/{key}: {error.ErrorCode}: {error.Message} Check {S3Keys.Bucket.Name}, the credentials and their permissions.");
+            throw new ConnectException($"Failed to {action} s3://{_name}/{key}: {error.ErrorCode}: {error.Message} "
+                + $"Check {S3Keys.Bucket.Name}, the credentials and their permissions.");
         }
         catch (Exception error) when (!cancellation.IsCancellationRequested
             && error is AmazonServiceException or HttpRequestException or IOException or WebException or OperationCanceledException or TimeoutException)

@@ -62,7 +62,8 @@ internal sealed class ParquetFileReader
         }
     }
 
-    private static Schema StructOf(ParquetFileReader[] fields) => Schema.Struct(null, fields.Select(field => new SchemaField(field._field.Name, field._schema)));
+    private static Schema StructOf(ParquetFileReader[] fields) =>
+        Schema.Struct(null, fields.Select(field => new SchemaField(field._field.Name, field._schema)));
 
     private Value Next()
     {

@@ -15,7 +15,8 @@ public sealed class S3SourceConnector : SourceConnector
         ConfigKey.Choice("format.class", "The format of the objects.", null, S3Keys.Json, S3Keys.Avro, S3Keys.Parquet, S3Keys.Bytes, Strings);
 
     internal static readonly ConfigKey<string> Mode = ConfigKey.Choice("mode",
-        "RESTORE_BACKUP takes the topic and partition from the names of the S3 sink. GENERIC uses topic.regex.list.", "RESTORE_BACKUP", "RESTORE_BACKUP", Generic);
+        "RESTORE_BACKUP takes the topic and partition from the names of the S3 sink. GENERIC uses topic.regex.list.", "RESTORE_BACKUP", "RESTORE_BACKUP",
+            Generic);
 
     internal static readonly ConfigKey<(string Topic, Regex Keys)[]> Routes = ConfigKey.List("topic.regex.list",
         "For mode=GENERIC, pairs of the form topic:regex. An object goes to the first topic whose regex matches its whole key.")
@@ -60,7 +61,8 @@ public sealed class S3SourceConnector : SourceConnector
         return new(true);
     }
 
-    private static (string Topic, Regex Keys) ParseRoute(string pair) => pair.Split(':', 2, StringSplitOptions.TrimEntries) is [{ Length: > 0 } topic, var regex]
+    private static (string Topic, Regex Keys) ParseRoute(string pair) =>
+        pair.Split(':', 2, StringSplitOptions.TrimEntries) is [{ Length: > 0 } topic, var regex]
         ? (topic, JavaPattern.Whole(regex))
         : throw new FormatException("Use pairs of the form topic:regex");
 }

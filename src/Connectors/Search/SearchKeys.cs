@@ -45,7 +45,8 @@ internal static class SearchKeys
         ConfigKey.Boolean("drop.invalid.message", "Whether a record that cannot become a document is skipped with a warning.", false);
 
     public static readonly ConfigKey<string> StreamType =
-        ConfigKey.String("data.stream.type", "The type of the data stream type-dataset-namespace, such as logs. With none, the task writes to indexes.", "none");
+        ConfigKey.String("data.stream.type", "The type of the data stream type-dataset-namespace, such as logs. With none, the task writes to indexes.",
+            "none");
 
     public static readonly ConfigKey<string?> StreamDataset = ConfigKey.OptionalString("data.stream.dataset", "The dataset of the data stream.");
 

@@ -97,7 +97,8 @@ public sealed class S3SourceTests(S3Fixture s3) : IAsyncLifetime
 
     private static SchemaAndValue RowOf(int id)
     {
-        Value[] items = [Value.Null, Value.FromArray(), Value.FromArray(Item.NewStruct("ä", Value.FromArray(1, 2)), Value.Null, Item.NewStruct("", Value.FromArray()))];
+        Value[] items =
+            [Value.Null, Value.FromArray(), Value.FromArray(Item.NewStruct("ä", Value.FromArray(1, 2)), Value.Null, Item.NewStruct("", Value.FromArray()))];
         var notes = id % 2 == 0 ? Value.FromMap() : Value.FromMap(new("a", Value.Null), new("b", "x"));
         return new(Row, Row.NewStruct(id, items[id % 3], notes, -12.25m, DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_123),
             new DateOnly(1969, 7, 20), new TimeOnly(1, 2), id % 2 == 0 ? new byte[] { 1 } : null, 0.5, id == 1));

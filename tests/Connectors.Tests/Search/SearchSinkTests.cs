@@ -11,7 +11,8 @@ public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<Op
     public async Task Keys_are_ids_and_a_record_that_is_delivered_again_does_not_replace_a_later_one()
     {
         await using var sink = await StartAsync(("behavior.on.null.values", "delete"));
-        SinkRecord[] records = [At("Keyed", 0, "a", """{"n":1}"""), At("Keyed", 1, "a", """{"n":2}"""), At("Keyed", 2, "b\"\n", "{}"), At("Keyed", 3, "c", "{}")];
+        SinkRecord[] records =
+            [At("Keyed", 0, "a", """{"n":1}"""), At("Keyed", 1, "a", """{"n":2}"""), At("Keyed", 2, "b\"\n", "{}"), At("Keyed", 3, "c", "{}")];
 
         await sink.PutAsync([.. records, At("Keyed", 4, "c", null), At("Keyed", 5, "unknown", null)]);
         await sink.PutAsync(records[0], records[3]);
@@ -24,7 +25,8 @@ public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<Op
     {
         var schema = Schema.Struct("Order", new("day", Schema.Date), new("price", Schema.Decimal(2)), new("tags", Schema.Array(Schema.String)),
             new("names", Schema.Map(Schema.Int32, Schema.String)), new("note", Schema.String.Optional() with { Default = "none" }));
-        var order = schema.NewStruct(new DateOnly(2024, 2, 29), 12.25m, Value.FromArray("x"), Value.FromMap(new KeyValuePair<Value, Value>(1, "one")), Value.Null);
+        var order =
+            schema.NewStruct(new DateOnly(2024, 2, 29), 12.25m, Value.FromArray("x"), Value.FromMap(new KeyValuePair<Value, Value>(1, "one")), Value.Null);
         await using var sink = await StartAsync(("key.ignore", "true"));
 
         await sink.PutAsync("typed", (SchemaAndValue.Null, new(schema, order)));
