@@ -105,6 +105,7 @@ services:
       - dashboard
       - --bootstrap-servers=kafka-1:19092,kafka-2:19092,kafka-3:19092
       - --schema-registry-url=http://api:8081
+      - --connect-url=http://connect:8083
       - --host=0.0.0.0
     ports: ["127.0.0.1:8080:8080"]
     healthcheck:

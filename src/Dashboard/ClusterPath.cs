@@ -15,6 +15,14 @@ internal static class ClusterPath
 
     public static string Transaction(string clusterBase, string id) => $"{clusterBase}/{Named("transaction", id)}";
 
+    public static string Connector(string clusterBase, string name) =>
+        name == "new" ? $"{clusterBase}/connector?id=new" : $"{clusterBase}/{Named("connector", name)}";
+
+    public static string ConnectorEditor(string clusterBase, string name) => $"{clusterBase}/connector/edit?id={Uri.EscapeDataString(name)}";
+
+    public static string Message(string clusterBase, string topic, int partition, long offset) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Topic(clusterBase, topic)}/messages/{partition}/{offset}");
+
     /// <summary>Where the offsets of a group are reset.</summary>
     public static string ResetOf(string clusterBase, string group) => $"{clusterBase}/reset?group={Uri.EscapeDataString(group)}";
 

@@ -57,6 +57,12 @@ public sealed record DashboardOptions
     /// </summary>
     public Func<Uri?>? SchemaRegistry { get; init; }
 
+    /// <summary>
+    /// Returns <c>connect.url</c> and the other <c>connect.*</c> client properties; null without Kafka Connect. In <c>platform dev</c> the
+    /// function returns null until the worker has started.
+    /// </summary>
+    public Func<IReadOnlyDictionary<string, string>?>? Connect { get; init; }
+
     /// <summary>Fields of messages that nobody sees, such as <c>orders-* value.card.number last 4</c>.</summary>
     public IReadOnlyList<string> Masking { get; init; } = [];
 

@@ -30,7 +30,7 @@ public sealed class BorderTests
     [InlineData("Connect", "Connect.Abstractions")]
     [InlineData("Connectors", "Connect.Abstractions")]
     [InlineData("Api", "Client", "Serialization", "Connect")]
-    [InlineData("Dashboard", "Client", "Cluster", "Serialization")]
+    [InlineData("Dashboard", "Client", "Cluster", "Serialization", "Connect")]
     [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors")]
     public void A_project_references_only_what_the_design_allows(string project, params string[] allowed)
     {

@@ -13,6 +13,8 @@ internal sealed class ConnectClient(Properties properties) : IDisposable
 
     public string Url => _http.Url;
 
+    public static string? ClassOf(Properties config) => config.GetValueOrDefault(ConnectorKeys.Class.Name)?.Trim() is { Length: > 0 } name ? name : null;
+
     /// <summary>The consumer group of a sink connector.</summary>
     public static string GroupOf(ConnectorInfo sink) => sink.Config.GetValueOrDefault("consumer.override.group.id") ?? $"connect-{sink.Name}";
 
@@ -34,12 +36,8 @@ internal sealed class ConnectClient(Properties properties) : IDisposable
     public async Task<IReadOnlyList<string>> GetTopicsAsync(string name, CancellationToken cancellation) =>
         (await GetAsync<IReadOnlyDictionary<string, ActiveTopicsInfo>>($"{PathOf(name)}/topics", cancellation))[name].Topics;
 
-    public Task<ConnectorInfo> CreateAsync(ConnectorDefinition connector, CancellationToken cancellation)
-    {
-        var state = connector.InitialState is null or TargetState.Started ? null : connector.InitialState.Value.ToString().ToUpperInvariant();
-        return SendAsync<ConnectorInfo>(HttpMethod.Post, "connectors", Write(new CreateConnectorRequest(connector.Name, connector.Config, state)),
-            cancellation);
-    }
+    public Task<ConnectorInfo> CreateAsync(ConnectorDefinition connector, CancellationToken cancellation) =>
+        SendAsync<ConnectorInfo>(HttpMethod.Post, "connectors", Write(connector.ToRequest()), cancellation);
 
     /// <summary>Creates a connector, or replaces its configs.</summary>
     public Task<ConnectorInfo> PutAsync(string name, Properties config, CancellationToken cancellation) =>
@@ -79,10 +77,13 @@ internal sealed class ConnectClient(Properties properties) : IDisposable
         GetAsync<IReadOnlyList<ConfigKeyInfo>>($"connector-plugins/{Uri.EscapeDataString(plugin)}/config", cancellation);
 
     /// <exception cref="FormatException">The configs name no connector class.</exception>
-    public Task<ConfigInfos> ValidateAsync(Properties config, CancellationToken cancellation)
+    public async Task<ConfigInfos> ValidateAsync(Properties config, CancellationToken cancellation)
     {
         var plugin = ClassOf(config) ?? throw new FormatException($"{ConnectorKeys.Class.Name} is missing");
-        return SendAsync<ConfigInfos>(HttpMethod.Put, $"connector-plugins/{Uri.EscapeDataString(plugin)}/config/validate", Write(config), cancellation);
+        var path = $"connector-plugins/{Uri.EscapeDataString(plugin)}/config/validate";
+        var result = await SendAsync<ConfigInfos>(HttpMethod.Put, path, Write(config), cancellation);
+        // Apache Kafka's workers send no value for a config that the connector's own validation has left out.
+        return result with { Configs = [.. result.Configs.Where(entry => entry.Value is not null)] };
     }
 
     /// <summary>The mask for a connector's configs. If its plugin is missing, secrets are recognized only by their names.</summary>
@@ -100,8 +101,6 @@ internal sealed class ConnectClient(Properties properties) : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
-
-    private static string? ClassOf(Properties config) => config.GetValueOrDefault(ConnectorKeys.Class.Name)?.Trim() is { Length: > 0 } name ? name : null;
 
     private static string PathOf(string name) => $"connectors/{Uri.EscapeDataString(name)}";
 

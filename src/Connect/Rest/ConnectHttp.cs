@@ -21,8 +21,8 @@ internal sealed class ConnectHttp : IDisposable
     public const string Prefix = "connect.";
     public const string UrlProperty = Prefix + "url";
     public const string UserInfoProperty = Prefix + "basic.auth.user.info";
+    public const string TlsPrefix = Prefix + "ssl.";
 
-    private const string TlsPrefix = Prefix + "ssl.";
     private const int MaxResponseBytes = 64 << 20;
     private const int MaxRebalanceRetries = 10;
 

@@ -66,6 +66,9 @@ internal sealed record ConnectorDefinition(string Name, Properties Config, Targe
         return configs;
     }
 
+    public CreateConnectorRequest ToRequest() =>
+        new(Name, Config, InitialState is null or TargetState.Started ? null : InitialState.Value.ToString().ToUpperInvariant());
+
     private static ConnectorDefinition FromConfig(Properties config) => new(config.GetValueOrDefault(ConnectorKeys.Name.Name, "").Trim(), config, null);
 
     private static void RequireObject(JsonElement json)

@@ -8,6 +8,21 @@ internal sealed class SecretMask(IReadOnlySet<string> passwords)
 {
     public Properties Apply(Properties configs) => configs.ToDictionary(config => config.Key, config => Apply(config.Key, config.Value));
 
+    /// <summary>Removes the secrets of <paramref name="configs"/> from the traces. Apache Kafka's workers leave them in.</summary>
+    public ConnectorStateInfo Apply(ConnectorStateInfo status, Properties configs)
+    {
+        var filter = FilterOf(configs);
+        string? Filtered(string? trace) => trace is null ? null : filter.Apply(trace);
+        return status with
+        {
+            Connector = status.Connector with { Trace = Filtered(status.Connector.Trace) },
+            Tasks = [.. status.Tasks.Select(task => task with { Trace = Filtered(task.Trace) })],
+        };
+    }
+
+    /// <summary>The filter for messages that may quote <paramref name="configs"/>.</summary>
+    public SecretFilter FilterOf(Properties configs) => new(configs, passwords.Contains);
+
     /// <summary>Replaces each value that is still masked with the stored one.</summary>
     /// <exception cref="FormatException">A value contains the mask, but is not the masked form of the stored value.</exception>
     public Properties Restore(Properties edited, Properties stored) =>

@@ -5,9 +5,8 @@ namespace Platform.Dashboard.Actions;
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="interval">Time between two questions.</param>
-/// <param name="what">What is done, for the sentence "Could not ...".</param>
-/// <param name="question">Asks the cluster.</param>
-public sealed class SharedAnswer<T>(TimeProvider time, TimeSpan interval, string what, Func<AdminClient, CancellationToken, Task<T>> question)
+/// <param name="request">Returns the response, or an error message.</param>
+public sealed class SharedAnswer<T>(TimeProvider time, TimeSpan interval, Func<ClusterCommands, Task<(T? Value, string? Error)>> request)
     where T : class
 {
     /// <summary>Intervals after which an answer is too old to be shown to whoever comes by.</summary>
@@ -16,6 +15,13 @@ public sealed class SharedAnswer<T>(TimeProvider time, TimeSpan interval, string
     private readonly Lock _lock = new();
     private Task _asking = Task.CompletedTask;
     private long? _askedAt;
+    private long _answeredAt;
+
+    /// <summary>For a request to the brokers. <paramref name="what"/> completes the sentence "Could not ...".</summary>
+    public SharedAnswer(TimeProvider time, TimeSpan interval, string what, Func<AdminClient, CancellationToken, Task<T>> question)
+        : this(time, interval, commands => commands.AskAsync(what, question))
+    {
+    }
 
     /// <summary>The latest answer, and why there is no newer one; neither before the first.</summary>
     public (T? Value, string? Error) Latest { get; private set; }
@@ -28,7 +34,7 @@ public sealed class SharedAnswer<T>(TimeProvider time, TimeSpan interval, string
             var age = _askedAt is { } at ? time.GetElapsedTime(at) : TimeSpan.MaxValue;
             if (!_asking.IsCompleted || age < interval)
                 return _asking;
-            if (age > interval * IntervalsToLive && _askedAt is not null)
+            if (_askedAt is not null && time.GetElapsedTime(_answeredAt) > interval * IntervalsToLive)
                 Latest = default;
             _askedAt = time.GetTimestamp();
             return _asking = AskAsync(commands);
@@ -45,7 +51,8 @@ public sealed class SharedAnswer<T>(TimeProvider time, TimeSpan interval, string
     // A broker that is away for a moment must not take away what people read.
     private async Task AskAsync(ClusterCommands commands)
     {
-        var (value, error) = await commands.AskAsync(what, question);
+        var (value, error) = await request(commands);
+        _answeredAt = time.GetTimestamp();
         Latest = (value ?? Latest.Value, error);
     }
 }

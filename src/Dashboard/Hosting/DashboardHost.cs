@@ -17,6 +17,7 @@ using Platform.Dashboard.Accounts;
 using Platform.Dashboard.Actions;
 using Platform.Dashboard.Auditing;
 using Platform.Dashboard.Features;
+using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Features.Doctor;
 using Platform.Dashboard.Features.Messages;
 using Platform.Dashboard.Features.Schemas;
@@ -165,7 +166,7 @@ public static class DashboardHost
         services.AddSingleton(provider => new AdminClient(provider.GetRequiredService<KafkaCluster>()));
         services.AddScoped(provider => new ClusterCommands(provider.GetRequiredService<AdminClient>(), provider.GetRequiredService<Viewer>(),
             provider.GetRequiredService<AuditTrail>(), options, provider.GetRequiredService<ClusterMonitor>()));
-        services.AddMessages(options).AddSchemas(options).AddAdministration();
+        services.AddMessages(options).AddSchemas(options).AddConnectors().AddAdministration();
         services.AddSingleton<ControllerClient>();
         services.AddSingleton<IClusterSource, KafkaClusterSource>();
         services.AddSingleton<ConsoleTopic>();

@@ -57,7 +57,8 @@ public sealed class Viewer
     private string WhyNot(Role needed, string what) => Role is { } role
         ? $"You need the {needed.Word()} role to {what}. Your role is {role.Word()}." : "Your session has ended. Sign in again.";
 
-    private static Role RoleFor(Change change) => change is Change.Topic or Change.Records or Change.Group ? Dashboard.Role.Operator : Dashboard.Role.Admin;
+    private static Role RoleFor(Change change) =>
+        change is Change.Topic or Change.Records or Change.Group or Change.ConnectorState ? Dashboard.Role.Operator : Dashboard.Role.Admin;
 
     private static string Words(Change change, string name) => change switch
     {
@@ -84,4 +85,10 @@ public enum Change
 
     /// <summary>A schema.</summary>
     Schema,
+
+    /// <summary>A connector, its configs or its offsets.</summary>
+    Connector,
+
+    /// <summary>Whether a connector runs: pause, stop, resume and restart.</summary>
+    ConnectorState,
 }

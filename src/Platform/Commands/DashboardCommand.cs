@@ -15,8 +15,8 @@ internal static class DashboardCommand
         command.AddSettingsFile();
         var settings = command.AddSettings(
             HttpConfigs.BootstrapServers, HttpConfigs.CommandConfig, HttpConfigs.DashboardPort, HttpConfigs.Host, HttpConfigs.AllowHost,
-            HttpConfigs.ClusterName, HttpConfigs.ClusterColor, HttpConfigs.ReadOnly, HttpConfigs.SchemaRegistry, HttpConfigs.Masking,
-            HttpConfigs.AlertWebhook, HttpConfigs.AlertLagSeconds, HttpConfigs.AlertDiskPercent, HttpConfigs.ConsoleTopic,
+            HttpConfigs.ClusterName, HttpConfigs.ClusterColor, HttpConfigs.ReadOnly, HttpConfigs.SchemaRegistry, HttpConfigs.Connect.Url,
+            HttpConfigs.Masking, HttpConfigs.AlertWebhook, HttpConfigs.AlertLagSeconds, HttpConfigs.AlertDiskPercent, HttpConfigs.ConsoleTopic,
             HttpConfigs.SignIn.UsersFile, HttpConfigs.SignIn.KeysDirectory, HttpConfigs.PathPrefix);
         command.SetAction((parsed, cancellation) => RoleCommand.RunAsync(token => ServeAsync(settings(parsed), token), cancellation));
         return command;

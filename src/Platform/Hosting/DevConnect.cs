@@ -5,6 +5,7 @@ using Platform.Api.Hosting;
 using Platform.Cluster.Configuration;
 using Platform.Connect;
 using Platform.Connect.Configuration;
+using Platform.Connect.Rest;
 
 namespace Platform.Hosting;
 
@@ -45,6 +46,13 @@ internal static class DevConnect
             return await StartOnAsync(0);
         }
     }
+
+    /// <summary>The properties with which the dashboard reaches the worker.</summary>
+    public static Dictionary<string, string> ClientPropertiesOf(DevOptions options, Uri worker) => new()
+    {
+        [ConnectHttp.UrlProperty] = worker.AbsoluteUri,
+        [ConnectHttp.UserInfoProperty] = options.Security?.Login ?? "",
+    };
 
     private static WorkerConfig WorkerConfigOf(DevOptions options, string bootstrapServers)
     {

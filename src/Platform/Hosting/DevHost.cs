@@ -212,6 +212,7 @@ internal sealed class DevHost : IAsyncDisposable
             SignIn = options.Security?.SignIn,
             Metrics = _metrics,
             SchemaRegistry = () => _registry,
+            Connect = () => _connect is null ? null : DevConnect.ClientPropertiesOf(options, Connect),
             Terminal = Terminal(options),
             StartDemo = StartDemoAsync,
         });

@@ -148,11 +148,13 @@ internal static partial class HttpConfigs
     /// <summary>Those about callers of the HTTP APIs.</summary>
     public static readonly CallerConfigs Callers = new(Group);
 
+    public static readonly ConnectConfigs Connect = new(Group);
+
     /// <summary>What may be set for each cluster of the dashboard.</summary>
     public static readonly ConfigParts OfCluster = new(Clusters,
         [BootstrapServers, CommandConfig, ClusterColor, ReadOnly, SchemaRegistry, Masking, ConsoleTopic, AlertWebhook,
         AlertLagSeconds, AlertStuckSeconds, AlertDiskPercent, AlertDiskFullPercent, AlertErrorsPerSecond, AlertForSeconds, AlertResolveSeconds,
-        Callers.RegistryLoginSource, Callers.RegistryUserInfo])
+        Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All])
     {
         Passed = ["security.", "ssl.", "sasl."],
     };

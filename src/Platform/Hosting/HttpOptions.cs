@@ -98,6 +98,7 @@ internal static class HttpOptions
         AllowedHosts = config[HttpConfigs.AllowHost],
         PathPrefix = config.Get(HttpConfigs.PathPrefix) ?? "",
         SchemaRegistry = HttpConfigs.Callers.RegistryAddress(config) is { } registry ? () => registry : null,
+        Connect = HttpConfigs.Connect.ClientProperties(config) is { } connect ? () => connect : null,
         Masking = config[HttpConfigs.Masking],
         ClusterName = config[HttpConfigs.ClusterName],
         ClusterColor = config[HttpConfigs.ClusterColor],

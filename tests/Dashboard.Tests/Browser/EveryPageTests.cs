@@ -1,4 +1,6 @@
 using Microsoft.Playwright;
+using Platform.Dashboard.Hosting;
+using Platform.Dashboard.Tests.Features.Connectors;
 using Platform.Dashboard.Tests.Records.Decoding;
 using static Microsoft.Playwright.Assertions;
 
@@ -9,12 +11,13 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
 {
     private readonly List<string> _errors = [];
     private RegistryStub _registry = null!;
+    private JavaWorkerStub _worker = null!;
 
     private protected override IClusterSource Cluster { get; } = new MovingCluster(new FakeCluster().WithBrokers(1, 2)
         .WithTopic("orders", 2, [1, 2]).WithTopic("payments", 1, [2, 1], isr: [2])
         .WithGroup("billing", "Stable", 1, "orders", 0, 0).WithGroup("..", "Stable", 1, "orders", 0, 0), "orders");
 
-    protected override DashboardOptions Options => base.Options with { SchemaRegistry = () => _registry.Address };
+    protected override DashboardOptions Options => base.Options with { SchemaRegistry = () => _registry.Address, Connect = () => _worker.ClientProperties };
 
     /// <summary>Addresses below the cluster's, with the titles of their pages.</summary>
     public static TheoryData<string, string> Pages => new()
@@ -64,6 +67,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         _registry = (await RegistryStub.StartAsync())
             .Add(1, "orders-value", "AVRO", """{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}""")
             .Add(2, "orders-value", "AVRO", """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""");
+        _worker = await JavaWorkerStub.StartAsync();
         await base.InitializeAsync();
         Page.PageError += (_, error) => _errors.Add(error);
         Page.Console += (_, message) =>
@@ -77,6 +81,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
     {
         await base.DisposeAsync();
         await _registry.DisposeAsync();
+        await _worker.DisposeAsync();
     }
 
     [Theory]
@@ -89,6 +94,35 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         await Expect(Page.Locator("h1")).ToHaveCountAsync(1);
         await Page.AssertUsableAsync();
         Assert.Empty(_errors);
+    }
+
+    [Theory]
+    [InlineData("/connectors", "Connectors", "0 of 1")]
+    [InlineData("/connector?id=..", "..", "The archive rejected [hidden]")]
+    [InlineData("/connectors/new", "New connector", "ArchiveSinkConnector")]
+    [InlineData("/connector/edit?id=archive", "Edit connector", "passphrase")]
+    [Trait("Suite", "Slow")]
+    public async Task A_connector_page_is_accessible_with_the_data_of_a_Java_worker(string path, string title, string content)
+    {
+        await Page.OpenAsync($"/c/test{path}");
+        await Expect(Page.Locator("main")).ToContainTextAsync(content);
+
+        await Expect(Page).ToHaveTitleAsync($"{title} · test · Platform");
+        await Page.AssertUsableAsync();
+        Assert.Empty(_errors);
+    }
+
+    [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task A_read_only_dashboard_disables_all_connector_actions()
+    {
+        await App.DisposeAsync();
+        await StartAsync(Options with { IsReadOnly = true });
+
+        await Page.OpenAsync($"{DashboardHost.AddressOf(App)}c/test/connectors/archive");
+
+        await Expect(Page.Locator("main button:disabled")).ToHaveTextAsync(
+            ["Restart failed", "Pause", "Stop", "Restart", "Edit", "Delete", "Restart task", "Reset offsets"]);
     }
 
     [Fact]

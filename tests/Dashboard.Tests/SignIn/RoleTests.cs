@@ -23,6 +23,8 @@ public sealed class RoleTests
     [InlineData(Change.Topic, Role.Operator)]
     [InlineData(Change.Records, Role.Operator)]
     [InlineData(Change.Group, Role.Operator)]
+    [InlineData(Change.ConnectorState, Role.Operator)]
+    [InlineData(Change.Connector, Role.Admin)]
     [InlineData(Change.Schema, Role.Admin)]
     [InlineData(Change.Cluster, Role.Admin)]
     public async Task What_is_changed_takes_at_least(Change change, Role least)

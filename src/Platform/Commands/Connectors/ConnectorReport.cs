@@ -15,8 +15,9 @@ internal static class ConnectorReport
         var name = parsed.GetValue(ConnectorsCommand.Name)!;
         if ((await connect.ListAsync(cancellation)).GetValueOrDefault(name) is not { Status: { } status, Info: { } info } connector)
             throw new UnfinishedException($"connector {name} does not exist; 'platform connectors list' shows the existing connectors");
-        var config = new SortedDictionary<string, string>((await connect.GetMaskAsync(info.Config, cancellation)).Apply(info.Config).ToDictionary(),
-            StringComparer.Ordinal);
+        var mask = await connect.GetMaskAsync(info.Config, cancellation);
+        var config = new SortedDictionary<string, string>(mask.Apply(info.Config).ToDictionary(), StringComparer.Ordinal);
+        status = mask.Apply(status, info.Config);
         var topics = await MeasureAsync(connect, info, connector.Topics ?? await connect.GetTopicsAsync(name, cancellation), parsed, cancellation);
         var failedRecords = connector.FailedRecords ?? [];
         if (output.IsJson)
@@ -42,12 +43,11 @@ internal static class ConnectorReport
         Output.Line($"\n{string.Join('\n', config.Select(property => $"{property.Key}={property.Value}"))}");
     }
 
-    // The stack frames of .NET and Java are indented. --json has them.
+    // --json has the stack frames.
     private static void PrintCause(string subject, string? trace)
     {
         if (trace is not null)
-            Output.Line(
-                $"\n{subject}: {string.Join("\n  ", trace.Split('\n').Where(line => line.Length > 0 && !char.IsWhiteSpace(line[0]) && line[0] != '-'))}");
+            Output.Line($"\n{subject}: {string.Join("\n  ", FailureTrace.Messages(trace))}");
     }
 
     private static async Task<List<TopicActivity>> MeasureAsync(

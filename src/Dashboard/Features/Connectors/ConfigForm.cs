@@ -1,0 +1,88 @@
+using Platform.Connect.Configuration;
+using Platform.Connect.Rest;
+
+namespace Platform.Dashboard.Features.Connectors;
+
+/// <summary>A field of the connector form.</summary>
+/// <param name="Name">The name of the config.</param>
+/// <param name="Value">Its value; empty if it is not set.</param>
+public sealed record ConfigField(string Name, string Value)
+{
+    /// <summary>Starts the names of these fields in the HTML form.</summary>
+    public const string Prefix = "config:";
+
+    public string? Default { get; init; }
+
+    public string? Documentation { get; init; }
+
+    public bool IsRequired { get; init; }
+
+    public bool IsSecret { get; init; }
+
+    public bool IsReadOnly { get; init; }
+
+    public IReadOnlyList<string> Choices { get; init; } = [];
+
+    public IReadOnlyList<string> Errors { get; init; } = [];
+}
+
+/// <summary>Arranges the fields of a plugin's form from its config definitions and from the latest validation.</summary>
+internal sealed class ConfigForm(string plugin, IReadOnlyList<ConfigKeyInfo> definitions)
+{
+    private const string Ungrouped = "Other";
+
+    private readonly Dictionary<string, IReadOnlyList<string>> _choices = [];
+    private IReadOnlyList<ConfigInfo> _validated = [];
+
+    public string Plugin => plugin;
+
+    public void TakeChoices(ConfigInfos validation)
+    {
+        foreach (var entry in validation.Configs)
+            _choices[entry.Value.Name] = entry.Value.RecommendedValues;
+    }
+
+    /// <summary>A validation also defines the configs of the converters and transformations that the connector names.</summary>
+    public void Take(ConfigInfos validation)
+    {
+        TakeChoices(validation);
+        _validated = validation.Configs;
+    }
+
+    /// <summary>The first section has a null title. It has the configs that are required, important, set or invalid.</summary>
+    public IReadOnlyList<IGrouping<string?, ConfigField>> Sections(ConnectorDraft draft)
+    {
+        var keys = definitions.Concat(_validated.Select(entry => entry.Definition).OfType<ConfigKeyInfo>()).DistinctBy(key => key.Name).ToList();
+        var keysByName = keys.ToDictionary(key => key.Name);
+        var errors = _validated.SelectMany(entry => entry.Value.Errors, (entry, error) => (entry.Value.Name, Error: error))
+            .ToLookup(entry => entry.Name, entry => entry.Error);
+        string[] names =
+            [ConnectorKeys.Name.Name, ConnectorKeys.Class.Name, .. keys.Select(key => key.Name), .. draft.Config.Keys, .. errors.Select(group => group.Key)];
+        var fields = names.Distinct().Select(name => FieldOf(name, keysByName.GetValueOrDefault(name), draft) with { Errors = [.. errors[name].Distinct()] });
+
+        string? SectionOf(ConfigField field)
+        {
+            var key = keysByName.GetValueOrDefault(field.Name);
+            var isProminent = field.IsRequired || field.Errors.Count > 0 || key?.Importance == "HIGH" || draft.Config.ContainsKey(field.Name);
+            return isProminent ? null : key?.Group ?? Ungrouped;
+        }
+
+        return [.. fields.OrderByDescending(field => field.IsRequired).GroupBy(SectionOf)];
+    }
+
+    private ConfigField FieldOf(string name, ConfigKeyInfo? key, ConnectorDraft draft)
+    {
+        var isName = name == ConnectorKeys.Name.Name;
+        var isClass = name == ConnectorKeys.Class.Name;
+        var isSecret = key?.Type == "PASSWORD" || SecretFilter.HasSecretName(name);
+        return new ConfigField(name, draft.Config.GetValueOrDefault(name, ""))
+        {
+            Default = isSecret ? null : key?.DefaultValue,
+            Documentation = isClass ? null : key?.Documentation,
+            IsRequired = isName || isClass || key?.Required == true,
+            IsSecret = isSecret,
+            IsReadOnly = isClass || (isName && !draft.IsNew),
+            Choices = key?.Type == "BOOLEAN" ? ["true", "false"] : _choices.GetValueOrDefault(name, []),
+        };
+    }
+}

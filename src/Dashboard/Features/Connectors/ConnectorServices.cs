@@ -1,0 +1,10 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Platform.Dashboard.Features.Connectors;
+
+/// <summary>Registers the services of the connector pages.</summary>
+internal static class ConnectorServices
+{
+    public static IServiceCollection AddConnectors(this IServiceCollection services) => services
+        .AddSingleton<ConnectConnection>().AddSingleton<ConnectorWatch>().AddSingleton<TraceAccess>().AddScoped<ConnectorCommands>();
+}
