@@ -15,10 +15,11 @@ internal static class ClusterPath
 
     public static string Transaction(string clusterBase, string id) => $"{clusterBase}/{Named("transaction", id)}";
 
+    // The editor has the paths of two possible names, and routes ignore case.
     public static string Connector(string clusterBase, string name) =>
-        name == "new" ? $"{clusterBase}/connector?id=new" : $"{clusterBase}/{Named("connector", name)}";
+        name.ToUpperInvariant() is "NEW" or "EDIT" ? $"{clusterBase}/connector?id={name}" : $"{clusterBase}/{Named("connector", name)}";
 
-    public static string ConnectorEditor(string clusterBase, string name) => $"{clusterBase}/connector/edit?id={Uri.EscapeDataString(name)}";
+    public static string ConnectorEditor(string clusterBase, string name) => $"{clusterBase}/connectors/edit?id={Uri.EscapeDataString(name)}";
 
     public static string Message(string clusterBase, string topic, int partition, long offset) =>
         string.Create(CultureInfo.InvariantCulture, $"{Topic(clusterBase, topic)}/messages/{partition}/{offset}");

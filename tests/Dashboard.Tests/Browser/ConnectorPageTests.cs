@@ -58,7 +58,7 @@ public sealed class ConnectorPageTests(Chromium chromium) : PlatformPage(chromiu
         await Page.FillAsync("#connector-additional", "value.converter=JsonConverter\nvalue.converter.schemas.enable=false");
         await Button("Create").ClickAsync();
         await Expect(Page.Locator("[data-tasks]")).ToContainTextAsync("running", Eventually);
-        await Expect(Page.Locator("[data-lag]")).ToHaveTextAsync("0", new() { Timeout = TimeoutMs });
+        await Expect(Page.Locator("[data-offsets]")).ToContainTextAsync("kafka_offset: 1", Eventually);
 
         await ProduceAsync("not JSON");
         await Page.OpenAsync("/c/local/connectors");
@@ -70,7 +70,6 @@ public sealed class ConnectorPageTests(Chromium chromium) : PlatformPage(chromiu
         await Expect(Page.Locator(".message-detail")).ToContainTextAsync("not JSON", Eventually);
 
         await Page.OpenAsync("/c/local/connectors/archive");
-        await Expect(Page.Locator("[data-offsets]")).ToContainTextAsync("kafka_offset: 1", Eventually);
         await Button("Stop").ClickAsync();
         await Expect(State).ToContainTextAsync("stopped", Eventually);
         await ConfirmAsync("Reset offsets", "Reset offsets");

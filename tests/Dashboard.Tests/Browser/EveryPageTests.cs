@@ -100,7 +100,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
     [InlineData("/connectors", "Connectors", "0 of 1")]
     [InlineData("/connector?id=..", "..", "The archive rejected [hidden]")]
     [InlineData("/connectors/new", "New connector", "ArchiveSinkConnector")]
-    [InlineData("/connector/edit?id=archive", "Edit connector", "passphrase")]
+    [InlineData("/connectors/edit?id=archive", "Edit connector", "passphrase")]
     [Trait("Suite", "Slow")]
     public async Task A_connector_page_is_accessible_with_the_data_of_a_Java_worker(string path, string title, string content)
     {

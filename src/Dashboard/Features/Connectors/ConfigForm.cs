@@ -32,14 +32,16 @@ internal sealed class ConfigForm(string plugin, IReadOnlyList<ConfigKeyInfo> def
     private const string Ungrouped = "Other";
 
     private readonly Dictionary<string, IReadOnlyList<string>> _choices = [];
+    private IReadOnlyList<ConfigKeyInfo> _definitions = definitions;
     private IReadOnlyList<ConfigInfo> _validated = [];
 
     public string Plugin => plugin;
 
-    public void TakeChoices(ConfigInfos validation)
+    /// <summary>Takes the definitions and the recommended values from the validation of an empty connector, without its errors.</summary>
+    public void TakeDefinitions(ConfigInfos validation)
     {
-        foreach (var entry in validation.Configs)
-            _choices[entry.Value.Name] = entry.Value.RecommendedValues;
+        TakeChoices(validation);
+        _definitions = [.. _definitions, .. DefinitionsIn(validation.Configs)];
     }
 
     /// <summary>A validation also defines the configs of the converters and transformations that the connector names.</summary>
@@ -52,7 +54,7 @@ internal sealed class ConfigForm(string plugin, IReadOnlyList<ConfigKeyInfo> def
     /// <summary>The first section has a null title. It has the configs that are required, important, set or invalid.</summary>
     public IReadOnlyList<IGrouping<string?, ConfigField>> Sections(ConnectorDraft draft)
     {
-        var keys = definitions.Concat(_validated.Select(entry => entry.Definition).OfType<ConfigKeyInfo>()).DistinctBy(key => key.Name).ToList();
+        var keys = _definitions.Concat(DefinitionsIn(_validated)).DistinctBy(key => key.Name).ToList();
         var keysByName = keys.ToDictionary(key => key.Name);
         var errors = _validated.SelectMany(entry => entry.Value.Errors, (entry, error) => (entry.Value.Name, Error: error))
             .ToLookup(entry => entry.Name, entry => entry.Error);
@@ -68,6 +70,15 @@ internal sealed class ConfigForm(string plugin, IReadOnlyList<ConfigKeyInfo> def
         }
 
         return [.. fields.OrderByDescending(field => field.IsRequired).GroupBy(SectionOf)];
+    }
+
+    private static IEnumerable<ConfigKeyInfo> DefinitionsIn(IEnumerable<ConfigInfo> configs) =>
+        configs.Select(entry => entry.Definition).OfType<ConfigKeyInfo>();
+
+    private void TakeChoices(ConfigInfos validation)
+    {
+        foreach (var entry in validation.Configs)
+            _choices[entry.Value.Name] = entry.Value.RecommendedValues;
     }
 
     private ConfigField FieldOf(string name, ConfigKeyInfo? key, ConnectorDraft draft)

@@ -30,7 +30,8 @@ internal sealed record ConnectorDraft
     /// <summary>The masked configs of an existing connector when the editor was opened.</summary>
     private ImmutableSortedDictionary<string, string>? Original { get; init; }
 
-    public static ConnectorDraft ForNew(string? plugin) => new() { Config = string.IsNullOrEmpty(plugin) ? Empty : Empty.Add(ConnectorKeys.Class.Name, plugin) };
+    public static ConnectorDraft ForNew(string? plugin) =>
+        new() { Config = string.IsNullOrEmpty(plugin) ? Empty : Empty.Add(ConnectorKeys.Class.Name, plugin) };
 
     public static ConnectorDraft ForExisting(string name, IReadOnlyDictionary<string, string> masked)
     {

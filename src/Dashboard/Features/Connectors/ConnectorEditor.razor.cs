@@ -141,17 +141,18 @@ public sealed partial class ConnectorEditor
             if (definitions is null)
                 return;
             _form = new ConfigForm(plugin, definitions);
-            _ = InvokeAsync(() => LoadChoicesAsync(_form));
+            _ = InvokeAsync(() => CompleteFormAsync(_form));
         }
         _isText = false;
     }
 
-    // Only a validation returns the recommended values. The form works without them, so it does not wait, and ignores a failure.
-    private async Task LoadChoicesAsync(ConfigForm form)
+    // Only a validation returns the recommended values and, on Apache Kafka's workers, common configs such as topics.
+    // The form is usable without them, so it neither waits nor reports a failure.
+    private async Task CompleteFormAsync(ConfigForm form)
     {
         if (await Commands.ValidateAsync(ConnectorDraft.ForNew(form.Plugin)) is not ({ } result, _))
             return;
-        form.TakeChoices(result);
+        form.TakeDefinitions(result);
         StateHasChanged();
     }
 

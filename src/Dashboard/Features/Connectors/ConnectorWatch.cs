@@ -39,9 +39,9 @@ internal sealed class ConnectorWatch
         {
             return await client.GetTopicsAsync(name, cancellation);
         }
-        catch (ConnectRequestException error) when (error.Status is 403 or 404)
+        catch (ConnectRequestException error) when (error.Status is not null)
         {
-            // The worker has topic.tracking.enable=false, or the connector was just deleted.
+            // The worker has topic.tracking.enable=false, or rejects a slash in the name, or the connector was just deleted.
             return [];
         }
     }

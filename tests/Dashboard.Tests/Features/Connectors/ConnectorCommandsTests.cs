@@ -23,7 +23,7 @@ public sealed class ConnectorCommandsTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _worker = await JavaWorkerStub.StartAsync();
-        // The clock stands still, so no request times out on a busy machine.
+        // The clock is manual, so no request times out on a busy machine.
         _options = new DashboardOptions { Connect = () => _worker.ClientProperties, TimeProvider = new ManualTimeProvider() };
         _connection = new ConnectConnection(_options);
         _watch = new ConnectorWatch(_connection, _options);

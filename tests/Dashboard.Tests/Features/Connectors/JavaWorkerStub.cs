@@ -73,6 +73,7 @@ internal sealed class JavaWorkerStub : IAsyncDisposable
             ["counter"] = Expanded("counter", "source", new() { ["connector.class"] = "Broken", ["pin"] = "1234" }, trace: null),
         });
         app.MapGet("/connectors/archive", () => new { name = "archive", config = Config, type = "sink" });
+        app.MapGet("/connectors/archive/offsets", () => new { offsets = Array.Empty<object>() });
         app.MapGet("/connectors/counter/topics", () => new { counter = new { topics = (string[])["payments"] } });
         app.MapPut("/connectors/archive/config", (Dictionary<string, string> config) => RejectsConfigs
             ? Results.BadRequest(new { message = $"Invalid value {config["passphrase"]}" })
