@@ -13,7 +13,7 @@ published=${PUBLISHED:-$published}
 [ -n "${PUBLISHED:-}" ] || publish_broker
 mkdir -p "$work/plugins/oracle"
 dotnet build tests/ConnectPlugins -c Release -v q --nologo >/dev/null
-cp artifacts/bin/ConnectPlugins/release/Platform.ConnectPlugins.dll "$work/plugins/oracle"
+cp artifacts/bin/ConnectPlugins/release/Platform.ConnectPlugins.{dll,deps.json} "$work/plugins/oracle"
 # PostgreSQL runs as another user.
 chmod 755 "$work"
 start_broker connect group.initial.rebalance.delay.ms=0

@@ -127,7 +127,7 @@ class Benchmark:
         rows = self.produce_orders("archive")
         group = Consumer({**self.client, "group.id": "connect-archive"})
         with S3(self.options.work) as s3, Worker(self.options, "s3") as worker:
-            s3.curl("-X", "PUT", f"{s3.url}/bucket")
+            s3.curl("-X", "PUT", s3.bucket)
             config = {"connector.class": "io.confluent.connect.s3.S3SinkConnector", "topics": "archive", "flush.size": rows // objects, "store.url": s3.url,
                       "s3.bucket.name": "bucket", "s3.region": "us-east-1", "aws.access.key.id": s3.KEY_ID, "aws.secret.access.key": s3.SECRET,
                       "format.class": "io.confluent.connect.s3.format.json.JsonFormat", **PLAIN_JSON}
@@ -135,8 +135,8 @@ class Benchmark:
             uploads, size = [], 0
             for offset in range(0, rows, rows // objects):
                 path = f"{self.options.work}/{offset}.json"
-                s3.curl("-o", path, f"{s3.url}/bucket/topics/archive/partition%3D0/archive%2B0%2B{offset:010}.json")
-                uploads += ["-T", path, f"{s3.url}/bucket/plain/{offset}.json"]
+                s3.curl("-o", path, f"{s3.bucket}/topics/archive/partition%3D0/archive%2B0%2B{offset:010}.json")
+                uploads += ["-T", path, f"{s3.bucket}/plain/{offset}.json"]
                 size += os.path.getsize(path)
             report_rates("S3 sink, next to PUTs of the same objects", size / 1e6, ours, seconds_of(lambda: s3.curl(*uploads)), "MB/s")
 

@@ -9,6 +9,7 @@ import subprocess
 import tempfile
 import time
 import urllib.error
+import urllib.parse
 import urllib.request
 
 JSON_CONVERTER = "org.apache.kafka.connect.json.JsonConverter"
@@ -129,9 +130,11 @@ class S3(Process):
     def __init__(self, work):
         command = ["/usr/bin/python3", "-u", "tests/Testing/S3/swift_s3.py", tempfile.mkdtemp(dir=work), self.SECRET]
         super().__init__(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-        self.url = f"http://127.0.0.1:{json.loads(self.process.stdout.readline())['port']}"
+        address = f"127.0.0.1:{json.loads(self.process.stdout.readline())['port']}"
+        self.url = f"http://{address}"
+        # Only a URL can give curl a key id that has a colon.
+        self.bucket = f"http://{urllib.parse.quote(self.KEY_ID)}:{self.SECRET}@{address}/bucket"
 
     def curl(self, *arguments):
-        signing = ["--aws-sigv4", "aws:amz:us-east-1:s3", "-u", f"{self.KEY_ID.replace(':', '%3A')}:{self.SECRET}"]
-        command = ["curl", "-fsS", *signing, "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", *arguments]
+        command = ["curl", "-fsS", "--aws-sigv4", "aws:amz:us-east-1:s3", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", *arguments]
         return subprocess.run(command, stdout=subprocess.PIPE, check=True).stdout
