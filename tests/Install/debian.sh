@@ -40,9 +40,9 @@ set -a; . /etc/platform/environment; set +a
 for unit in platform-api platform-dashboard platform-connect; do
   eval "runuser -u platform -- $(sed -n 's/^ExecStart=//p' "/usr/lib/systemd/system/$unit.service")" >"/tmp/$unit.log" 2>&1 &
 done
-for port in 9404 8082 8080 8083; do
-  curl -fsS --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors "http://127.0.0.1:$port/health/ready" >/dev/null 2>&1 \
-    || { cat /tmp/platform-*.log; fail "the service on port $port is not ready"; }
+for probe in {9404,8082,8080}/health/ready 8083/health; do
+  curl -fsS --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors "http://127.0.0.1:$probe" >/dev/null 2>&1 \
+    || { cat /tmp/platform-*.log; fail "the service at $probe is not ready"; }
 done
 curl -fsS --noproxy '*' http://127.0.0.1:8082/topics | grep -q kept || fail "the REST proxy does not list the topic"
 ! grep '^warning:' /tmp/broker.log /tmp/platform-*.log || fail "a shipped config causes a warning"

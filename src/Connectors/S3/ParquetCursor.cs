@@ -48,7 +48,11 @@ internal abstract class ParquetCursor(DataField dataField, Schema schema)
     /// <summary>Reads the column of a row group, and returns its number of levels.</summary>
     public async Task<int> LoadAsync(ParquetRowGroupReader group)
     {
-        var count = checked((int)group.GetMetadata(Field)!.MetaData!.NumValues);
+        var chunk = group.GetMetadata(Field)!.MetaData!;
+        // Parquet.Net reads run-length encoded booleans as false, without an error.
+        if (Field.ClrType == typeof(bool) && !chunk.Encodings.Contains(Parquet.Meta.Encoding.PLAIN))
+            throw new DataException($"The Parquet column {Field.Path} has RLE booleans, which are not supported. Write the file with version 1 data pages.");
+        var count = checked((int)chunk.NumValues);
         _definitions = new int[count];
         _repetitions = new int[count];
         _position = 0;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using Xunit.Sdk;
 
 namespace Platform.Connect.Tests.Support;
@@ -6,7 +7,8 @@ namespace Platform.Connect.Tests.Support;
 /// <summary>Repeats assertions until they hold.</summary>
 internal static class Eventually
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
+    // On a busy machine, a JVM can need minutes to start.
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     public static async Task AssertAsync(Func<Task> assertions)
@@ -18,7 +20,7 @@ internal static class Eventually
                 await assertions();
                 return;
             }
-            catch (Exception error) when (error is XunitException or HttpRequestException && clock.Elapsed < Timeout)
+            catch (Exception error) when (error is XunitException or HttpRequestException or SocketException && clock.Elapsed < Timeout)
             {
                 // The last failure is the one that the test reports.
             }

@@ -1,8 +1,10 @@
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 
 namespace Platform.Connect.Tests.Support;
 
-/// <summary>A single node of Platform or of Apache Kafka, in a process of its own. Clients retry until it has started.</summary>
+/// <summary>A single node of Platform or of Apache Kafka, in a process of its own.</summary>
 internal sealed class KafkaProcess(string[] command, int port) : IAsyncDisposable
 {
     private Process _process = Start(command);
@@ -51,7 +53,23 @@ internal sealed class KafkaProcess(string[] command, int port) : IAsyncDisposabl
             """);
         using var format = Start([.. storageTool, "format", "--config", config, "--cluster-id", "5L6g3nShT-eMCtK--X86sw"]);
         await format.WaitForExitAsync();
-        return new KafkaProcess([.. broker, config], ports[0]);
+        var node = new KafkaProcess([.. broker, config], ports[0]);
+        try
+        {
+            await Eventually.AssertAsync(() => ConnectAsync(ports[0]));
+            return node;
+        }
+        catch
+        {
+            await node.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task ConnectAsync(int port)
+    {
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPAddress.Loopback, port);
     }
 
     private static Process Start(string[] command)
