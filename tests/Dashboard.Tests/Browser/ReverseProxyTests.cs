@@ -45,7 +45,8 @@ public sealed class ReverseProxyTests(Chromium chromium) : IDisposable
         Assert.Empty(failed);
 
         await page.GetByRole(AriaRole.Button, new() { Name = "Sign out viewer" }).ClickAsync();
-        await page.WaitForURLAsync($"**{prefix}/login");
+        // WaitForURLAsync can miss the load event of a page that has just opened.
+        await Expect(page).ToHaveURLAsync($"{prefix}/login", new() { Timeout = 30_000 });
         // Signing out closes the page's connection. Blazor may try to reconnect before the browser has left the page, and must be rejected.
         Assert.Empty(failed.Except([$"401 {prefix}/c/test/_blazor/negotiate"]));
     }
