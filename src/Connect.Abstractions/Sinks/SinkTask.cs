@@ -11,8 +11,8 @@ public abstract class SinkTask : IAsyncDisposable
     /// <summary>Reports partitions that are newly assigned to the task, before their first records.</summary>
     public virtual ValueTask OpenAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) => ValueTask.CompletedTask;
 
-    /// <summary>Writes or buffers records. They are in offset order for each partition. While there are no records, the worker calls it
-    /// with an empty list about once a second.</summary>
+    /// <summary>Writes or buffers records. They are in offset order for each partition. When there are no more records, the worker
+    /// calls it with an empty list, and then about once a second.</summary>
     public abstract ValueTask PutAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation);
 
     /// <summary>Returns the offsets that may be committed. A task that buffers either flushes here, or returns lower offsets or fewer

@@ -10,6 +10,7 @@ namespace Platform.Connect.Tasks;
 /// <summary>Runs a sink task: consumes, converts and transforms records, puts them into the task, and commits what it allows.</summary>
 internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrier retrier) : SinkTaskContext(setup.Context), IRebalanceListener
 {
+    private const int MinPollMs = 50;
     private const int MaxPollMs = 1_000;
 
     private readonly ErrorHandler _errors = new(setup, control.Counters);
@@ -80,8 +81,12 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
 
     public override void RequestCommit() => _commitAtMs = long.MinValue;
 
-    public override ValueTask<bool> TryCommitAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation) =>
-        _offsets.TryCommitAsync(offsets, cancellation);
+    public override async ValueTask<bool> TryCommitAsync(IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation)
+    {
+        if (_deadLetters is not null)
+            await _deadLetters.FlushAsync(cancellation);
+        return await _offsets.TryCommitAsync(offsets, cancellation);
+    }
 
     public override ValueTask<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) => _consumer.CommittedAsync(partitions, cancellation);
@@ -130,6 +135,7 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
     private async Task PutUntilStoppedAsync()
     {
         _commitAtMs = NowMs + _flushIntervalMs;
+        var hadRecords = false;
         while (!control.Stopping.IsCancellationRequested)
         {
             var isPaused = control.Connector.Target != TargetState.Started;
@@ -137,7 +143,9 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
                 await CommitAsync();
             control.Report(isPaused ? WorkState.Paused : WorkState.Running);
             SetConsumerPaused(isPaused);
-            var consumed = await PollAsync(Math.Clamp(_commitAtMs - NowMs, MaxPollMs / 10, MaxPollMs));
+            // An early empty put tells a task that buffers that no more records are waiting.
+            var consumed = await PollAsync(hadRecords ? MinPollMs : Math.Clamp(_commitAtMs - NowMs, MinPollMs, MaxPollMs));
+            hadRecords = consumed.Count > 0;
             control.Counters.Read += consumed.Count;
             if (isPaused || control.Stopping.IsCancellationRequested)
                 continue;

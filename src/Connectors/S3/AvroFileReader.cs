@@ -18,7 +18,7 @@ internal static class AvroFileReader
     public static IEnumerable<ObjectRow> Read(Stream file)
     {
         if (!ReadBytes(file, AvroFileWriter.Magic.Length).AsSpan().SequenceEqual(AvroFileWriter.Magic))
-            throw new DataException("The object is not an Avro file.");
+            throw new DataException($"The object is not an Avro file. Check {S3SourceConnector.Format.Name}.");
         var metadata = ReadMetadata(file);
         var marker = ReadBytes(file, AvroFileWriter.SyncMarkerBytes);
         var readBlock = CreateBlockReader(metadata.GetValueOrDefault("avro.schema", ""));

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -22,7 +23,12 @@ internal sealed class Bucket : IDisposable
         _config = context.Config;
         _time = context.Time;
         _name = _config.Get(S3Keys.Bucket);
-        var options = new AmazonS3Config { ForcePathStyle = _config.Get(S3Keys.PathStyle), MaxErrorRetry = 0 };
+        var options = new AmazonS3Config
+        {
+            ForcePathStyle = _config.Get(S3Keys.PathStyle),
+            MaxErrorRetry = 0,
+            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
+        };
         if (_config.Get(S3Keys.Endpoint) is { } endpoint)
         {
             options.ServiceURL = endpoint.ToString();
@@ -38,7 +44,16 @@ internal sealed class Bucket : IDisposable
     public async Task PutAsync(string key, ArraySegment<byte> content, CancellationToken cancellation)
     {
         using var stream = new MemoryStream(content.Array!, content.Offset, content.Count, writable: false);
-        var request = new PutObjectRequest { BucketName = _name, Key = key, InputStream = stream, UseChunkEncoding = false, CalculateContentMD5Header = true };
+        var request = new PutObjectRequest
+        {
+            BucketName = _name,
+            Key = key,
+            InputStream = stream,
+            UseChunkEncoding = false,
+            // Buckets with object lock require the digest. The SDK's own MD5 is several times slower, and it would compute it twice.
+            MD5Digest = Convert.ToBase64String(MD5.HashData(content)),
+            DisableDefaultChecksumValidation = true,
+        };
         if (_config.Get(S3Keys.Encryption) is { } encryption)
             request.ServerSideEncryptionMethod = encryption;
         if (_config.Get(S3Keys.KmsKey) is { } kmsKey)

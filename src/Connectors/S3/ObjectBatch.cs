@@ -14,6 +14,9 @@ internal sealed class ObjectBatch(SinkPlan plan, SinkRecord first, long wallcloc
     private readonly Schema? _schema = first.Value.Schema;
     private readonly long _firstRecordMs = plan.RecordRotation?.TimeOf(first) ?? 0;
 
+    /// <summary>The object of the previous record, which spares most records the hashing of their name.</summary>
+    private ((string Prefix, string Suffix) Name, (string Key, IObjectWriter Writer) Target) _last;
+
     public long Start { get; } = first.Offset;
 
     /// <summary>The offset after the last record.</summary>
@@ -38,7 +41,8 @@ internal sealed class ObjectBatch(SinkPlan plan, SinkRecord first, long wallcloc
     public void Add(SinkRecord record)
     {
         var name = plan.NameOf(record, wallclockMs);
-        var isNew = !_objects.TryGetValue(name, out var target);
+        var target = _last.Target;
+        var isNew = name != _last.Name && !_objects.TryGetValue(name, out target);
         if (isNew)
         {
             var key = name.Prefix + record.Offset.ToString(plan.OffsetFormat, CultureInfo.InvariantCulture) + name.Suffix;
@@ -50,6 +54,7 @@ internal sealed class ObjectBatch(SinkPlan plan, SinkRecord first, long wallcloc
         target.Writer.Add(record);
         if (isNew)
             _objects.Add(name, target);
+        _last = (name, target);
         Size += target.Writer.Size - sizeBefore;
         Count++;
         End = record.Offset + 1;
@@ -62,6 +67,8 @@ internal sealed class ObjectBatch(SinkPlan plan, SinkRecord first, long wallcloc
         {
             await bucket.PutAsync(key, await writer.FinishAsync(cancellation), cancellation);
             _objects.Remove(name);
+            // After a failure, the request may still be reading the content, so only a success returns it to the pool.
+            (writer as IDisposable)?.Dispose();
         }
     }
 }

@@ -36,7 +36,8 @@ internal sealed class ParquetFileReader
     /// <exception cref="DataException">The file is corrupt, or has a type that Connect cannot hold exactly.</exception>
     public static async IAsyncEnumerable<ObjectRow> ReadAsync(Stream file)
     {
-        await using var reader = await GuardAsync(() => ParquetReader.CreateAsync(file, new ParquetOptions { UseBigDecimal = true }));
+        await using var reader = await GuardAsync(
+            () => ParquetReader.CreateAsync(file, new ParquetOptions { UseBigDecimal = true }), $"Check {S3SourceConnector.Format.Name}.");
         var fields = await GuardAsync(() => Task.FromResult(reader.Schema.Fields.Select(field => new ParquetFileReader(field)).ToArray()));
         var schema = StructOf(fields);
         for (var index = 0; index < reader.RowGroupCount; index++)
@@ -50,7 +51,7 @@ internal sealed class ParquetFileReader
     }
 
     // The library reports a corrupt file with many types of exceptions.
-    private static async Task<T> GuardAsync<T>(Func<Task<T>> read)
+    private static async Task<T> GuardAsync<T>(Func<Task<T>> read, string advice = "Only version 1 data pages are supported.")
     {
         try
         {
@@ -58,7 +59,7 @@ internal sealed class ParquetFileReader
         }
         catch (Exception error) when (error is not DataException)
         {
-            throw new DataException($"Failed to read the object as Parquet: {error.Message}", error);
+            throw new DataException($"Failed to read the object as Parquet: {error.Message.TrimEnd('.')}. {advice}", error);
         }
     }
 

@@ -40,6 +40,7 @@ internal sealed class Partitioner
     private readonly SimpleDateFormat? _path;
     private readonly long _durationMs;
     private (long Period, string? Directory) _last;
+    private (int Number, string? Directory) _lastPartition;
 
     public Partitioner(Config config)
     {
@@ -74,7 +75,7 @@ internal sealed class Partitioner
         if (_fields.Count > 0)
             return string.Join('/', _fields.Select(name => $"{ObjectPaths.Escape(name)}={TextOf(record.Value, name)}"));
         if (_path is null)
-            return string.Create(CultureInfo.InvariantCulture, $"partition={record.Partition ?? record.Origin.Partition}");
+            return DirectoryOf(record.Partition ?? record.Origin.Partition);
         var period = ObjectPaths.PeriodOf(UsesWallclock ? wallclockMs : TimeOf(record), _durationMs, _zone);
         if (_last.Directory is null || _last.Period != period)
             _last = (period, _path.Format(period).Trim('/'));
@@ -99,6 +100,13 @@ internal sealed class Partitioner
             return time.ToUnixTimeMilliseconds();
         throw new DataException(
             $"The field '{string.Join('.', _timePath)}' is missing or is not a timestamp, a number or ISO 8601 text. Check {TimeField.Name}.");
+    }
+
+    private string DirectoryOf(int partition)
+    {
+        if (_lastPartition.Directory is null || _lastPartition.Number != partition)
+            _lastPartition = (partition, string.Create(CultureInfo.InvariantCulture, $"partition={partition}"));
+        return _lastPartition.Directory!;
     }
 
     private static ConfigException Missing(ConfigKey key) => new(key.Name, $"The {Class.Name} requires {key.Name}.");

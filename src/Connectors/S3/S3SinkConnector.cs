@@ -80,15 +80,21 @@ public sealed class S3SinkConnector : SinkConnector
         var zone = config.Get(Partitioner.Zone);
         var rotateMs = config.Get(RotateMs);
         var scheduleMs = config.Get(ScheduleMs);
+        (string Topic, string Directory, TopicPartition Origin) lastParts = default;
+        var lastPrefix = "";
         return new SinkPlan
         {
             CreateWriter = format.CreateWriter,
             NameOf = (record, wallclockMs) =>
             {
-                var directory = partitioner.DirectoryOf(record, wallclockMs);
+                var parts = (record.Topic, Directory: partitioner.DirectoryOf(record, wallclockMs), record.Origin);
+                if (parts == lastParts)
+                    return (lastPrefix, format.Extension);
                 // The name has the original topic, because two topics that are routed to one directory have the same offsets.
                 var (topic, partition) = record.Origin;
-                return ($"{root}{ObjectPaths.Escape(record.Topic)}/{directory}/{topic}{delimiter}{partition}{delimiter}", format.Extension);
+                lastPrefix = $"{root}{ObjectPaths.Escape(record.Topic)}/{parts.Directory}/{topic}{delimiter}{partition}{delimiter}";
+                lastParts = parts;
+                return (lastPrefix, format.Extension);
             },
             OffsetFormat = $"D{config.Get(OffsetWidth)}",
             MaxRecords = config.Get(FlushSize),

@@ -4,13 +4,16 @@ namespace Platform.Connectors.S3;
 
 /// <summary>Buffers the records of each partition and uploads them exactly once.</summary>
 /// <remarks>Before an upload, the task commits an <see cref="UploadIntent"/>. A task that has lost the partition cannot commit, so it
-/// uploads nothing. If it loses the partition after the commit, its successor repeats the same upload, and the order does not matter.</remarks>
+/// uploads nothing. If it loses the partition after the commit, its successor repeats the same upload, and the order does not matter.
+/// One upload at a time runs in the background, while the task converts the next records.</remarks>
 internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkTask
 {
     private readonly Bucket _bucket = new(context.Plugin);
     private readonly long _maxBytes = context.Config.Get(SinkPlan.BufferBytes);
     private readonly Dictionary<TopicPartition, PartitionState> _partitions = [];
+    private readonly CancellationTokenSource _disposing = new();
     private long _bufferedBytes;
+    private Upload? _upload;
 
     /// <summary>Whether the last put failed, so that the worker passes its records again.</summary>
     private bool _isRepeating;
@@ -26,10 +29,12 @@ internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkT
     {
         var isRepeated = _isRepeating;
         _isRepeating = true;
+        if (_upload?.Attempt?.IsCompleted == true)
+            await FinishUploadAsync(cancellation);
         var nowMs = context.Plugin.Time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var state in _partitions.Values)
         {
-            if (state.IsComplete || (state is { Intent: null, Batch: { } batch } && plan.IsExpired(batch.WallclockMs, nowMs)))
+            if (IsFull(state) || (state is { Intent: null, Batch: { } batch } && plan.IsExpired(batch.WallclockMs, nowMs)))
                 await UploadAsync(state, cancellation);
         }
         foreach (var record in records)
@@ -46,26 +51,29 @@ internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkT
                 await context.ReportErrorAsync(record, error, cancellation);
             }
             state.Next = record.Offset + 1;
-            if (state.IsComplete || (state.Intent is null && state.Batch?.Count >= plan.MaxRecords))
+            if (IsFull(state))
                 await UploadAsync(state, cancellation);
-            if (_bufferedBytes > _maxBytes && _partitions.Values.Where(other => other.Intent is null).MaxBy(other => other.Batch?.Size) is { } largest)
-                await UploadAsync(largest, cancellation);
+            if (_bufferedBytes > _maxBytes)
+                await FreeMemoryAsync(cancellation);
         }
+        // A repeated put must not succeed before the upload has, or the worker's retries would never end.
+        if (isRepeated || records.Count == 0)
+            await FinishUploadAsync(cancellation);
         _isRepeating = false;
     }
 
     public override async ValueTask<IReadOnlyDictionary<TopicPartition, long>> PreCommitAsync(
         IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation)
     {
+        // During a failing put, the worker must be able to give up the partitions without another upload.
+        if (!_isRepeating)
+            await FlushAsync(offsets, cancellation);
         var allowed = new Dictionary<TopicPartition, long>();
         foreach (var (partition, processed) in offsets)
         {
             var state = _partitions[partition];
-            // During a failing put, the worker must be able to give up the partitions without another upload.
-            if (!_isRepeating && (state.Intent is { } intent ? processed >= intent.End : plan.FlushesOnCommit))
-                await TryUploadAsync(state, cancellation);
             // Another commit would erase the intent.
-            if (state.Intent is null)
+            if (state.Intent is null && _upload?.Partition != partition)
                 allowed[partition] = state.Batch?.Start ?? Math.Max(processed, state.Next);
         }
         return allowed;
@@ -78,14 +86,22 @@ internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkT
             if (_partitions.Remove(partition, out var state))
                 _bufferedBytes -= state.Batch?.Size ?? 0;
         }
+        if (_upload is { } upload && partitions.Contains(upload.Partition))
+        {
+            _bufferedBytes -= upload.Batch.Size;
+            _upload = null;
+        }
         return ValueTask.CompletedTask;
     }
 
-    public override ValueTask DisposeAsync()
+    public override async ValueTask DisposeAsync()
     {
+        await _disposing.CancelAsync();
+        _disposing.Dispose();
         _bucket.Dispose();
-        return ValueTask.CompletedTask;
     }
+
+    private bool IsFull(PartitionState state) => state.Intent is { } intent ? state.Next >= intent.End : state.Batch?.Count >= plan.MaxRecords;
 
     private async ValueTask AddAsync(PartitionState state, SinkRecord record, long nowMs, CancellationToken cancellation)
     {
@@ -102,6 +118,26 @@ internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkT
         _bufferedBytes += batch.Size - sizeBefore;
     }
 
+    private async ValueTask FreeMemoryAsync(CancellationToken cancellation)
+    {
+        await FinishUploadAsync(cancellation);
+        if (_bufferedBytes <= _maxBytes || _partitions.Values.Where(state => state.Intent is null).MaxBy(state => state.Batch?.Size) is not { } largest)
+            return;
+        await UploadAsync(largest, cancellation);
+        await FinishUploadAsync(cancellation);
+    }
+
+    private async ValueTask FlushAsync(IReadOnlyDictionary<TopicPartition, long> offsets, CancellationToken cancellation)
+    {
+        foreach (var (partition, processed) in offsets)
+        {
+            var state = _partitions[partition];
+            if (state.Intent is { } intent ? processed >= intent.End : plan.FlushesOnCommit)
+                await TryUploadAsync(state, cancellation);
+        }
+        await FinishUploadAsync(cancellation);
+    }
+
     private async ValueTask UploadAsync(PartitionState state, CancellationToken cancellation)
     {
         if (!await TryUploadAsync(state, cancellation))
@@ -112,18 +148,45 @@ internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkT
     {
         if (state.Batch is { } batch)
         {
+            await FinishUploadAsync(cancellation);
             // A commit that seems to fail may have been stored, so the batch must not grow from here on.
             state.Intent = new UploadIntent(batch.End, batch.WallclockMs);
-            var offset = new OffsetAndMetadata(batch.Start, Metadata: state.Intent.ToString());
-            if (!await context.TryCommitAsync(new Dictionary<TopicPartition, OffsetAndMetadata> { [state.Partition] = offset }, cancellation))
+            if (!await TryCommitAsync(state.Partition, new OffsetAndMetadata(batch.Start, Metadata: state.Intent.ToString()), cancellation))
                 return false;
-            await batch.UploadAsync(_bucket, cancellation);
-            _bufferedBytes -= batch.Size;
-            context.RequestCommit();
+            _upload = new Upload(state.Partition, batch) { Attempt = StartUpload(batch) };
         }
         state.Batch = null;
         state.Intent = null;
         return true;
+    }
+
+    private Task StartUpload(ObjectBatch batch)
+    {
+        var cancellation = _disposing.Token;
+        return Task.Run(() => batch.UploadAsync(_bucket, cancellation), cancellation);
+    }
+
+    private async ValueTask FinishUploadAsync(CancellationToken cancellation)
+    {
+        if (_upload is not { } upload)
+            return;
+        var attempt = upload.Attempt ?? StartUpload(upload.Batch);
+        upload.Attempt = null;
+        await attempt.WaitAsync(cancellation);
+        _upload = null;
+        _bufferedBytes -= upload.Batch.Size;
+        // If the group rejects this commit, the intent stays, and a successor repeats the upload.
+        await TryCommitAsync(upload.Partition, new OffsetAndMetadata(upload.Batch.End), cancellation);
+    }
+
+    private ValueTask<bool> TryCommitAsync(TopicPartition partition, OffsetAndMetadata offset, CancellationToken cancellation) =>
+        context.TryCommitAsync(new Dictionary<TopicPartition, OffsetAndMetadata> { [partition] = offset }, cancellation);
+
+    /// <summary>A batch whose intent is committed.</summary>
+    private sealed record Upload(TopicPartition Partition, ObjectBatch Batch)
+    {
+        /// <summary>The running request, or null after a failure.</summary>
+        public Task? Attempt { get; set; }
     }
 
     private sealed record PartitionState(TopicPartition Partition)
@@ -135,7 +198,5 @@ internal sealed class S3SinkTask(SinkTaskContext context, SinkPlan plan) : SinkT
 
         /// <summary>The offset after the last record that was added, skipped or reported.</summary>
         public long Next { get; set; }
-
-        public bool IsComplete => Next >= Intent?.End;
     }
 }

@@ -130,7 +130,7 @@ internal sealed class S3SourceTask(SourceTaskContext context) : SourceTask
         }
         catch (Exception error) when (ObjectReader.IsCorruption(error))
         {
-            return (false, new DataException($"{error.Message} The rest of the object is unreadable. Check {S3SourceConnector.Format.Name}.", error));
+            return (false, new DataException($"The rest of the object is unreadable. {error.Message}", error));
         }
     }
 

@@ -37,7 +37,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
     {
         var sink = await StartAsync(("flush.size", "2"));
 
-        await sink.PutAsync(Orders(42, 3));
+        await DrainAsync(sink, Orders(42, 3));
 
         Assert.Equal("{\"id\":42,\"status\":null}\n{\"id\":43,\"status\":null}\n", await TextAsync("topics/t/partition=3/t+3+0000000042.json"));
         Assert.Equal(44, _offsets[Origin].Offset);
@@ -50,7 +50,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
     {
         var sink = await StartAsync(("format.class", Formats + "avro.AvroFormat"), ("avro.codec", codec), ("flush.size", "30000"));
 
-        await sink.PutAsync(Orders(0, 30_000));
+        await DrainAsync(sink, Orders(0, 30_000));
 
         using var reader = DataFileReader<GenericRecord>.OpenReader(await OpenAsync("topics/t/partition=3/t+3+0000000000.avro"));
         Assert.Equal(Enumerable.Range(0, 30_000).Select(id => ((long)id, (object?)null)),
@@ -68,7 +68,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
             Value.FromMap(new("a", 1), new("b", 2)), at, new DateOnly(1969, 7, 20), new TimeOnly(1, 2), new byte[] { 1 }, price, price)));
         var sink = await StartAsync(("format.class", Formats + "parquet.ParquetFormat"), ("flush.size", "3"), ("errors.tolerance", "all"));
 
-        await sink.PutAsync(Row(0, Order.NewStruct(7, Value.Null), Value.FromArray("x", "y"), -12.5m), Row(1, Value.Null, Value.Null, 1000m),
+        await DrainAsync(sink, Row(0, Order.NewStruct(7, Value.Null), Value.FromArray("x", "y"), -12.5m), Row(1, Value.Null, Value.Null, 1000m),
             Row(2, Value.Null, Value.Null, 1.28m), Row(3, Order.NewStruct(8, "paid"), Value.FromArray(), 999.99m));
 
         var file = await OpenAsync("topics/t/partition=3/t+3+0000000000.snappy.parquet");
@@ -86,7 +86,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
         var sink = await StartAsync(("format.class", Formats + "bytearray.ByteArrayFormat"), ("format.bytearray.separator", @"\t"),
             ("s3.compression.type", "gzip"), ("flush.size", "2"), ("behavior.on.null.values", "ignore"));
 
-        await sink.PutAsync(At(0, new(Schema.Bytes, "a"u8.ToArray())), At(1, SchemaAndValue.Null), At(2, new(Schema.Bytes, "b"u8.ToArray())));
+        await DrainAsync(sink, At(0, new(Schema.Bytes, "a"u8.ToArray())), At(1, SchemaAndValue.Null), At(2, new(Schema.Bytes, "b"u8.ToArray())));
 
         using var text = new StreamReader(new GZipStream(await OpenAsync("topics/t/partition=3/t+3+0000000000.bin.gz"), CompressionMode.Decompress));
         Assert.Equal("a\tb\t", await text.ReadToEndAsync());
@@ -97,7 +97,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
     {
         var sink = await StartAsync(("partitioner.class", Partitioners + "FieldPartitioner"), ("partition.field.name", "status"), ("flush.size", "2"));
 
-        await sink.PutAsync(At(0, new(Order, Order.NewStruct(0, "../x"))), At(1, new(Order, Order.NewStruct(1, "paid"))));
+        await DrainAsync(sink, At(0, new(Order, Order.NewStruct(0, "../x"))), At(1, new(Order, Order.NewStruct(1, "paid"))));
 
         Assert.Equal(["topics/t/status=..%2Fx/t+3+0000000000.json", "topics/t/status=paid/t+3+0000000001.json"], await s3.Server.KeysAsync(_bucket));
     }
@@ -109,7 +109,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
             ("partition.duration.ms", "3600000"), ("timezone", "Asia/Kolkata"), ("timestamp.extractor", "Record"), ("rotate.interval.ms", "1000"));
         var time = new DateTimeOffset(2024, 12, 30, 20, 0, 0, TimeSpan.Zero).ToUnixTimeMilliseconds();
 
-        await sink.PutAsync([.. Orders(0, 3).Select(record => record with { Timestamp = time + (500 * record.Offset) })]);
+        await DrainAsync(sink, [.. Orders(0, 3).Select(record => record with { Timestamp = time + (500 * record.Offset) })]);
 
         Assert.Equal(["topics/t/Y=2024/12/31/01/t+3+0000000000.json"], await s3.Server.KeysAsync(_bucket));
         Assert.Equal(2, _offsets[Origin].Offset);
@@ -120,7 +120,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
     {
         var sink = await StartAsync(("s3.buffer.bytes", "10000"));
 
-        await sink.PutAsync([.. Orders(0, 1), At(1, new(Schema.String, new string('x', 10_000)))]);
+        await DrainAsync(sink, [.. Orders(0, 1), At(1, new(Schema.String, new string('x', 10_000)))]);
 
         Assert.Equal(2, (await s3.Server.KeysAsync(_bucket)).Length);
     }
@@ -187,11 +187,32 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Records_are_buffered_during_an_upload_and_its_offset_is_committed_only_afterwards()
+    {
+        var answers = new TaskCompletionSource();
+        await using var wire = new TroubledWire(s3.Server.Port);
+        wire.Down = async (_, cancellation) =>
+        {
+            await answers.Task.WaitAsync(cancellation);
+            return true;
+        };
+        var sink = await StartAsync(("flush.size", "3"), ("store.url", wire.Endpoint.ToString()));
+        await sink.PutAsync(Orders(0, 4));
+        await sink.PutAsync(Orders(4, 1));
+        Assert.Equal(0, _offsets[Origin].Offset);
+
+        answers.SetResult();
+        await DrainAsync(sink, Orders(5, 1));
+
+        await AssertEachOffsetOnceAsync(6);
+    }
+
+    [Fact]
     public async Task A_wrong_secret_fails_the_task_without_retries()
     {
         var sink = await StartAsync(("flush.size", "1"), ("aws.secret.access.key", "wrong"));
 
-        var error = await Assert.ThrowsAsync<ConnectException>(() => sink.PutAsync(Orders(0, 1)));
+        var error = await Assert.ThrowsAsync<ConnectException>(() => DrainAsync(sink, Orders(0, 1)));
 
         Assert.Contains("SignatureDoesNotMatch", error.Message, StringComparison.Ordinal);
     }
@@ -233,6 +254,13 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
 
     private static SinkRecord[] Orders(int first, int count) =>
         [.. Enumerable.Range(first, count).Select(id => At(id, new(Order, Order.NewStruct(id, Value.Null))))];
+
+    // The worker ends each run of records with an empty put, in which the task waits for its upload.
+    private static async Task DrainAsync(SinkTaskDriver sink, params SinkRecord[] records)
+    {
+        await sink.PutAsync(records);
+        await sink.PutAsync();
+    }
 
     private Task<SinkTaskDriver> StartAsync(params (string, string)[] configs) =>
         StartAsync(new S3SinkConnector(), [("format.class", Formats + "json.JsonFormat"), ("flush.size", "1000"), .. configs]);

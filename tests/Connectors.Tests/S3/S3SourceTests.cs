@@ -30,6 +30,7 @@ public sealed class S3SourceTests(S3Fixture s3) : IAsyncLifetime
             ConfigOf(("format.class", format), (codecKey, codec), ("flush.size", "4"), ("filename.offset.zero.pad.width", "0")));
         await sink.StartAsync();
         await sink.PutAsync([.. values.Select((value, index) => new SinkRecord { Topic = "t", Origin = new("t", 3), Offset = index + 4, Value = value })]);
+        await sink.CommitAsync();
         await using var source = await StartAsync(("format.class", format));
 
         var records = await source.ReadAsync(values.Length);
