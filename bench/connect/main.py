@@ -16,6 +16,7 @@ ROW = "i, i % 1000, 'customer ' || i, 'user' || i || '@example.com', i / 100.0, 
 ROWS_PER_TRANSACTION = 100
 PLAIN_JSON = {"key.converter": "JsonConverter", "key.converter.schemas.enable": False,
               "value.converter": "JsonConverter", "value.converter.schemas.enable": False}
+S3_FORMATS = "io.confluent.connect.s3.format"
 SESSION_TIMEOUT_SECONDS = 10
 
 
@@ -63,7 +64,7 @@ class Benchmark:
             comparison = (f"{peer:,.0f}", ours / peer)
         report("source and sink, records per CPU second, next to Apache Kafka's worker", f"{ours:,.0f}", *comparison)
 
-    def records_per_cpu_second(self, name, tasks=40):
+    def records_per_cpu_second(self, name, tasks=10):
         self.create_topic(name)
         with Worker(self.options, name, is_java=name == "java") as worker:
             worker.create(f"{name}-source", {"connector.class": "oracle.CounterSource", "topic": name, "count": 10**12, "tasks.max": tasks})
@@ -71,9 +72,13 @@ class Benchmark:
             worker.wait_for_tasks(tasks + 1)
             # Both runtimes compile their hot code in this time.
             time.sleep(45)
-            cpu, first = worker.cpu_seconds(), self.last_offset_in(f"{self.options.work}/{name}.lines")
+            lines = f"{self.options.work}/{name}.lines"
+            cpu, first, produced = worker.cpu_seconds(), self.last_offset_in(lines), self.end_of(name)
             time.sleep(20)
-            return (self.last_offset_in(f"{self.options.work}/{name}.lines") - first) / (worker.cpu_seconds() - cpu)
+            cpu, written, produced = worker.cpu_seconds() - cpu, self.last_offset_in(lines) - first, self.end_of(name) - produced
+            if not 0.9 < written / produced < 1.1:
+                raise RuntimeError(f"the {name} sink wrote {written} records while the source produced {produced}, so the CPU time is not comparable")
+            return written / cpu
 
     @staticmethod
     def last_offset_in(path):
@@ -123,22 +128,27 @@ class Benchmark:
         producer.flush()
         return self.options.rows
 
-    def s3(self, objects=20):
+    def s3(self):
         rows = self.produce_orders("archive")
-        group = Consumer({**self.client, "group.id": "connect-archive"})
-        with S3(self.options.work) as s3, Worker(self.options, "s3") as worker:
+        with S3(self.options.work) as s3:
             s3.curl("-X", "PUT", s3.bucket)
-            config = {"connector.class": "io.confluent.connect.s3.S3SinkConnector", "topics": "archive", "flush.size": rows // objects, "store.url": s3.url,
-                      "s3.bucket.name": "bucket", "s3.region": "us-east-1", "aws.access.key.id": s3.KEY_ID, "aws.secret.access.key": s3.SECRET,
-                      "format.class": "io.confluent.connect.s3.format.json.JsonFormat", **PLAIN_JSON}
-            ours = seconds_of(lambda: worker.create("archive", config), lambda: group.committed([TopicPartition("archive", 0)])[0].offset >= rows)
-            uploads, size = [], 0
-            for offset in range(0, rows, rows // objects):
-                path = f"{self.options.work}/{offset}.json"
-                s3.curl("-o", path, f"{s3.bucket}/topics/archive/partition%3D0/archive%2B0%2B{offset:010}.json")
-                uploads += ["-T", path, f"{s3.bucket}/plain/{offset}.json"]
-                size += os.path.getsize(path)
-            report_rates("S3 sink, next to PUTs of the same objects", size / 1e6, ours, seconds_of(lambda: s3.curl(*uploads)), "MB/s")
+            self.archive(s3, rows, "json", "JSON values, parsed and written again", {"format.class": f"{S3_FORMATS}.json.JsonFormat", **PLAIN_JSON})
+            self.archive(s3, rows, "bin", "values as bytes", {"format.class": f"{S3_FORMATS}.bytearray.ByteArrayFormat", "value.converter": "ByteArrayConverter"})
+
+    def archive(self, s3, rows, extension, what, format_config, objects=20):
+        name = f"archive-{extension}"
+        group = Consumer({**self.client, "group.id": f"connect-{name}"})
+        config = {"connector.class": "io.confluent.connect.s3.S3SinkConnector", "topics": "archive", "flush.size": rows // objects, "store.url": s3.url,
+                  "s3.bucket.name": "bucket", "s3.region": "us-east-1", "aws.access.key.id": s3.KEY_ID, "aws.secret.access.key": s3.SECRET, **format_config}
+        with Worker(self.options, name) as worker:
+            ours = seconds_of(lambda: worker.create(name, config), lambda: group.committed([TopicPartition("archive", 0)])[0].offset >= rows)
+        uploads, size = [], 0
+        for offset in range(0, rows, rows // objects):
+            path = f"{self.options.work}/{offset}.{extension}"
+            s3.curl("-o", path, f"{s3.bucket}/topics/archive/partition%3D0/archive%2B0%2B{offset:010}.{extension}")
+            uploads += ["-T", path, f"{s3.bucket}/plain/{offset}.{extension}"]
+            size += os.path.getsize(path)
+        report_rates(f"S3 sink, {what}, next to PUTs of the same objects", size / 1e6, ours, seconds_of(lambda: s3.curl(*uploads)), "MB/s")
 
     def idle(self, pairs=10):
         with Worker(self.options, "idle") as worker:
