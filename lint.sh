@@ -2,7 +2,8 @@
 # Builds with the analyzers, then fails on each line that `dotnet format Platform.sln` would change.
 set -euo pipefail
 cd "$(dirname "$0")"
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# The compilers end before profile-guided compilation pays off.
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0
 # The configuration that test.sh builds: without the built generator no message class is found.
 export Configuration=Release Analyze=true
 dotnet build Platform.sln --nologo -v q

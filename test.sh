@@ -64,6 +64,11 @@ if [ "$mode" = --all ] && [ -z "${TEST_OPENSEARCH:-}" ] && command -v micromamba
   opensearch=$!
 fi
 dotnet build Platform.sln -c Release --nologo -v q || fail "the build failed"
+# The slow suites start the product hundreds of times. Compiled ahead of time, as users get it, it needs a fraction of the CPU time to start.
+if [ -n "$mode" ]; then
+  export TEST_PUBLISHED=$PWD/artifacts/publish/tests
+  dotnet publish src/Platform -c Release --use-current-runtime -o "$TEST_PUBLISHED" --nologo -v q || fail "publishing failed"
+fi
 wait "$npm" || fail "npm ci failed"
 if [ -n "${opensearch:-}" ] && wait "$opensearch"; then
   export TEST_OPENSEARCH=$programs/opensearch
@@ -98,13 +103,22 @@ install=tests/Install/Install.csproj
 # The simulator needs only CPU time and has no real timeouts, so it also runs at a low priority.
 simulation=tests/Simulation/Simulation.csproj
 niceness=12 hang_timeout=40m run Simulation "$simulation" "$filter" &
+# With their slow tests, these two each keep both cores busy. Next to another project, their brokers and browsers would time out.
+alone=()
+[ -z "$mode" ] || alone=(tests/{Compatibility,Dashboard.Tests}/*.csproj)
+for project in "${alone[@]}"; do
+  run "$(basename "$project")" "$project" "$filter"
+done
 # Two projects at a time, because the longest mostly wait for brokers and browsers. Those start first.
-longest=(tests/{Compatibility,Dashboard.Tests,Broker.Tests,Api.Tests,Confluent}/*.csproj)
-{ printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | grep -vxFf <(printf '%s\n' "${longest[@]}" "$install" "$simulation"); } \
+{ printf '%s\n' tests/{Compatibility,Dashboard.Tests,Broker.Tests,Api.Tests,Confluent,Connect.Tests,Connectors.Tests}/*.csproj
+  grep -l IsTestProject tests/*/*.csproj; } | awk '!seen[$0]++' | grep -vxFf <(printf '%s\n' "${alone[@]}" "$install" "$simulation") \
   | xargs -P 2 -I '{}' bash -c 'run "$(basename {})" {} "$filter"'
 [ "$mode" != --all ] || run_portable
 wait
 failed_projects=$(find "$results" -name '*.failed' | wc -l)
+
+# Each failure again, because a CI service may keep only the end of the output.
+grep -h -A 14 '^  Failed ' "$results"/*.txt | cut -c 1-400
 
 # TEST_RESULTS names a directory that keeps the reports, with the duration of each test.
 [ -z "${TEST_RESULTS:-}" ] || { mkdir -p "$TEST_RESULTS" && cp "$results"/*/*.trx "$TEST_RESULTS"; }

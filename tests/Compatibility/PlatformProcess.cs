@@ -24,7 +24,7 @@ public sealed partial class PlatformProcess : IAsyncDisposable
     }
 
     /// <summary>The built binary, in the configuration of these tests.</summary>
-    public static string Binary { get; } = FindBinary();
+    public static string Binary => Artifacts.Binary;
 
     /// <summary>The --data-dir of the process.</summary>
     public string DataDir => Path.Combine(_dataDir, "data");
@@ -154,13 +154,6 @@ public sealed partial class PlatformProcess : IAsyncDisposable
             Rest = address;
         else if (line.Contains("dashboard", StringComparison.OrdinalIgnoreCase))
             Dashboard = address;
-    }
-
-    // artifacts/bin/Compatibility/<configuration>/ lies beside artifacts/bin/Platform/<configuration>/.
-    private static string FindBinary()
-    {
-        var own = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd('/'));
-        return Path.Combine(own.Parent!.Parent!.FullName, "Platform", own.Name, "platform.dll");
     }
 
     [GeneratedRegex(@"^\s*kafka\s+.*?:(\d+)\s*$", RegexOptions.IgnoreCase)]

@@ -1,4 +1,5 @@
 using Platform.Client.Admin;
+using Platform.Testing;
 
 namespace Platform.Chaos.Nodes;
 
@@ -16,7 +17,7 @@ public sealed class ChaosCluster : IAsyncDisposable
     {
         (Shape, Network, _folder, _recorder) = (shape, network, folder, recorder);
         if (shape.IsSecured)
-            _keys = ClusterKeys.Create(Binary, folder, [.. shape.Ids.Select(network.AddressOf)]);
+            _keys = ClusterKeys.Create(Artifacts.Binary, folder, [.. shape.Ids.Select(network.AddressOf)]);
         Nodes = [.. shape.Ids.Select(Node)];
     }
 
@@ -147,7 +148,7 @@ public sealed class ChaosCluster : IAsyncDisposable
     {
         var disk = new NodeDisk(_folder, id, Shape.Disk);
         var settings = string.Join(' ', Settings(id, disk).Select(setting => $"--override '{setting.Key}={setting.Value}'"));
-        var command = $"{Network.Prefix(id)}dotnet {Binary} broker {settings}";
+        var command = $"{Network.Prefix(id)}dotnet {Artifacts.Binary} broker {settings}";
         return new ChaosNode(id, command, disk, Path.Combine(_folder, $"node-{id}.log"), _recorder)
         {
             Environment = { ["CLUSTER_ID"] = ClusterId },
@@ -186,15 +187,5 @@ public sealed class ChaosCluster : IAsyncDisposable
         foreach (var (name, value) in (_keys?.SettingsOf(address) ?? []).Concat(Shape.Settings))
             settings[name] = value;
         return settings;
-    }
-
-    // artifacts/bin/Chaos/<configuration>/ lies beside artifacts/bin/Platform/<configuration>/.
-    private static string Binary
-    {
-        get
-        {
-            var own = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd('/'));
-            return Path.Combine(own.Parent!.Parent!.FullName, "Platform", own.Name, "platform.dll");
-        }
     }
 }
