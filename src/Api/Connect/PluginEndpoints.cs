@@ -40,7 +40,7 @@ internal static class PluginEndpoints
         if (operations.PluginOf(edited) is { } included && included.Name != operations.PluginOf(requested.Values)?.Name)
             throw RequestException.BadRequest($"Included connector type {edited[ConnectorKeys.Class.Name]} does not match request type {pluginName}");
         var config = await views.RestoreSecretsAsync(edited.GetValueOrDefault(ConnectorKeys.Name.Name, ""), edited, context.RequestAborted);
-        var (plugin, configs) = await operations.ValidateAsync(config, context.RequestAborted);
-        return PluginViews.Validation(plugin, configs);
+        var (plugin, configs, warnings) = await operations.ValidateAsync(config, context.RequestAborted);
+        return PluginViews.Validation(plugin, configs) with { Warnings = warnings.Count > 0 ? warnings : null };
     }
 }

@@ -37,6 +37,13 @@ internal static class PropertyNames
         return ProblemOf(name, prefix: "", [.. Producer, .. Consumer, .. PropertyGroups.SerializerNames, "schema.registry.url", "security.protocol"]);
     }
 
+    /// <summary>Returns the known name of which a name is probably a misspelling, or null.</summary>
+    public static string? Nearest(string name, IEnumerable<string> known) => known
+        .Where(other => Math.Abs(other.Length - name.Length) <= MaxTypos)
+        .Select(other => (Name: other, Typos: EditDistance(name, other)))
+        .Where(other => other.Typos <= Math.Min(MaxTypos, name.Length / 3))
+        .OrderBy(other => other.Typos).Select(other => other.Name).FirstOrDefault();
+
     private static string? ProblemOf(string fullName, string prefix, IReadOnlyCollection<string> known)
     {
         var name = fullName[prefix.Length..];
@@ -44,10 +51,7 @@ internal static class PropertyNames
             return null;
         if (Alternatives.TryGetValue(name, out var alternative))
             return $"{fullName} is not supported. {alternative}";
-        var similar = known.Where(other => Math.Abs(other.Length - name.Length) <= MaxTypos)
-            .Select(other => (Name: other, Typos: EditDistance(name, other)))
-            .Where(other => other.Typos <= Math.Min(MaxTypos, name.Length / 3))
-            .OrderBy(other => other.Typos).Select(other => other.Name).FirstOrDefault();
+        var similar = Nearest(name, known);
         var problem = $"{fullName} is not a supported {prefix.Replace('.', ' ')}property";
         return similar is null ? $"{problem}. Remove it" : $"{problem}. Did you mean {prefix}{similar}?";
     }

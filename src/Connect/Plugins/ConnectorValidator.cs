@@ -1,3 +1,4 @@
+using Platform.Client.Binding;
 using Platform.Connect.Configuration;
 
 namespace Platform.Connect.Plugins;
@@ -54,6 +55,20 @@ internal sealed class ConnectorValidator(ConnectorSetup setup)
         string[] prefixes = [.. _prefixes, .. setup.Connector.ConfigPrefixes];
         var unused = Config.Values.Keys.Where(name => !names.Contains(name) && !prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
         return [.. unused.Concat(setup.IgnoredClientProperties).Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Describes the unused configs whose names are close to that of a config that is not set.</summary>
+    public IReadOnlyList<string> FindMisspelled()
+    {
+        var unused = FindUnused();
+        var unset = _keys.Concat(setup.Connector.ConfigKeys).Select(key => key.Name).Except(Config.Values.Keys).ToList();
+        var warnings = new List<string>();
+        foreach (var name in unused)
+        {
+            if (PropertyNames.Nearest(name, unset) is { } intended)
+                warnings.Add($"{name} is not a known config and has no effect. Did you mean {intended}?");
+        }
+        return warnings;
     }
 
     private string? ValueOf(ConfigKey key)

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Platform.Connect.Rest;
 
 /// <summary>A worker.</summary>
@@ -22,7 +24,13 @@ internal sealed record PluginSummary(string Class, string Type, string Version);
 /// <param name="ErrorCount">The number of errors in all configs.</param>
 /// <param name="Groups">The sections of a form.</param>
 /// <param name="Configs">Each config with its value.</param>
-internal sealed record ConfigInfos(string Name, int ErrorCount, IReadOnlyList<string> Groups, IReadOnlyList<ConfigInfo> Configs);
+/// <param name="Warnings">Configs that seem to be misspelled. Apache Kafka's workers do not report them.</param>
+internal sealed record ConfigInfos(
+    string Name,
+    int ErrorCount,
+    IReadOnlyList<string> Groups,
+    IReadOnlyList<ConfigInfo> Configs,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? Warnings = null);
 
 /// <summary>A validated config.</summary>
 /// <param name="Definition">Its declaration. Apache Kafka's workers have none for some client overrides.</param>

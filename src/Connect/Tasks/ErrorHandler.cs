@@ -57,8 +57,9 @@ internal sealed class ErrorHandler(ConnectorSetup setup, TaskCounters counters)
         var failure = $"{stage.Name} ({stage.ClassName}) failed for {subject}";
         if (!_isTolerant)
         {
+            var cause = stage.Name == Stage.KeyConverter ? $"key.converter failed on the record's key: {error.Message}" : error.Message;
             throw new RecordFailedException(
-                $"{error.Message}\nTolerance exceeded in error handler: {failure}. To skip such records, set errors.tolerance=all.", error, position);
+                $"{cause}\nTolerance exceeded in error handler: {failure}. To skip such records, set errors.tolerance=all.", error, position);
         }
         counters.Skipped++;
         if (_logsErrors)

@@ -138,8 +138,8 @@ internal abstract class SourceWriter : IAsyncDisposable
     {
         ErrorCode.MessageTooLarge => new DataException($"{error.Message}. Raise producer.override.max.request.size and the topic's max.message.bytes.", error),
         ErrorCode.InvalidTopicException => new DataException($"'{topic}' is not a valid topic name.", error),
-        ErrorCode.UnknownTopicOrPartition => new ConnectException($"{error.Message}. Create the topic with enough partitions, or set "
-            + "topic.creation.default.partitions and topic.creation.default.replication.factor.", error),
+        ErrorCode.UnknownTopicOrPartition => new ConnectException($"{error.Message}. Add partitions to the topic. If it does not exist, "
+            + "create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor.", error),
         ErrorCode.TopicAuthorizationFailed => AccessDenial.Explain(error, _options, $"Write on the topic '{topic}'"),
         _ => ExplainFailure(error),
     };

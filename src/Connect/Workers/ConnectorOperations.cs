@@ -25,14 +25,15 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
         }
     }
 
-    public async Task<(PluginInfo Plugin, IReadOnlyList<ValidatedConfig> Configs)> ValidateAsync(Properties properties, CancellationToken cancellation)
+    public async Task<(PluginInfo Plugin, IReadOnlyList<ValidatedConfig> Configs, IReadOnlyList<string> Warnings)> ValidateAsync(
+        Properties properties, CancellationToken cancellation)
     {
         if (!new Config(properties).IsSet(ConnectorKeys.Class))
             throw RequestException.BadRequest("Connector config contains no connector type");
         try
         {
             var setup = new ConnectorSetup(worker.Context, WorkItem.ConnectorOf(properties.GetValueOrDefault(ConnectorKeys.Name.Name, "")), properties);
-            return (setup.Plugin, await new ConnectorValidator(setup).ValidateAsync(cancellation));
+            return (setup.Plugin, await new ConnectorValidator(setup).ValidateAsync(cancellation), new ConnectorValidator(setup).FindMisspelled());
         }
         catch (ConfigException error)
         {
@@ -176,7 +177,7 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
 
     private async Task RequireValidAsync(Properties properties, CancellationToken cancellation)
     {
-        var (_, configs) = await ValidateAsync(properties, cancellation);
+        var (_, configs, _) = await ValidateAsync(properties, cancellation);
         if (configs.SelectMany(config => config.Errors).ToList() is not { Count: > 0 } errors)
             return;
         throw RequestException.BadRequest(

@@ -23,7 +23,9 @@ internal sealed class NullDefaults(bool isEnabled, string remedy, ILogger logger
         if (!value.IsNull || !isEnabled || schema is null || schema.Default.IsNull)
             return value;
         field ??= "(whole value)";
-        if (schema.IsOptional && _reported.Count < MaxWarnings && _reported.Add(field))
+        // Debezium's own marker is null in every change, and its default has the same meaning.
+        var isSnapshotMarker = field == "snapshot" && schema.Name == Databases.DebeziumTypes.Enum;
+        if (schema.IsOptional && !isSnapshotMarker && _reported.Count < MaxWarnings && _reported.Add(field))
             logger.LogWarning("Replaced null in the field {Field} with the default value of its schema. Set {Config} to keep null.", field, remedy);
         return schema.Default;
     }

@@ -20,6 +20,8 @@ internal static class DatabaseErrors
     /// <summary>Whether the database is down, overloaded or full, so that the same call may succeed later.</summary>
     public static bool IsTransient(Exception error) => error switch
     {
+        // As a fatal error, this code means that the database does not accept connections at the moment.
+        PostgresException { SqlState: PostgresErrorCodes.ObjectNotInPrerequisiteState, InvariantSeverity: "FATAL" } => true,
         // Connection, rollback, resources, operator intervention, system; read-only after a failover, object in use, lock timeout.
         PostgresException postgres => postgres.SqlState[..2] is "08" or "40" or "53" or "57" or "58" || postgres.SqlState is "25006" or "55006" or "55P03",
         MySqlException mySql => IsTransient(mySql),

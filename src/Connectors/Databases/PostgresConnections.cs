@@ -12,6 +12,9 @@ internal static class PostgresConnections
     public static NpgsqlConnectionStringBuilder WithDefaults(this NpgsqlConnectionStringBuilder builder)
     {
         builder.ApplicationName ??= "Platform Connect";
+        // Without one, Npgsql would send the worker's PGPASSWORD to whichever host a connector names.
+        if (string.IsNullOrEmpty(builder.Password))
+            builder.Password = "(none)";
         // A task keeps its connection, and a pool would keep it open after the task has stopped.
         builder.Pooling = false;
         builder.TcpKeepAlive = true;

@@ -22,10 +22,13 @@ internal static class SqlTime
     {
         if (text.EndsWith("infinity"))
             return text[0] == '-' ? int.MinValue : int.MaxValue;
+        var sign = text.StartsWith('-') ? -1 : 1;
+        if (text is ['-' or '+', ..])
+            text = text[1..];
         var dash = text.IndexOf('-');
         if (dash < 0 || text.Length < dash + 6)
             throw new FormatException("The text is not a date of the form 2026-01-31");
-        var year = Number(text[..dash]);
+        var year = sign * Number(text[..dash]);
         return DaysOf(text.EndsWith(" BC") ? 1 - year : year, Number(text.Slice(dash + 1, 2)), Number(text.Slice(dash + 4, 2)));
     }
 

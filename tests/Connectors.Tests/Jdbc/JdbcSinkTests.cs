@@ -168,6 +168,23 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
     }
 
     [Fact]
+    public async Task A_batch_is_retried_while_PostgreSQL_does_not_allow_connections()
+    {
+        var database = await servers.PostgresAsync("create table items (id int primary key, name text)");
+        await using var sink = await StartAsync(database.JdbcConfig());
+        await database.Server.RunAsync("", $"""
+            alter database {database.Name} allow_connections false;
+            select pg_terminate_backend(pid, 10000) from pg_stat_activity where datname = '{database.Name}'
+            """);
+
+        // The first attempt may only find that its connection was closed.
+        await Assert.ThrowsAsync<RetriableException>(() => sink.PutAsync("items", Row(1, "a")));
+        var error = await Assert.ThrowsAsync<RetriableException>(() => sink.PutAsync("items", Row(1, "a")));
+
+        Assert.Contains("55000", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_missing_table_fails_the_task_even_if_errors_are_tolerated()
     {
         using var target = await JdbcTarget.CreateAsync(servers, "sqlite");

@@ -98,6 +98,19 @@ public sealed class TableCopyTests(DatabaseServers servers) : IDisposable
         Assert.Equal(["A|NULL|NULL", "a|2024-03-01 08:00:00.000001|1.50"], await copy.RunAsync("select * from t order by id"));
     }
 
+    [Fact]
+    public async Task Timestamps_before_year_1_and_after_year_9999_arrive_unchanged()
+    {
+        const string Table = "create table t (id int primary key, at timestamptz);";
+        var origin = await servers.PostgresAsync(Table + "insert into t values (1, '0044-03-15 12:00+00 BC'), (2, '12345-06-07 08:09:10.5+00')");
+        var copy = await servers.PostgresAsync(Table);
+        await using var source = await CaptureAsync(origin);
+
+        await CopyAsync(source, 2, copy);
+
+        await AssertEqualAsync(origin, copy, "t");
+    }
+
     [ContractTheory]
     [InlineData(typeof(JsonConverter))]
     [InlineData(typeof(AvroConverter))]

@@ -54,6 +54,7 @@ public sealed class ConnectorTests(CliCluster cluster)
 
     [Theory]
     [InlineData("create a -s connector.class=FileStreamSource -s file=a -s tasks.max=0", 2, "tasks.max: Invalid value 0")]
+    [InlineData("create a -s connector.class=FileStreamSource -s file=a -s topic=a -s task.max=2 --dry-run", 0, "Did you mean tasks.max?")]
     [InlineData("create a", 2, "connector.class is missing")]
     [InlineData("pause absent", 1, "Unknown connector absent")]
     [InlineData("list --connect localhost:8083", 2, "must be a URL such as")]

@@ -27,6 +27,7 @@ public sealed partial class ConnectorEditor
     private ConnectorDraft? _draft;
     private ConfigForm? _form;
     private IReadOnlyList<ConfigValueInfo> _invalid = [];
+    private IReadOnlyList<string> _warnings = [];
     private string _text = "";
     private string? _loadError;
     private string? _error;
@@ -64,7 +65,7 @@ public sealed partial class ConnectorEditor
     private string Status => this switch
     {
         { _isBusy: true } => "Waiting for Kafka Connect",
-        { _isValid: true } => "The configs are valid.",
+        { _isValid: true } => string.Join(' ', ["The configs are valid.", .. _warnings]),
         { _draft.IsNew: false } => "Saving restarts the connector.",
         _ => "",
     };
@@ -92,6 +93,7 @@ public sealed partial class ConnectorEditor
         _isBusy = true;
         _isValid = false;
         _invalid = [];
+        _warnings = [];
         _error = null;
         StateHasChanged();
         _error = await ReadAsync();
@@ -165,6 +167,7 @@ public sealed partial class ConnectorEditor
             _form.Take(result);
         _invalid = [.. result.Configs.Select(entry => entry.Value).Where(value => value.Errors.Count > 0)];
         _isValid = _invalid.Count == 0;
+        _warnings = result.Warnings ?? [];
     }
 
     private async Task SaveAsync(ConnectorDraft draft)
@@ -176,7 +179,7 @@ public sealed partial class ConnectorEditor
         _isValid = false;
         if (_error is not null)
             return;
-        Snackbar.Tell(null, $"Connector {draft.Name} was {(draft.IsNew ? "created" : "saved")}.");
+        Snackbar.Tell(null, $"Connector {draft.Name} was {(draft.IsNew ? "created" : "saved")}. {string.Join(' ', _warnings)}".TrimEnd());
         await Saved.InvokeAsync(draft.Name);
     }
 }

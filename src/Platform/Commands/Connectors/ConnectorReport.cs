@@ -18,8 +18,10 @@ internal static class ConnectorReport
         var mask = await connect.GetMaskAsync(info.Config, cancellation);
         var config = new SortedDictionary<string, string>(mask.Apply(info.Config).ToDictionary(), StringComparer.Ordinal);
         status = mask.Apply(status, info.Config);
-        var topics = await MeasureAsync(connect, info, connector.Topics ?? await connect.GetTopicsAsync(name, cancellation), parsed, cancellation);
         var failedRecords = connector.FailedRecords ?? [];
+        // A task that fails on its first records may not have reported their topic.
+        var used = (connector.Topics ?? await connect.GetTopicsAsync(name, cancellation)).Union(failedRecords.Select(record => record.Topic));
+        var topics = await MeasureAsync(connect, info, [.. used], parsed, cancellation);
         if (output.IsJson)
         {
             Output.Json(
@@ -61,7 +63,7 @@ internal static class ConnectorReport
         {
             if ((await admin.DescribeClusterAsync(cancellation)).ClusterId == (await connect.GetServerInfoAsync(cancellation)).KafkaClusterId)
                 return await MeasureAsync(admin, connector, topics, cancellation);
-            Output.Warning($"throughput and lag are unknown: the worker belongs to another cluster than {connection}");
+            Output.Warning($"throughput and lag are unknown: the worker belongs to another cluster than {connection}; use --bootstrap-server");
         }
         catch (Exception error) when (error is KafkaException or TimeoutException)
         {

@@ -113,6 +113,8 @@ internal static class ConnectorsCommand
         ConnectClient connect, IReadOnlyDictionary<string, string> config, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var result = await connect.ValidateAsync(config, cancellation);
+        foreach (var warning in result.Warnings ?? [])
+            Output.Warning(warning);
         var errors = result.Configs.SelectMany(entry => entry.Value.Errors, (entry, error) => $"\n  {entry.Value.Name}: {error}").ToList();
         if (errors.Count > 0)
             throw new CommandException($"the connector's configs are invalid:{string.Concat(errors)}");
