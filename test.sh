@@ -67,7 +67,8 @@ dotnet build Platform.sln -c Release --nologo -v q || fail "the build failed"
 # The slow suites start the product hundreds of times. Compiled ahead of time, as users get it, it needs a fraction of the CPU time to start.
 if [ -n "$mode" ]; then
   export TEST_PUBLISHED=$PWD/artifacts/publish/tests
-  dotnet publish src/Platform -c Release --use-current-runtime -o "$TEST_PUBLISHED" --nologo -v q || fail "publishing failed"
+  runtime=$(dotnet msbuild src/Platform -getProperty:NETCoreSdkPortableRuntimeIdentifier)
+  dotnet publish src/Platform -c Release -r "$runtime" -o "$TEST_PUBLISHED" --nologo -v q || fail "publishing failed"
 fi
 wait "$npm" || fail "npm ci failed"
 if [ -n "${opensearch:-}" ] && wait "$opensearch"; then
