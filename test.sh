@@ -64,7 +64,7 @@ if [ "$mode" = --all ] && [ -z "${TEST_OPENSEARCH:-}" ] && command -v micromamba
   opensearch=$!
 fi
 dotnet build Platform.sln -c Release --nologo -v q || fail "the build failed"
-# The slow suites start the product hundreds of times. Compiled ahead of time, as users get it, it needs a fraction of the CPU time to start.
+# The slow suites start the product hundreds of times. A published build is compiled ahead of time, so each start needs less JIT compilation.
 if [ -n "$mode" ]; then
   export TEST_PUBLISHED=$PWD/artifacts/publish/tests
   runtime=$(dotnet msbuild src/Platform -getProperty:NETCoreSdkPortableRuntimeIdentifier)

@@ -50,7 +50,9 @@ internal sealed class ConnectorValidator(ConnectorSetup setup)
     /// <summary>The configs that nothing reads.</summary>
     public IReadOnlyList<string> FindUnused()
     {
-        CheckWorkerKeys();
+        // A validation has already collected the keys.
+        if (_keys.Count == 0)
+            CheckWorkerKeys();
         var names = _keys.Concat(setup.Connector.ConfigKeys).SelectMany(key => key.Aliases.Append(key.Name)).ToHashSet();
         string[] prefixes = [.. _prefixes, .. setup.Connector.ConfigPrefixes];
         var unused = Config.Values.Keys.Where(name => !names.Contains(name) && !prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));

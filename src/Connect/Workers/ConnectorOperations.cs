@@ -33,7 +33,8 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
         try
         {
             var setup = new ConnectorSetup(worker.Context, WorkItem.ConnectorOf(properties.GetValueOrDefault(ConnectorKeys.Name.Name, "")), properties);
-            return (setup.Plugin, await new ConnectorValidator(setup).ValidateAsync(cancellation), new ConnectorValidator(setup).FindMisspelled());
+            var validator = new ConnectorValidator(setup);
+            return (setup.Plugin, await validator.ValidateAsync(cancellation), validator.FindMisspelled());
         }
         catch (ConfigException error)
         {

@@ -50,7 +50,7 @@ internal sealed class Bucket : IDisposable
             Key = key,
             InputStream = stream,
             UseChunkEncoding = false,
-            // Buckets with object lock require the digest. The SDK's own MD5 is several times slower, and it would compute it twice.
+            // Buckets with object lock require the digest. The SDK would compute it with a slower, managed MD5.
             MD5Digest = Convert.ToBase64String(MD5.HashData(content)),
             DisableDefaultChecksumValidation = true,
         };
