@@ -99,7 +99,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
                 { Kind: Question.BalanceKind } => BrokerBalance.Explain(snapshot, brokers, stories),
                 var copies => CopyHealth.Explain(snapshot, copies, brokers, stories),
             }));
-        return new Examination(_monitor.Current.Verdict.Sentence, complaints);
+        return await AddUnstableGroupsAsync(snapshot, complaints, cancellation);
     }
 
     /// <inheritdoc/>
@@ -145,6 +145,18 @@ public sealed class ClusterDoctor : IAsyncDisposable
         if (await ExplainLagAsync(snapshot, group, cancellation) is { Causes: [var cause, ..] } explanation)
             complaints.Add(new Complaint(new Finding(LaggingGroupsRule.Id, HealthLevel.Degraded, summary, cause.NextStep, ""), explanation));
         return new Examination(summary, complaints);
+    }
+
+    private async Task<Examination> AddUnstableGroupsAsync(ClusterSnapshot snapshot, List<Complaint> complaints, CancellationToken cancellation)
+    {
+        var explained = complaints.Where(static complaint => complaint.Finding is { RuleId: LaggingGroupsRule.Id, Level: > HealthLevel.Healthy })
+            .Select(static complaint => complaint.Finding.Subject).ToHashSet(StringComparer.Ordinal);
+        var others = snapshot.Groups.Where(group => !explained.Contains(group.GroupId));
+        var unstable = await new UnstableGroups(_admin).FindAsync(snapshot, others, cancellation);
+        var verdict = _monitor.Current.Verdict;
+        if (unstable.Count > 0 && verdict.Level == HealthLevel.Healthy)
+            return new Examination(unstable[0].Finding.Summary, [.. unstable, .. complaints]);
+        return new Examination(verdict.Sentence, [.. complaints, .. unstable]);
     }
 
     private async Task<bool> NeedsLongerLookAsync(string? group, CancellationToken cancellation) =>

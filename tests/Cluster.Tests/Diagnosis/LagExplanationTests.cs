@@ -252,7 +252,7 @@ public sealed class LagExplanationTests
 
         Assert.Equal(isNamed,
             explanation.Causes.Any(static cause => cause.Answer.Contains("orders-1 at offset 1000", StringComparison.Ordinal)));
-        Assert.DoesNotContain("no partition stands still", explanation.RuledOut);
+        Assert.DoesNotContain("no partition is stalled", explanation.RuledOut);
     }
 
     [Theory]

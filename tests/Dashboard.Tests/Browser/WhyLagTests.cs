@@ -70,6 +70,9 @@ public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClas
 
         Assert.Equal("flapping-member", cause.RuleId);
         Assert.StartsWith("flapping-reader dropped out and came back 3 times", cause.Answer, StringComparison.Ordinal);
+        var wholeCluster = await ExamineAsync(group: null);
+        Assert.Contains(wholeCluster.Complaints, static complaint => complaint.Finding.Summary == "Group flapping is unstable."
+            && complaint.Explanation.Causes[0].RuleId == "flapping-member");
     }
 
     private async Task<Examination> ExamineAsync(string? group)

@@ -36,7 +36,7 @@ public static class LagExplanation
         {
             IsInDoubt = static facts => facts.Members.Count == 0 || facts.Members.Any(static member => member.ThrottleMs is null),
         },
-        new(StandstillRule.Stuck, "no partition stands still") { IsInDoubt = static facts => !StandstillRule.IsEverythingMoving(facts) },
+        new(StandstillRule.Stuck, "no partition is stalled") { IsInDoubt = static facts => !StandstillRule.IsEverythingMoving(facts) },
     ];
 
     private static readonly Rule<LagFacts>[] Rules =
@@ -55,13 +55,17 @@ public static class LagExplanation
     public static Explanation Of(LagFacts facts)
     {
         if (facts.Lag == 0)
-        {
-            var causes = Instability.Append(Rebalancing).Explain(facts).Causes;
-            return causes.Count == 0 ? Explanation.None : new(causes, []);
-        }
+            return OfInstability(facts);
         if (SpeedRules.BetweenCommits(facts) is { } usual && !HasSeriousCause(facts))
             return new([usual], []);
         return Rules.Explain(facts, MinShare);
+    }
+
+    /// <summary>Explains why the group's membership is unstable. There are no causes if it is stable.</summary>
+    public static Explanation OfInstability(LagFacts facts)
+    {
+        var causes = Instability.Append(Rebalancing).Explain(facts).Causes;
+        return causes.Count == 0 ? Explanation.None : new(causes, []);
     }
 
     private static bool HasSeriousCause(LagFacts facts) => TimelineRules.HasDropouts(facts)
