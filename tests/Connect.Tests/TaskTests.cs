@@ -67,6 +67,21 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
     }
 
     [Fact]
+    public async Task A_task_cannot_commit_past_a_record_that_the_dead_letter_topic_rejected()
+    {
+        await kafka.ProduceAsync(_name, Bad, Good);
+        var tooSmall = new NewTopic($"{_name}-dead", 1, 1) { Configs = new Dictionary<string, string?> { ["max.message.bytes"] = "20" } };
+        await kafka.Admin.CreateTopicsAsync([tooSmall]).ThrowIfAnyFailed();
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster(("offset.flush.interval.ms", "60000")));
+
+        await worker.PutAsync(_name,
+            Lines(_name, Output, ("commit.itself", "true"), ("errors.tolerance", "all"), ("errors.deadletterqueue.topic.name", tooSmall.Name)));
+
+        Assert.Contains("dead-letter topic", (string?)(await worker.TasksAsync(_name, "FAILED"))[0]!["trace"], StringComparison.Ordinal);
+        Assert.DoesNotContain((await kafka.Admin.ListGroupOffsetsAsync($"connect-{_name}")).Values, committed => committed.Offset > 0);
+    }
+
+    [Fact]
     public async Task A_target_that_is_down_is_retried_and_gets_every_record_afterwards()
     {
         await kafka.ProduceAsync(_name, Good, Good);

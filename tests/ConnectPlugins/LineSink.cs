@@ -1,4 +1,6 @@
 using System.Text;
+using Platform.Client.Admin;
+using Platform.Protocol;
 
 namespace Platform.ConnectPlugins;
 
@@ -8,20 +10,21 @@ public sealed class LineSink : SinkConnector
 {
     private static readonly ConfigKey<string> FileName = ConfigKey.String("file", "The file. While its directory is missing, the target is down.");
     private static readonly ConfigKey<int> MaxRetries = ConfigKey.Int32("max.retries", "The retries while the target is down.", -1);
+    private static readonly ConfigKey<bool> CommitsItself = ConfigKey.Boolean("commit.itself", "Whether the task commits after each write.", false);
 
     // FileMode.Append seeks to the end when it opens a file, so two tasks would overwrite each other.
     private static readonly Lock Appending = new();
 
     public override RetryPolicy Retries(Config config) => new(config.Get(MaxRetries), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100));
 
-    public override SinkTask CreateTask(SinkTaskContext context) => new Writing(context.Config.Get(FileName));
+    public override SinkTask CreateTask(SinkTaskContext context) => new Writing(context, context.Config.Get(FileName));
 
-    private sealed class Writing(string file) : SinkTask
+    private sealed class Writing(SinkTaskContext context, string file) : SinkTask
     {
-        public override ValueTask PutAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
+        public override async ValueTask PutAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
         {
             if (records.Count == 0)
-                return ValueTask.CompletedTask;
+                return;
             var lines = new StringBuilder();
             foreach (var record in records)
                 lines.Append($"{record.Topic}\t{record.Partition}\t{record.Offset}\t{record.Value.Value}\n");
@@ -34,7 +37,10 @@ public sealed class LineSink : SinkConnector
             {
                 throw new RetriableException("The file cannot be written.", error);
             }
-            return ValueTask.CompletedTask;
+            if (!context.Config.Get(CommitsItself))
+                return;
+            var last = records[^1];
+            await context.TryCommitAsync(new Dictionary<TopicPartition, OffsetAndMetadata> { [last.Origin] = new(last.Offset + 1) }, cancellation);
         }
     }
 }

@@ -4,7 +4,7 @@ namespace Platform.Connectors.Http;
 
 /// <summary>Sends records to an HTTP server, at least once and in order, with the configs of Aiven's connector.</summary>
 [Plugin("io.aiven.kafka.connect.http.HttpSinkConnector")]
-public sealed class AivenHttpSinkConnector : SinkConnector
+public sealed class AivenHttpSinkConnector : HttpSinkBase
 {
     private static readonly ConfigKey<UrlTemplate> Url =
         ConfigKey.String("http.url", "The URL. Its path and query can contain ${topic} and ${key}.").Select(text => new UrlTemplate(text));
@@ -46,19 +46,9 @@ public sealed class AivenHttpSinkConnector : SinkConnector
 
     public override IReadOnlyList<string> ConfigPrefixes => [HttpPlan.TlsPrefix];
 
-    public override SinkTask CreateTask(SinkTaskContext context) => new HttpSinkTask(context, PlanOf(context.Config));
+    private protected override ConfigKey<int> MaxRetriesKey => MaxRetries;
 
-    public override int? BatchSize(Config config) => PlanOf(config).RecordsPerPoll;
-
-    public override RetryPolicy Retries(Config config) => HttpPlan.RetryPolicyOf(config, MaxRetries);
-
-    public override ValueTask<IReadOnlyList<ConfigException>> ValidateAsync(PluginContext context, CancellationToken cancellation)
-    {
-        using var endpoint = new HttpEndpoint(context, PlanOf(context.Config));
-        return new([]);
-    }
-
-    private static HttpPlan PlanOf(Config config)
+    private protected override HttpPlan PlanOf(Config config)
     {
         var url = config.Get(Url);
         var isStatic = config.Get(AuthType) == "static";

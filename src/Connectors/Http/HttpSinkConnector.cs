@@ -4,7 +4,7 @@ namespace Platform.Connectors.Http;
 
 /// <summary>Sends records to an HTTP server, at least once and in order.</summary>
 [Plugin("io.confluent.connect.http.HttpSinkConnector")]
-public sealed class HttpSinkConnector : SinkConnector
+public sealed class HttpSinkConnector : HttpSinkBase
 {
     private static readonly ConfigKey<UrlTemplate> Url =
         ConfigKey.String("http.api.url", "The URL. Its path and query can contain ${topic} and ${key}.").Select(text => new UrlTemplate(text));
@@ -63,19 +63,9 @@ public sealed class HttpSinkConnector : SinkConnector
 
     public override IReadOnlyList<string> ConfigPrefixes => [HttpPlan.TlsPrefix, ResponseReporter.Prefix];
 
-    public override SinkTask CreateTask(SinkTaskContext context) => new HttpSinkTask(context, PlanOf(context.Config));
+    private protected override ConfigKey<int> MaxRetriesKey => MaxRetries;
 
-    public override int? BatchSize(Config config) => PlanOf(config).RecordsPerPoll;
-
-    public override RetryPolicy Retries(Config config) => HttpPlan.RetryPolicyOf(config, MaxRetries);
-
-    public override ValueTask<IReadOnlyList<ConfigException>> ValidateAsync(PluginContext context, CancellationToken cancellation)
-    {
-        using var endpoint = new HttpEndpoint(context, PlanOf(context.Config));
-        return new([]);
-    }
-
-    private static HttpPlan PlanOf(Config config)
+    private protected override HttpPlan PlanOf(Config config)
     {
         var url = config.Get(Url);
         var isJson = config.Get(BodyFormat) == "json";

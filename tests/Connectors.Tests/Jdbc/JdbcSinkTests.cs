@@ -1,6 +1,7 @@
 using Platform.Connectors.Converters;
 using Platform.Connectors.Jdbc;
 using Platform.Connectors.Tests.Databases;
+using Platform.Testing.Servers;
 
 namespace Platform.Connectors.Tests.Jdbc;
 
@@ -191,6 +192,21 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
         await using var sink = await StartAsync(target.Config(("errors.tolerance", "all")));
 
         Assert.Contains("auto.create", (await Assert.ThrowsAsync<ConnectException>(() => sink.PutAsync("items", Row(1, "a")))).Message);
+    }
+
+    [Fact]
+    public async Task A_connector_without_a_password_does_not_get_the_workers_PGPASSWORD()
+    {
+        var config = (await servers.PostgresAsync()).JdbcConfig([.. Upsert, ("connection.password", "")]);
+        Environment.SetEnvironmentVariable("PGPASSWORD", DatabaseServer.Password);
+        try
+        {
+            Assert.Equal("connection.password", Assert.Single(await TaskDriver.ValidateAsync(new JdbcSinkConnector(), config)).Key);
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable("PGPASSWORD", null);
+        }
     }
 
     [Theory]

@@ -42,7 +42,7 @@ public sealed class ConnectorTests(CliCluster cluster)
         var saved = await SucceedAsync("connectors offsets saved --json");
         var backup = Path.Combine(cluster.Folder, "offsets.json");
         await File.WriteAllTextAsync(backup, saved);
-        Assert.Contains("STOPPED state", (await RunAsync("connectors reset-offsets saved")).Errors);
+        Assert.Contains("platform connectors stop saved", (await RunAsync("connectors reset-offsets saved")).Errors);
 
         await SucceedAsync("connectors stop saved");
         await SucceedAsync("connectors reset-offsets saved");

@@ -152,8 +152,20 @@ internal static class ConnectorsCommand
     private static async Task ResetOffsetsAsync(ConnectClient connect, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var text = parsed.GetValue(OffsetFile) is { } path ? await System.IO.File.ReadAllTextAsync(path, cancellation) : null;
-        var result = await connect.AlterOffsetsAsync(parsed.GetValue(Name)!, text is null ? null : Encoding.UTF8.GetBytes(text), cancellation);
-        output.Done(result.Message, result);
+        var name = parsed.GetValue(Name)!;
+        try
+        {
+            var result = await connect.AlterOffsetsAsync(name, text is null ? null : Encoding.UTF8.GetBytes(text), cancellation);
+            output.Done(result.Message, result);
+        }
+        catch (ConnectRequestException error) when (error.Status == 400)
+        {
+            // The worker's message suggests a REST call.
+            var connector = (await connect.ListAsync(cancellation)).GetValueOrDefault(name);
+            if (connector?.Status?.Connector.State is "RUNNING" or "PAUSED" or "FAILED")
+                throw new CommandException($"the connector must be in the STOPPED state; run 'platform connectors stop {name}' first");
+            throw;
+        }
     }
 
     private static async Task ListPluginsAsync(ConnectClient connect, ParseResult parsed, Output output, CancellationToken cancellation) => output.Rows(
