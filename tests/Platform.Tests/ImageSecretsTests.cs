@@ -31,6 +31,14 @@ public sealed class ImageSecretsTests : IDisposable
     }
 
     [Fact]
+    public void A_node_expands_these_configs_when_it_reads_its_properties()
+    {
+        var error = Assert.Throws<ConfigException>(() => Commands.ServerProperties.Read(file: null, ["ssl.keystore.credentials=missing"]));
+
+        Assert.Contains($"must name a readable file in {ImageSecrets.DefaultDirectory}", error.Message);
+    }
+
+    [Fact]
     public void A_password_in_place_of_a_file_name_is_an_error_that_does_not_print_it()
     {
         var error = Assert.Throws<ConfigException>(

@@ -53,6 +53,7 @@ public static class GroupLag
                     MemberId = cause.MemberId,
                     Kind = cause.Kind,
                 }))],
+            IsTimelineMissing = details is { Rebalances: null },
             AreTransactionsKnown = details?.AreTransactionsKnown == true,
             IsRetentionKnown = details?.IsRetentionKnown == true && group.Partitions.All(static row => row is not { Lag: > 0, BehindMs: null }),
             CommitsWithoutMembers = group.Members.Count == 0 && group.HasConsumers,

@@ -29,34 +29,33 @@ internal sealed class LagInquiry(AdminClient admin)
         var activity = _questions.TryAsync(limited => admin.DescribeMemberActivityAsync(group.GroupId, limited), cancellation);
         var rebalances = _questions.TryAsync(limited => admin.DescribeRebalancesAsync(group.GroupId, limited), cancellation);
         var isEveryPartitionAsked = group.Partitions.Count(partition => partition.Lag > 0) == behind.Length;
-        return new LagDetails(await transactions ?? [], await retention ?? [], await throttles)
+        return new LagDetails((await transactions)?.Open ?? [], await retention ?? [], await throttles)
         {
             Activity = await activity,
             Rebalances = await rebalances,
-            AreTransactionsKnown = isEveryPartitionAsked && await transactions is not null,
+            AreTransactionsKnown = isEveryPartitionAsked && await transactions is { IsComplete: true },
             IsRetentionKnown = isEveryPartitionAsked && await retention is not null,
         };
     }
 
-    private async Task<Dictionary<TopicPartition, OpenTransaction>> TransactionsAsync(
-        TopicPartition[] partitions, long nowMs, CancellationToken cancellation)
+    private async Task<Transactions> TransactionsAsync(TopicPartition[] partitions, long nowMs, CancellationToken cancellation)
     {
         var found = await admin.DescribeProducersAsync(partitions, cancellation);
-        if (found.Count > 0 && found.All(entry => entry.Value.Error != ErrorCode.None))
-            throw new KafkaException(found.First().Value.Error, "describing the producers of the lagging partitions");
+        var isComplete = found.All(entry => entry.Value.Error == ErrorCode.None);
         var open = found.Where(entry => entry.Value.Error == ErrorCode.None)
             .Select(entry => (entry.Key, Producer: entry.Value.Producers.Where(producer => producer.TransactionStartOffset >= 0)
                 .MinBy(producer => producer.TransactionStartOffset)))
             .Where(entry => entry.Producer is not null).ToDictionary(entry => entry.Key, entry => entry.Producer!);
         if (open.Count == 0)
-            return [];
+            return new Transactions([], isComplete);
         var names = await NamesAsync([.. open.Values.Select(producer => producer.ProducerId).Distinct()], cancellation);
-        return open.ToDictionary(entry => entry.Key, entry =>
+        var described = open.ToDictionary(entry => entry.Key, entry =>
         {
             var (id, startMs) = names.GetValueOrDefault(entry.Value.ProducerId, (null, entry.Value.LastTimestampMs));
             return new OpenTransaction(entry.Value.TransactionStartOffset!.Value, entry.Value.ProducerId, id,
                 TimeSpan.FromMilliseconds(Math.Max(0, nowMs - startMs)));
         });
+        return new Transactions(described, isComplete);
     }
 
     // A hanging transaction has a producer that no coordinator knows of: its last record tells how old it is at least.
@@ -84,4 +83,8 @@ internal sealed class LagInquiry(AdminClient admin)
             .GroupBy(static sample => sample.Labels["client_id"])
             .ToDictionary(static client => client.Key, static client => client.Max(static one => one.Value));
     }
+
+    /// <param name="Open">The oldest open transaction of each partition that has one.</param>
+    /// <param name="IsComplete">False if a partition responded with an error.</param>
+    private sealed record Transactions(Dictionary<TopicPartition, OpenTransaction> Open, bool IsComplete);
 }

@@ -46,6 +46,30 @@ public sealed class GroupLagTests
         Assert.Equal("rebalancing", Explain().Causes[0].RuleId);
     }
 
+    [Fact]
+    public void Rebalances_are_ruled_out_only_if_their_history_was_read()
+    {
+        Watch(seconds: 20, second => _cluster.At("orders", 0, 0, second * 1_000).WithGroup("billing", "Stable", 1, "orders", second, 0, 0));
+
+        Assert.Contains("the group is not rebalancing", Explain(WithHistory([])).RuledOut);
+        Assert.DoesNotContain("the group is not rebalancing", Explain(WithHistory(null)).RuledOut);
+    }
+
+    [Fact]
+    public void A_rebalance_cause_is_recognized_by_its_code_whatever_its_text_is()
+    {
+        Watch(seconds: 20, second => _cluster.At("orders", 0, 0, second * 1_000).WithGroup("billing", "Stable", 1, "orders", second, 0, 0));
+        var rebalance = new GroupRebalance(DateTimeOffset.FromUnixTimeMilliseconds(19_000), TimeSpan.Zero, null, "", 0)
+        {
+            Causes = [new RebalanceCause("member-1", "reader", "any wording") { Kind = RebalanceCauseKind.PollTimeout }],
+        };
+
+        Assert.Equal("late-poll", Explain(WithHistory([rebalance])).Causes[0].RuleId);
+    }
+
+    private static LagDetails WithHistory(IReadOnlyList<GroupRebalance>? rebalances) =>
+        new(new Dictionary<TopicPartition, OpenTransaction>(), new Dictionary<string, long>(), null) { Rebalances = rebalances };
+
     private void Watch(int seconds, Action<int> happens)
     {
         for (var second = 1; second <= seconds; second++)

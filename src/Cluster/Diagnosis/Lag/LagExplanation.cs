@@ -20,7 +20,7 @@ public static class LagExplanation
     private static readonly Rule<LagFacts> Rebalancing = new(MemberRules.Rebalancing, "the group is not rebalancing")
     {
         IsInDoubt = static facts => TimelineRules.HasDropouts(facts) || TimelineRules.RecentRebalances(facts) > 0
-            || facts.State is not ("Stable" or "Empty"),
+            || facts.IsTimelineMissing || facts.State is not ("Stable" or "Empty"),
     };
 
     private static readonly Rule<LagFacts>[] Blocking =

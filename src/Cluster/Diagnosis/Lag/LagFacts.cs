@@ -26,6 +26,9 @@ public sealed record LagFacts
 
     public IReadOnlyList<LagPartition> Partitions { get; init; } = [];
 
+    /// <summary>Whether the coordinator's rebalance history could not be read, so that an empty timeline proves nothing.</summary>
+    public bool IsTimelineMissing { get; init; }
+
     /// <summary>Whether the brokers were asked for open transactions in all lagging partitions, and responded.</summary>
     public bool AreTransactionsKnown { get; init; }
 
