@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Platform.Broker.Quorum;
 using Platform.Broker.Tests.Network;
 
@@ -8,7 +9,7 @@ public sealed class UnreachableVotersTests
     [Fact]
     public void An_unreachable_voter_is_logged_once_a_minute_and_once_when_it_responds_again()
     {
-        var log = new LogLines();
+        var log = new LogLines { MinLevel = LogLevel.Information };
         var time = new SweepClock();
         var voters = new UnreachableVoters(time, log);
 
