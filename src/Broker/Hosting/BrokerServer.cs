@@ -35,7 +35,10 @@ internal sealed class BrokerServer : IAsyncDisposable
         var producerIds = new ProducerIdManager(AllocateProducerIdsAsync, node.Options.Time);
         var transactions = new TransactionParts(node, Replicas, groups.Coordinator, producerIds);
         var creation = new AutoTopicCreation(
-            (request, client) => _controller.SendAsync(request, client), () => node.EffectiveConfig()[BrokerConfigs.AutoCreateTopicsEnable]);
+            (request, client) => _controller.SendAsync(request, client), () => node.EffectiveConfig()[BrokerConfigs.AutoCreateTopicsEnable])
+        {
+            ConfigsOf = topic => Sharing.DeadLetterTopics.ConfigsOf(topic, node.Metadata.Image.Configurations, node.EffectiveConfig()),
+        };
         var internalTopics = new InternalTopicCreation(node.Config, () => node.Metadata.Image, () => node.Addresses.Voters,
             creation.CreateInternalAsync, node.Options.Time, logger);
         var shares = new SharePart(node, Replicas, groups.Coordinator, internalTopics, creation, () => AdvertisedEndPoints);

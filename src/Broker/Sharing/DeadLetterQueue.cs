@@ -92,7 +92,7 @@ internal sealed class DeadLetterQueue(
             Name = topic,
             NumPartitions = -1,
             ReplicationFactor = -1,
-            Configs = [new() { Name = TopicConfigs.ErrorsDeadLetterQueueGroupEnable.Name, Value = "true" }],
+            Configs = DeadLetterTopics.Configs(),
         }), $"creating {topic}");
         return null;
     }

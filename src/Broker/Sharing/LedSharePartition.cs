@@ -200,14 +200,17 @@ internal sealed class LedSharePartition(
     /// <summary>Releases the records of a member whose share session has ended, and stores their delivery counts.</summary>
     public async Task ReleaseAsync(string member)
     {
+        Task stored;
         lock (_lock)
         {
             if (!IsCurrent || !_state.Release(member, settingsNow().Limits))
                 return;
+            // Started under the lock, so that the state is never idle, and evicted, before the delivery counts are stored.
+            stored = StoreAsync();
         }
         Tell();
         WriteDeadLetters();
-        await StoreAsync();
+        await stored;
     }
 
     /// <summary>Undoes an acquisition whose records will not be sent.</summary>
@@ -225,10 +228,10 @@ internal sealed class LedSharePartition(
         {
             if (!(_state.NextExpiryMs <= nowMs) || !_state.Expire(limits, nowMs))
                 return;
+            _ = StoreAsync();
         }
         Tell();
         WriteDeadLetters();
-        _ = StoreAsync();
     }
 
     private void WriteDeadLetters()

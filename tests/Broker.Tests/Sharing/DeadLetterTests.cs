@@ -147,6 +147,23 @@ public sealed class DeadLetterTests : IAsyncLifetime
         Assert.EndsWith("delivery.count=2 message=Offset delivery count exceeded the threshold.", Assert.Single(await ReadAsync(1)).Reason);
     }
 
+    [Fact]
+    public async Task A_topic_that_its_consumer_created_before_the_first_dead_letter_receives_it()
+    {
+        await SetAsync("errors.deadletterqueue.topic.name", Queue);
+        await ProduceAsync(1);
+        await using var anna = await JoinAsync();
+        await anna.TakeAsync();
+        var letters = ReadAsync(1);
+        await using var admin = _cluster.Admin();
+        while (!(await admin.ListTopicsAsync()).Any(static topic => topic.Name == Queue))
+            Assert.False(letters.IsCompleted, "the consumer did not create the topic");
+
+        await anna.SayAsync(Verdict.Reject, 0, 0);
+
+        Assert.EndsWith("Offset rejected by client.", Assert.Single(await letters).Reason);
+    }
+
     private Task<ShareMember> JoinAsync() => ShareMember.JoinAsync(_cluster, Group, "jobs");
 
     private async Task ProduceAsync(int count)

@@ -17,6 +17,9 @@ internal sealed class AutoTopicCreation(
     /// <summary>True while topics are made that clients ask for.</summary>
     public bool IsEnabled => isEnabled();
 
+    /// <summary>Returns the configs with which a topic is created when a client asks for its metadata.</summary>
+    public Func<string, List<CreateTopicsRequest.CreatableTopicConfig>> ConfigsOf { get; init; } = static _ => [];
+
     /// <summary>Creates topics with the cluster's defaults; returns the codes of those that cannot be.</summary>
     public async ValueTask<IReadOnlyDictionary<string, ErrorCode>> CreateAsync(IReadOnlyList<string> topics, RequestContext client)
     {
@@ -25,7 +28,7 @@ internal sealed class AutoTopicCreation(
         var request = new CreateTopicsRequest { TimeoutMs = TimeoutMs };
         foreach (var topic in topics)
             if (!InternalTopics.IsInternal(topic))
-                request.Topics.Add(new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1 });
+                request.Topics.Add(new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1, Configs = ConfigsOf(topic) });
         return request.Topics.Count == 0 ? NoErrors : ErrorsOf(await createTopics(request, client));
     }
 
