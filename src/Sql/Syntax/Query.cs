@@ -1,0 +1,66 @@
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Syntax;
+
+internal enum EmitMode
+{
+    None,
+    Changes,
+    Final,
+}
+
+/// <summary>A SELECT. All durations in it are in milliseconds.</summary>
+internal sealed record Query(IReadOnlyList<SelectItem> Select, SourceReference From)
+{
+    public IReadOnlyList<JoinClause> Joins { get; init; } = [];
+
+    public WindowClause? Window { get; init; }
+
+    public Expression? Where { get; init; }
+
+    public IReadOnlyList<Expression> GroupBy { get; init; } = [];
+
+    public IReadOnlyList<Expression> PartitionBy { get; init; } = [];
+
+    public Expression? Having { get; init; }
+
+    public EmitMode Emit { get; init; }
+
+    public int? Limit { get; init; }
+
+    public TextPosition Position { get; init; }
+}
+
+internal abstract record SelectItem(TextPosition Position);
+
+internal sealed record SelectExpression(Expression Expression, string? Alias, TextPosition Position) : SelectItem(Position);
+
+/// <summary><c>*</c> or <c>source.*</c>.</summary>
+internal sealed record SelectAll(string? Source, TextPosition Position) : SelectItem(Position);
+
+/// <summary><c>struct-&gt;*</c>.</summary>
+internal sealed record SelectFields(Expression Struct, TextPosition Position) : SelectItem(Position);
+
+internal sealed record SourceReference(string Name, string? Alias, TextPosition Position);
+
+internal enum JoinType
+{
+    Inner,
+    Left,
+    Right,
+    Full,
+}
+
+internal sealed record WithinClause(long Before, long After, long? Grace);
+
+internal sealed record JoinClause(JoinType Type, SourceReference Source, WithinClause? Within, Expression Condition, TextPosition Position);
+
+internal enum WindowType
+{
+    Tumbling,
+    Hopping,
+    Session,
+}
+
+/// <summary>The size of a session window is its gap. Only a hopping window has an advance that differs from its size.</summary>
+internal sealed record WindowClause(WindowType Type, long Size, long Advance, long? Retention, long? Grace, TextPosition Position);

@@ -1,0 +1,29 @@
+using Platform.Streams.State;
+
+namespace Platform.Streams.Operators;
+
+/// <summary>The counters of an application. Tasks on several threads share them.</summary>
+internal sealed class ProcessingCounters
+{
+    private long _late;
+    private long _processed;
+    private long _skipped;
+
+    public long Late => Volatile.Read(ref _late);
+
+    public long Processed => Volatile.Read(ref _processed);
+
+    public long Skipped => Volatile.Read(ref _skipped);
+
+    public void CountLate() => Interlocked.Increment(ref _late);
+
+    public void CountProcessed(int records) => Interlocked.Add(ref _processed, records);
+
+    public void CountSkipped() => Interlocked.Increment(ref _skipped);
+}
+
+/// <summary>Everything that a stateful operator gets from its task.</summary>
+/// <param name="State">The operator's own state.</param>
+/// <param name="Counters">Counts late records.</param>
+/// <param name="CoalescesUpdates">Whether a table sends only the last update of each key before a commit.</param>
+internal sealed record OperatorContext(OperatorState State, ProcessingCounters Counters, bool CoalescesUpdates);

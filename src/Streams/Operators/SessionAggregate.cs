@@ -1,0 +1,38 @@
+using Platform.Streams.Records;
+
+namespace Platform.Streams.Operators;
+
+/// <summary>Aggregates a stream in sessions. A record that extends or connects sessions deletes them and creates the merged one.</summary>
+internal sealed class SessionAggregate<TKey, TValue, TAggregate>(
+    OperatorContext context, WindowDefinition windows, Aggregator<TValue, TAggregate> aggregator, WindowTable<TKey, TAggregate> table)
+{
+    public void Process(in StreamRecord<TKey, TValue> record)
+    {
+        if (record.Key is null || record.Value is null)
+            return;
+        table.AdvanceStreamTime(record.Timestamp);
+        var from = Math.Max(record.Timestamp - windows.Size, table.Store.Horizon);
+        var series = table.Store.Open(record.Key, from);
+        var latestStart = record.Timestamp + windows.Size;
+        var neighbors = series.Between(from, long.MaxValue).FindAll(session => session.Id <= latestStart);
+        var start = neighbors.Count == 0 ? record.Timestamp : Math.Min(record.Timestamp, neighbors[0].Id);
+        var end = neighbors.Count == 0 ? record.Timestamp : Math.Max(record.Timestamp, neighbors[^1].Time);
+        if (table.IsClosed(end))
+        {
+            context.Counters.CountLate();
+            table.CloseWindows();
+            return;
+        }
+
+        Optional<TAggregate> merged = default;
+        foreach (var session in neighbors)
+        {
+            merged = merged.HasValue ? Optional<TAggregate>.Of(aggregator.Merge!(merged.Value, session.Value.Value)) : session.Value;
+            // Kafka Streams deletes a session even if its bounds stay the same, unless it is a single instant.
+            if (start != end)
+                table.Update(session, default, session.Time);
+        }
+        table.Update(table.Store.RowAt(series, end, start), aggregator.Apply(merged, record.Value), end);
+        table.CloseWindows();
+    }
+}

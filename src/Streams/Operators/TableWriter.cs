@@ -1,0 +1,62 @@
+using Platform.Streams.Records;
+using Platform.Streams.State;
+
+namespace Platform.Streams.Operators;
+
+/// <summary>Stores the rows of a table and sends each change with its old value, either at once or coalesced at the next commit.</summary>
+internal sealed class TableWriter<TKey, TValue>
+{
+    private const byte RowsSection = 0;
+
+    private readonly KeyValueStore<TKey, TValue> _rows;
+    private readonly Outlet<TKey, Change<TValue>> _output;
+
+    public TableWriter(OperatorContext context, Codec<TKey> keys, Codec<TValue> values, Outlet<TKey, Change<TValue>> output)
+    {
+        _rows = new(context.State, RowsSection, keys, values);
+        _output = output;
+        if (context.CoalescesUpdates)
+            _rows.OnFlush = SendCoalesced;
+    }
+
+    public static IStoreReader<TKey, TValue> Reader(OperatorState state, Codec<TKey> keys, Codec<TValue> values) =>
+        StoreReader<TKey, TValue>.Of(new(state, RowsSection, keys, values));
+
+    /// <summary>Stores a change of an upstream table.</summary>
+    public void Materialize(in StreamRecord<TKey, Change<TValue>> record) => Update(_rows.Find(record.Key), record.Value.New, record.Timestamp);
+
+    /// <summary>Adds a record of a stream to the aggregate of its key.</summary>
+    public void Aggregate<TInput>(in StreamRecord<TKey, TInput> record, Aggregator<TInput, TValue> aggregator)
+    {
+        if (record.Key is null || record.Value is null)
+            return;
+        var row = _rows.Find(record.Key);
+        Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, record.Timestamp));
+    }
+
+    /// <summary>Replaces a row of a grouped table in one step, so that no intermediate aggregate is sent.</summary>
+    public void Reaggregate<TInput>(in StreamRecord<TKey, Change<TInput>> record, Aggregator<TInput, TValue> aggregator)
+    {
+        var row = _rows.Find(record.Key);
+        var aggregate = row.Value;
+        if (record.Value.Old.HasValue && aggregate.HasValue)
+            aggregate = Optional<TValue>.Of(aggregator.Subtract!(aggregate.Value, record.Value.Old.Value));
+        if (record.Value.New.HasValue)
+            aggregate = aggregator.Apply(aggregate, record.Value.New.Value);
+        Update(row, aggregate, Math.Max(row.Timestamp, record.Timestamp));
+    }
+
+    private void Update(KeyValueStore<TKey, TValue>.Row row, Optional<TValue> value, long timestamp)
+    {
+        var old = row.Value;
+        _rows.Set(row, value, timestamp);
+        if (_rows.OnFlush is null)
+            _output.Forward(new(row.Key, new(old, value), timestamp));
+    }
+
+    private void SendCoalesced(KeyValueStore<TKey, TValue>.Row row)
+    {
+        if (row.Committed.HasValue || row.Value.HasValue)
+            _output.Forward(new(row.Key, new(row.Committed, row.Value), row.Timestamp));
+    }
+}

@@ -1,0 +1,83 @@
+using Platform.Streams.Records;
+using Platform.Streams.State;
+
+namespace Platform.Streams.Operators;
+
+/// <summary>Stores the windows of an aggregation with its stream time. It sends each change, coalesced changes, or final results.</summary>
+internal sealed class WindowTable<TKey, TAggregate>
+{
+    private const byte StreamTimeSection = 0;
+    private const byte WindowsSection = 1;
+    private const byte TimersSection = 2;
+
+    private readonly WindowDefinition _windows;
+    private readonly Outlet<Windowed<TKey>, Change<TAggregate>> _output;
+    private readonly StoredNumber _streamTime;
+    private readonly TimerQueue? _timers;
+
+    public WindowTable(
+        OperatorContext context, WindowDefinition windows, Codec<TKey> keys, Codec<TAggregate> values, Outlet<Windowed<TKey>, Change<TAggregate>> output)
+    {
+        _windows = windows;
+        _output = output;
+        _streamTime = new StoredNumber(context.State, StreamTimeSection);
+        Store = new(context.State, WindowsSection, keys, values, windows.Retention);
+        if (windows.EmitsFinal)
+            _timers = new TimerQueue(context.State, TimersSection);
+        else if (context.CoalescesUpdates)
+            Store.OnFlush = SendCoalesced;
+    }
+
+    public TimeSeriesStore<TKey, TAggregate> Store { get; }
+
+    public static IStoreReader<Windowed<TKey>, TAggregate> Reader(OperatorState state, WindowDefinition windows, Codec<TKey> keys, Codec<TAggregate> values)
+    {
+        var table = new WindowTable<TKey, TAggregate>(new(state, new(), false), windows with { EmitsFinal = false }, keys, values, new());
+
+        IEnumerable<StreamRecord<Windowed<TKey>, TAggregate>> Records(IEnumerable<TimedRow<TKey, TAggregate>> rows) => rows
+            .Where(row => !windows.EmitsFinal || table.IsClosed(row.Time))
+            .Select(row => new StreamRecord<Windowed<TKey>, TAggregate>(table.KeyOf(row), row.Value.Value, row.Timestamp));
+
+        return new StoreReader<Windowed<TKey>, TAggregate>(
+            range => Records(table.Store.Open(range.Key, range.Start).Between(range.Start, long.MaxValue))
+                .Where(record => record.Key.Start >= range.Start && record.Key.Start <= range.End),
+            () => Records(table.Store.ScanCommitted()));
+    }
+
+    public void AdvanceStreamTime(long timestamp) => _streamTime.Advance(timestamp);
+
+    /// <summary>Whether the window whose row has this time accepts no more records.</summary>
+    public bool IsClosed(long time) => _streamTime.Value >= ClosingTime(time);
+
+    public void Update(TimedRow<TKey, TAggregate> row, Optional<TAggregate> value, long timestamp)
+    {
+        var old = row.Value;
+        Store.Set(row, value, timestamp);
+        if (_timers is null && Store.OnFlush is null)
+            _output.Forward(new(KeyOf(row), new(old, value), timestamp));
+        if (_timers is not null && !old.HasValue)
+            _timers.Add(new(ClosingTime(row.Time), 0, row.Series.KeyBytes, row.Time, row.Id));
+    }
+
+    /// <summary>Sends the results of the windows that have closed. Only then do windows expire, so a jump in time loses no result.</summary>
+    public void CloseWindows()
+    {
+        while (_timers is not null && _timers.TryTakeDue(_streamTime.Value, out var timer))
+        {
+            if (Store.OpenSerialized(timer.KeyBytes, timer.Time).Find(timer.Time, timer.Id) is { Value.HasValue: true } row)
+                _output.Forward(new(KeyOf(row), new(default, row.Value), row.Timestamp));
+        }
+        Store.ExpireBefore(_streamTime.Value - _windows.Retention + (_windows.Kind == WindowKind.Hopping ? 1 : 0));
+    }
+
+    private long ClosingTime(long time) => time + _windows.Size + _windows.Grace + (_windows.Kind == WindowKind.Hopping ? 0 : 1);
+
+    private Windowed<TKey> KeyOf(TimedRow<TKey, TAggregate> row) =>
+        _windows.Kind == WindowKind.Session ? new(row.Series.Key, row.Id, row.Time) : new(row.Series.Key, row.Time, row.Time + _windows.Size);
+
+    private void SendCoalesced(TimedRow<TKey, TAggregate> row)
+    {
+        if (row.Committed.HasValue || row.Value.HasValue)
+            _output.Forward(new(KeyOf(row), new(row.Committed, row.Value), row.Timestamp));
+    }
+}

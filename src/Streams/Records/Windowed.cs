@@ -1,0 +1,7 @@
+namespace Platform.Streams;
+
+/// <summary>The key of a windowed aggregation. The end is exclusive for tumbling and hopping windows, and inclusive for sliding windows and sessions.</summary>
+/// <param name="Key">The grouping key.</param>
+/// <param name="Start">The start of the window, in milliseconds since 1970.</param>
+/// <param name="End">The end of the window, in milliseconds since 1970.</param>
+public readonly record struct Windowed<TKey>(TKey Key, long Start, long End);

@@ -1,0 +1,20 @@
+namespace Platform.Streams.State;
+
+/// <summary>A synchronous serde for one topic.</summary>
+internal sealed class Codec<T>(Func<T, byte[]?> write, Func<ReadOnlyMemory<byte>?, T> read)
+{
+    /// <summary>A serde completes synchronously unless it asks a schema registry, which it does once for each schema. The task then blocks.</summary>
+    public static Codec<T> Of(ISerde<T> serde, string topic, bool isKey)
+    {
+        var context = new SerializationContext(topic, isKey);
+        return new(value => Wait(serde.SerializeAsync(value, context, default)), data => Wait(serde.DeserializeAsync(data, context, default)));
+    }
+
+    public byte[]? WriteOrNull(T value) => value is null ? null : write(value);
+
+    public byte[] Write(T value) => write(value) ?? throw new StreamsException($"The serde of {typeof(T).Name} returned null for a value that is not null.");
+
+    public T Read(ReadOnlyMemory<byte>? data) => read(data);
+
+    private static TResult Wait<TResult>(ValueTask<TResult> result) => result.IsCompletedSuccessfully ? result.Result : result.AsTask().GetAwaiter().GetResult();
+}
