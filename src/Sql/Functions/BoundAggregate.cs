@@ -1,0 +1,12 @@
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Functions;
+
+/// <summary>An aggregate function with its arguments. States are immutable values, so a store may keep and serialize them.</summary>
+internal sealed record BoundAggregate(SqlType ResultType, Value Initial, Func<Value, Value[], Value> Add, Func<Value, Value, Value> Merge)
+{
+    /// <summary>Removes a row that was added before. Null if the function cannot aggregate a table.</summary>
+    public Func<Value, Value[], Value>? Subtract { get; init; }
+
+    public Func<Value, Value> Result { get; init; } = state => state;
+}
