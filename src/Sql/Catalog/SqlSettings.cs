@@ -1,0 +1,136 @@
+using System.Collections.Immutable;
+using Platform.Client.Binding;
+using Platform.Sql.Formats;
+using Platform.Sql.Functions;
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Catalog;
+
+/// <summary>The properties of a request or a query. It is immutable.</summary>
+internal sealed class SqlSettings
+{
+    public const string StreamsPrefix = "ksql.streams.";
+
+    public static readonly SqlSetting AutoOffsetReset =
+        new SqlSetting("auto.offset.reset", "latest", "Where a new query starts to read streams.").OneOf("earliest", "latest");
+
+    public static readonly SqlSetting ProcessingGuarantee =
+        new SqlSetting("processing.guarantee", "at_least_once", "Whether a persistent query writes in transactions.")
+            .OneOf("at_least_once", "exactly_once_v2", "exactly_once");
+
+    public static readonly SqlSetting CommitIntervalMs =
+        new SqlSetting("commit.interval.ms", "2000", "How often a query commits and sends cached updates.").Between(0, int.MaxValue);
+
+    public static readonly SqlSetting CacheMaxBytes =
+        new SqlSetting("statestore.cache.max.bytes", "10000000", "The cache of a query. With 0, a table sends every update.").Between(0, long.MaxValue);
+
+    public static readonly SqlSetting StreamThreads = new SqlSetting("num.stream.threads", "1", "The threads of a query on each node.").Between(1, 64);
+
+    public static readonly SqlSetting StandbyReplicas = new SqlSetting("num.standby.replicas", "0", "The standby replicas of each state store.").Between(0, 16);
+
+    public static readonly SqlSetting MaxTaskIdleMs =
+        new SqlSetting("max.task.idle.ms", "0", "How long a join waits for an input that has no records.").Between(-1, int.MaxValue);
+
+    public static readonly SqlSetting CompressionType =
+        new SqlSetting("producer.compression.type", "none", "The compression of the records that a query writes.")
+            .OneOf("none", "gzip", "snappy", "lz4", "zstd");
+
+    public static readonly SqlSetting ServiceId =
+        new SqlSetting("ksql.service.id", "default_", "Servers with the same id share their catalog and queries.") { IsServerOnly = true }.PartOfTopicName();
+
+    public static readonly SqlSetting OutputTopicPrefix =
+        new SqlSetting("ksql.output.topic.name.prefix", "", "The prefix of a sink's topic if KAFKA_TOPIC is not given.").PartOfTopicName();
+
+    public static readonly SqlSetting DefaultKeyFormat =
+        new SqlSetting("ksql.persistence.default.format.key", "KAFKA", "The default of KEY_FORMAT.").OneOf(RowFormats.Names);
+
+    public static readonly SqlSetting DefaultValueFormat =
+        new SqlSetting("ksql.persistence.default.format.value", "", "The default of VALUE_FORMAT.").OneOf(RowFormats.Names);
+
+    public static readonly SqlSetting WrapSingleValues =
+        new SqlSetting("ksql.persistence.wrap.single.values", "true", "The default of WRAP_SINGLE_VALUE.").Boolean();
+
+    public static readonly SqlSetting TableScanEnabled =
+        new SqlSetting("ksql.query.pull.table.scan.enabled", "true", "Whether a pull query may read a whole table.").Boolean();
+
+    public static readonly SqlSetting RangeScanEnabled =
+        new SqlSetting("ksql.query.pull.range.scan.enabled", "true", "Accepted for compatibility. A range of keys is read with a table scan.").Boolean();
+
+    public static readonly SqlSetting StreamPullEnabled =
+        new SqlSetting("ksql.query.pull.stream.enabled", "true", "Whether a pull query may read a stream.").Boolean();
+
+    public static readonly SqlSetting ScalablePushEnabled =
+        new SqlSetting("ksql.query.push.v2.enabled", "false", "Accepted for compatibility. Each push query reads its topics itself.").Boolean();
+
+    public static readonly SqlSetting CollectListLimit =
+        new SqlSetting("ksql.functions.collect_list.limit", "2147483647", "The most values that COLLECT_LIST keeps.").Between(0, int.MaxValue);
+
+    public static readonly SqlSetting CollectSetLimit =
+        new SqlSetting("ksql.functions.collect_set.limit", "2147483647", "The most values that COLLECT_SET keeps.").Between(0, int.MaxValue);
+
+    private const string FormerCacheName = "cache.max.bytes.buffering";
+
+    private readonly ImmutableSortedDictionary<string, string> _overrides;
+
+    private SqlSettings(ImmutableSortedDictionary<string, string> overrides) => _overrides = overrides;
+
+    public static SqlSettings Default { get; } = new(ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
+
+    public static IReadOnlyList<SqlSetting> All { get; } =
+    [
+        AutoOffsetReset, ProcessingGuarantee, CommitIntervalMs, CacheMaxBytes, StreamThreads, StandbyReplicas, MaxTaskIdleMs, CompressionType, ServiceId,
+        OutputTopicPrefix, DefaultKeyFormat, DefaultValueFormat, WrapSingleValues, TableScanEnabled, RangeScanEnabled, StreamPullEnabled,
+        ScalablePushEnabled, CollectListLimit, CollectSetLimit,
+    ];
+
+    /// <summary>The values that were set, by canonical name.</summary>
+    public IReadOnlyDictionary<string, string> Overrides => _overrides;
+
+    public string this[SqlSetting setting] => _overrides.GetValueOrDefault(setting.Name, setting.Default);
+
+    /// <summary>Restores the <see cref="Overrides"/> of a stored query. They were validated when the query was created.</summary>
+    public static SqlSettings Restore(IReadOnlyDictionary<string, string> overrides) => new(Default._overrides.SetItems(overrides));
+
+    /// <summary>Finds a property by its name, with or without the prefix <c>ksql.streams.</c>.</summary>
+    public static SqlSetting Find(string name, TextPosition position = default)
+    {
+        var bare = name.Trim().ToLowerInvariant();
+        if (bare.StartsWith(StreamsPrefix, StringComparison.Ordinal))
+            bare = bare[StreamsPrefix.Length..];
+        if (bare == FormerCacheName)
+            return CacheMaxBytes;
+        if (All.FirstOrDefault(setting => setting.Name == bare) is { } known)
+            return known;
+        var nearest = PropertyNames.Nearest(bare, All.Select(setting => setting.Name));
+        var hint = nearest is null ? "SHOW PROPERTIES lists the properties." : $"Did you mean '{nearest}'?";
+        throw new SqlException($"The property '{name}' is unknown. {hint}", position);
+    }
+
+    /// <summary>Sets a property for a request, or resets it if <paramref name="value"/> is null.</summary>
+    public SqlSettings With(string name, string? value, TextPosition position = default)
+    {
+        var setting = Find(name, position);
+        if (setting.IsServerOnly && value != this[setting])
+            throw new SqlException($"A request cannot change '{setting.Name}'. Set it in the server's configuration.", position);
+        return With(setting, value, position);
+    }
+
+    public SqlSettings With(IEnumerable<KeyValuePair<string, string>> properties) =>
+        properties.Aggregate(this, (settings, property) => settings.With(property.Key, property.Value));
+
+    /// <summary>Sets any property, including those that only the server may change.</summary>
+    public SqlSettings With(SqlSetting setting, string? value, TextPosition position = default)
+    {
+        if (value is null)
+            return new(_overrides.Remove(setting.Name));
+        var normalized = setting.Normalize(value)
+            ?? throw new SqlException($"'{value}' is not a valid value of '{setting.Name}'. It must be {setting.Expected}.", position);
+        return new(_overrides.SetItem(setting.Name, normalized));
+    }
+
+    public bool IsEnabled(SqlSetting setting) => this[setting] == "true";
+
+    public long NumberOf(SqlSetting setting) => long.Parse(this[setting], CultureInfo.InvariantCulture);
+
+    public FunctionSettings ForFunctions() => new() { CollectListLimit = (int)NumberOf(CollectListLimit), CollectSetLimit = (int)NumberOf(CollectSetLimit) };
+}

@@ -1,0 +1,103 @@
+using Platform.Serialization.Registry;
+using Platform.Sql.Catalog;
+using Platform.Sql.Formats;
+using Platform.Sql.Planning.Rows;
+using Platform.Sql.Syntax;
+using Platform.Streams;
+
+namespace Platform.Sql.Planning.Topologies;
+
+/// <summary>Turns the steps of a plan into a topology.</summary>
+internal sealed class QueryTopology
+{
+    private readonly QueryPlan _plan;
+    private readonly Topology _topology;
+    private readonly TopicAccess _topics;
+
+    private QueryTopology(QueryPlan plan, string applicationId, SchemaRegistryClient? registry)
+    {
+        _plan = plan;
+        _topology = new Topology(applicationId).UseSerde(BinaryRows.Instance);
+        _topics = new(_topology, registry);
+    }
+
+    public static (Topology Topology, TableStore? Table) ForSink(QueryPlan plan, QueryDefinition query, string applicationId, SchemaRegistryClient? registry)
+    {
+        var builder = new QueryTopology(plan, applicationId, registry);
+
+        // A table that misses its earlier rows is incomplete, so only an explicit 'latest' skips them.
+        var skipsHistory = query.Settings.GetValueOrDefault(SqlSettings.AutoOffsetReset.Name) == "latest";
+        var results = builder.AddSteps(query.Sink, readsWholeTables: !skipsHistory);
+        if (query.Kind != QueryKind.SourceTable)
+            builder._topics.Write(results.Stream, query.Sink, plan.Scope.Log);
+        return (builder._topology, results.Table);
+    }
+
+    public static Topology ForClient(QueryPlan plan, string applicationId, SchemaRegistryClient? registry, Action<ResultRow> onRow)
+    {
+        var builder = new QueryTopology(plan, applicationId, registry);
+        var isTable = plan.ResultKind == SourceKind.Table;
+        builder.AddSteps(sink: null, readsWholeTables: false).Stream.Transform<Value[]?>("send to client", (in record, _) =>
+        {
+            if (record.Value is not null)
+                onRow(new(record.Value, IsTombstone: false));
+            else if (isTable)
+                onRow(new(plan.Projection.TombstoneOf(record.Key!), IsTombstone: true));
+        });
+        return builder._topology;
+    }
+
+    private QueryResults AddSteps(SourceDefinition? sink, bool readsWholeTables)
+    {
+        var rows = Filter(ReadAndJoin(readsWholeTables));
+        if (_plan.Aggregation is { } aggregation)
+        {
+            // Keys in the KAFKA format are the smallest, and they put a group in the same partition as its results.
+            var groupSerde = sink?.KeyFormat.Name == "KAFKA" ? _topics.KeySerdeOf(sink with { Window = null }) : KeyedRows.BinaryKeys(null);
+            return new AggregationTopology(_plan, aggregation).Add(rows, groupSerde);
+        }
+
+        if (_plan.Partitioning is { } partitioning)
+            rows = new(rows.Stream.SelectKey(partitioning.KeyOf, KeyedRows.BinaryKeys(null)), Encoding: null);
+        if (_plan.TableFunctions.IsUsed)
+            rows = rows with { Stream = rows.Stream.SelectMany<Value[]?>(row => row is null ? [] : _plan.TableFunctions.Expand(row)) };
+        var project = _plan.Projection.Evaluate;
+        rows = rows.Select("select", (_, row) => row is null ? null : project(row));
+        var needsStore = _plan.ResultKind == SourceKind.Table && (sink is not null || _plan.Where is not null);
+        return needsStore ? Store(rows) : new(rows.Stream, Table: null);
+    }
+
+    private KeyedRows ReadAndJoin(bool readsWholeTables)
+    {
+        var first = _plan.Scope.Sources[0];
+        var rows = _topics.Read(first, startsAtEarliest: first.IsTable && (readsWholeTables || _plan.Scope.IsJoin));
+        foreach (var join in _plan.Joins)
+            rows = JoinTopology.Add(join, rows, _topics.Read(join.Right, startsAtEarliest: join.Right.IsTable));
+        if (!_plan.Scope.UsesSyntheticKey)
+            return rows;
+        return rows.Select("copy join key", static (key, row) => row is null ? null : [.. row, key?.Columns[0] ?? Value.Null]);
+    }
+
+    /// <summary>In a table, a row that does not pass becomes a deletion.</summary>
+    private KeyedRows Filter(KeyedRows rows)
+    {
+        if (_plan.Where is not { } passes)
+            return rows;
+        if (_plan.Scope.Sources[0].IsTable)
+            return rows.Select("filter", (_, row) => row is not null && passes(row) ? row : null);
+        return rows with { Stream = rows.Stream.Where((_, row) => row is not null && passes(row)) };
+    }
+
+    /// <summary>Stores the results of a table. With a filter, the store also tells which rows were sent, so that only those are deleted.</summary>
+    private QueryResults Store(KeyedRows rows)
+    {
+        var table = rows.Stream.ToTable().Materialized();
+        var isFiltered = _plan.Where is not null;
+        var results = table.Changes.Transform<Value[]?>("to stream", (in record, output) =>
+        {
+            if (!isFiltered || record.Value.Old.HasValue || record.Value.New.HasValue)
+                output.Forward(record.WithValue(record.Value.New.Value));
+        });
+        return new(results, new(table.Store!, CanLocateKeys: rows.Encoding is not null));
+    }
+}

@@ -1,0 +1,76 @@
+using Platform.Client.Serialization;
+using Platform.Serialization.Registry;
+using Platform.Sql.Catalog;
+using Platform.Sql.Formats;
+using Platform.Sql.Planning.Queries;
+using Platform.Sql.Planning.Rows;
+using Platform.Sql.Types;
+using Platform.Streams;
+using Platform.Streams.Dsl;
+using Platform.Streams.Records;
+using Platform.Streams.State;
+using Platform.Streams.Topologies;
+
+namespace Platform.Sql.Planning.Topologies;
+
+/// <summary>Adds the steps that read the sources of a query and write its sink.</summary>
+internal sealed class TopicAccess(Topology topology, SchemaRegistryClient? registry)
+{
+    public KeyedRows Read(QuerySource source, bool startsAtEarliest)
+    {
+        var definition = source.Definition;
+        var keySerde = KeySerdeOf(definition);
+        var keys = Codec<SqlKey?>.Of(keySerde, definition.Topic, isKey: true);
+        var values = ValueCodecOf(definition);
+        var hasKey = definition.KeyColumns.Count > 0;
+        var time = EventTime.Of(definition);
+
+        bool Decode(in RawRecord raw, out StreamRecord<SqlKey?, Value[]?> record)
+        {
+            var key = hasKey ? keys.Read(raw.Key) : null;
+            if (key is null && source.IsTable)
+                throw new SerializationException("The record has no key, which a table requires.");
+            var columns = raw.Value is null ? null : values.Read(raw.Value);
+            var timestamp = time?.Read(key, columns, raw.Timestamp) ?? raw.Timestamp;
+            var row = columns is null ? null : source.RowOf(key, columns, new(timestamp, raw.TopicPartition.Partition, raw.Offset, raw.Headers));
+            record = new(key, row, timestamp) { Headers = raw.Headers };
+            return true;
+        }
+
+        // Stores and repartition topics never use the registry.
+        var usesRegistry = RowFormats.UsesRegistry(definition.KeyFormat.Name);
+        var storedKeys = usesRegistry ? KeyedRows.BinaryKeys(definition.Window) : keySerde;
+        var stream = topology.DecodedStream<SqlKey?, Value[]?>(definition.Topic, storedKeys, Decode, startsAtEarliest);
+        return new(stream, usesRegistry ? null : definition.KeyFormat with { FullName = null });
+    }
+
+    /// <summary>A result that the sink's formats cannot hold is logged and dropped. An unreachable registry fails the task, which retries.</summary>
+    public void Write(KStream<SqlKey?, Value[]?> results, SourceDefinition sink, ProcessingLog log)
+    {
+        var keySerde = KeySerdeOf(sink);
+        var keys = Codec<SqlKey?>.Of(keySerde, sink.Topic, isKey: true);
+        var values = ValueCodecOf(sink);
+        var time = EventTime.Of(sink);
+        var serialized = results.Rekey<byte[], byte[]>("serialize", Serdes.For<byte[]>(), (in record, output) =>
+        {
+            StreamRecord<byte[], byte[]> bytes;
+            try
+            {
+                var timestamp = time?.Read(record.Key, record.Value, record.Timestamp) ?? record.Timestamp;
+                bytes = new(keys.WriteOrNull(record.Key)!, values.WriteOrNull(record.Value)!, timestamp) { Headers = record.Headers };
+            }
+            catch (Exception error) when (error is EvaluationException or SerializationException { IsRetriable: false })
+            {
+                log.Report(error is EvaluationException ? ProcessingErrorKind.Evaluation : ProcessingErrorKind.Serialization, sink.Name, error);
+                return;
+            }
+            output.Forward(bytes);
+        });
+        topology.Plan.AddSink(serialized.Step, new TopicUse(sink.Topic), Codecs.Bytes, Codecs.Bytes, keySerde.WindowBytes);
+    }
+
+    public KeySerde KeySerdeOf(SourceDefinition source) => new(RowFormats.Create(source.KeyFormat, source.KeyColumns, isKey: true, registry), source.Window);
+
+    private Codec<Value[]?> ValueCodecOf(SourceDefinition source) =>
+        Codec<Value[]?>.Of(RowFormats.Create(source.ValueFormat, source.ValueColumns, isKey: false, registry), source.Topic, isKey: false);
+}
