@@ -6,6 +6,9 @@ namespace Platform.Architecture;
 /// <summary>The repository's own source files, parsed once.</summary>
 internal static class SourceTree
 {
+    // ANTLR writes this folder from the SQL grammar.
+    private const string GeneratedParser = "/src/Sql/Parsing/Generated/";
+
     private static readonly Lazy<IReadOnlyList<SourceFile>> Files = new(Read);
 
     /// <summary>The folder with Platform.sln.</summary>
@@ -24,6 +27,7 @@ internal static class SourceTree
     private static IEnumerable<SourceFile> Read(string folder, string names) =>
         from path in Directory.EnumerateFiles(Path.Combine(Root, folder), names, SearchOption.AllDirectories).Order(StringComparer.Ordinal)
         where !path.Contains("/obj/", StringComparison.Ordinal) && !path.Contains("/node_modules/", StringComparison.Ordinal)
+        where !path.Contains(GeneratedParser, StringComparison.Ordinal)
         select new SourceFile(Path.GetRelativePath(Root, path), File.ReadAllLines(path));
 
     private static string FindRoot()

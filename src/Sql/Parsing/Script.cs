@@ -1,3 +1,5 @@
+using Antlr4.Runtime;
+using Platform.Sql.Parsing.Generated;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Parsing;
@@ -7,5 +9,28 @@ internal sealed record ScriptPart(string Text, TextPosition Position);
 
 internal static class Script
 {
-    public static IReadOnlyList<ScriptPart> Split(string text) => throw new NotImplementedException();
+    /// <summary>
+    /// Splits a script at the semicolons outside strings, names and comments, and leaves out empty statements.
+    /// Text after the last semicolon is a part too, so that parsing it reports what is missing.
+    /// </summary>
+    public static IReadOnlyList<ScriptPart> Split(string text)
+    {
+        if (text.Length > ParserLimits.MaxScriptLength)
+            throw new SqlException($"The script is longer than the limit of {ParserLimits.MaxScriptLength} characters. Send it in several requests.");
+        var parts = new List<ScriptPart>();
+        IToken? first = null;
+        foreach (var token in Tokens.Of(text, Tokens.Start))
+        {
+            if (token.Type is not (SqlLexer.SEMICOLON or TokenConstants.EOF))
+            {
+                first ??= token;
+                continue;
+            }
+            var end = token.Type == TokenConstants.EOF ? text.Length : token.StopIndex + 1;
+            if (first is not null)
+                parts.Add(new ScriptPart(text[first.StartIndex..end], first.Position()));
+            first = null;
+        }
+        return parts;
+    }
 }

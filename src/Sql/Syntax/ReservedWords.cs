@@ -8,7 +8,7 @@ internal static class ReservedWords
 {
     public static FrozenSet<string> All { get; } = FrozenSet.Create(
         StringComparer.Ordinal,
-        "AND", "AS", "BETWEEN", "BY", "CASE", "CAST", "CREATE", "DISTINCT", "ELSE", "END", "FALSE", "FROM", "FULL", "GROUP", "HAVING", "IN", "INNER",
+        "AND", "ARRAY", "AS", "BETWEEN", "BY", "CASE", "CAST", "CREATE", "DISTINCT", "ELSE", "END", "FALSE", "FROM", "FULL", "GROUP", "HAVING", "IN", "INNER",
         "INSERT", "INTO", "IS", "JOIN", "LEFT", "LIKE", "LIMIT", "NOT", "NULL", "ON", "OR", "OUTER", "RIGHT", "SELECT", "THEN", "TRUE", "WHEN", "WHERE",
         "WINDOW", "WITH", "WITHIN");
 

@@ -113,8 +113,7 @@ internal static class SqlText
             case CastExpression cast:
                 return Append(text.Append("CAST("), cast.Operand, Precedence.Or).Append(" AS ").Append(cast.Type).Append(')');
             case SubscriptExpression subscript:
-                // ARRAY[ starts a constructor, even if a column has that name.
-                Append(text, subscript.Operand, subscript.Operand is ColumnReference { Name: "ARRAY" } ? Precedence.Primary + 1 : Precedence.Primary);
+                Append(text, subscript.Operand, Precedence.Primary);
                 return Append(text.Append('['), subscript.Index, Precedence.Or).Append(']');
             case FieldAccess access:
                 return Append(text, access.Operand, Precedence.Primary).Append("->").Append(Name(access.Field));

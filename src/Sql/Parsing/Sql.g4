@@ -1,0 +1,286 @@
+// The SQL dialect. Run generate.sh after a change.
+//
+// Operators repeat instead of recursing, and no choice looks ahead into a nested expression. This keeps the parser's stack shallow and its time
+// linear, and it lets Continuations follow the grammar without evaluating precedence predicates.
+grammar Sql;
+
+options { caseInsensitive = true; }
+
+singleStatement: statement ';' EOF;
+
+singleExpression: expression EOF;
+
+statement
+    : query                                                                                                   # select
+    | CREATE (OR REPLACE)? SOURCE? kind ifNotExists? name (columns? properties? | properties? AS query)       # create
+    | CREATE TYPE ifNotExists? name AS type                                                                   # createType
+    | CREATE (SOURCE | SINK) CONNECTOR ifNotExists? name properties                                           # createConnector
+    | INSERT INTO target=name (properties? query | ('(' columnNames+=name (',' columnNames+=name)* ')')? VALUES '(' expressions? ')') # insert
+    | DROP kind ifExists? name (DELETE TOPIC)?                                                                # dropSource
+    | DROP (TYPE | CONNECTOR) ifExists? name                                                                  # drop
+    | ALTER kind name ADD COLUMN? field (',' ADD COLUMN? field)*                                              # alter
+    | (SHOW | LIST) listing                                                                                   # show
+    | DESCRIBE ((STREAMS | TABLES) EXTENDED? | (FUNCTION | CONNECTOR) name | name EXTENDED?)                  # describe
+    | EXPLAIN (statement | name)                                                                              # explain
+    | (TERMINATE | PAUSE | RESUME) (ALL | name)                                                               # control
+    | PRINT resource (FROM BEGINNING)? ((INTERVAL | SAMPLE) interval=INTEGER)? (LIMIT limit=INTEGER)?         # print
+    | (SET STRING '=' STRING | UNSET STRING)                                                                  # set
+    | (DEFINE name '=' STRING | UNDEFINE name)                                                                # define
+    | ASSERT (NOT EXISTS)? TOPIC resource properties? (TIMEOUT duration)?                                     # assertTopic
+    | ASSERT (NOT EXISTS)? SCHEMA (SUBJECT resource)? (ID INTEGER)? (TIMEOUT duration)?                       # assertSchema
+    ;
+
+listing
+    : (ALL? TOPICS | STREAMS | TABLES | QUERIES) EXTENDED?
+    | (SOURCE | SINK)? CONNECTORS
+    | CONNECTOR PLUGINS
+    | PROPERTIES | FUNCTIONS | TYPES | VARIABLES
+    ;
+
+kind: STREAM | TABLE;
+
+ifExists: IF EXISTS;
+
+ifNotExists: IF NOT EXISTS;
+
+columns: '(' column (',' column)* ')';
+
+column: field (PRIMARY? KEY | HEADERS | HEADER '(' STRING ')')?;
+
+field: name type;
+
+type
+    : ARRAY '<' type '>'
+    | MAP '<' type ',' type '>'
+    | STRUCT '<' (field (',' field)*)? '>'
+    | STRUCT '<>'
+    | word ('(' (INTEGER (',' INTEGER)? | IDENTIFIER) ')')?
+    ;
+
+properties: WITH '(' property (',' property)* ')';
+
+property: (name | key=STRING) '=' (text=STRING | MINUS? number | TRUE | FALSE);
+
+// A topic or a subject. It keeps its case.
+resource: STRING | name (('-' | '.') (name | INTEGER))*;
+
+query
+    : SELECT selectItem (',' selectItem)* FROM source join* (WINDOW window)? (WHERE where=expression)?
+      (GROUP BY groupBy=keys)? (PARTITION BY partitionBy=keys)? (HAVING having=expression)? (EMIT (CHANGES | FINAL))? (LIMIT INTEGER)?
+    ;
+
+selectItem: (name '.')? STAR | expression (ARROW STAR | alias)?;
+
+alias: AS name | word;
+
+source: name alias?;
+
+join: (INNER | (LEFT | RIGHT | FULL) OUTER?)? JOIN source within? ON expression;
+
+within: WITHIN (duration | '(' duration ',' duration ')') grace?;
+
+window
+    : IDENTIFIER? (TUMBLING '(' SIZE size=duration | HOPPING '(' SIZE size=duration ',' ADVANCE BY advance=duration | SESSION '(' size=duration)
+      (',' RETENTION retention=duration)? (',' grace)? ')'
+    ;
+
+grace: GRACE PERIOD duration;
+
+duration: INTEGER unit;
+
+unit: IDENTIFIER;
+
+keys: concatenation (',' concatenation)*;
+
+expressions: expression (',' expression)*;
+
+expression: conjunction (OR conjunction)*;
+
+conjunction: negation (AND negation)*;
+
+negation: NOT* concatenation predicate?;
+
+predicate
+    : operator=('=' | '<>' | '!=' | '<' | '<=' | '>' | '>=') concatenation
+    | NOT? (BETWEEN concatenation AND concatenation | IN '(' expressions ')' | LIKE concatenation (ESCAPE STRING)?)
+    | IS NOT? (NULL | DISTINCT FROM concatenation)
+    ;
+
+concatenation: sum (operators+='||' sum)*;
+
+sum: product (operators+=('+' | '-') product)*;
+
+product: operand (operators+=('*' | '/' | '%') operand)*;
+
+operand: signs+=('+' | '-')* primary suffix*;
+
+suffix: '[' expression ']' | ARROW name;
+
+primary
+    : number                                                                    # numberLiteral
+    | (STRING | TRUE | FALSE | NULL)                                            # otherLiteral
+    | CASE subject=expression? whenClause+ (ELSE otherwise=expression)? END     # case
+    | CAST '(' expression AS type ')'                                           # cast
+    | ARRAY '[' expressions? ']'                                                # array
+    | MAP '(' (expression ':=' expression (',' expression ':=' expression)*)? ')' # map
+    | STRUCT '(' (name ':=' expression (',' name ':=' expression)*)? ')'        # struct
+    | word '(' (STAR | argument (',' argument)*)? ')'                           # call
+    | name ('.' name)?                                                          # reference
+    // Only GROUP BY and PARTITION BY accept several expressions in parentheses.
+    | '(' expressions ')'                                                       # parenthesized
+    ;
+
+whenClause: WHEN expression THEN expression;
+
+argument: ((name | '(' name (',' name)* ')') '=>')? expression;
+
+number: INTEGER | DECIMAL | DOUBLE;
+
+name: word | EMIT | MAP | PARTITION | STRUCT;
+
+// A name that may also be a function, a type, or an alias without AS.
+word
+    : IDENTIFIER | QUOTED_IDENTIFIER
+    | ADD | ADVANCE | ALL | ALTER | ASSERT | BEGINNING | CHANGES | COLUMN | CONNECTOR | CONNECTORS | DEFINE | DELETE | DESCRIBE | DROP | ESCAPE | EXISTS
+    | EXPLAIN | EXTENDED | FINAL | FUNCTION | FUNCTIONS | GRACE | HEADER | HEADERS | HOPPING | ID | IF | INTERVAL | KEY | LIST | PAUSE | PERIOD | PLUGINS
+    | PRIMARY | PRINT | PROPERTIES | QUERIES | REPLACE | RESUME | RETENTION | SAMPLE | SCHEMA | SESSION | SET | SHOW | SINK | SIZE | SOURCE | STREAM
+    | STREAMS | SUBJECT | TABLE | TABLES | TERMINATE | TIMEOUT | TOPIC | TOPICS | TUMBLING | TYPE | TYPES | UNDEFINE | UNSET | VALUES | VARIABLES
+    ;
+
+ADD: 'ADD';
+ADVANCE: 'ADVANCE';
+ALL: 'ALL';
+ALTER: 'ALTER';
+AND: 'AND';
+ARRAY: 'ARRAY';
+AS: 'AS';
+ASSERT: 'ASSERT';
+BEGINNING: 'BEGINNING';
+BETWEEN: 'BETWEEN';
+BY: 'BY';
+CASE: 'CASE';
+CAST: 'CAST';
+CHANGES: 'CHANGES';
+COLUMN: 'COLUMN';
+CONNECTOR: 'CONNECTOR';
+CONNECTORS: 'CONNECTORS';
+CREATE: 'CREATE';
+DEFINE: 'DEFINE';
+DELETE: 'DELETE';
+DESCRIBE: 'DESCRIBE';
+DISTINCT: 'DISTINCT';
+DROP: 'DROP';
+ELSE: 'ELSE';
+EMIT: 'EMIT';
+END: 'END';
+ESCAPE: 'ESCAPE';
+EXISTS: 'EXISTS';
+EXPLAIN: 'EXPLAIN';
+EXTENDED: 'EXTENDED';
+FALSE: 'FALSE';
+FINAL: 'FINAL';
+FROM: 'FROM';
+FULL: 'FULL';
+FUNCTION: 'FUNCTION';
+FUNCTIONS: 'FUNCTIONS';
+GRACE: 'GRACE';
+GROUP: 'GROUP';
+HAVING: 'HAVING';
+HEADER: 'HEADER';
+HEADERS: 'HEADERS';
+HOPPING: 'HOPPING';
+ID: 'ID';
+IF: 'IF';
+IN: 'IN';
+INNER: 'INNER';
+INSERT: 'INSERT';
+INTERVAL: 'INTERVAL';
+INTO: 'INTO';
+IS: 'IS';
+JOIN: 'JOIN';
+KEY: 'KEY';
+LEFT: 'LEFT';
+LIKE: 'LIKE';
+LIMIT: 'LIMIT';
+LIST: 'LIST';
+MAP: 'MAP';
+NOT: 'NOT';
+NULL: 'NULL';
+ON: 'ON';
+OR: 'OR';
+OUTER: 'OUTER';
+PARTITION: 'PARTITION';
+PAUSE: 'PAUSE';
+PERIOD: 'PERIOD';
+PLUGINS: 'PLUGINS';
+PRIMARY: 'PRIMARY';
+PRINT: 'PRINT';
+PROPERTIES: 'PROPERTIES';
+QUERIES: 'QUERIES';
+REPLACE: 'REPLACE';
+RESUME: 'RESUME';
+RETENTION: 'RETENTION';
+RIGHT: 'RIGHT';
+SAMPLE: 'SAMPLE';
+SCHEMA: 'SCHEMA';
+SELECT: 'SELECT';
+SESSION: 'SESSION';
+SET: 'SET';
+SHOW: 'SHOW';
+SINK: 'SINK';
+SIZE: 'SIZE';
+SOURCE: 'SOURCE';
+STREAM: 'STREAM';
+STREAMS: 'STREAMS';
+STRUCT: 'STRUCT';
+SUBJECT: 'SUBJECT';
+TABLE: 'TABLE';
+TABLES: 'TABLES';
+TERMINATE: 'TERMINATE';
+THEN: 'THEN';
+TIMEOUT: 'TIMEOUT';
+TOPIC: 'TOPIC';
+TOPICS: 'TOPICS';
+TRUE: 'TRUE';
+TUMBLING: 'TUMBLING';
+TYPE: 'TYPE';
+TYPES: 'TYPES';
+UNDEFINE: 'UNDEFINE';
+UNSET: 'UNSET';
+VALUES: 'VALUES';
+VARIABLES: 'VARIABLES';
+WHEN: 'WHEN';
+WHERE: 'WHERE';
+WINDOW: 'WINDOW';
+WITH: 'WITH';
+WITHIN: 'WITHIN';
+
+ARROW: '->';
+DOT: '.';
+LEFT_BRACKET: '[';
+LEFT_PARENTHESIS: '(';
+LESS: '<';
+MINUS: '-';
+SEMICOLON: ';';
+STAR: '*';
+
+STRING: '\'' (~'\'' | '\'\'')* '\'';
+INTEGER: DIGIT+;
+DECIMAL: DIGIT+ '.' DIGIT* | '.' DIGIT+;
+DOUBLE: (DIGIT+ ('.' DIGIT*)? | '.' DIGIT+) 'E' [+-]? DIGIT+;
+IDENTIFIER: [A-Z0-9_] [A-Z0-9_@]*;
+QUOTED_IDENTIFIER: '"' (~'"' | '""')* '"' | '`' (~'`' | '``')* '`';
+
+// Text that is copied from a web page or an editor contains non-breaking spaces, zero-width spaces and byte order marks.
+SPACE: [ \t\r\n\f\u00A0\u2000-\u200B\u2028\u2029\u202F\u3000\uFEFF]+ -> skip;
+LINE_COMMENT: '--' ~[\r\n]* -> skip;
+COMMENT: '/*' .*? '*/' -> skip;
+
+// No rule accepts the remaining tokens. They exist so that the error can name the problem.
+OPEN_STRING: '\'' (~'\'' | '\'\'')*;
+OPEN_IDENTIFIER: '"' (~'"' | '""')* | '`' (~'`' | '``')*;
+OPEN_COMMENT: '/*' (~'*' | '*'+ ~[*/])* '*'* EOF;
+VARIABLE: '${' [A-Z0-9_@]+ '}';
+UNKNOWN: .;
+
+fragment DIGIT: [0-9];
