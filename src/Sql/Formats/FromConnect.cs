@@ -1,0 +1,82 @@
+using Platform.Connect;
+using Platform.Connectors.Java;
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Formats;
+
+/// <summary>Compiles the conversion of a record's Connect data to the declared type. A mismatch fails only the records that have a value there.</summary>
+internal static class FromConnect
+{
+    public static Func<Value, Value> Compile(Schema schema, SqlType type)
+    {
+        var convert = (type.Kind, schema.Type) switch
+        {
+            (SqlKind.Struct, SchemaType.Struct) => StructOf(schema, type),
+            (SqlKind.Array, SchemaType.Array) => ArrayOf(Compile(schema.ValueSchema!, type.Item!)),
+            (SqlKind.Map, SchemaType.Map) => MapOf(Compile(schema.KeySchema!, type.Key!), Compile(schema.ValueSchema!, type.Item!)),
+            _ => value => ScalarOf(type, value),
+        };
+        return value => value.IsNull ? Value.Null : convert(value);
+    }
+
+    public static Func<Value, Value> ArrayOf(Func<Value, Value> convert) => value =>
+    {
+        var items = value.AsArray().ToArray();
+        for (var index = 0; index < items.Length; index++)
+            items[index] = convert(items[index]);
+        return Value.FromArray(items);
+    };
+
+    public static Func<Value, Value> MapOf(Func<Value, Value> convertKey, Func<Value, Value> convertItem) => value =>
+    {
+        var entries = value.AsMap().ToArray();
+        for (var index = 0; index < entries.Length; index++)
+            entries[index] = KeyValuePair.Create(convertKey(entries[index].Key), convertItem(entries[index].Value));
+        return Value.FromMap(entries);
+    };
+
+    private static Func<Value, Value> StructOf(Schema schema, SqlType type)
+    {
+        // As in JSON, the exact name wins, and a name in upper case matches any case.
+        var indexByName = new Dictionary<string, int>(StringComparer.Ordinal);
+        foreach (var (index, field) in schema.Fields.Index())
+        {
+            indexByName[InferredColumns.NameOf(field)] = index;
+            indexByName.TryAdd(InferredColumns.NameOf(field).ToUpperInvariant(), index);
+        }
+        int[] sources = [.. type.Fields.Select(field => indexByName.GetValueOrDefault(field.Name, -1))];
+        var converters = type.Fields.Zip(sources, (field, source) => source < 0 ? null : Compile(schema.Fields[source].Schema, field.Type)).ToArray();
+        return value =>
+        {
+            var record = value.AsStruct();
+            var fields = new Value[sources.Length];
+            var index = 0;
+            try
+            {
+                for (; index < fields.Length; index++)
+                    fields[index] = converters[index]?.Invoke(record.Slots[sources[index]]) ?? Value.Null;
+            }
+            catch (DataMismatchException error) when (error.PassesThrough(type.Fields[index].Name))
+            {
+                throw;
+            }
+            return Value.FromArray(fields);
+        };
+    }
+
+    private static Value ScalarOf(SqlType type, Value value) => (type.Kind, value.Kind) switch
+    {
+        (SqlKind.String, ValueKind.String) or (SqlKind.Boolean, ValueKind.Boolean) or (SqlKind.Bytes, ValueKind.Bytes) => value,
+        (SqlKind.Date, ValueKind.Date) or (SqlKind.Timestamp, ValueKind.Timestamp) => value,
+        (SqlKind.Time, ValueKind.Time) or (SqlKind.Integer or SqlKind.BigInt, ValueKind.Date or ValueKind.Time or ValueKind.Timestamp) =>
+            Scalars.FromInteger(type, JavaDate.ToNumber(value)),
+        (SqlKind.String, ValueKind.Decimal) => DecimalText.Plain(value.AsDecimal()),
+        (SqlKind.String, ValueKind.Boolean or ValueKind.Integer or ValueKind.Float or ValueKind.Double) => JavaText.Of(value),
+        (SqlKind.String, ValueKind.Date or ValueKind.Time or ValueKind.Timestamp) => JavaDate.ToNumber(value).ToString(CultureInfo.InvariantCulture),
+        (_, ValueKind.Integer) => Scalars.FromInteger(type, value.AsInt64()),
+        (SqlKind.Double, ValueKind.Float or ValueKind.Double) => (Value)value.AsDouble(),
+        (SqlKind.Double, ValueKind.Decimal) => Scalars.FromText(type, value.AsDecimal().ToString()),
+        (SqlKind.Decimal, ValueKind.Decimal) => Scalars.FromDecimal(type, value.AsDecimal()),
+        _ => throw Scalars.Mismatch(type, $"a value of the kind {value.Kind}"),
+    };
+}

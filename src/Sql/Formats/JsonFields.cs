@@ -1,0 +1,110 @@
+using System.Text;
+using System.Text.Json;
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Formats;
+
+/// <summary>
+/// Reads a JSON object as the fields of a struct. A field takes the property with exactly its name.
+/// Failing that, a field whose name is in upper case, as every unquoted name is, takes that property in any case.
+/// </summary>
+internal sealed class JsonFields
+{
+    private const int MaxStackChars = 128;
+
+    private readonly Slot[] _slots;
+    private readonly Dictionary<string, Slot[]>.AlternateLookup<ReadOnlySpan<char>> _slotsByName;
+
+    public JsonFields(IReadOnlyList<SqlField> fields)
+    {
+        _slots = [.. fields.Select((field, index) => new Slot(index, field))];
+        var groups = _slots.GroupBy(slot => slot.Name, StringComparer.OrdinalIgnoreCase)
+            .ToDictionary(group => group.Key, group => group.ToArray(), StringComparer.OrdinalIgnoreCase);
+        _slotsByName = groups.GetAlternateLookup<ReadOnlySpan<char>>();
+        foreach (var slot in _slots)
+            slot.IsUnique = groups[slot.Name].Length == 1;
+    }
+
+    public Value[] Read(ref Utf8JsonReader reader)
+    {
+        var values = new Value[_slots.Length];
+        var next = 0;
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
+        {
+            // Properties usually come in the order of the columns, which saves the lookup.
+            if (next < _slots.Length && _slots[next].IsUnique && values[next].Kind == ValueKind.Absent && _slots[next].Takes(reader.ValueSpan))
+            {
+                values[next] = _slots[next].Read(ref reader);
+                next++;
+            }
+            else if (ReadByName(ref reader, values) is var index and >= 0)
+            {
+                next = index + 1;
+            }
+        }
+        foreach (ref var value in values.AsSpan())
+        {
+            if (value.IsNull)
+                value = Value.Null;
+        }
+        return values;
+    }
+
+    /// <summary>Returns the index of the field that took the property, or -1.</summary>
+    private int ReadByName(ref Utf8JsonReader reader, Value[] values)
+    {
+        var length = reader.ValueSpan.Length;
+        Span<char> name = length <= MaxStackChars ? stackalloc char[length] : new char[length];
+        name = name[..reader.CopyString(name)];
+        var index = -1;
+        var end = reader;
+        if (_slotsByName.TryGetValue(name, out var candidates))
+        {
+            foreach (var slot in candidates)
+            {
+                if (!name.SequenceEqual(slot.Name) && !(slot.IsUpperCase && values[slot.Index].Kind == ValueKind.Absent))
+                    continue;
+                end = reader;
+                values[slot.Index] = slot.Read(ref end);
+                index = slot.Index;
+            }
+        }
+        if (index < 0)
+            reader.Skip();
+        else
+            reader = end;
+        return index;
+    }
+
+    private sealed class Slot(int index, SqlField declared)
+    {
+        private readonly JsonDecoder _decoder = new(declared.Type);
+
+        // Empty for a name that JSON may escape, which is found only by the lookup.
+        private readonly byte[] _ascii = declared.Name.All(character => character is >= ' ' and <= '~' and not '\\') ? Encoding.ASCII.GetBytes(declared.Name) : [];
+
+        public int Index => index;
+
+        public string Name => declared.Name;
+
+        public bool IsUpperCase { get; } = !declared.Name.Any(char.IsLower);
+
+        /// <summary>Whether no other field has this name in another case.</summary>
+        public bool IsUnique { get; set; }
+
+        public bool Takes(ReadOnlySpan<byte> name) => !name.IsEmpty && (IsUpperCase ? Ascii.EqualsIgnoreCase(name, _ascii) : name.SequenceEqual(_ascii));
+
+        public Value Read(ref Utf8JsonReader reader)
+        {
+            try
+            {
+                reader.Read();
+                return _decoder.Read(ref reader);
+            }
+            catch (DataMismatchException error) when (error.PassesThrough(Name))
+            {
+                throw;
+            }
+        }
+    }
+}
