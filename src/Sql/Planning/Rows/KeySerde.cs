@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using Platform.Client.Serialization;
 using Platform.Sql.Catalog;
 using Platform.Sql.Syntax;
-using Platform.Streams;
+using Platform.Streams.Dsl;
 
 namespace Platform.Sql.Planning.Rows;
 

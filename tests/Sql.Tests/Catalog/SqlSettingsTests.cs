@@ -1,0 +1,27 @@
+using Platform.Sql.Catalog;
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Tests.Catalog;
+
+public sealed class SqlSettingsTests
+{
+    [Theory]
+    [InlineData("cache.max.bytes.buffering")]
+    [InlineData("ksql.streams.cache.max.bytes.buffering")]
+    [InlineData("ksql.streams.statestore.cache.max.bytes")]
+    public void Property_has_one_value_under_all_its_names(string name)
+    {
+        var settings = SqlSettings.Default.With(name, "0");
+
+        Assert.Equal(0, SqlSettings.Restore(settings.Overrides).NumberOf(SqlSettings.CacheMaxBytes));
+        Assert.Empty(settings.With("statestore.cache.max.bytes", null).Overrides);
+    }
+
+    [Theory]
+    [InlineData("auto.ofset.reset", "earliest", "Did you mean 'auto.offset.reset'?")]
+    [InlineData("auto.offset.reset", "first", "one of earliest, latest")]
+    [InlineData("num.stream.threads", "0", "from 1 to 64")]
+    [InlineData("ksql.service.id", "other", "server's configuration")]
+    public void Invalid_property_is_rejected_with_a_hint(string name, string value, string hint) =>
+        Assert.Contains(hint, Assert.Throws<SqlException>(() => SqlSettings.Default.With(name, value)).Message, StringComparison.Ordinal);
+}
