@@ -24,7 +24,7 @@ public static class Serdes
     /// <summary>Gets the serde of <c>string</c> (UTF-8), <c>byte[]</c>, <c>bool</c>, <c>short</c>, <c>int</c>, <c>long</c>, <c>float</c>,
     /// <c>double</c> (all big-endian), <see cref="Guid"/> (as text), or a nullable form of these.</summary>
     /// <exception cref="ArgumentException">The type has no built-in serde.</exception>
-    public static ISerde<T> For<T>() => BuiltIn.GetValueOrDefault(typeof(T)) as ISerde<T> ?? throw new ArgumentException(
+    public static ISerde<T> For<T>() => BuiltInOrNull<T>() ?? throw new ArgumentException(
         $"{typeof(T).Name} has no built-in serializer. Specify one, such as Serdes.Json<{typeof(T).Name}>(), or register one with AddSerde");
 
     /// <summary>Creates a serde for JSON without a schema id.</summary>
@@ -42,6 +42,8 @@ public static class Serdes
     internal static T NullOf<T>() => default(T) is null
         ? default!
         : throw new SerializationException($"it is null, which {typeof(T).Name} cannot hold. Use a nullable type");
+
+    internal static ISerde<T>? BuiltInOrNull<T>() => BuiltIn.GetValueOrDefault(typeof(T)) as ISerde<T>;
 
     internal static T ReadJson<T>(ReadOnlySpan<byte> data, JsonSerializerOptions options)
     {

@@ -10,12 +10,10 @@ internal sealed class ForeignKeyRight<TKey, TValue>(
     private const byte RowsSection = 0;
     private const byte SubscribersSection = 1;
 
-    private static readonly Codec<byte[]> Bytes = new(bytes => bytes, data => data!.Value.ToArray());
-
-    private readonly KeyValueStore<byte[], byte[]> _rows = new(context.State, RowsSection, Bytes, Bytes);
+    private readonly KeyValueStore<byte[], byte[]> _rows = new(context.State, RowsSection, Codecs.Bytes, Codecs.Bytes);
 
     /// <summary>Each key is a delimited foreign key followed by a primary key.</summary>
-    private readonly KeyValueStore<byte[], byte[]> _subscribers = new(context.State, SubscribersSection, Bytes, Bytes);
+    private readonly KeyValueStore<byte[], byte[]> _subscribers = new(context.State, SubscribersSection, Codecs.Bytes, Codecs.Bytes);
 
     public void ProcessSubscription(in StreamRecord<byte[], Subscription> record)
     {

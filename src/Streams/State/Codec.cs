@@ -18,3 +18,8 @@ internal sealed class Codec<T>(Func<T, byte[]?> write, Func<ReadOnlyMemory<byte>
 
     private static TResult Wait<TResult>(ValueTask<TResult> result) => result.IsCompletedSuccessfully ? result.Result : result.AsTask().GetAwaiter().GetResult();
 }
+
+internal static class Codecs
+{
+    public static Codec<byte[]> Bytes { get; } = new(static bytes => bytes, static data => data!.Value.ToArray());
+}

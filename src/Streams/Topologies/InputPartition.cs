@@ -1,0 +1,87 @@
+using Platform.Streams.Records;
+
+namespace Platform.Streams.Topologies;
+
+/// <summary>The fetched records of one partition that a task has not processed yet.</summary>
+internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
+{
+    private readonly ISourceReader[] _readers = graph.CreateReaders(partition.Topic);
+    private readonly bool _isInternal = graph.Subtopology.Sources.Any(source => source.Name == partition.Topic && source.IsInternal);
+    private readonly Queue<RawRecord> _records = new();
+    private long? _headTimestamp;
+
+    public TopicPartition Partition => partition;
+
+    public bool IsEmpty => _records.Count == 0;
+
+    public long QueuedBytes { get; private set; }
+
+    public long? HeadOffset => _records.TryPeek(out var head) ? head.Offset : null;
+
+    /// <summary>Whether the broker had no further records at the last fetch.</summary>
+    public bool IsFetchedToEnd { get; set; }
+
+    /// <summary>The timestamp of the first record. It is -1 for a record that will be skipped.</summary>
+    public long HeadTimestamp => _headTimestamp ??= Load(_records.Peek());
+
+    /// <summary>
+    /// Selects the partition whose next record is the earliest. Returns null if there is none, or if an earlier record may still be at a broker.
+    /// </summary>
+    public static InputPartition? Earliest(InputPartition[] inputs)
+    {
+        InputPartition? earliest = null;
+        foreach (var input in inputs)
+        {
+            if (input.IsEmpty && !input.IsFetchedToEnd)
+                return null;
+            if (!input.IsEmpty && (earliest is null || input.HeadTimestamp < earliest.HeadTimestamp))
+                earliest = input;
+        }
+        return earliest;
+    }
+
+    public void Add(in RawRecord record)
+    {
+        _records.Enqueue(record);
+        QueuedBytes += record.Size;
+    }
+
+    public void ProcessNext()
+    {
+        var record = _records.Dequeue();
+        QueuedBytes -= record.Size;
+        if (_headTimestamp is null)
+            Load(record);
+        _headTimestamp = null;
+        graph.Current = (partition, record.Offset);
+        try
+        {
+            foreach (var reader in _readers)
+                reader.Forward();
+        }
+        catch (Exception error) when (error is not SerializationException { IsRetriable: true })
+        {
+            throw new StreamsException($"Processing failed for the record at offset {record.Offset} of {partition}: {error.Message}", error);
+        }
+    }
+
+    private long Load(in RawRecord record)
+    {
+        long? timestamp = null;
+        foreach (var reader in _readers)
+        {
+            try
+            {
+                var loaded = reader.Load(record);
+                timestamp ??= loaded;
+            }
+            catch (Exception error) when (error is not (SerializationException { IsRetriable: true } or OutOfMemoryException))
+            {
+                if (_isInternal)
+                    throw new StreamsException($"The internal topic {partition.Topic} has a record of another type. Use a new application id.", error);
+                graph.Skip(new(partition, record.Offset, error.Message) { Key = record.Key, Value = record.Value });
+            }
+        }
+        return timestamp ?? -1;
+    }
+}

@@ -1,0 +1,29 @@
+using Platform.Client.Producing;
+using Platform.Streams.Operators;
+using Platform.Streams.State;
+
+namespace Platform.Streams.Topologies;
+
+/// <summary>A serialized result.</summary>
+/// <param name="Record">The record, which has no partition yet.</param>
+/// <param name="WindowBytes">The length of the window at the end of the key. All windows of a key go to one partition.</param>
+internal readonly record struct OutputRecord(ProducerRecord Record, int WindowBytes);
+
+/// <summary>What the tasks of one worker share.</summary>
+internal sealed class TaskEnvironment
+{
+    /// <summary>Opens the local copy of a global table's topic.</summary>
+    public required Func<string, IByteStore> OpenGlobalStore { get; init; }
+
+    public ProcessingCounters Counters { get; init; } = new();
+
+    public bool CoalescesUpdates { get; init; }
+
+    public Action<SkippedRecord>? OnSkipped { get; init; }
+
+    /// <summary>The results that have not been sent yet.</summary>
+    public List<OutputRecord> Output { get; } = [];
+
+    /// <summary>Windowed operators skip later records, because a single one would close all windows.</summary>
+    public long MaxTimestamp { get; set; } = long.MaxValue / 2;
+}
