@@ -32,6 +32,8 @@ internal sealed class LocalTopology
 
     public IReadOnlyList<TaskGraph> Graphs { get; }
 
+    public bool HasState => Graphs.Any(static graph => graph.States.Count > 0);
+
     public bool Reads(string topic) => _inputs.ContainsKey(topic);
 
     /// <summary>Processes a record and everything that it causes.</summary>

@@ -14,6 +14,8 @@ internal sealed class TopologyPlan(string applicationId)
 
     public string ApplicationId => applicationId;
 
+    public IReadOnlyList<Step> Steps => _steps;
+
     /// <summary>The topics that each instance copies completely.</summary>
     public HashSet<string> GlobalTopics { get; } = [];
 

@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Platform.Client.Admin;
+using Platform.Streams.Operators;
+using Platform.Streams.Storage;
+using Platform.Streams.Topologies;
+
+namespace Platform.Streams.Runtime;
+
+/// <summary>What the workers of one running application share.</summary>
+internal sealed class AppRuntime : IAsyncDisposable
+{
+    /// <summary>State needs some cache even if updates are not coalesced, because a full cache causes a commit.</summary>
+    public const long MinCacheBytes = 4 << 20;
+
+    public AppRuntime(TopologyPlan plan, StreamsOptions options, ProcessingCounters counters)
+    {
+        Plan = plan;
+        Options = options;
+        Counters = counters;
+        Directory = options.SharedState ?? StateDirectory.Open(Path.Combine(options.StateDirectory, plan.ApplicationId));
+        Admin = new AdminClient(options.Client with { ClientId = $"{plan.ApplicationId}-admin" });
+        Logger = (options.Client.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger("Platform.Streams");
+        Globals = new GlobalTables(this);
+    }
+
+    public TopologyPlan Plan { get; }
+
+    public StreamsOptions Options { get; }
+
+    public ProcessingCounters Counters { get; }
+
+    public StateDirectory Directory { get; }
+
+    public AdminClient Admin { get; }
+
+    public ILogger Logger { get; }
+
+    public GlobalTables Globals { get; }
+
+    public TimeProvider Time => Options.Client.TimeProvider;
+
+    /// <summary>The active tasks of all workers, for interactive queries and metrics.</summary>
+    public ConcurrentDictionary<TaskId, StreamTask> ActiveTasks { get; } = new();
+
+    public TopicLayout? Layout { get; private set; }
+
+    /// <summary>The instance that processes each input partition, as the last heartbeat reported it.</summary>
+    public IReadOnlyDictionary<TopicPartition, DnsEndPoint> Owners { get; set; } = new Dictionary<TopicPartition, DnsEndPoint>();
+
+    public static long MaxTimestampOf(StreamsOptions options) =>
+        options.Client.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds() + (long)options.MaxTimestampAhead.TotalMilliseconds;
+
+    public async Task<TopicLayout> PrepareTopicsAsync(CancellationToken cancellation) =>
+        Layout = await InternalTopicSetup.PrepareAsync(Admin, Plan, Options.ReplicationFactor, cancellation);
+
+    public TaskEnvironment CreateEnvironment() => new()
+    {
+        OpenGlobalStore = Globals.Open,
+        Counters = Counters,
+        CoalescesUpdates = Options.CacheBytes > 0,
+        OnSkipped = OnSkipped,
+    };
+
+    public async ValueTask DisposeAsync()
+    {
+        await Admin.DisposeAsync();
+        if (Options.SharedState is null)
+            Directory.Dispose();
+    }
+
+    private void OnSkipped(SkippedRecord record)
+    {
+        // A topic in the wrong format would otherwise flood the log.
+        if (Options.SharedState is null && long.IsPow2(Counters.Skipped))
+            Logger.RecordSkipped(record.Offset, record.TopicPartition, Counters.Skipped, record.Reason);
+        Options.OnSkippedRecord?.Invoke(record);
+    }
+}

@@ -1,0 +1,57 @@
+using Platform.Client.Consuming;
+using Platform.Streams.State;
+
+namespace Platform.Streams.Runtime;
+
+/// <summary>Copies changelogs to their local stores: to restore active tasks, and continuously for standby tasks and global tables.</summary>
+internal sealed class ChangelogReader(ConsumerOptions options) : IAsyncDisposable
+{
+    private readonly Dictionary<TopicPartition, Changelog> _changelogs = [];
+
+    /// <summary>Most workers restore only at their start, so the consumer exists only while it is needed.</summary>
+    private KafkaConsumer? _consumer;
+
+    public void Add(Changelog changelog)
+    {
+        _consumer ??= new KafkaConsumer(options);
+        _changelogs[changelog.Partition] = changelog;
+        _consumer.Assign(_changelogs.Keys);
+        _consumer.Seek(changelog.Partition, changelog.Position);
+    }
+
+    public void Remove(Changelog changelog)
+    {
+        if (_changelogs.Remove(changelog.Partition))
+            _consumer!.Assign(_changelogs.Keys);
+    }
+
+    /// <summary>Returns true if it has applied records.</summary>
+    public async Task<bool> PollAsync(TimeSpan timeout, CancellationToken cancellation)
+    {
+        if (_changelogs.Count == 0)
+        {
+            await DisposeAsync();
+            return false;
+        }
+        var records = await _consumer!.PollAsync(timeout, cancellation);
+        var writes = records.Where(static record => record.Key is not null)
+            .ToLookup(static record => record.TopicPartition, static record => new StoreWrite(record.Key!.Value.ToArray(), record.Value?.ToArray()));
+        foreach (var (partition, changelog) in _changelogs)
+        {
+            if (_consumer.Position(partition) is { } position && position > changelog.Position)
+                changelog.Apply([.. writes[partition]], position);
+        }
+        return records.Count > 0;
+    }
+
+    /// <summary>The end of a changelog as far as it is known.</summary>
+    public long EndOf(Changelog changelog) =>
+        Math.Max(changelog.EndOffset, _changelogs.ContainsKey(changelog.Partition) ? _consumer!.HighWatermark(changelog.Partition) ?? 0 : changelog.Position);
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_consumer is not null)
+            await _consumer.DisposeAsync();
+        _consumer = null;
+    }
+}

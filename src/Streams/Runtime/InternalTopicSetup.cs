@@ -1,0 +1,73 @@
+using Platform.Client.Admin;
+using Platform.Streams.Topologies;
+
+namespace Platform.Streams.Runtime;
+
+/// <summary>Checks the topics of a topology, and creates its repartition and changelog topics.</summary>
+internal static class InternalTopicSetup
+{
+    /// <summary>How long a changelog keeps its tombstones. A local store that is older may have missed some, so it is restored anew.</summary>
+    public static readonly TimeSpan TombstoneRetention = TimeSpan.FromDays(7);
+
+    private const string SegmentBytes = "52428800";
+
+    public static IReadOnlyDictionary<string, string?> ChangelogConfigs { get; } = new Dictionary<string, string?>
+    {
+        ["cleanup.policy"] = "compact",
+        ["delete.retention.ms"] = $"{(long)TombstoneRetention.TotalMilliseconds}",
+        ["segment.bytes"] = SegmentBytes,
+    };
+
+    /// <summary>Records are deleted when they are committed, never by their age.</summary>
+    public static IReadOnlyDictionary<string, string?> RepartitionConfigs { get; } = new Dictionary<string, string?>
+    {
+        ["cleanup.policy"] = "delete",
+        ["retention.ms"] = "-1",
+        ["message.timestamp.type"] = "CreateTime",
+        ["message.timestamp.after.max.ms"] = $"{long.MaxValue}",
+        ["segment.bytes"] = SegmentBytes,
+    };
+
+    /// <summary>The names of all topics that the application owns.</summary>
+    public static IEnumerable<string> NamesOf(TopologyPlan plan) => plan.Subtopologies.SelectMany(subtopology =>
+        subtopology.Sources.Where(static source => source.IsInternal).Select(static source => source.Name).Concat(subtopology.StateNames.Select(plan.ChangelogOf)));
+
+    public static async Task<TopicLayout> PrepareAsync(AdminClient admin, TopologyPlan plan, short replicationFactor, CancellationToken cancellation)
+    {
+        var names = plan.Subtopologies.SelectMany(static subtopology => subtopology.Sources).Select(static source => source.Name)
+            .Union(plan.GlobalTopics).Union(NamesOf(plan));
+        var existing = new Dictionary<string, int>();
+        foreach (var topic in await admin.DescribeTopicsAsync(names, cancellation))
+        {
+            if (topic.Error == ErrorCode.UnknownTopicOrPartition)
+                continue;
+            KafkaException.ThrowIfError(topic.Error, $"describing the topic {topic.Name}");
+            existing[topic.Name] = topic.Partitions.Count;
+        }
+        var layout = new TopicLayout(plan, existing);
+        var wanted = Required(plan, layout, replicationFactor).ToList();
+        if (wanted.Find(topic => existing.GetValueOrDefault(topic.Name, topic.Partitions) != topic.Partitions) is { } changed)
+            throw new StreamsException($"The internal topic {changed.Name} has {existing[changed.Name]} partitions, but its input now has {changed.Partitions}. "
+                + "The keys have moved, so the state is no longer valid. Use a new application id to rebuild it.");
+        var missing = wanted.FindAll(topic => !existing.ContainsKey(topic.Name));
+        if (missing.Count == 0)
+            return layout;
+        foreach (var result in await admin.CreateTopicsAsync(missing, cancellation: cancellation))
+        {
+            if (result.Error != ErrorCode.TopicAlreadyExists)
+                KafkaException.ThrowIfError(result.Error, $"creating the internal topic {result.Item}", result.ErrorMessage);
+        }
+        return layout;
+    }
+
+    private static IEnumerable<NewTopic> Required(TopologyPlan plan, TopicLayout layout, short replicationFactor)
+    {
+        foreach (var subtopology in plan.Subtopologies)
+        {
+            foreach (var source in subtopology.Sources.Where(static source => source.IsInternal))
+                yield return new(source.Name, layout.PartitionsOf(source.Name), replicationFactor) { Configs = RepartitionConfigs };
+            foreach (var state in subtopology.StateNames)
+                yield return new(plan.ChangelogOf(state), layout.TasksOf(subtopology), replicationFactor) { Configs = ChangelogConfigs };
+        }
+    }
+}

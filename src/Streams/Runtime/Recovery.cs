@@ -1,0 +1,57 @@
+namespace Platform.Streams.Runtime;
+
+/// <summary>Repeats work after failures that can pass by themselves, such as an unreachable broker or a lost group membership.</summary>
+internal sealed class Recovery(AppRuntime app)
+{
+    private const int FirstBackoffMs = 100;
+    private const int MaxBackoffMs = 5_000;
+
+    /// <summary>Work that ran this long before it failed starts again with the first backoff.</summary>
+    private const int HealthyRunMs = 30_000;
+
+    /// <summary>The cause of the last recovery.</summary>
+    public Exception? LastError { get; private set; }
+
+    public async Task RunAsync(Func<Task> work, CancellationToken stop)
+    {
+        for (var backoffMs = FirstBackoffMs; !stop.IsCancellationRequested; backoffMs = Math.Min(MaxBackoffMs, backoffMs * 2))
+        {
+            var startedMs = app.Time.SteadyMs();
+            try
+            {
+                await work();
+                return;
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception error) when (IsTransient(error))
+            {
+                LastError = error;
+                if (app.Time.SteadyMs() - startedMs > HealthyRunMs)
+                    backoffMs = FirstBackoffMs;
+                app.Logger.Recovering(app.Plan.ApplicationId, backoffMs, error.Message);
+            }
+            await Background.WhenEnded(Task.Delay(TimeSpan.FromMilliseconds(backoffMs), app.Time, stop));
+        }
+    }
+
+    public static bool IsTransient(Exception error) => error switch
+    {
+        SerializationException serialization => serialization.IsRetriable,
+        // A failed transaction reports the error of its record as the cause.
+        KafkaException { InnerException: KafkaException cause } when !IsTransient(cause) => false,
+        KafkaException kafka => !IsPermanent(kafka.Code),
+        _ => false,
+    };
+
+    private static bool IsPermanent(ErrorCode code) => code
+        is ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
+        or ErrorCode.TransactionalIdAuthorizationFailed or ErrorCode.SaslAuthenticationFailed or ErrorCode.UnsupportedSaslMechanism
+        or ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp
+        or ErrorCode.InvalidTopicException or ErrorCode.InvalidReplicationFactor or ErrorCode.InvalidConfig or ErrorCode.PolicyViolation
+        or ErrorCode.InvalidRequest or ErrorCode.UnsupportedVersion or ErrorCode.InvalidTransactionTimeout or ErrorCode.InvalidSessionTimeout
+        or ErrorCode.GroupIdNotFound or ErrorCode.InconsistentGroupProtocol or ErrorCode.GroupMaxSizeReached
+        or ErrorCode.StreamsInvalidTopology or ErrorCode.StreamsInvalidTopologyEpoch or ErrorCode.StreamsTopologyFenced;
+}

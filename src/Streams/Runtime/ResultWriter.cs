@@ -1,0 +1,136 @@
+using System.Runtime.ExceptionServices;
+using Platform.Client.Admin;
+using Platform.Client.Consuming;
+using Platform.Client.Network;
+using Platform.Client.Producing;
+using Platform.Streams.State;
+using Platform.Streams.Topologies;
+
+namespace Platform.Streams.Runtime;
+
+/// <summary>Sends a worker's results and changelog records, and commits its input offsets after them or in one transaction with them.</summary>
+internal sealed class ResultWriter : IAsyncDisposable
+{
+    private const int BatchBytes = 128 << 10;
+
+    /// <summary>The transaction of a dead instance blocks its consumers and its successor until this time after the commit was due.</summary>
+    private const int TransactionMarginMs = 10_000;
+
+    private readonly AppRuntime _app;
+    private readonly KafkaProducer _producer;
+    private readonly DeliveryCallback _onDelivery;
+    private volatile KafkaException? _failure;
+
+    public ResultWriter(AppRuntime app, string workerId)
+    {
+        _app = app;
+        var id = $"{app.Plan.ApplicationId}-{workerId}";
+        var options = ProducerOptions.From(app.Options.Client) with
+        {
+            ClientId = $"{app.Plan.ApplicationId}-producer",
+            BatchSize = BatchBytes,
+            TransactionTimeoutMs = app.Options.CommitIntervalMs + TransactionMarginMs,
+        };
+        options = app.Options.ConfigureProducer?.Invoke(options) ?? options;
+        _producer = new KafkaProducer(options with { TransactionalId = app.Options.IsExactlyOnce ? id : null });
+        _onDelivery = OnDelivery;
+    }
+
+    public bool HasUncommittedRecords { get; private set; }
+
+    /// <summary>Aborts the transaction that a previous run of this worker left open.</summary>
+    public async Task InitializeAsync(CancellationToken cancellation)
+    {
+        if (_app.Options.IsExactlyOnce)
+            await _producer.InitTransactionsAsync(cancellation);
+    }
+
+    public async ValueTask SendAsync(List<OutputRecord> output, CancellationToken cancellation)
+    {
+        if (output.Count == 0)
+            return;
+        Begin();
+        foreach (var (record, windowBytes) in output)
+        {
+            if (windowBytes == 0 || record.Key is not { } key)
+            {
+                await _producer.PostAsync(record, _onDelivery, null, cancellation);
+                continue;
+            }
+            var partitions = (await _producer.TopicAsync(record.Topic, cancellation)).Partitions.Count;
+            await _producer.PostAsync(record with { Partition = Murmur2.Partition(key.Span[..^windowBytes], partitions) }, _onDelivery, null, cancellation);
+        }
+        output.Clear();
+    }
+
+    public async ValueTask SendAsync(Changelog changelog, List<StoreWrite> writes, CancellationToken cancellation)
+    {
+        Begin();
+        foreach (var (key, value) in writes)
+        {
+            var record = new ProducerRecord(changelog.Partition.Topic, value, key) { Partition = changelog.Partition.Partition };
+            await _producer.PostAsync(record, _onDelivery, changelog, cancellation);
+        }
+    }
+
+    /// <summary>Waits until the brokers have acknowledged all records.</summary>
+    public async Task FlushAsync(CancellationToken cancellation)
+    {
+        await _producer.FlushAsync(cancellation);
+        ThrowIfFailed();
+    }
+
+    public async Task CommitAsync(Dictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member, CancellationToken cancellation)
+    {
+        if (_app.Options.IsExactlyOnce)
+        {
+            Begin();
+            await _producer.SendOffsetsToTransactionAsync(offsets, member, cancellation);
+            await _producer.CommitTransactionAsync(cancellation);
+            HasUncommittedRecords = false;
+            return;
+        }
+        var request = OffsetCommits.Request(member.GroupId, offsets);
+        request.MemberId = member.MemberId;
+        request.GenerationIdOrMemberEpoch = member.Generation;
+        var coordinator = Destination.GroupCoordinator(member.GroupId);
+        var response = await _app.Admin.Cluster.SendAsync(request, coordinator, new RequestSettings(MaxVersion: OffsetCommits.LastVersionWithNames), cancellation);
+        foreach (var partition in response.Topics.SelectMany(static topic => topic.Partitions).Where(static partition => partition.ErrorCode != ErrorCode.None))
+        {
+            _app.Admin.Cluster.ForgetCoordinator(coordinator);
+            throw KafkaException.For(partition.ErrorCode, $"committing the offsets of the group {member.GroupId}");
+        }
+        HasUncommittedRecords = false;
+    }
+
+    /// <summary>Drops what is not committed. An abort spares the consumers the wait for the transaction's timeout.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(5), _app.Time);
+        if (_app.Options.IsExactlyOnce && HasUncommittedRecords)
+            await Background.WhenEnded(_producer.AbortTransactionAsync(limit.Token));
+        await _producer.CloseAsync(TimeSpan.Zero);
+    }
+
+    private void Begin()
+    {
+        ThrowIfFailed();
+        if (_app.Options.IsExactlyOnce && !HasUncommittedRecords)
+            _producer.BeginTransaction();
+        HasUncommittedRecords = true;
+    }
+
+    private void ThrowIfFailed()
+    {
+        if (_failure is { } failure)
+            ExceptionDispatchInfo.Throw(failure);
+    }
+
+    private void OnDelivery(in RecordMetadata metadata, KafkaException? error, object? changelog)
+    {
+        if (error is null)
+            (changelog as Changelog)?.OnAcknowledged(metadata.Offset);
+        else
+            _failure ??= error;
+    }
+}

@@ -1,0 +1,131 @@
+using System.Net;
+using Platform.Client.Consuming;
+using Platform.Client.Network;
+using Platform.Protocol.Messages;
+using Request = Platform.Protocol.Messages.StreamsGroupHeartbeatRequest;
+
+namespace Platform.Streams.Runtime;
+
+/// <summary>Membership in a streams group (KIP-1071). The broker assigns the tasks.</summary>
+internal sealed class StreamsMembership(AppRuntime app, string memberId) : IMembership
+{
+    private const int LeaveEpoch = -1;
+    private const int RebalanceTimeoutMs = 300_000;
+
+    /// <summary>A member that has just joined, or waits for the group, sends heartbeats this often to get its tasks sooner.</summary>
+    private const int FastHeartbeatMs = 200;
+    private const int FastHeartbeats = 50;
+
+    private const sbyte MissingSourceTopics = 1;
+    private const sbyte IncorrectlyPartitionedTopics = 2;
+
+    private HashSet<TaskId> _active = [];
+    private HashSet<TaskId> _standby = [];
+    private HashSet<TaskId> _warmup = [];
+    private int _epoch;
+    private int _endpointEpoch = -1;
+    private int _heartbeats;
+    private long _nextHeartbeatMs;
+
+    public ConsumerGroupMetadata Member => new(app.Plan.ApplicationId, _epoch, memberId);
+
+    public bool HasJoined { get; private set; }
+
+    public async Task<int> PollAsync(ITaskOwner owner, CancellationToken cancellation)
+    {
+        if (_nextHeartbeatMs - app.Time.SteadyMs() is > 0 and var remaining)
+            return (int)remaining;
+        var response = await SendAsync(Heartbeat(owner.Progress()), cancellation);
+        _epoch = response.MemberEpoch;
+        if (response.Status?.Find(static status => status.StatusCode is MissingSourceTopics or IncorrectlyPartitionedTopics) is { } problem)
+        {
+            // The coordinator's metadata may only lag behind. The next session checks the topics itself, and reports a lasting problem.
+            throw KafkaException.For(ErrorCode.UnknownTopicOrPartition, problem.StatusDetail);
+        }
+        ReadOwners(response);
+        var hasChanged = Read(response.ActiveTasks, ref _active) | Read(response.StandbyTasks, ref _standby) | Read(response.WarmupTasks, ref _warmup);
+        if (hasChanged)
+            await owner.ApplyAsync(new(_active, _standby.Union(_warmup).ToHashSet()), cancellation);
+        var isWaiting = _active.Count == 0 && _heartbeats++ < FastHeartbeats;
+        HasJoined |= _active.Count > 0 || response.Status is not { Count: > 0 };
+        // The coordinator gives a revoked task to its next owner only after a heartbeat has confirmed the revocation.
+        var interval = hasChanged ? 0 : isWaiting ? Math.Min(FastHeartbeatMs, response.HeartbeatIntervalMs) : response.HeartbeatIntervalMs;
+        _nextHeartbeatMs = app.Time.SteadyMs() + interval;
+        return interval;
+    }
+
+    public Task LeaveAsync(CancellationToken cancellation) =>
+        _epoch > 0 ? SendAsync(new Request { MemberEpoch = LeaveEpoch }, cancellation) : Task.CompletedTask;
+
+    public ValueTask DisposeAsync() => default;
+
+    private static bool Read(List<StreamsGroupHeartbeatResponse.TaskIds>? assigned, ref HashSet<TaskId> tasks)
+    {
+        if (assigned is null)
+            return false;
+        var previous = tasks;
+        tasks = [.. assigned.SelectMany(static ids => ids.Partitions.Select(partition => new TaskId(ids.SubtopologyId, partition)))];
+        return !tasks.SetEquals(previous);
+    }
+
+    private static List<Request.TaskIds> Write(HashSet<TaskId> tasks) =>
+    [
+        .. tasks.GroupBy(static task => task.Subtopology)
+            .Select(static ids => new Request.TaskIds { SubtopologyId = ids.Key, Partitions = [.. ids.Select(static task => task.Partition)] }),
+    ];
+
+    private static Request.TaskOffset Write(TaskId task, long offset) => new() { SubtopologyId = task.Subtopology, Partition = task.Partition, Offset = offset };
+
+    private Request Heartbeat(IReadOnlyList<TaskProgress> progress)
+    {
+        var request = new Request
+        {
+            MemberEpoch = _epoch,
+            EndpointInformationEpoch = _endpointEpoch,
+            ActiveTasks = Write(_active),
+            StandbyTasks = Write(_standby),
+            WarmupTasks = Write(_warmup),
+        };
+        // Brokers without warm-up tasks reject offsets.
+        if (_warmup.Count > 0 || _standby.Count > 0)
+        {
+            request.TaskOffsets = [.. progress.Select(static task => Write(task.Task, task.Offset))];
+            request.TaskEndOffsets = [.. progress.Select(static task => Write(task.Task, task.EndOffset))];
+        }
+        if (_epoch > 0)
+            return request;
+        request.RebalanceTimeoutMs = RebalanceTimeoutMs;
+        request.ProcessId = app.Directory.ProcessId;
+        request.Topology = TopologyMessage.Of(app.Plan, app.Layout!, app.Options.ReplicationFactor);
+        request.ClientTags = [];
+        if (app.Options.ApplicationServer is { } server)
+            request.UserEndpoint = new() { Host = server.Host, Port = (ushort)server.Port };
+        return request;
+    }
+
+    private void ReadOwners(StreamsGroupHeartbeatResponse response)
+    {
+        _endpointEpoch = response.EndpointInformationEpoch;
+        if (response.PartitionsByUserEndpoint is not { } endpoints)
+            return;
+        var owners = new Dictionary<TopicPartition, DnsEndPoint>();
+        foreach (var endpoint in endpoints)
+        {
+            foreach (var topic in endpoint.ActivePartitions)
+                topic.Partitions.ForEach(index => owners[new(topic.Topic, index)] = new(endpoint.UserEndpoint.Host, endpoint.UserEndpoint.Port));
+        }
+        app.Owners = owners;
+    }
+
+    private async Task<StreamsGroupHeartbeatResponse> SendAsync(Request request, CancellationToken cancellation)
+    {
+        request.GroupId = app.Plan.ApplicationId;
+        request.MemberId = memberId;
+        var coordinator = Destination.GroupCoordinator(request.GroupId);
+        var response = await app.Admin.Cluster.SendAsync(request, coordinator, default(RequestSettings), cancellation);
+        if (response.ErrorCode.IsRetriable())
+            app.Admin.Cluster.ForgetCoordinator(coordinator);
+        KafkaException.ThrowIfError(response.ErrorCode, $"heartbeat of the group {request.GroupId}", response.ErrorMessage);
+        return response;
+    }
+}

@@ -1,0 +1,124 @@
+using System.Net;
+using Platform.Client.Consuming;
+using Platform.Client.Network;
+using Platform.Client.Producing;
+using Platform.Streams.Storage;
+
+namespace Platform.Streams;
+
+/// <summary>What a failure can do to the results.</summary>
+public enum ProcessingGuarantee
+{
+    /// <summary>The records since the last commit can be processed twice.</summary>
+    AtLeastOnce,
+
+    /// <summary>Results, state and input offsets are committed in one transaction. Consumers of the results must use <c>read_committed</c>.</summary>
+    ExactlyOnce,
+}
+
+/// <summary>How tasks are assigned to the instances of an application.</summary>
+public enum StreamsGroupProtocol
+{
+    /// <summary>A streams group if the cluster supports it, and otherwise a classic group.</summary>
+    Automatic,
+
+    /// <summary>A streams group (KIP-1071), in which the broker assigns active, standby and warm-up tasks.</summary>
+    Streams,
+
+    /// <summary>A classic consumer group, without standby tasks.</summary>
+    Classic,
+}
+
+/// <summary>The configuration of a <see cref="StreamApp"/>.</summary>
+public sealed record StreamsOptions
+{
+    /// <summary>The bootstrap servers, security settings and logger of all clients.</summary>
+    public ClientOptions Client { get; init; } = new();
+
+    /// <summary><c>processing.guarantee</c>.</summary>
+    public ProcessingGuarantee ProcessingGuarantee { get; init; }
+
+    /// <summary><c>state.dir</c>: holds the local copies of the stores. Instances on one machine may share it.</summary>
+    public string StateDirectory { get; init; } = Path.Combine(
+        Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify), "platform-streams");
+
+    /// <summary><c>commit.interval.ms</c>. Null means 1 second, or 100 ms with exactly-once processing.</summary>
+    public TimeSpan? CommitInterval { get; init; }
+
+    /// <summary><c>statestore.cache.max.bytes</c>: the estimated memory for cached rows. With 0, tables send every update instead of the last one
+    /// of each key before a commit.</summary>
+    public long CacheBytes { get; init; } = 64 << 20;
+
+    /// <summary><c>num.stream.threads</c>: how many tasks can process records at the same time.</summary>
+    public int Threads { get; init; } = 1;
+
+    /// <summary><c>num.standby.replicas</c>. It is a config of the group, so setting it requires the ALTER_CONFIGS permission. Null leaves it unchanged.</summary>
+    public int? StandbyReplicas { get; init; }
+
+    /// <summary><c>auto.offset.reset</c> for streams without a committed offset. Tables always start at the earliest offset.</summary>
+    public AutoOffsetReset AutoOffsetReset { get; init; } = AutoOffsetReset.Earliest;
+
+    /// <summary><c>replication.factor</c> of the internal topics. -1 is the broker's default.</summary>
+    public short ReplicationFactor { get; init; } = -1;
+
+    /// <summary><c>group.protocol</c>.</summary>
+    public StreamsGroupProtocol GroupProtocol { get; init; }
+
+    /// <summary><c>application.server</c>: the address that <see cref="StreamApp.FindOwner"/> returns to other instances.</summary>
+    public DnsEndPoint? ApplicationServer { get; init; }
+
+    /// <summary>Windowed steps skip records that are further ahead of the wall clock, because one of them would close all windows.</summary>
+    public TimeSpan MaxTimestampAhead { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>Called for each input record that is skipped. An exception stops the application before the record is committed.</summary>
+    public Action<SkippedRecord>? OnSkippedRecord { get; init; }
+
+    /// <summary>Changes the options of the consumers, for example the fetch sizes or the session timeout of a classic group.</summary>
+    public Func<ConsumerOptions, ConsumerOptions>? ConfigureConsumer { get; init; }
+
+    /// <summary>Changes the options of the producers, for example the compression.</summary>
+    public Func<ProducerOptions, ProducerOptions>? ConfigureProducer { get; init; }
+
+    /// <summary>A directory that several applications share. It replaces <see cref="StateDirectory"/>.</summary>
+    internal StateDirectory? SharedState { get; init; }
+
+    /// <summary>Where partitions without a committed offset start. It takes precedence over <see cref="AutoOffsetReset"/>.</summary>
+    internal IReadOnlyDictionary<TopicPartition, long>? StartOffsets { get; init; }
+
+    /// <summary>Further configs to set on the streams group before joining it.</summary>
+    internal IReadOnlyDictionary<string, string> GroupConfigs { get; init; } = new Dictionary<string, string>();
+
+    internal bool IsExactlyOnce => ProcessingGuarantee == ProcessingGuarantee.ExactlyOnce;
+
+    internal int CommitIntervalMs => (int?)CommitInterval?.TotalMilliseconds ?? (IsExactlyOnce ? 100 : 1_000);
+
+    internal void Validate()
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(Threads, 1);
+        ArgumentOutOfRangeException.ThrowIfNegative(CacheBytes);
+        ArgumentOutOfRangeException.ThrowIfNegative(StandbyReplicas ?? 0, nameof(StandbyReplicas));
+        ArgumentOutOfRangeException.ThrowIfLessThan(CommitInterval ?? TimeSpan.Zero, TimeSpan.Zero, nameof(CommitInterval));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(CommitInterval ?? TimeSpan.Zero, TimeSpan.FromDays(1), nameof(CommitInterval));
+        ArgumentOutOfRangeException.ThrowIfLessThan(MaxTimestampAhead, TimeSpan.Zero);
+    }
+
+    /// <summary>The options of a consumer whose partitions and positions are set explicitly.</summary>
+    internal ConsumerOptions ConsumerOptionsFor(string clientId)
+    {
+        var options = ConsumerOptions.From(Client) with
+        {
+            ClientId = clientId,
+            IsolationLevel = IsolationLevel.ReadCommitted,
+            FetchMaxBytes = 8 << 20,
+            AllowAutoCreateTopics = false,
+        };
+        // A paused partition drops its fetched records, so each poll takes all of them.
+        return (ConfigureConsumer?.Invoke(options) ?? options) with
+        {
+            GroupId = null,
+            EnableAutoCommit = false,
+            MaxPollRecords = int.MaxValue,
+            AutoOffsetReset = AutoOffsetReset.Earliest,
+        };
+    }
+}

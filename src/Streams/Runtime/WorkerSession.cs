@@ -1,0 +1,181 @@
+using Platform.Streams.Topologies;
+
+namespace Platform.Streams.Runtime;
+
+/// <summary>The clients and tasks of a worker from its joining to its first failure. Nothing in it is reused after an exception.</summary>
+internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
+{
+    /// <summary>A task yields after this many records, so that results are sent and the cache size is checked.</summary>
+    private const int RecordsPerTurn = 1_000;
+
+    private const int MaxIdleWaitMs = 500;
+
+    /// <summary>The wait while something else than the input can make progress: a restoration, a timer, or a join that waits for a fetch.</summary>
+    private const int BusyWaitMs = 20;
+
+    /// <summary>A worker without input frees its caches after this time.</summary>
+    private const int IdleEvictionMs = 30_000;
+
+    private readonly AppRuntime _app;
+    private readonly IMembership _membership;
+    private readonly TaskEnvironment _environment;
+    private readonly InputFetcher _fetcher;
+    private readonly ChangelogReader _changelogs;
+    private readonly ResultWriter _writer;
+    private readonly TaskCommitter _committer;
+    private readonly long _cacheBytes;
+    private readonly Dictionary<TaskId, StreamTask> _tasks = [];
+    private readonly List<StreamTask> _running = [];
+    private long _nextCommitMs;
+    private long _lastRecordMs;
+
+    public WorkerSession(AppRuntime app, string workerId, IMembership membership)
+    {
+        _app = app;
+        _membership = membership;
+        _environment = app.CreateEnvironment();
+        var consumer = app.Options.ConsumerOptionsFor($"{app.Plan.ApplicationId}-consumer");
+        _fetcher = new(app.Plan.Subtopologies.Any(static subtopology => subtopology.Sources.Count > 1) ? InputFetcher.ForMerging(consumer) : consumer);
+        // Uncommitted or deleted changelog records must never be skipped over or applied, whatever the application configures.
+        _changelogs = new(InputFetcher.ForMerging(consumer) with
+        {
+            IsolationLevel = Client.Consuming.IsolationLevel.ReadCommitted,
+            AutoOffsetReset = Client.Consuming.AutoOffsetReset.None,
+        });
+        _writer = new(app, workerId);
+        _committer = new(app, _environment, _fetcher, _writer);
+        _cacheBytes = Math.Max(AppRuntime.MinCacheBytes, app.Options.CacheBytes / app.Options.Threads);
+    }
+
+    /// <summary>Whether the worker has joined its group and all its active tasks are restored.</summary>
+    public bool IsRunning { get; private set; }
+
+    /// <summary>Runs until <paramref name="stop"/>, and then commits. Only <paramref name="abort"/> interrupts a commit.</summary>
+    public async Task RunAsync(CancellationToken stop, CancellationToken abort)
+    {
+        await _writer.InitializeAsync(stop);
+        var hasWork = false;
+        while (!stop.IsCancellationRequested)
+        {
+            var heartbeatInMs = await _membership.PollAsync(this, abort);
+            var isRestoring = await RestoreAsync(abort);
+            if (!await FetchAsync(hasWork || isRestoring ? 0 : WaitMs(heartbeatInMs), stop))
+                break;
+            hasWork = await ProcessAsync(abort);
+            if (_app.Time.SteadyMs() >= _nextCommitMs || _running.Sum(static task => task.Graph!.CachedBytes) > _cacheBytes)
+                await CommitAsync(abort);
+        }
+        await CommitAsync(abort);
+    }
+
+    public IReadOnlyList<TaskProgress> Progress() =>
+    [
+        .. _tasks.Values.Where(static task => task.Start is not null && task.Changelogs.Count > 0).Select(task =>
+            new TaskProgress(task.Id, task.Changelogs.Sum(static changelog => changelog.Position), task.Changelogs.Sum(_changelogs.EndOf))),
+    ];
+
+    public async Task ApplyAsync(TaskAssignment assignment, CancellationToken cancellation)
+    {
+        var revoked = _tasks.Values.Where(task => !(task.IsActive ? assignment.Active : assignment.Standby).Contains(task.Id)).ToList();
+        if (revoked.Exists(_running.Contains))
+            await CommitAsync(cancellation);
+        foreach (var task in revoked)
+            await CloseAsync(task);
+        foreach (var id in assignment.Active.Concat(assignment.Standby).Where(id => !_tasks.ContainsKey(id)))
+        {
+            _tasks[id] = new StreamTask(_app, id, assignment.Active.Contains(id));
+            if (_tasks[id].IsActive)
+                _app.ActiveTasks[id] = _tasks[id];
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        IsRunning = false;
+        foreach (var task in _tasks.Values.ToList())
+            await CloseAsync(task);
+        await _writer.DisposeAsync();
+        await _changelogs.DisposeAsync();
+        await _fetcher.DisposeAsync();
+    }
+
+    private int WaitMs(int heartbeatInMs)
+    {
+        var isBusy = !IsRunning || _running.Exists(static task => task.Graph!.UsesWallClock || Array.Exists(task.Inputs, static input => !input.IsEmpty));
+        var now = _app.Time.SteadyMs();
+        // After a short idle time all is committed, so a short commit interval need not wake the worker.
+        var commitInMs = now - _lastRecordMs < _app.Options.CommitIntervalMs + MaxIdleWaitMs ? Math.Max(1, _nextCommitMs - now) : MaxIdleWaitMs;
+        return (int)Math.Min(Math.Min(heartbeatInMs, commitInMs), isBusy ? BusyWaitMs : MaxIdleWaitMs);
+    }
+
+    private async Task<bool> FetchAsync(int waitMs, CancellationToken stop)
+    {
+        try
+        {
+            await _fetcher.PollAsync(TimeSpan.FromMilliseconds(waitMs), stop);
+            return true;
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    // Returns true if it has applied changelog records.
+    private async Task<bool> RestoreAsync(CancellationToken cancellation)
+    {
+        foreach (var task in _tasks.Values)
+            task.TryOpen(_changelogs);
+        var hasApplied = await _changelogs.PollAsync(TimeSpan.Zero, cancellation);
+        foreach (var task in _tasks.Values)
+        {
+            if (!_app.Globals.IsLoaded || !task.TryRun(_changelogs, _environment))
+                continue;
+            _running.Add(task);
+            foreach (var input in task.Inputs)
+                _fetcher.Add(input, task.Start!.Inputs[input.Partition]);
+        }
+        IsRunning = _membership.HasJoined && _running.Count == _tasks.Values.Count(static task => task.IsActive);
+        return hasApplied;
+    }
+
+    // Returns true if a task has records left that it could process.
+    private async Task<bool> ProcessAsync(CancellationToken cancellation)
+    {
+        var hasWork = false;
+        var now = _app.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        _environment.MaxTimestamp = AppRuntime.MaxTimestampOf(_app.Options);
+        foreach (var task in _running)
+        {
+            var count = 0;
+            for (; count < RecordsPerTurn && InputPartition.Earliest(task.Inputs) is { } input; count++)
+                input.ProcessNext();
+            task.Graph!.AdvanceWallClock(now);
+            task.Lag = task.Inputs.Sum(_fetcher.LagOf);
+            _app.Counters.CountProcessed(count);
+            if (count > 0)
+                _lastRecordMs = _app.Time.SteadyMs();
+            hasWork |= count == RecordsPerTurn;
+            await _writer.SendAsync(_environment.Output, cancellation);
+        }
+        return hasWork;
+    }
+
+    private async Task CommitAsync(CancellationToken cancellation)
+    {
+        await _committer.CommitAsync(_running, _membership.Member, cancellation);
+        var now = _app.Time.SteadyMs();
+        TaskGraph.Trim(_running.ConvertAll(static task => task.Graph!), now - _lastRecordMs > IdleEvictionMs ? 0 : _cacheBytes);
+        _nextCommitMs = now + _app.Options.CommitIntervalMs;
+    }
+
+    private async Task CloseAsync(StreamTask task)
+    {
+        _tasks.Remove(task.Id);
+        _running.Remove(task);
+        _app.ActiveTasks.TryRemove(new(task.Id, task));
+        foreach (var input in task.Inputs)
+            _fetcher.Remove(input);
+        await task.CloseAsync(_changelogs);
+    }
+}
