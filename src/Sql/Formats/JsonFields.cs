@@ -81,7 +81,8 @@ internal sealed class JsonFields
         private readonly JsonDecoder _decoder = new(declared.Type);
 
         // Empty for a name that JSON may escape, which is found only by the lookup.
-        private readonly byte[] _ascii = declared.Name.All(character => character is >= ' ' and <= '~' and not '\\') ? Encoding.ASCII.GetBytes(declared.Name) : [];
+        private readonly byte[] _ascii =
+            declared.Name.All(character => character is >= ' ' and <= '~' and not '\\') ? Encoding.ASCII.GetBytes(declared.Name) : [];
 
         public int Index => index;
 

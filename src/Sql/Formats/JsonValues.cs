@@ -112,7 +112,10 @@ internal static class JsonValues
         writer.WriteStartObject();
         foreach (var (key, item) in entries)
         {
-            writer.WritePropertyName(key.IsNull ? "null" : SqlValueText.Of(type.Key!, key));
+            if (key.Kind == ValueKind.String)
+                writer.WritePropertyName(key.AsString());
+            else
+                writer.WritePropertyName(key.IsNull ? "null" : SqlValueText.Of(type.Key!, key));
             Write(writer, type.Item!, item, timesAsText);
         }
         writer.WriteEndObject();

@@ -103,6 +103,8 @@ internal static class SyntaxErrors
         var phrases = expected.Select(PhraseOf).Distinct().Order(StringComparer.Ordinal).ToList();
         if (phrases.Contains("an expression"))
             phrases.RemoveAll(phrase => phrase is "a name" or "'('");
+        if (phrases.Contains("an operator"))
+            phrases.RemoveAll(phrase => phrase is "'('" or "'.'" or "'=>'" or "'->'");
         if (phrases.Count > MaxListed)
             return $"{string.Join(", ", phrases.Take(MaxListed))} or another keyword";
         return phrases is [var only] ? only : $"{string.Join(", ", phrases[..^1])} or {phrases[^1]}";
