@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Platform.Client.Binding;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Catalog;
@@ -41,7 +40,7 @@ internal sealed record SqlCatalog
     {
         if (Sources.TryGetValue(name, out var source))
             return source;
-        var similar = Sources.Keys.FirstOrDefault(known => known.Equals(name, StringComparison.OrdinalIgnoreCase)) ?? PropertyNames.Nearest(name, Sources.Keys);
+        var similar = Sources.Keys.FirstOrDefault(known => known.Equals(name, StringComparison.OrdinalIgnoreCase)) ?? Spelling.Nearest(name, Sources.Keys);
         var hint = similar is null ? "SHOW STREAMS and SHOW TABLES list the names." : $"Did you mean {Identifiers.Quote(similar)}?";
         throw new SqlException($"No stream or table is named {Identifiers.Quote(name)}. {hint}", position);
     }

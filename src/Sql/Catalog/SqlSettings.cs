@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Platform.Client.Binding;
 using Platform.Sql.Formats;
 using Platform.Sql.Functions;
 using Platform.Sql.Types;
@@ -101,7 +100,7 @@ internal sealed class SqlSettings
             return CacheMaxBytes;
         if (All.FirstOrDefault(setting => setting.Name == bare) is { } known)
             return known;
-        var nearest = PropertyNames.Nearest(bare, All.Select(setting => setting.Name));
+        var nearest = Spelling.Nearest(bare, All.Select(setting => setting.Name));
         var hint = nearest is null ? "SHOW PROPERTIES lists the properties." : $"Did you mean '{nearest}'?";
         throw new SqlException($"The property '{name}' is unknown. {hint}", position);
     }

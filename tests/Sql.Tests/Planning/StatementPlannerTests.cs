@@ -132,8 +132,8 @@ public sealed class StatementPlannerTests : PlanningTest
         var inserter = new RowInserter(Sql.Catalog.Sources["USERS"], SqlSettings.Default, null);
         var record = await inserter.RecordOfAsync(JsonElement.Parse("""{"name": "ann", "Age": 30}"""), default);
 
-        Assert.Equal("\"ann\""u8, record.Key);
-        Assert.Equal("""{"CITY":null,"AGE":30}"""u8, record.Value);
+        Assert.Equal("\"ann\""u8, record.Key!);
+        Assert.Equal("""{"CITY":null,"AGE":30}"""u8, record.Value!);
         await Assert.ThrowsAsync<SqlException>(() => inserter.RecordOfAsync(JsonElement.Parse("""{"name": "ann", "age": []}"""), default));
         await Assert.ThrowsAsync<SqlException>(() => inserter.RecordOfAsync(JsonElement.Parse("""{"name": "ann", "height": 1}"""), default));
     }

@@ -1,4 +1,3 @@
-using Platform.Client.Binding;
 using Platform.Sql.Expressions;
 using Platform.Sql.Functions;
 using Platform.Sql.Planning.Rows;
@@ -89,7 +88,7 @@ internal sealed class QueryScope(IReadOnlyList<QuerySource> sources, FunctionSet
     {
         var candidates = reference.Source is null ? sources : [SourceNamed(reference.Source, reference.Position)];
         var names = candidates.SelectMany(source => source.ColumnNames).Distinct().ToList();
-        var similar = names.Find(name => name.Equals(reference.Name, StringComparison.OrdinalIgnoreCase)) ?? PropertyNames.Nearest(reference.Name, names);
+        var similar = names.Find(name => name.Equals(reference.Name, StringComparison.OrdinalIgnoreCase)) ?? Spelling.Nearest(reference.Name, names);
         var hint = similar is null ? $"The columns include {string.Join(", ", names.Take(MaxNamesInHint))}." : $"Did you mean {Identifiers.Quote(similar)}?";
         if (PseudoColumns.IsWindowBound(reference.Name))
             hint = "Window bounds exist in windowed sources, and in the SELECT list of a windowed aggregation over one source.";

@@ -1,4 +1,3 @@
-using Platform.Client.Binding;
 using Platform.Sql.Catalog;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
@@ -28,7 +27,7 @@ internal sealed class WithClause
             var name = property.Name.ToUpperInvariant();
             if (!known.Contains(name))
             {
-                var hint = PropertyNames.Nearest(name, known) is { } nearest ? $"Did you mean {nearest}?" : $"It accepts {string.Join(", ", known)}.";
+                var hint = Spelling.Nearest(name, known) is { } nearest ? $"Did you mean {nearest}?" : $"It accepts {string.Join(", ", known)}.";
                 throw new SqlException($"This WITH clause has no property {name}. {hint}", property.Position);
             }
             if (!_properties.TryAdd(name, property))
