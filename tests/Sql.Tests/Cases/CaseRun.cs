@@ -120,7 +120,10 @@ internal sealed class CaseRun : IDisposable
 
         if (ValueOf("KAFKA_TOPIC") is not { } topic)
             return null;
-        _sql.Topics.TryAdd(topic, new(topic, int.TryParse(ValueOf("PARTITIONS"), out var partitions) ? partitions : DefaultPartitions, null, null));
+        var isListed = _unregistered.Exists(listed => listed.Text("name") == topic && listed.Field("partitions") is not null);
+        if (!isListed && int.TryParse(ValueOf("PARTITIONS"), out var partitions))
+            _sql.Topics[topic] = new(topic, partitions, null, null);
+        _sql.Topics.TryAdd(topic, new(topic, DefaultPartitions, null, null));
         return topic;
     }
 

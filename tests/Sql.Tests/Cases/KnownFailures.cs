@@ -5,5 +5,9 @@ internal static class KnownFailures
 {
     public static IReadOnlyDictionary<string, string> Reasons { get; } = new Dictionary<string, string>
     {
+        ["rest-query-validation-tests/pull-queries-with-headers.json\tselect * against CST table with headers"] =
+            "ksqlDB's header lists the columns in another order than its rows have them.",
+        ["rest-query-validation-tests/scalable-push-queries.json\tnon-windowed stream with nulls"] =
+            "ksqlDB's shared push queries lose records without a key, which its other push queries send.",
     };
 }

@@ -1,3 +1,4 @@
+using Platform.Sql.Formats;
 using Platform.Sql.Planning.Rows;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
@@ -110,6 +111,10 @@ internal sealed class JoinPlanner(QueryScope scope)
             throw new SqlException("A windowed source can be joined only with another windowed source, because the window is a part of the key.", position);
         if ((left.Type == WindowType.Session) != (window.Type == WindowType.Session))
             throw new SqlException("A source with session windows can be joined only with another source with session windows.", position);
+
+        // ksqlDB compares only the starts of different windows, and only for keys that it repartitions anyway.
+        if (left != window && !RowFormats.UsesRegistry(right.Definition.KeyFormat.Name))
+            throw new SqlException("These sources have different windows, so their keys are never equal. Join sources with the same window.", position);
         if (changesKey)
             throw new SqlException("Windowed sources cannot be repartitioned. Join them on their key columns.", position);
     }

@@ -108,7 +108,7 @@ internal sealed class QuerySource
     private void Add(IReadOnlyList<Column> columns, Origin origin)
     {
         for (var i = 0; i < columns.Count; i++)
-            _columns[columns[i].Name] = new(columns[i], origin, i);
+            _columns.TryAdd(columns[i].Name, new(columns[i], origin, i));
     }
 
     private sealed record Slot(Column Column, Origin Origin, int Index);

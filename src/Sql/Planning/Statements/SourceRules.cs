@@ -14,7 +14,8 @@ internal static class SourceRules
         var names = new HashSet<string>();
         foreach (var column in source.Columns)
         {
-            if (PseudoColumns.IsReserved(column.Name))
+            // SELECT * with PARTITION BY ROWTIME names the key after the pseudo column.
+            if (PseudoColumns.IsReserved(column.Name) && !(source.IsDerived && column.Role == ColumnRole.Key))
                 throw new SqlException($"{column.Name} is the name of a pseudo column. Give the column another name.");
             if (!names.Add(column.Name))
                 throw new SqlException($"The {source} has two columns named {Identifiers.Quote(column.Name)}. Give one of them another name.");

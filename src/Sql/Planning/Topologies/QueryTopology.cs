@@ -3,6 +3,7 @@ using Platform.Sql.Catalog;
 using Platform.Sql.Formats;
 using Platform.Sql.Planning.Rows;
 using Platform.Sql.Syntax;
+using Platform.Sql.Types;
 using Platform.Streams;
 
 namespace Platform.Sql.Planning.Topologies;
@@ -64,7 +65,7 @@ internal sealed class QueryTopology
         var project = _plan.Projection.Evaluate;
         rows = rows.Select("select", (_, row) => row is null ? null : project(row));
         var needsStore = _plan.ResultKind == SourceKind.Table && (sink is not null || _plan.Where is not null);
-        return needsStore ? Store(rows) : new(rows.Stream, Table: null);
+        return needsStore ? Store(rows, sink) : new(rows.Stream, Table: null);
     }
 
     private KeyedRows ReadAndJoin(bool readsWholeTables)
@@ -89,7 +90,7 @@ internal sealed class QueryTopology
     }
 
     /// <summary>Stores the results of a table. With a filter, the store also tells which rows were sent, so that only those are deleted.</summary>
-    private QueryResults Store(KeyedRows rows)
+    private QueryResults Store(KeyedRows rows, SourceDefinition? sink)
     {
         var table = rows.Stream.ToTable().Materialized();
         var isFiltered = _plan.Where is not null;
@@ -98,6 +99,26 @@ internal sealed class QueryTopology
             if (!isFiltered || record.Value.Old.HasValue || record.Value.New.HasValue)
                 output.Forward(record.WithValue(record.Value.New.Value));
         });
-        return new(results, new(table.Store!, CanLocateKeys: rows.Encoding is not null));
+        StateStore<SqlKey, Value[]> store = table.Store!;
+        if (sink is { IsDerived: true, ValueFormat: { Name: "PROTOBUF" or "PROTOBUF_NOSR", Nulls: ProtobufNulls.Default } })
+        {
+            // As in ksqlDB, a pull query returns what a consumer of the topic would read.
+            var defaults = sink.ValueColumns.Select(column => ProtobufDefaultOf(column.Type)).ToArray();
+            store = store.Map(static (SqlKey key) => key, records => records.Select(record =>
+                record.WithValue<Value[]>([.. record.Value.Zip(defaults, (value, fallback) => value.IsNull ? fallback : value)])));
+        }
+        return new(results, new(store, CanLocateKeys: rows.Encoding is not null));
     }
+
+    private static Value ProtobufDefaultOf(SqlType type) => type.Kind switch
+    {
+        SqlKind.Boolean => false,
+        SqlKind.Integer or SqlKind.BigInt => 0L,
+        SqlKind.Double => 0.0,
+        SqlKind.String => "",
+        SqlKind.Bytes => Array.Empty<byte>(),
+        SqlKind.Array => Value.FromArray(),
+        SqlKind.Map => Value.FromMap(),
+        _ => Value.Null,
+    };
 }
