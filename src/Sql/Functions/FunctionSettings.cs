@@ -1,3 +1,5 @@
+using Platform.Sql.Types;
+
 namespace Platform.Sql.Functions;
 
 /// <summary>The configs of a query that functions depend on.</summary>
@@ -12,4 +14,10 @@ internal sealed record FunctionSettings
 
     /// <summary><c>ksql.functions.collect_set.limit</c>: COLLECT_SET ignores values once it has this many.</summary>
     public int CollectSetLimit { get; init; } = int.MaxValue;
+
+    /// <summary><c>ksql.nested.error.set.null</c>: a failing function argument or constructor item is null, and the expression continues.</summary>
+    public bool NestedErrorsAreNull { get; init; } = true;
+
+    /// <summary>Receives the failures that become null inside an expression, for the processing log. It must be thread-safe.</summary>
+    public Action<EvaluationException>? OnNestedError { get; init; }
 }

@@ -1,9 +1,71 @@
+using System.Text;
+using Platform.Connectors.Java;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Values;
 
+/// <summary>Prints values as ksqlDB does, which is mostly as Java does.</summary>
 internal static class SqlValueText
 {
-    /// <summary>The text that CAST to STRING returns. Null is "null".</summary>
-    public static string Of(SqlType type, Value value) => throw new NotImplementedException();
+    /// <summary>The text that CAST to STRING returns. Null is "null", and BYTES are base64.</summary>
+    public static string Of(SqlType type, Value value) => type.IsNested() ? Append(new StringBuilder(), type, value).ToString() : OfPrimitive(value);
+
+    public static string OfPrimitive(Value value) => value.Kind switch
+    {
+        ValueKind.Double => OfDouble(value.AsDouble()),
+        ValueKind.Decimal => Decimals.PlainText(value.AsDecimal()),
+        ValueKind.Date or ValueKind.Time or ValueKind.Timestamp => SqlTimes.Print(value),
+        _ => value.ToString(),
+    };
+
+    // Java prints at least two digits, which makes a difference only for the smallest number.
+    private static string OfDouble(double number)
+    {
+        if (Math.Abs(number) == double.Epsilon)
+            return number < 0 ? "-4.9E-324" : "4.9E-324";
+        return JavaText.Of(number);
+    }
+
+    private static StringBuilder Append(StringBuilder text, SqlType type, Value value)
+    {
+        EvaluationLimits.CheckLength(text.Length);
+        if (value.IsNull || !type.IsNested())
+            return text.Append(OfPrimitive(value));
+        if (type.Kind == SqlKind.Struct)
+            return AppendStruct(text, type, value.AsArray().Span);
+        var separator = "";
+        if (type.Kind == SqlKind.Array)
+        {
+            text.Append('[');
+            foreach (var item in value.AsArray().Span)
+            {
+                Append(text.Append(separator), type.Item!, item);
+                separator = ", ";
+            }
+            return text.Append(']');
+        }
+        text.Append('{');
+        foreach (var (key, item) in MapOrder.Entries(value))
+        {
+            Append(text.Append(separator), type.Key!, key);
+            Append(text.Append('='), type.Item!, item);
+            separator = ", ";
+        }
+        return text.Append('}');
+    }
+
+    private static StringBuilder AppendStruct(StringBuilder text, SqlType type, ReadOnlySpan<Value> fields)
+    {
+        var separator = "";
+        text.Append("Struct{");
+        for (var index = 0; index < fields.Length; index++)
+        {
+            if (fields[index].IsNull)
+                continue;
+            text.Append(separator).Append(type.Fields[index].Name).Append('=');
+            Append(text, type.Fields[index].Type, fields[index]);
+            separator = ",";
+        }
+        return text.Append('}');
+    }
 }

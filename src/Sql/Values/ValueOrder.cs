@@ -1,7 +1,31 @@
 namespace Platform.Sql.Values;
 
-/// <summary>Orders two values of the same primitive SQL type. Null comes first.</summary>
+/// <summary>Orders two values of the same primitive SQL type. Null comes first. As in Java, NaN is the largest DOUBLE.</summary>
 internal static class ValueOrder
 {
-    public static int Compare(Value left, Value right) => throw new NotImplementedException();
+    public static IComparer<Value> Comparer { get; } = Comparer<Value>.Create(Compare);
+
+    public static int Compare(Value left, Value right)
+    {
+        if (left.IsNull || right.IsNull)
+            return right.IsNull.CompareTo(left.IsNull);
+        return left.Kind switch
+        {
+            ValueKind.Integer => left.AsInt64().CompareTo(right.AsInt64()),
+            ValueKind.String => string.CompareOrdinal(left.AsString(), right.AsString()),
+            ValueKind.Double => Compare(left.AsDouble(), right.AsDouble()),
+            ValueKind.Decimal => Decimals.Compare(left.AsDecimal(), right.AsDecimal()),
+            ValueKind.Boolean => left.AsBoolean().CompareTo(right.AsBoolean()),
+            ValueKind.Bytes => left.AsBytes().Span.SequenceCompareTo(right.AsBytes().Span),
+            ValueKind.Date or ValueKind.Time or ValueKind.Timestamp => SqlTimes.Milliseconds(left).CompareTo(SqlTimes.Milliseconds(right)),
+            _ => throw new ArgumentException($"Values of kind {left.Kind} have no order.", nameof(left)),
+        };
+    }
+
+    private static int Compare(double left, double right)
+    {
+        if (double.IsNaN(left) || double.IsNaN(right))
+            return double.IsNaN(left).CompareTo(double.IsNaN(right));
+        return left.CompareTo(right);
+    }
 }
