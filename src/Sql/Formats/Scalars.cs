@@ -5,7 +5,7 @@ using Platform.Sql.Types;
 
 namespace Platform.Sql.Formats;
 
-/// <summary>Converts the numbers and texts in records to values of a column's type. A value that does not fit is a <see cref="DataMismatchException"/>.</summary>
+/// <summary>Converts the numbers and texts in records to a column's type. A mismatch is a <see cref="DataMismatchException"/>.</summary>
 internal static class Scalars
 {
     // Parsing takes more than linear time, and no column can hold more digits.

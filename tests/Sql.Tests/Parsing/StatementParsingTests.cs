@@ -15,7 +15,8 @@ public class StatementParsingTests
             + "with (kafka_topic='It''s', partitions=-2, 'a.b'=TRUE);");
 
         Assert.Equal((SourceKind.Table, "t-1", new CreateOptions(true, true, true)), (create.Kind, create.Name, create.Options));
-        Column[] columns = [new("ID", SqlType.Integer, ColumnRole.Key), new("P", Types["POINT"]), new("H", SqlType.Bytes, ColumnRole.Headers) { HeaderKey = "x" }];
+        Column[] columns =
+            [new("ID", SqlType.Integer, ColumnRole.Key), new("P", Types["POINT"]), new("H", SqlType.Bytes, ColumnRole.Headers) { HeaderKey = "x" }];
         Assert.Equal(columns, create.Columns.Select(definition => definition.Column));
         Assert.True(create.Columns[0].IsPrimaryKey);
         Assert.Equal(["KAFKA_TOPIC=It's", "PARTITIONS=-2", "a.b=true"], create.Properties.Select(property => $"{property.Name}={property.Value}"));
