@@ -41,7 +41,7 @@ internal sealed class JsonSchemaToConnect(bool usesOptionalForNonRequired)
     private Schema TypeOf(JsonSchemaNode node) => node switch
     {
         BooleanNode => Schema.Boolean,
-        StringNode => ConfluentNames.Narrow(ConnectType(node), Schema.String),
+        StringNode => ConnectType(node) == "bytes" ? Schema.Bytes : Schema.String,
         NumberNode number => ConfluentNames.Narrow(ConnectType(node), number.IsInteger ? Schema.Int64 : Schema.Float64),
         EnumNode literals => LiteralsOf(literals.Values),
         ConstNode literal => LiteralsOf([literal.Value]),

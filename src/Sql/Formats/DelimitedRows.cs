@@ -1,6 +1,7 @@
 using System.Text;
 using Platform.Connectors.Java;
 using Platform.Sql.Types;
+using Platform.Sql.Values;
 
 namespace Platform.Sql.Formats;
 
@@ -45,10 +46,9 @@ internal sealed class DelimitedRows(IReadOnlyList<Column> columns, char delimite
 
     private static string TextOf(Value value) => value.Kind switch
     {
-        ValueKind.Decimal => DecimalText.Plain(value.AsDecimal()),
         ValueKind.Bytes => Convert.ToBase64String(value.AsBytes().Span),
         ValueKind.Date or ValueKind.Time or ValueKind.Timestamp => JavaDate.ToNumber(value).ToString(CultureInfo.InvariantCulture),
-        _ => JavaText.Of(value),
+        _ => SqlValueText.OfPrimitive(value),
     };
 
     private static Value ValueOf(Column column, string text)

@@ -75,7 +75,7 @@ internal static class JsonValues
         }
         if (!JavaText.IsPlain(number))
         {
-            writer.WriteRawValue(JavaText.Of(number), skipInputValidation: true);
+            writer.WriteRawValue(SqlValueText.OfPrimitive(number), skipInputValidation: true);
             return;
         }
         Span<byte> text = stackalloc byte[MaxPlainDoubleBytes];

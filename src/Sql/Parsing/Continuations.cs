@@ -1,6 +1,5 @@
 using Antlr4.Runtime;
 using Antlr4.Runtime.Atn;
-using Platform.Sql.Parsing.Generated;
 
 namespace Platform.Sql.Parsing;
 

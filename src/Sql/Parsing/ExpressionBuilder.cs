@@ -1,7 +1,7 @@
 using Antlr4.Runtime;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
-using static Platform.Sql.Parsing.Generated.SqlParser;
+using static Platform.Sql.Parsing.SqlParser;
 
 namespace Platform.Sql.Parsing;
 

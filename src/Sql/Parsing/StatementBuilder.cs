@@ -1,6 +1,6 @@
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
-using static Platform.Sql.Parsing.Generated.SqlParser;
+using static Platform.Sql.Parsing.SqlParser;
 
 namespace Platform.Sql.Parsing;
 

@@ -1,7 +1,6 @@
 using Antlr4.Runtime;
 using Antlr4.Runtime.Atn;
 using Antlr4.Runtime.Misc;
-using Platform.Sql.Parsing.Generated;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
 

@@ -1,6 +1,5 @@
 using Antlr4.Runtime;
 using Antlr4.Runtime.Tree;
-using Platform.Sql.Parsing.Generated;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Parsing;

@@ -1,5 +1,5 @@
 using Platform.Sql.Types;
-using static Platform.Sql.Parsing.Generated.SqlParser;
+using static Platform.Sql.Parsing.SqlParser;
 
 namespace Platform.Sql.Parsing;
 

@@ -1,5 +1,4 @@
 using Antlr4.Runtime;
-using Platform.Sql.Parsing.Generated;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Parsing;

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Platform.Sql.Parsing.Generated;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Parsing;

@@ -8,7 +8,7 @@ cp Sql.g4 "$work"
 (
   cd "$work"
   npm install --silent --no-audit --no-fund --prefix . antlr-ng@1.0.10
-  node_modules/.bin/antlr-ng -Dlanguage=CSharp --package Platform.Sql.Parsing.Generated --generate-listener false --generate-visitor false -o out Sql.g4
+  node_modules/.bin/antlr-ng -Dlanguage=CSharp --package Platform.Sql.Parsing --generate-listener false --generate-visitor false -o out Sql.g4
 )
 mkdir -p Generated
 for class in SqlLexer SqlParser; do

@@ -17,21 +17,27 @@ internal sealed class CaseComparer(bool isProtobuf)
         (JsonValueKind.Array, JsonValueKind.Array) => expected.GetArrayLength() == actual.GetArrayLength()
             && expected.EnumerateArray().Zip(actual.EnumerateArray()).All(pair => Matches(pair.First, pair.Second, type?.Item)),
         (JsonValueKind.String, JsonValueKind.String) => expected.GetString() == actual.GetString(),
-        (JsonValueKind.String, JsonValueKind.Number) => type?.Kind is null or SqlKind.Decimal && expected.GetString() == actual.GetRawText(),
+        (JsonValueKind.String, JsonValueKind.Number) => type?.Kind is null or SqlKind.Decimal
+            && BigDecimal.TryParse(expected.GetString(), out var digits) && AreIdentical(digits, BigDecimal.Parse(actual.GetRawText())),
         (JsonValueKind.Number, JsonValueKind.Number) => NumberMatches(expected, actual, type),
         (JsonValueKind.True, JsonValueKind.True) or (JsonValueKind.False, JsonValueKind.False) => true,
         _ => false,
     };
 
+    private static bool AreIdentical(BigDecimal left, BigDecimal right) => left.Scale == right.Scale && left == right;
+
     private static bool NumberMatches(JsonElement expected, JsonElement actual, SqlType? type)
     {
         if (type?.Kind == SqlKind.Double)
             return Math.Abs(expected.GetDouble() - actual.GetDouble()) <= Tolerance;
+        // Only a DOUBLE has an exponent. Before version 19, Java printed some with a needless digit, so the values are compared.
+        if (actual.GetRawText().Contains('E', StringComparison.Ordinal))
+            return expected.GetDouble() == actual.GetDouble();
         var wanted = BigDecimal.Parse(expected.GetRawText());
         var found = BigDecimal.Parse(actual.GetRawText());
-        var isDecimal = type is null ? actual.GetRawText().AsSpan().ContainsAny(".eE") : type.Kind == SqlKind.Decimal;
+        var isDecimal = type is null ? actual.GetRawText().Contains('.', StringComparison.Ordinal) : type.Kind == SqlKind.Decimal;
         if (isDecimal)
-            return wanted.Scale == found.Scale && wanted == found;
+            return AreIdentical(wanted, found);
         return DecimalText.Plain(wanted).Split('.')[0] == DecimalText.Plain(found);
     }
 

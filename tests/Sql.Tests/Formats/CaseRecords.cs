@@ -41,7 +41,7 @@ internal sealed class CaseRecords(FormatSpec format, IReadOnlyList<Column> colum
         var text = await DecodeAsync(actual);
         using var document = JsonDocument.Parse(text);
         var comparer = new CaseComparer(IsProtobuf);
-        var type = format.Name is "JSON" or "JSON_SR" && ComparesExactly ? null : await TypeOfAsync(actual);
+        var type = format.Name == "JSON" && ComparesExactly ? null : await TypeOfAsync(actual);
         var wanted = expected.ValueKind == JsonValueKind.Undefined ? "null" : JsonSerializer.Serialize(expected);
         return comparer.Matches(expected, document.RootElement, type) ? null : $"expected {wanted}, but found {text}";
     }

@@ -1,5 +1,4 @@
 using Platform.Sql.Parsing;
-using Platform.Sql.Parsing.Generated;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
 

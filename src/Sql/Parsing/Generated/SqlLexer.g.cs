@@ -17,7 +17,7 @@
 // Ambiguous reference in cref attribute
 #pragma warning disable 419
 
-namespace Platform.Sql.Parsing.Generated {
+namespace Platform.Sql.Parsing {
 using System;
 using System.IO;
 using System.Text;
@@ -586,4 +586,4 @@ internal partial class SqlLexer : Lexer {
 
 
 }
-} // namespace Platform.Sql.Parsing.Generated
+} // namespace Platform.Sql.Parsing

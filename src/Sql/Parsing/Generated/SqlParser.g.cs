@@ -17,7 +17,7 @@
 // Ambiguous reference in cref attribute
 #pragma warning disable 419
 
-namespace Platform.Sql.Parsing.Generated {
+namespace Platform.Sql.Parsing {
 using System;
 using System.IO;
 using System.Text;
@@ -5424,4 +5424,4 @@ internal partial class SqlParser : Parser {
 
 
 }
-} // namespace Platform.Sql.Parsing.Generated
+} // namespace Platform.Sql.Parsing
