@@ -44,9 +44,9 @@ public sealed class KGroupedTable<TKey, TValue>
             var current = Group(record.Key, record.Value.New);
             var staysInGroup = old.KeyBytes is not null && current.KeyBytes is not null && ByteKeys.Comparer.Equals(old.KeyBytes, current.KeyBytes);
             if (old.KeyBytes is not null && !staysInGroup)
-                output.Forward(new(old.Key, new(old.Value, default), record.Timestamp));
+                output.Forward(record.With(old.Key, new Change<TValue>(old.Value, default)));
             if (current.KeyBytes is not null)
-                output.Forward(new(current.Key, new(staysInGroup ? old.Value : default, current.Value), record.Timestamp));
+                output.Forward(record.With(current.Key, new Change<TValue>(staysInGroup ? old.Value : default, current.Value)));
         });
         var values = Codec<TValue>.Of(topology.SerdeOf<TValue>(), topic.Name, isKey: false);
         var changes = new Codec<Change<TValue>>(change => Write(change, values), data => Read(data!.Value, values));

@@ -20,7 +20,7 @@ internal sealed class HoppingAggregate<TKey, TValue, TAggregate>(
             if (table.IsClosed(start))
                 continue;
             var row = table.Store.RowAt(series, start);
-            table.Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, record.Timestamp));
+            table.Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, record.Timestamp), record.Headers);
         }
         table.CloseWindows();
     }

@@ -30,9 +30,9 @@ internal sealed class SessionAggregate<TKey, TValue, TAggregate>(
             merged = merged.HasValue ? Optional<TAggregate>.Of(aggregator.Merge!(merged.Value, session.Value.Value)) : session.Value;
             // Kafka Streams deletes a session even if its bounds stay the same, unless it is a single instant.
             if (start != end)
-                table.Update(session, default, session.Time);
+                table.Update(session, default, session.Time, record.Headers);
         }
-        table.Update(table.Store.RowAt(series, end, start), aggregator.Apply(merged, record.Value), end);
+        table.Update(table.Store.RowAt(series, end, start), aggregator.Apply(merged, record.Value), end, record.Headers);
         table.CloseWindows();
     }
 }

@@ -21,7 +21,7 @@ internal sealed class TableJoin<TKey, TLeft, TRight, TResult>(
         var old = Join(left.Value, right.Value);
         _left.Set(left, record.Value.New, record.Timestamp);
         if (right.Value.HasValue || kind.HasFlag(JoinKind.Left))
-            output.Forward(new(record.Key, new(old, Join(left.Value, right.Value)), LaterOf(record.Timestamp, right)));
+            output.Forward(new(record.Key, new(old, Join(left.Value, right.Value)), LaterOf(record.Timestamp, right)) { Headers = record.Headers });
     }
 
     public void ProcessRight(in StreamRecord<TKey, Change<TRight>> record)
@@ -31,7 +31,7 @@ internal sealed class TableJoin<TKey, TLeft, TRight, TResult>(
         var old = Join(left.Value, right.Value);
         _right.Set(right, record.Value.New, record.Timestamp);
         if (left.Value.HasValue || kind.HasFlag(JoinKind.Right))
-            output.Forward(new(record.Key, new(old, Join(left.Value, right.Value)), LaterOf(record.Timestamp, left)));
+            output.Forward(new(record.Key, new(old, Join(left.Value, right.Value)), LaterOf(record.Timestamp, left)) { Headers = record.Headers });
     }
 
     private static long LaterOf<TValue>(long timestamp, CachedRow<TValue> other) => other.Value.HasValue ? Math.Max(timestamp, other.Timestamp) : timestamp;

@@ -1,3 +1,4 @@
+using Platform.Protocol.Records;
 using Platform.Streams.Records;
 using Platform.Streams.State;
 
@@ -23,7 +24,8 @@ internal sealed class TableWriter<TKey, TValue>
         StoreReader<TKey, TValue>.Of(new(state, RowsSection, keys, values));
 
     /// <summary>Stores a change of an upstream table.</summary>
-    public void Materialize(in StreamRecord<TKey, Change<TValue>> record) => Update(_rows.Find(record.Key), record.Value.New, record.Timestamp);
+    public void Materialize(in StreamRecord<TKey, Change<TValue>> record) =>
+        Update(_rows.Find(record.Key), record.Value.New, record.Timestamp, record.Headers);
 
     /// <summary>Adds a record of a stream to the aggregate of its key.</summary>
     public void Aggregate<TInput>(in StreamRecord<TKey, TInput> record, Aggregator<TInput, TValue> aggregator)
@@ -31,7 +33,7 @@ internal sealed class TableWriter<TKey, TValue>
         if (record.Key is null || record.Value is null)
             return;
         var row = _rows.Find(record.Key);
-        Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, record.Timestamp));
+        Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, record.Timestamp), record.Headers);
     }
 
     /// <summary>Replaces a row of a grouped table in one step, so that no intermediate aggregate is sent.</summary>
@@ -43,15 +45,15 @@ internal sealed class TableWriter<TKey, TValue>
             aggregate = Optional<TValue>.Of(aggregator.Subtract!(aggregate.Value, record.Value.Old.Value));
         if (record.Value.New.HasValue)
             aggregate = aggregator.Apply(aggregate, record.Value.New.Value);
-        Update(row, aggregate, Math.Max(row.Timestamp, record.Timestamp));
+        Update(row, aggregate, Math.Max(row.Timestamp, record.Timestamp), record.Headers);
     }
 
-    private void Update(KeyValueStore<TKey, TValue>.Row row, Optional<TValue> value, long timestamp)
+    private void Update(KeyValueStore<TKey, TValue>.Row row, Optional<TValue> value, long timestamp, ReadOnlyMemory<RecordHeader> headers)
     {
         var old = row.Value;
         _rows.Set(row, value, timestamp);
         if (_rows.OnFlush is null)
-            _output.Forward(new(row.Key, new(old, value), timestamp));
+            _output.Forward(new(row.Key, new(old, value), timestamp) { Headers = headers });
     }
 
     private void SendCoalesced(KeyValueStore<TKey, TValue>.Row row)

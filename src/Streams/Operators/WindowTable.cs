@@ -1,3 +1,4 @@
+using Platform.Protocol.Records;
 using Platform.Streams.Records;
 using Platform.Streams.State;
 
@@ -49,12 +50,12 @@ internal sealed class WindowTable<TKey, TAggregate>
     /// <summary>Whether the window whose row has this time accepts no more records.</summary>
     public bool IsClosed(long time) => _streamTime.Value >= ClosingTime(time);
 
-    public void Update(TimedRow<TKey, TAggregate> row, Optional<TAggregate> value, long timestamp)
+    public void Update(TimedRow<TKey, TAggregate> row, Optional<TAggregate> value, long timestamp, ReadOnlyMemory<RecordHeader> headers = default)
     {
         var old = row.Value;
         Store.Set(row, value, timestamp);
         if (_timers is null && Store.OnFlush is null)
-            _output.Forward(new(KeyOf(row), new(old, value), timestamp));
+            _output.Forward(new(KeyOf(row), new(old, value), timestamp) { Headers = headers });
         if (_timers is not null && !old.HasValue)
             _timers.Add(new(ClosingTime(row.Time), 0, row.Series.KeyBytes, row.Time, row.Id));
     }

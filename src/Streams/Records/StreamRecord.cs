@@ -8,7 +8,7 @@ namespace Platform.Streams;
 /// <param name="Timestamp">The event time, in milliseconds since 1970.</param>
 public readonly record struct StreamRecord<TKey, TValue>(TKey Key, TValue Value, long Timestamp)
 {
-    /// <summary>The headers. Stateless operators and joins pass them on; aggregations do not.</summary>
+    /// <summary>The headers. A result has those of the record that caused it, unless the result was cached or delayed.</summary>
     public ReadOnlyMemory<RecordHeader> Headers { get; init; }
 
     internal StreamRecord<TKey, TResult> WithValue<TResult>(TResult value) => new(Key, value, Timestamp) { Headers = Headers };
