@@ -50,7 +50,6 @@ public sealed class WindowedStream<TKey, TValue>
         var name = topology.Plan.NewName($"{kind}-{_windows.Size}", _stream.Step);
         var keys = topology.KeyCodec(_stream.KeySerde, name);
         var aggregates = topology.ValueCodec<TAggregate>(name);
-        var values = topology.ValueCodec<TValue>(name);
         var step = topology.Plan.Add(new Step<Windowed<TKey>, Change<TAggregate>>("windowed aggregate", _stream.Step) { StateName = name });
         step.Connect = task =>
         {
@@ -60,7 +59,7 @@ public sealed class WindowedStream<TKey, TValue>
             {
                 WindowKind.Hopping => new HoppingAggregate<TKey, TValue, TAggregate>(context, _windows, aggregator, table).Process,
                 WindowKind.Session => new SessionAggregate<TKey, TValue, TAggregate>(context, _windows, aggregator, table).Process,
-                _ => new SlidingAggregate<TKey, TValue, TAggregate>(context, _windows, aggregator, table, keys, values).Process,
+                _ => new SlidingAggregate<TKey, TValue, TAggregate>(context, _windows, aggregator, table).Process,
             }));
         };
         return new(topology, step, new WindowedSerde<TKey>(_stream.KeySerde, _windows))

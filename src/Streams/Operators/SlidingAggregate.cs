@@ -4,19 +4,12 @@ using Platform.Streams.State;
 namespace Platform.Streams.Operators;
 
 /// <summary>
-/// Aggregates a stream in sliding windows (KIP-450). Each record defines a window that ends at it, and one that starts just after it as soon as
-/// that one has a record. Existing windows are updated incrementally, and a new window is computed from the stored records.
+/// Aggregates a stream in sliding windows (KIP-450). Each record defines a left window that ends at it, and a right window that starts just
+/// after it and exists once it has a record. A new window starts from the aggregate of its neighbor, so no records are stored.
 /// </summary>
 internal sealed class SlidingAggregate<TKey, TValue, TAggregate>(
-    OperatorContext context, WindowDefinition windows, Aggregator<TValue, TAggregate> aggregator, WindowTable<TKey, TAggregate> table,
-    Codec<TKey> keys, Codec<TValue> values)
+    OperatorContext context, WindowDefinition windows, Aggregator<TValue, TAggregate> aggregator, WindowTable<TKey, TAggregate> table)
 {
-    private const byte SequenceSection = 10;
-    private const byte RecordsSection = 11;
-
-    private readonly StoredNumber _sequence = new(context.State, SequenceSection);
-    private readonly TimeSeriesStore<TKey, TValue> _records = new(context.State, RecordsSection, keys, values, windows.Size + windows.Grace);
-
     public void Process(in StreamRecord<TKey, TValue> record)
     {
         if (record.Key is null || record.Value is null)
@@ -27,39 +20,40 @@ internal sealed class SlidingAggregate<TKey, TValue, TAggregate>(
         if (!table.IsClosed(record.Timestamp + 1))
             Add(record);
         table.CloseWindows();
-        _records.ExpireBefore(record.Timestamp - windows.Size - windows.Grace - 1);
     }
 
     private void Add(in StreamRecord<TKey, TValue> record)
     {
         var time = record.Timestamp;
         var leftStart = Math.Max(0, time - windows.Size);
-        var records = _records.Open(record.Key, leftStart - 1);
-        var previous = records.IndexOf(time) - 1;
-        var previousTime = previous >= 0 && records.Rows[previous].Time >= leftStart - 1 ? records.Rows[previous].Time : (long?)null;
-        _records.Set(_records.RowAt(records, time, _sequence.Advance(_sequence.Value + 1)), Optional<TValue>.Of(record.Value), time);
+        var from = Math.Max(0, leftStart - windows.Size);
+        var series = table.Store.Open(record.Key, from);
+        var containing = series.Between(leftStart, time);
+        var hasLeft = containing.Count > 0 && containing[0].Time == leftStart;
+        // A row's timestamp is that of its latest record. The nearest window that ends by this record therefore tells the previous record.
+        var earlier = hasLeft ? containing[0] : series.Between(from, leftStart - 1).LastOrDefault();
+        var previous = earlier is not null && earlier.Timestamp < time ? earlier.Timestamp : (long?)null;
+        var needsPreviousRight = previous + 1 >= leftStart && !Exists(series, previous!.Value + 1);
+        var leftSeed = previous >= leftStart ? earlier!.Value : default;
+        var later = containing.Count > 0 && containing[^1].Timestamp > time ? containing[^1] : null;
+        var rightSeed = later?.Value ?? default;
+        var rightTimestamp = later?.Timestamp ?? 0;
 
-        var series = table.Store.Open(record.Key, records.KeyBytes, leftStart);
-        var existing = series.Between(leftStart, time);
-        existing.Reverse();
-        foreach (var row in existing.Where(row => !table.IsClosed(row.Time)))
-            table.Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, time));
-        if (previousTime is not null)
-            Create(series, records, previousTime.Value + 1);
-        Create(series, records, leftStart);
-        Create(series, records, time + 1);
+        for (var index = containing.Count - 1; index >= 0; index--)
+            AddTo(series, containing[index].Time, containing[index].Value, record.Value, Math.Max(containing[index].Timestamp, time));
+        if (needsPreviousRight)
+            AddTo(series, previous!.Value + 1, default, record.Value, time);
+        if (!hasLeft)
+            AddTo(series, leftStart, leftSeed, record.Value, time);
+        if (rightSeed.HasValue && !Exists(series, time + 1))
+            table.Update(table.Store.RowAt(series, time + 1), rightSeed, rightTimestamp);
     }
 
-    private void Create(TimeSeries<TKey, TAggregate> series, TimeSeries<TKey, TValue> records, long start)
+    private static bool Exists(TimeSeries<TKey, TAggregate> series, long start) => series.Find(start, 0) is { Value.HasValue: true };
+
+    private void AddTo(TimeSeries<TKey, TAggregate> series, long start, Optional<TAggregate> aggregate, TValue value, long timestamp)
     {
-        if (table.IsClosed(start) || series.Find(start, 0) is { Value.HasValue: true })
-            return;
-        var members = records.Between(start, start + windows.Size);
-        if (members.Count == 0)
-            return;
-        Optional<TAggregate> aggregate = default;
-        foreach (var member in members.OrderBy(static member => member.Id))
-            aggregate = aggregator.Apply(aggregate, member.Value.Value);
-        table.Update(table.Store.RowAt(series, start), aggregate, members[^1].Time);
+        if (!table.IsClosed(start))
+            table.Update(table.Store.RowAt(series, start), aggregator.Apply(aggregate, value), timestamp);
     }
 }

@@ -109,7 +109,7 @@ internal sealed class StreamJoin<TKey, TLeft, TRight, TResult>
     {
         while (_timers is not null && _timers.TryTakeDue(streamTime, out var timer))
         {
-            if (timer.Side == _left.Id)
+            if (timer.Rank == _left.Id)
                 SendIfUnmatched(timer, _left, _join);
             else
                 SendIfUnmatched(timer, _right, _joinReversed);

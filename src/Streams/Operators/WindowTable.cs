@@ -57,7 +57,7 @@ internal sealed class WindowTable<TKey, TAggregate>
         if (_timers is null && Store.OnFlush is null)
             _output.Forward(new(KeyOf(row), new(old, value), timestamp) { Headers = headers });
         if (_timers is not null && !old.HasValue)
-            _timers.Add(new(ClosingTime(row.Time), 0, row.Series.KeyBytes, row.Time, row.Id));
+            _timers.Add(new(ClosingTime(row.Time), row.Id, row.Series.KeyBytes, row.Time, row.Id));
     }
 
     /// <summary>Sends the results of the windows that have closed. Only then do windows expire, so a jump in time loses no result.</summary>

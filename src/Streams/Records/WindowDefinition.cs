@@ -22,8 +22,9 @@ internal sealed record WindowDefinition(WindowKind Kind, long Size, long Grace)
 
     public long Advance { get; init; } = Size;
 
-    /// <summary>How long after its start, or a session's end, a window can be queried. It is at least the size plus the grace period.</summary>
-    public long Retention { get => Math.Max(field, Size + Grace); init; }
+    /// <summary>How long after its start, or a session's end, a window can be queried. It is at least the size plus the grace period.
+    /// A sliding window is kept longer, because the windows after it start from its aggregate.</summary>
+    public long Retention { get => Math.Max(field, Size + Grace + (Kind == WindowKind.Sliding ? Size + 1 : 0)); init; }
 
     /// <summary>Whether only the final result of each window is sent.</summary>
     public bool EmitsFinal { get; init; }

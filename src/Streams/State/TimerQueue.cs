@@ -2,18 +2,19 @@ namespace Platform.Streams.State;
 
 /// <summary>A row of a <see cref="TimeSeriesStore{TKey, TValue}"/> that needs attention when stream time reaches <paramref name="Due"/>.</summary>
 /// <param name="Due">The stream time.</param>
-/// <param name="Side">Which of the operator's stores has the row.</param>
+/// <param name="Rank">Orders the timers that are due together, before their keys do: the side of a join, or the start of a session.</param>
 /// <param name="KeyBytes">The serialized key of the row.</param>
 /// <param name="Time">The time of the row.</param>
 /// <param name="Id">The id of the row.</param>
-internal readonly record struct RowTimer(long Due, byte Side, byte[] KeyBytes, long Time, long Id);
+internal readonly record struct RowTimer(long Due, long Rank, byte[] KeyBytes, long Time, long Id);
 
 /// <summary>Stored timers in the order in which they are due. Only the earliest and the uncommitted timers are in memory.</summary>
 internal sealed class TimerQueue : ICachedSection
 {
     private const int LoadedTimers = 1_000;
     private const int TimerBytes = 200;
-    private const int SideOffset = 1 + sizeof(long);
+    private const int RankOffset = 1 + sizeof(long);
+    private const int KeyOffset = RankOffset + sizeof(long);
 
     private readonly IByteStore _store;
     private readonly byte _section;
@@ -40,7 +41,8 @@ internal sealed class TimerQueue : ICachedSection
     /// <summary>Adds a timer. Each row must get at most one.</summary>
     public void Add(in RowTimer timer)
     {
-        byte[] key = [_section, .. ByteKeys.Of(timer.Due), timer.Side, .. timer.KeyBytes, .. ByteKeys.Of(timer.Time), .. ByteKeys.Of(timer.Id)];
+        byte[] key =
+            [_section, .. ByteKeys.Of(timer.Due), .. ByteKeys.Of(timer.Rank), .. timer.KeyBytes, .. ByteKeys.Of(timer.Time), .. ByteKeys.Of(timer.Id)];
         if (_timers.Add(key))
             _uncommitted.Add(key);
         _earliest = Math.Min(_earliest, timer.Due);
@@ -61,7 +63,7 @@ internal sealed class TimerQueue : ICachedSection
         if (!_uncommitted.Remove(key))
             _fired.Add(key);
         var timeOffset = key.Length - (2 * sizeof(long));
-        timer = new(_earliest, key[SideOffset], key[(SideOffset + 1)..timeOffset], ByteKeys.NumberAt(key, timeOffset),
+        timer = new(_earliest, ByteKeys.NumberAt(key, RankOffset), key[KeyOffset..timeOffset], ByteKeys.NumberAt(key, timeOffset),
             ByteKeys.NumberAt(key, timeOffset + sizeof(long)));
         return true;
     }
