@@ -53,13 +53,20 @@ internal sealed class SqlSettings
         new SqlSetting("ksql.query.pull.table.scan.enabled", "true", "Whether a pull query may read a whole table.").Boolean();
 
     public static readonly SqlSetting RangeScanEnabled =
-        new SqlSetting("ksql.query.pull.range.scan.enabled", "true", "Accepted for compatibility. A range of keys is read with a table scan.").Boolean();
+        new SqlSetting("ksql.query.pull.range.scan.enabled", "true", "Whether one bound on a STRING key may scan a table if table scans are disabled.")
+            .Boolean();
 
     public static readonly SqlSetting StreamPullEnabled =
         new SqlSetting("ksql.query.pull.stream.enabled", "true", "Whether a pull query may read a stream.").Boolean();
 
     public static readonly SqlSetting ScalablePushEnabled =
         new SqlSetting("ksql.query.push.v2.enabled", "false", "Accepted for compatibility. Each push query reads its topics itself.").Boolean();
+
+    public static readonly SqlSetting FailOnInvalidTimestamp =
+        new SqlSetting("ksql.timestamp.throw.on.invalid", "false", "A record with an invalid timestamp is always logged and skipped.").OneOf("false");
+
+    public static readonly SqlSetting FailOnInvalidRecord =
+        new SqlSetting("ksql.fail.on.deserialization.error", "false", "A record that cannot be read is always logged and skipped.").OneOf("false");
 
     public static readonly SqlSetting CollectListLimit =
         new SqlSetting("ksql.functions.collect_list.limit", "2147483647", "The most values that COLLECT_LIST keeps.").Between(0, int.MaxValue);
@@ -79,7 +86,7 @@ internal sealed class SqlSettings
     [
         AutoOffsetReset, ProcessingGuarantee, CommitIntervalMs, CacheMaxBytes, StreamThreads, StandbyReplicas, MaxTaskIdleMs, CompressionType, ServiceId,
         OutputTopicPrefix, DefaultKeyFormat, DefaultValueFormat, WrapSingleValues, TableScanEnabled, RangeScanEnabled, StreamPullEnabled,
-        ScalablePushEnabled, CollectListLimit, CollectSetLimit,
+        ScalablePushEnabled, FailOnInvalidTimestamp, FailOnInvalidRecord, CollectListLimit, CollectSetLimit,
     ];
 
     /// <summary>The values that were set, by canonical name.</summary>

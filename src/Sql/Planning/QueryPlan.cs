@@ -18,7 +18,8 @@ internal sealed class QueryPlan
     private QueryPlan(Query query, SourceLookup lookup, SqlSettings settings, ProcessingLog log, IReadOnlyList<Column>? sinkColumns)
     {
         Syntax = query;
-        QuerySource[] sources = [.. query.Joins.Select(join => join.Source).Prepend(query.From).Select(from => new QuerySource(lookup(from.Name, from.Position), from))];
+        var references = query.Joins.Select(join => join.Source).Prepend(query.From);
+        QuerySource[] sources = [.. references.Select(from => new QuerySource(lookup(from.Name, from.Position), from))];
         ClauseRules.Check(query, sources);
         Scope = new(sources, settings.ForFunctions(), log);
         Joins = new JoinPlanner(Scope).Plan(query.Joins);
@@ -104,7 +105,8 @@ internal sealed class QueryPlan
     }
 
     /// <summary>Whether a source must have as many partitions as the first. A foreign-key join finds rows in any partition.</summary>
-    public bool MustBeCopartitioned(SourceDefinition source) => !Joins.Any(join => join.Method == JoinMethod.ForeignKey && join.Right.Definition.Name == source.Name);
+    public bool MustBeCopartitioned(SourceDefinition source) =>
+        !Joins.Any(join => join.Method == JoinMethod.ForeignKey && join.Right.Definition.Name == source.Name);
 
     /// <summary>Tells why this plan cannot continue with the offsets and state of another, or returns null if it can.</summary>
     public string? ObstacleToReplacing(QueryPlan running)

@@ -86,7 +86,7 @@ internal sealed class RowInserter
             {
                 Set(row, index, JsonValues.Read(field.Value, _columns[index].Type));
             }
-            catch (SerializationException error)
+            catch (Exception error) when (error is DataMismatchException or SerializationException)
             {
                 throw new SqlException($"The value of {Identifiers.Quote(name)} is invalid: {error.Message}", inner: error);
             }
@@ -113,11 +113,12 @@ internal sealed class RowInserter
 
     private async Task<InsertedRecord> SerializeAsync(Value[] row, TextPosition position, CancellationToken cancellation)
     {
+        var omitsKeyColumn = row.Take(_keyCount).Any(column => column.Kind == ValueKind.Absent);
         for (var i = 0; i < row.Length; i++)
             Set(row, i, row[i]);
         var key = row[.._keyCount];
         var hasKey = key.Any(column => !column.IsNull);
-        if (_target.Kind == SourceKind.Table && !hasKey)
+        if (_target.Kind == SourceKind.Table && (omitsKeyColumn || !hasKey))
             throw new SqlException($"A row of the {_target} needs a primary key. Set {ColumnText.Of(_target.KeyColumns)}.", position);
         long? timestamp = row[^1].IsNull ? null : row[^1].AsInt64();
         if (timestamp < 0)

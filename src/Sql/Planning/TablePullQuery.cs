@@ -42,7 +42,9 @@ internal sealed class TablePullQuery : ClientQuery
         // A stored row holds the header columns among its values.
         var stored = table with { Columns = [.. table.Columns.Select(column => column.Role == ColumnRole.Headers ? new(column.Name, column.Type) : column)] };
         var pull = new TablePullQuery(QueryPlan.ForClient(query, (_, _) => stored, settings, log), owner);
-        if (pull.Keys is null && !settings.IsEnabled(SqlSettings.TableScanEnabled))
+        var mayScan = settings.IsEnabled(SqlSettings.TableScanEnabled)
+            || (settings.IsEnabled(SqlSettings.RangeScanEnabled) && new KeyLookups(pull.Plan.Scope).IsRange(query.Where));
+        if (pull.Keys is null && !mayScan)
         {
             throw new SqlException(
                 $"This query needs a table scan. Compare each key column once with = or IN, or set '{SqlSettings.TableScanEnabled.Name}' to true.",

@@ -137,14 +137,15 @@ internal sealed class CaseRun : IDisposable
             _registry.Register(name, DraftOf(reference.GetProperty("schema"), reference.Text("format"), []));
             return new RegistryReference(name, name, 1);
         });
-        _registry.Register($"{topic.Text("name")}-{part}", DraftOf(schema, topic.Text($"{part}Format"), references), topic.Field($"{part}SchemaId")?.GetInt32());
+        var draft = DraftOf(schema, topic.Text($"{part}Format"), references);
+        _registry.Register($"{topic.Text("name")}-{part}", draft, topic.Field($"{part}SchemaId")?.GetInt32());
     }
 
-    private SchemaDraft DraftOf(JsonElement schema, string? format, List<RegistryReference> references) => WithFormat(format ?? "AVRO").ToUpperInvariant() switch
+    private SchemaDraft DraftOf(JsonElement schema, string? format, List<RegistryReference> imports) => WithFormat(format ?? "AVRO").ToUpperInvariant() switch
     {
-        "PROTOBUF" or "PROTOBUF_NOSR" => new(schema.ToString(), "PROTOBUF", references),
-        "JSON" or "JSON_SR" => new(schema.GetRawText(), "JSON", references),
-        _ => new(schema.GetRawText(), "AVRO", references),
+        "PROTOBUF" or "PROTOBUF_NOSR" => new(schema.ToString(), "PROTOBUF", imports),
+        "JSON" or "JSON_SR" => new(schema.GetRawText(), "JSON", imports),
+        _ => new(schema.GetRawText(), "AVRO", imports),
     };
 
     private async Task WriteInputsAsync()

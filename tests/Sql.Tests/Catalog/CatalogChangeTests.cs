@@ -1,6 +1,5 @@
 using System.Text;
 using Platform.Sql.Catalog;
-using Platform.Sql.Formats;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
 
@@ -13,7 +12,7 @@ public sealed class CatalogChangeTests
     {
         var nested = SqlType.Struct(new SqlField("f", SqlType.Map(SqlType.String, SqlType.Array(SqlType.Decimal(5, 2)))));
         Column[] columns = [new("K", nested, ColumnRole.Key), new("H", SqlType.Bytes, ColumnRole.Headers) { HeaderKey = "h" }];
-        var source = new SourceDefinition("T", SourceKind.Table, columns, "t", new("JSON") { IsWrapped = false }, new FormatSpec("DELIMITED") { Delimiter = '\t' })
+        var source = new SourceDefinition("T", SourceKind.Table, columns, "t", new("JSON") { IsWrapped = false }, new("DELIMITED") { Delimiter = '\t' })
         {
             Window = new(WindowType.Hopping, 5),
             Timestamp = new("K", "yyyy"),

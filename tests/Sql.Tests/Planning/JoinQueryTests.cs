@@ -24,7 +24,35 @@ public sealed class JoinQueryTests : PlanningTest
         Write("payments", "1", "{'paid':4}", 500);
         Write("payments", "2", "{'paid':1}", 600);
 
-        Assert.Equal(rows, await SelectAsync($"SELECT ROWKEY, amount, paid FROM orders o FULL JOIN payments p WITHIN 1 SECOND {grace} ON o.id = p.id EMIT CHANGES;"));
+        Assert.Equal(rows, await SelectAsync(
+            $"SELECT ROWKEY, amount, paid FROM orders o FULL JOIN payments p WITHIN 1 SECOND {grace} ON o.id = p.id EMIT CHANGES;"));
+    }
+
+    [Fact]
+    public async Task Unmatched_row_belongs_to_no_group_of_the_missing_side()
+    {
+        Write("orders", "1", "{}");
+        Write("payments", "2", "{}");
+        Write("orders", "2", "{}");
+
+        Assert.Equal(["2,1"], await SelectAsync(
+            "SELECT p.id, COUNT(*) FROM orders o LEFT JOIN payments p WITHIN 1 HOUR ON o.id = p.id GROUP BY p.id EMIT CHANGES;"));
+    }
+
+    [Fact]
+    public async Task Windowed_streams_match_only_in_the_same_window()
+    {
+        await Sql.ExecuteAsync("""
+            CREATE TABLE a AS SELECT id, COUNT(*) AS n FROM orders WINDOW TUMBLING (SIZE 1 SECOND) GROUP BY id;
+            CREATE TABLE b AS SELECT id, SUM(paid) AS total FROM payments WINDOW TUMBLING (SIZE 1 SECOND) GROUP BY id;
+            CREATE STREAM x (id INT KEY, n BIGINT) WITH (KAFKA_TOPIC='A', FORMAT='JSON', WINDOW_TYPE='Tumbling', WINDOW_SIZE='1 SECOND');
+            CREATE STREAM y (id INT KEY, total INT) WITH (KAFKA_TOPIC='B', FORMAT='JSON', WINDOW_TYPE='Tumbling', WINDOW_SIZE='1000 milliseconds');
+            """);
+        Write("orders", "1", "{}", 1_500);
+        Write("payments", "1", "{'paid':3}", 900);
+        Write("payments", "1", "{'paid':4}", 1_100);
+
+        Assert.Equal(["1000,1,4"], await SelectAsync("SELECT x.WINDOWSTART, n, total FROM x JOIN y WITHIN 1 HOUR ON x.id = y.id EMIT CHANGES;"));
     }
 
     [Fact]

@@ -59,6 +59,17 @@ public sealed class PullQueryTests : PlanningTest
         Assert.Single(Read("users"));
     }
 
+    [Fact]
+    public async Task One_bound_on_a_text_key_needs_only_range_scans()
+    {
+        Sql.Settings = Sql.Settings.With("ksql.query.pull.table.scan.enabled", "false");
+        await Sql.ExecuteAsync("CREATE TABLE t AS SELECT name, age FROM users;");
+        await Sql.ExecuteAsync("INSERT INTO users VALUES ('ann', '', 1); INSERT INTO users VALUES ('bob', '', 2);");
+
+        Assert.Equal(["bob,2"], await SelectAsync("SELECT * FROM t WHERE name > 'b' AND age > 0;"));
+        await AssertRejectedAsync("SELECT * FROM t WHERE name > 'b' OR age > 0;", "table scan");
+    }
+
     [Theory]
     [InlineData("SELECT * FROM users;", "CREATE SOURCE TABLE")]
     [InlineData("SELECT COUNT(*) FROM sums;", "EMIT CHANGES")]

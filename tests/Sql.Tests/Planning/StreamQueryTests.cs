@@ -56,7 +56,8 @@ public sealed class StreamQueryTests : PlanningTest
     [Fact]
     public async Task Partition_by_computes_a_key_for_a_null_value_only_from_the_old_key()
     {
-        await Sql.ExecuteAsync("CREATE STREAM a AS SELECT -id, paid FROM payments PARTITION BY -id; CREATE STREAM b AS SELECT * FROM payments PARTITION BY paid;");
+        await Sql.ExecuteAsync("CREATE STREAM a AS SELECT -id, paid FROM payments PARTITION BY -id;");
+        await Sql.ExecuteAsync("CREATE STREAM b AS SELECT * FROM payments PARTITION BY paid;");
         Write("payments", "1", null);
         Write("payments", "2", "{'paid':9}");
 

@@ -38,7 +38,7 @@ internal sealed class AggregationStep
             throw new SqlException("WINDOW applies only to streams, because a table has only the latest row of each key. Remove it.", query.Window!.Position);
 
         var types = current.Parts.Select(part => part.Type).ToList();
-        if (current.Window is not null || !current.Is(groups) || scope.Sources[0].IsTable)
+        if (current.Window is not null || !current.Is(groups) || scope.Sources[0].IsTable || CanBeNullAfterJoin(query, groups[0]))
         {
             var values = groups.ConvertAll(scope.CompilerOf(node => ResolveSource(node, Clause)).Compile);
             _groupColumns = scope.Log.RowOf(values.Select(value => value.Evaluate), Clause);
@@ -146,6 +146,13 @@ internal sealed class AggregationStep
             }
         }
         return row;
+    }
+
+    /// <summary>In an outer join, a record has the join key even if the columns of its missing side are null.</summary>
+    private bool CanBeNullAfterJoin(Query query, Expression group)
+    {
+        var isOfFirstSource = group is ColumnReference column && column.Source == _scope.Sources[0].Alias;
+        return query.Joins.Any(join => join.Type != JoinType.Inner && !(join.Type == JoinType.Left && isOfFirstSource));
     }
 
     /// <summary>A function that fails for a row keeps its state.</summary>

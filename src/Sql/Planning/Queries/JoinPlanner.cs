@@ -40,7 +40,8 @@ internal sealed class JoinPlanner(QueryScope scope)
         if (leftType != rightType)
         {
             throw new SqlException(
-                $"The join compares {SqlText.Of(left)} ({leftType}) with {SqlText.Of(right)} ({rightType}). Use CAST to make the types equal.", condition.Position);
+                $"The join compares {SqlText.Of(left)} ({leftType}) with {SqlText.Of(right)} ({rightType}). Use CAST to make the types equal.",
+                condition.Position);
         }
         SqlKey.CheckType(leftType, condition.Position);
         CheckWindowedKeys(source, changesKey: leftValue is not null || rightValue is not null, join.Position);
@@ -84,8 +85,10 @@ internal sealed class JoinPlanner(QueryScope scope)
     private JoinMethod MethodOf(JoinClause join, QuerySource right, bool isLeftKey, bool isRightKey)
     {
         var isLeftTable = scope.Sources[0].IsTable;
+        if (isLeftTable && !right.IsTable)
+            throw new SqlException("A table cannot be joined with a stream. Put the stream first.", join.Position);
         if (!right.IsTable)
-            return isLeftTable ? throw new SqlException("A table cannot be joined with a stream. Put the stream first.", join.Position) : JoinMethod.StreamStream;
+            return JoinMethod.StreamStream;
         if (!isRightKey)
         {
             var key = right.Definition.KeyColumns;

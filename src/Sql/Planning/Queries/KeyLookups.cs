@@ -21,6 +21,21 @@ internal sealed class KeyLookups(QueryScope scope)
         return [.. alternatives.Select(key => new SqlKey(key)).Where(key => !key.HasNullColumn()).Distinct()];
     }
 
+    /// <summary>Whether the clause is what ksqlDB answers with a range scan: it has exactly one bound on a single STRING key without a window.</summary>
+    public bool IsRange(Expression? where)
+    {
+        if (where is null || _keys is not [{ Type.Kind: SqlKind.String }] || scope.Sources[0].Definition.Window is not null)
+            return false;
+        var onKey = ConjunctsOf(scope.Qualify(where)).Where(condition => ExpressionTree.Descendants(condition).Any(IsKey)).ToList();
+        return onKey is [BinaryExpression { Operator: >= BinaryOperator.Less and <= BinaryOperator.GreaterOrEqual } bound]
+            && (Constrain(bound.Left, [bound.Right]) ?? Constrain(bound.Right, [bound.Left])) is not null;
+
+        bool IsKey(Expression expression) => expression is ColumnReference column && column.Name == _keys[0].Name;
+    }
+
+    private static IEnumerable<Expression> ConjunctsOf(Expression condition) =>
+        condition is BinaryExpression { Operator: BinaryOperator.And } both ? ConjunctsOf(both.Left).Concat(ConjunctsOf(both.Right)) : [condition];
+
     /// <summary>Each alternative has a value for the key columns that it constrains, and leaves the others absent.</summary>
     private List<Value[]> AlternativesOf(Expression condition)
     {

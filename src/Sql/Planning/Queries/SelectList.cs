@@ -16,21 +16,30 @@ internal sealed class SelectList(QueryScope scope, ExpressionCompiler compiler, 
 {
     public const int MaxColumns = 10_000;
 
+    /// <summary>Each field of <c>-&gt;*</c> repeats its operand, so a short statement can stand for a very long one.</summary>
+    public const int MaxExpandedLength = 4_000_000;
+
     private readonly ColumnNamer _namer = new(scope);
 
     public List<SelectedColumn> Expand(IReadOnlyList<SelectItem> items)
     {
         var columns = new List<SelectedColumn>();
+        var length = 0;
         foreach (var item in items)
         {
-            columns.AddRange(item switch
+            var expanded = item switch
             {
                 SelectAll all => Expand(all),
                 SelectFields fields => Expand(fields),
                 _ => [Name((SelectExpression)item)],
-            });
-            if (columns.Count > MaxColumns)
-                throw new SqlException($"A query can select at most {MaxColumns} columns. Select fewer.", item.Position);
+            };
+            foreach (var column in expanded)
+            {
+                columns.Add(column);
+                length += column.Text.Length;
+                if (columns.Count > MaxColumns || length > MaxExpandedLength)
+                    throw new SqlException($"SELECT expands to over {MaxColumns} columns or {MaxExpandedLength} characters. Select less.", item.Position);
+            }
         }
         return columns;
     }
@@ -57,7 +66,7 @@ internal sealed class SelectList(QueryScope scope, ExpressionCompiler compiler, 
     private IEnumerable<SelectedColumn> Expand(SelectAll item)
     {
         var sources = item.Source is null ? scope.Sources : [scope.SourceNamed(item.Source, item.Position)];
-        var columns = sources.SelectMany(source => NamesOf(source).Select(name => source.Reference(name) with { Position = item.Position })).ToList<Expression>();
+        List<Expression> columns = [.. sources.SelectMany(source => NamesOf(source).Select(name => source.Reference(name)))];
         if (partitionBy.Count > 0)
         {
             var texts = columns.Select(SqlText.Of).ToHashSet();

@@ -20,7 +20,8 @@ internal sealed class TableFunctionStep(QueryScope scope)
         var call = (FunctionCall)expression;
         if (scope.Sources[0].IsTable)
             throw new SqlException($"{call.Name} would give a table several rows for one key. Use it in a query over a stream.", call.Position);
-        var function = scope.CompilerOf(node => ReferenceEquals(node, call) ? null : scope.Resolve(node, $"an argument of {call.Name}")).CompileTableFunction(call);
+        var compiler = scope.CompilerOf(node => ReferenceEquals(node, call) ? null : scope.Resolve(node, $"an argument of {call.Name}"));
+        var function = compiler.CompileTableFunction(call);
         var index = _functions.Count;
         _functions.Add(function.Evaluate);
         return new(function.Type.Item!, row => row[row.Length - _functions.Count + index]);

@@ -96,8 +96,8 @@ internal static class CatalogStatements
     private static IEnumerable<string> SubjectsOf(SourceDefinition source)
     {
         if (RowFormats.UsesRegistry(source.KeyFormat.Name))
-            yield return SchemaPlanner.SubjectOf(source.Topic, isKey: true);
+            yield return RowFormats.SubjectOf(source.Topic, isKey: true);
         if (RowFormats.UsesRegistry(source.ValueFormat.Name))
-            yield return SchemaPlanner.SubjectOf(source.Topic, isKey: false);
+            yield return RowFormats.SubjectOf(source.Topic, isKey: false);
     }
 }

@@ -89,7 +89,8 @@ internal static class CreateSourcePlanner
     }
 
     /// <summary>Returns the key or value columns from the registry, or none if the statement declares them or the format has no schemas.</summary>
-    private static async Task<IReadOnlyList<Column>> InferAsync(List<Column> declared, ColumnRole role, FormatSpec format, string topic, PlanningContext context)
+    private static async Task<IReadOnlyList<Column>> InferAsync(
+        List<Column> declared, ColumnRole role, FormatSpec format, string topic, PlanningContext context)
     {
         var isKey = role == ColumnRole.Key;
         var part = isKey ? "key" : "value";
@@ -103,7 +104,7 @@ internal static class CreateSourcePlanner
             return [];
         var columns = await RowFormats.InferColumnsAsync(format, topic, isKey, context.RegistryFor(format), context.Cancellation)
             ?? throw new SqlException(
-                $"The registry has no subject '{SchemaPlanner.SubjectOf(topic, isKey)}' to infer the {part} columns from. "
+                $"The registry has no subject '{RowFormats.SubjectOf(topic, isKey)}' to infer the {part} columns from. "
                 + $"Declare the {part} columns, register a schema, or choose another {part} format.");
         return [.. columns.Select(column => column with { Role = role })];
     }
@@ -115,7 +116,7 @@ internal static class CreateSourcePlanner
         {
             var name = Identifiers.Quote(column.Name);
             if (column.Role == ColumnRole.Key && isPrimaryKey != (create.Kind == SourceKind.Table))
-                throw new SqlException(isPrimaryKey ? $"A stream has no primary key. Declare {name} with KEY." : $"Declare {name} with PRIMARY KEY in a table.", position);
+                throw new SqlException($"A stream has KEY columns, and a table has PRIMARY KEY columns. Change the declaration of {name}.", position);
             if (column.Role != ColumnRole.Headers)
                 continue;
             var expected = column.HeaderKey is null ? HeaderColumns.AllHeadersType : SqlType.Bytes;

@@ -20,7 +20,7 @@ internal sealed class FormatPlanner(WithClause with, SqlSettings settings)
     {
         var format = Read("VALUE", inherited ?? new(settings[SqlSettings.DefaultValueFormat]));
         if (format.Name.Length == 0)
-            throw new SqlException($"The statement names no value format. Add VALUE_FORMAT to the WITH clause, or set '{SqlSettings.DefaultValueFormat.Name}'.");
+            throw new SqlException($"The statement names no value format. Add VALUE_FORMAT to WITH, or set '{SqlSettings.DefaultValueFormat.Name}'.");
         if (with["VALUE_AVRO_SCHEMA_FULL_NAME"] is { } avroName)
         {
             if (format.FullName is not null)

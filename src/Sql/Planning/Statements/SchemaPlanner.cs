@@ -9,8 +9,6 @@ namespace Platform.Sql.Planning.Statements;
 /// <summary>Checks the schemas of a stream or table against the registry, and lists those to register.</summary>
 internal static class SchemaPlanner
 {
-    public static string SubjectOf(string topic, bool isKey) => topic + (isKey ? "-key" : "-value");
-
     /// <summary>The producers of a topic own its subjects, so a statement registers a schema only if the subject is missing.</summary>
     public static async Task<IReadOnlyList<SchemaRegistration>> PlanSourceAsync(SourceDefinition source, PlanningContext context)
     {
@@ -54,8 +52,8 @@ internal static class SchemaPlanner
     {
         RecordPart[] parts =
         [
-            new(SubjectOf(source.Topic, isKey: true), source.KeyFormat, source.KeyColumns, IsKey: true),
-            new(SubjectOf(source.Topic, isKey: false), source.ValueFormat, source.ValueColumns, IsKey: false),
+            new(RowFormats.SubjectOf(source.Topic, isKey: true), source.KeyFormat, source.KeyColumns, IsKey: true),
+            new(RowFormats.SubjectOf(source.Topic, isKey: false), source.ValueFormat, source.ValueColumns, IsKey: false),
         ];
         return parts.Where(part => part.Columns.Count > 0 && RowFormats.UsesRegistry(part.Format.Name));
     }

@@ -69,7 +69,7 @@ internal static class TopicPlanner
         void RequireEqual(string name, long? wanted, long? actual)
         {
             if (wanted is not null && actual is not null && wanted != actual)
-                throw new SqlException($"The topic '{topic.Name}' already exists with {name}={actual}. Remove {name}, or set it to {actual}.", with.PositionOf(name));
+                throw new SqlException($"The topic '{topic.Name}' already has {name}={actual}. Remove {name}, or use that value.", with.PositionOf(name));
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class AggregationTopology(QueryPlan plan, AggregationStep aggreg
         var regrouped = stream.Rekey<SqlKey?, Value[]?>("group", groupSerde, (in record, output) =>
         {
             if (record.Value is not null && aggregation.GroupOf(record.Value) is { } key)
-                output.Forward(new(key, aggregation.InputOf(record.Value), record.Timestamp));
+                output.Forward(record.With<SqlKey?, Value[]?>(key, aggregation.InputOf(record.Value)));
         });
         return regrouped.RepartitionWith(groupSerde).GroupByKey();
     }
@@ -63,7 +63,7 @@ internal sealed class AggregationTopology(QueryPlan plan, AggregationStep aggreg
 
             // A group that HAVING rejects is deleted only if it was sent before.
             if (row is not null || plan.Having is null || (old.HasValue && plan.Having(aggregation.ResultOf(key, old.Value))))
-                output.Forward(new(key, row, record.Timestamp));
+                output.Forward(record.With<SqlKey?, Value[]?>(key, row));
         });
         var store = states.Store!.Map(toStoredKey, records =>
             from record in records

@@ -29,7 +29,8 @@ internal static class JoinTopology
     /// <summary>Requests and responses are addressed by the bytes of a key, so both tables must be partitioned by known bytes.</summary>
     private static KeyedRows AddForeignKey(JoinStep join, KeyedRows left, KeyedRows right)
     {
-        KeyedRows Addressable(KeyedRows table) => table.Encoding is null ? new(table.Stream.RepartitionWith(KeyedRows.BinaryKeys(null)), KeyedRows.Binary) : table;
+        KeyedRows Addressable(KeyedRows table) =>
+            table.Encoding is null ? new(table.Stream.RepartitionWith(KeyedRows.BinaryKeys(null)), KeyedRows.Binary) : table;
 
         left = Addressable(left);
         var joined = left.Stream.ToTable().JoinForeignKey<SqlKey?, Value[]?, Value[]?>(

@@ -52,11 +52,7 @@ internal sealed class QueryTopology
     {
         var rows = Filter(ReadAndJoin(readsWholeTables));
         if (_plan.Aggregation is { } aggregation)
-        {
-            // Keys in the KAFKA format are the smallest, and they put a group in the same partition as its results.
-            var groupSerde = sink?.KeyFormat.Name == "KAFKA" ? _topics.KeySerdeOf(sink with { Window = null }) : KeyedRows.BinaryKeys(null);
-            return new AggregationTopology(_plan, aggregation).Add(rows, groupSerde);
-        }
+            return new AggregationTopology(_plan, aggregation).Add(rows, GroupSerdeOf(sink));
 
         if (_plan.Partitioning is { } partitioning)
             rows = new(rows.Stream.SelectKey(partitioning.KeyOf, KeyedRows.BinaryKeys(null)), Encoding: null);
@@ -66,6 +62,14 @@ internal sealed class QueryTopology
         rows = rows.Select("select", (_, row) => row is null ? null : project(row));
         var needsStore = _plan.ResultKind == SourceKind.Table && (sink is not null || _plan.Where is not null);
         return needsStore ? Store(rows, sink) : new(rows.Stream, Table: null);
+    }
+
+    /// <summary>The sink's format puts a group in the same partition as its results. It serves only if it can hold every key exactly.</summary>
+    private KeySerde GroupSerdeOf(SourceDefinition? sink)
+    {
+        var isExact = sink?.KeyFormat.Name == "KAFKA"
+            || (sink?.KeyFormat.Name == "JSON" && sink.KeyColumns.All(key => key.Type.Kind is SqlKind.Integer or SqlKind.BigInt or SqlKind.String));
+        return isExact ? _topics.KeySerdeOf(sink! with { Window = null }) : KeyedRows.BinaryKeys(null);
     }
 
     private KeyedRows ReadAndJoin(bool readsWholeTables)
