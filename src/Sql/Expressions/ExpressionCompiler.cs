@@ -122,9 +122,8 @@ internal sealed class ExpressionCompiler(Func<Expression, TypedExpression?> reso
         // A parameter hides a column of the same name, so the row cannot have the value of an expression that uses it.
         if (_parameters.Count > 0 && ExpressionTree.Descendants(expression).Any(node => IndexOfParameter(node) >= 0))
             return null;
-        if (resolve(expression) is not { } resolved)
-            return null;
-        return expression is Literal ? CompileNode(expression) : new Operand(resolved.Type, resolved.Evaluate);
+        // A literal stays one even if the query groups by it.
+        return expression is not Literal && resolve(expression) is { } resolved ? new Operand(resolved.Type, resolved.Evaluate) : null;
     }
 
     private int IndexOfParameter(Expression expression) =>

@@ -28,13 +28,8 @@ internal static class NestedValues
         });
     }
 
-    public static Operand CreateStruct(string[] names, Operand[] values)
-    {
-        var seen = new HashSet<string>();
-        if (Array.Find(names, name => !seen.Add(name)) is { } duplicate)
-            throw new SqlException($"The STRUCT has more than one field named {duplicate}.");
-        return Create(SqlType.Struct(names.Zip(values, (name, value) => new SqlField(name, value.Type))), values, Value.FromArray);
-    }
+    public static Operand CreateStruct(string[] names, Operand[] values) =>
+        Create(SqlType.Struct(names.Zip(values, (name, value) => new SqlField(name, value.Type))), values, Value.FromArray);
 
     public static Operand Field(Operand operand, string name)
     {
