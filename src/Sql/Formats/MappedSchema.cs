@@ -57,7 +57,7 @@ internal sealed class MappedSchema
     public Func<Value, byte[]> CreateWriter(SqlType type)
     {
         var schema = ConnectSchema();
-        var convert = ToConnect.Compile(type, schema);
+        var convert = new ToConnect(isProtobuf: _model is ProtoSchema).Compile(type, schema);
         var target = _model switch
         {
             AvroModel => _codec.Type,

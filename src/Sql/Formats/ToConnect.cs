@@ -6,9 +6,9 @@ using Platform.Sql.Types;
 namespace Platform.Sql.Formats;
 
 /// <summary>Compiles the conversion of a row to the Connect data of the schema that it is written with.</summary>
-internal static class ToConnect
+internal sealed class ToConnect(bool isProtobuf)
 {
-    public static Func<Value, Value> Compile(SqlType type, Schema schema)
+    public Func<Value, Value> Compile(SqlType type, Schema schema)
     {
         var convert = (type.Kind, schema.Type) switch
         {
@@ -20,14 +20,27 @@ internal static class ToConnect
         return value => value.IsNull ? NullOf(schema) : convert(value);
     }
 
-    private static Value NullOf(Schema schema)
+    private Value NullOf(Schema schema)
     {
         if (schema.IsOptional)
             return Value.Null;
-        return schema.Default.IsNull ? throw new DataMismatchException("the value is null, but the schema requires one and has no default") : schema.Default;
+        var fallback = isProtobuf && schema.Logical == LogicalKind.None ? ZeroOf(schema.Type) : schema.Default;
+        return fallback.IsNull ? throw new DataMismatchException("the value is null, but the schema requires one and has no default") : fallback;
     }
 
-    private static Func<Value, Value> StructOf(SqlType type, Schema schema)
+    // The items of Protobuf's arrays and maps cannot be unset, so null becomes what an unset field reads as.
+    private static Value ZeroOf(SchemaType type) => type switch
+    {
+        SchemaType.Int8 or SchemaType.Int16 or SchemaType.Int32 or SchemaType.Int64 => (Value)0L,
+        SchemaType.Float32 => (Value)0f,
+        SchemaType.Float64 => (Value)0d,
+        SchemaType.Boolean => false,
+        SchemaType.String => "",
+        SchemaType.Bytes => Array.Empty<byte>(),
+        _ => Value.Null,
+    };
+
+    private Func<Value, Value> StructOf(SqlType type, Schema schema)
     {
         var sources = SourcesOf(type, schema);
         var converters = schema.Fields.Zip(sources, (field, source) => source < 0 ? null : Compile(type.Fields[source].Type, field.Schema)).ToArray();
@@ -55,7 +68,7 @@ internal static class ToConnect
         };
     }
 
-    private static Value DefaultOf(Schema schema) => schema.Default.IsNull ? NullOf(schema) : schema.Default;
+    private Value DefaultOf(Schema schema) => schema.Default.IsNull ? NullOf(schema) : schema.Default;
 
     /// <summary>For each field of the schema, the index of the column with its name, preferably in the same case, or -1.</summary>
     private static int[] SourcesOf(SqlType type, Schema schema)

@@ -68,11 +68,25 @@ internal sealed class CaseRecords(FormatSpec format, IReadOnlyList<Column> colum
     {
         (_, JsonValueKind.Undefined or JsonValueKind.Null) => Value.Null,
         (SqlKind.Struct, JsonValueKind.Object) => Value.FromArray([.. type.Fields.Select(field => ValueOf(PropertyOf(json, field.Name), field.Type))]),
+        (SqlKind.Struct, _) => UnionOf(json, type),
         (SqlKind.Array, JsonValueKind.Array) => Value.FromArray([.. json.EnumerateArray().Select(item => ValueOf(item, type.Item!))]),
         (SqlKind.Map, JsonValueKind.Object) =>
             Value.FromMap([.. json.EnumerateObject().Select(entry => KeyValuePair.Create((Value)entry.Name, ValueOf(entry.Value, type.Item!)))]),
         _ => JsonValues.Read(json, type),
     };
+
+    // A union is a struct with one field for each branch.
+    private static Value UnionOf(JsonElement json, SqlType type)
+    {
+        var branch = type.Fields.First(field => json.ValueKind switch
+        {
+            JsonValueKind.Number => json.TryGetInt64(out _) ? field.Type.IsNumber() : field.Type.Kind is SqlKind.Double or SqlKind.Decimal,
+            JsonValueKind.String => field.Type.Kind is SqlKind.String or SqlKind.Bytes,
+            JsonValueKind.Array => field.Type.Kind == SqlKind.Array,
+            _ => field.Type.Kind == SqlKind.Boolean,
+        });
+        return Value.FromArray([.. type.Fields.Select(field => field == branch ? ValueOf(json, field.Type) : Value.Null)]);
+    }
 
     private static JsonElement PropertyOf(JsonElement json, string name) => json.TryGetProperty(name, out var exact)
         ? exact

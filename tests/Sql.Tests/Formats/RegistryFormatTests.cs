@@ -50,6 +50,14 @@ public sealed class RegistryFormatTests : IDisposable
     }
 
     [Fact]
+    public async Task Protobuf_writes_null_items_as_zero()
+    {
+        var rows = new TestRows("PROTOBUF_NOSR", "a ARRAY<STRING>, b MAP<STRING,DOUBLE>");
+
+        Assert.Equal("""{"A":[""],"B":{"k":0.0}}""", await rows.ReadAsync(await rows.WriteAsync("""{"A":[null],"B":{"k":null}}""")));
+    }
+
+    [Fact]
     public async Task Avro_of_another_producer_is_read_by_name_and_widened()
     {
         var id = _registry.Register("t-value", new SchemaDraft(Order, "AVRO", []));
