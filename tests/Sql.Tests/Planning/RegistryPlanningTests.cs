@@ -80,7 +80,7 @@ public sealed class RegistryPlanningTests : IDisposable
     }
 
     [Fact]
-    public async Task Missing_schema_is_told_apart_from_a_failing_registry()
+    public async Task Missing_schema_and_failing_registry_have_different_errors()
     {
         const string Inferred = "CREATE STREAM s WITH (KAFKA_TOPIC='s', VALUE_FORMAT='AVRO', PARTITIONS=1);";
         var missing = await Assert.ThrowsAsync<SqlException>(() => _sql.ExecuteAsync(Inferred));
