@@ -8,6 +8,9 @@ internal static class ParserLimits
     /// <summary>The characters of one statement, after its variables are replaced.</summary>
     public const int MaxStatementLength = 250_000;
 
+    /// <summary>The words, literals and symbols of one statement. This bounds the time for parsing it.</summary>
+    public const int MaxTokens = 50_000;
+
     /// <summary>The levels of parentheses, calls, CASE expressions and types inside each other.</summary>
     public const int MaxNesting = 64;
 

@@ -271,8 +271,7 @@ DOUBLE: (DIGIT+ ('.' DIGIT*)? | '.' DIGIT+) 'E' [+-]? DIGIT+;
 IDENTIFIER: [A-Z0-9_] [A-Z0-9_@]*;
 QUOTED_IDENTIFIER: '"' (~'"' | '""')* '"' | '`' (~'`' | '``')* '`';
 
-// Text that is copied from a web page or an editor contains non-breaking spaces, zero-width spaces and byte order marks.
-SPACE: [ \t\r\n\f\u00A0\u2000-\u200B\u2028\u2029\u202F\u3000\uFEFF]+ -> skip;
+SPACE: [ \t\r\n\f]+ -> skip;
 LINE_COMMENT: '--' ~[\r\n]* -> skip;
 COMMENT: '/*' .*? '*/' -> skip;
 

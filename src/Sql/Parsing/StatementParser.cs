@@ -38,6 +38,8 @@ internal static class StatementParser
     private static T Run<T>(string text, TextPosition start, int rule, Func<SqlParser, T> parse)
     {
         var tokens = Tokens.Of(text, start).ToList();
+        if (tokens.Count > ParserLimits.MaxTokens)
+            throw new SqlException($"The statement has more than the limit of {ParserLimits.MaxTokens} words and symbols. Split it into several.", start);
         Tokens.MarkArrayNames(tokens);
         try
         {

@@ -7,7 +7,7 @@ namespace Platform.Sql.Parsing;
 /// <summary>Words a syntax error: what was found, what was expected, and the likely mistake.</summary>
 internal static class SyntaxErrors
 {
-    private const int MaxListed = 12;
+    private const int MaxListed = 15;
     private const string EndOfText = "the end of the text";
 
     public static SqlException Describe(IReadOnlyList<IToken> tokens, Mismatch mismatch)
@@ -87,6 +87,8 @@ internal static class SyntaxErrors
             return " Use = to compare.";
         if (found.Type is SqlLexer.IDENTIFIER or SqlLexer.QUOTED_IDENTIFIER && expected.Any(next => next.TokenType == SqlLexer.STRING))
             return " A string needs single quotes.";
+        if (found.Text == "," && expected.Any(next => next.TokenType == SqlLexer.JOIN))
+            return " To combine two sources, use JOIN with ON.";
         var word = found.Text.ToUpperInvariant();
         if (ReservedWords.All.Contains(word) && expected.Any(IsName) && !expected.Any(next => next.TokenType == SqlLexer.SEMICOLON))
             return $" {word} is a reserved word. To use it as a name, write `{word}`.";

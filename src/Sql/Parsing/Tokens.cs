@@ -14,7 +14,7 @@ internal static class Tokens
     /// <summary>Returns the tokens without spaces and comments. The last one is the end of the text.</summary>
     public static IEnumerable<IToken> Of(string text, TextPosition start)
     {
-        var lexer = new SqlLexer(new AntlrInputStream(text)) { Line = start.Line, Column = start.Column - 1 };
+        var lexer = new SqlLexer(new AsciiView(text)) { Line = start.Line, Column = start.Column - 1 };
         lexer.RemoveErrorListeners();
         IToken token;
         do
@@ -72,5 +72,22 @@ internal static class Tokens
     {
         var text = token.Text.ReplaceLineEndings(" ");
         return text.Length <= MaxExcerptLength ? text : text[..MaxExcerptLength] + "...";
+    }
+
+    /// <summary>
+    /// Shows the lexer only ASCII, because it caches no decision for other characters and is far slower on them. Tokens keep their text.
+    /// Text that is copied from a web page or an editor contains non-breaking spaces, zero-width spaces and byte order marks, which count as spaces.
+    /// </summary>
+    private sealed class AsciiView(string text) : AntlrInputStream(text)
+    {
+        private const char Other = '\u007F';
+
+        protected override int ValueAt(int i)
+        {
+            var character = data[i];
+            if (char.IsAscii(character))
+                return character;
+            return char.IsWhiteSpace(character) || character is '\u200B' or '\uFEFF' ? ' ' : Other;
+        }
     }
 }

@@ -43,16 +43,17 @@ public class ParserLimitTests
     [Theory]
     [MemberData(nameof(Nestings))]
     public void Deeper_expression_is_rejected(string before, string core, string after) =>
-        AssertRejected($"SELECT {Nest(before, core, after, 9_000)} FROM s;", "limit of");
+        AssertRejected($"SELECT {Nest(before, core, after, 5_000)} FROM s;", "limit of");
 
     [Fact]
     public void Deep_types_lambdas_and_statements_are_rejected()
     {
-        AssertRejected($"CREATE TYPE t AS {Nest("ARRAY<", "INT", ">", 20_000)};", "nested deeper");
-        AssertRejected($"SELECT {Nest("f(x => ", "1", ")", 20_000)} FROM s;", "nested deeper");
-        AssertRejected($"SELECT a{Nest("", "", "->b[1]", 20_000)} FROM s;", "levels of operators");
-        AssertRejected($"{Nest("EXPLAIN ", "q", "", 20_000)};", "nested deeper");
-        AssertRejected($"SELECT {new string('(', 200_000)}", "nested deeper");
+        AssertRejected($"CREATE TYPE t AS {Nest("ARRAY<", "INT", ">", 5_000)};", "nested deeper");
+        AssertRejected($"SELECT {Nest("f(x => ", "1", ")", 5_000)} FROM s;", "nested deeper");
+        AssertRejected($"SELECT a{Nest("", "", "->b[1]", 5_000)} FROM s;", "levels of operators");
+        AssertRejected($"{Nest("EXPLAIN ", "q", "", 5_000)};", "nested deeper");
+        AssertRejected($"SELECT {new string('(', 40_000)}", "nested deeper");
+        AssertRejected($"SELECT {Nest("a,", "a", "", ParserLimits.MaxTokens)} FROM s;", "words and symbols");
         AssertRejected($"SELECT '{new string('x', ParserLimits.MaxStatementLength)}' FROM s;", "longer than the limit");
     }
 
