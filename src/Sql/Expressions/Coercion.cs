@@ -26,10 +26,10 @@ internal static class Coercion
         return [.. operands.Select(operand => operand.ConvertTo(common))];
     }
 
-    /// <summary>Converts an operand to the type of a column, without losing digits or fields.</summary>
+    /// <summary>Converts an operand to the type of a column, without losing digits. As in ksqlDB, fields that the type lacks are dropped.</summary>
     public static Operand Assign(Operand operand, SqlType type)
     {
-        if (!HasAllFields(type, operand.Type) || Casts.Find(operand.Type, type, Lossless) is not { } convert)
+        if (Casts.Find(operand.Type, type, Lossless) is not { } convert)
             throw new SqlException($"Expected a value of type {type}, but it is {operand.Type}. Add a CAST.", operand.Position);
         return operand.Convert(type, convert);
     }
@@ -44,15 +44,6 @@ internal static class Coercion
         return value => value.AsDecimal().TryRescale(to.Scale, out _)
             ? convert(value)
             : throw new EvaluationException($"The number {value} has more decimal places than {to}. Use CAST to round it.");
-    }
-
-    private static bool HasAllFields(SqlType target, SqlType source)
-    {
-        if (target.Kind != source.Kind)
-            return true;
-        if (target.Item is not null)
-            return HasAllFields(target.Item, source.Item!);
-        return source.Fields.All(field => TypeWidening.IndexOfField(target, field.Name) is >= 0 and var index && HasAllFields(target.Fields[index].Type, field.Type));
     }
 
     /// <summary>The type that a literal has when it is read as the wanted type. If it cannot be, the result is a type that does not fit.</summary>

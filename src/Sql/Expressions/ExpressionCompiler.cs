@@ -161,7 +161,7 @@ internal sealed class ExpressionCompiler(Func<Expression, TypedExpression?> reso
             case BinaryOperator.And or BinaryOperator.Or:
                 return Logic.Connect(binary.Operator, CompileOperand(binary.Left), CompileOperand(binary.Right));
             case BinaryOperator.Concatenate:
-                return new CallCompiler(this, new FunctionCall("CONCAT", [binary.Left, binary.Right]) { Position = binary.Position }).Compile(FunctionKind.Scalar);
+                return CompileNode(new FunctionCall("CONCAT", [binary.Left, binary.Right]) { Position = binary.Position });
             case BinaryOperator.Add or BinaryOperator.Subtract or BinaryOperator.Multiply or BinaryOperator.Divide or BinaryOperator.Modulo:
                 // In ksqlDB, arithmetic on null is a failure. That differs from a null result only where it fails the function around a lambda.
                 return Arithmetic.Binary(binary.Operator, CompileOperand(binary.Left), CompileOperand(binary.Right), failsOnNull: _parameters.Count > 0);

@@ -15,9 +15,8 @@ internal static class CollectingAggregates
         new SqlFunction("COLLECT_SET", "Collects the distinct values, including null, into an array.").Aggregate("value T -> ARRAY<T>", CollectSet),
         new SqlFunction("HISTOGRAM", $"Counts how often each of the first {MaxHistogramKeys} distinct strings occurs.")
             .Aggregate("value STRING -> MAP<STRING, BIGINT>", call => Counts(call, MaxHistogramKeys, countsNull: false)),
-        new SqlFunction("ATTR", "Returns the value if all rows have the same one, and null otherwise.").Aggregate(
-            "value T -> T",
-            call => Counts(call, EvaluationLimits.MaxItems, countsNull: true) with { Result = state => state.AsMap().Span is [var only] ? only.Key : Value.Null }),
+        new SqlFunction("ATTR", "Returns the value if all rows have the same one, and null otherwise.")
+            .Aggregate("value T -> T", call => Counts(call, EvaluationLimits.MaxItems, countsNull: true) with { Result = OnlyKey }),
         new SqlFunction("TOPK", "Returns the k largest values. With more columns, returns structs with the fields sort_col, col0, col1 and so on.")
             .Aggregate("value PRIMITIVE, columns ANY..., k INT -> ARRAY<ANY>", call => Top(call, isDistinct: false)),
         new SqlFunction("TOPKDISTINCT", "Returns the k largest distinct values.")
@@ -28,8 +27,8 @@ internal static class CollectingAggregates
     {
         var evaluate = call.Arguments[0].Evaluate;
         var limit = Math.Min(call.Settings.CollectListLimit, EvaluationLimits.MaxItems);
-        return new BoundAggregate(
-            call.ResultType, Value.FromArray(), (state, row) => Append(state, [evaluate(row)], limit), (left, right) => Append(left, right.AsArray().Span, limit))
+        Value Add(Value state, Value[] row) => Append(state, [evaluate(row)], limit);
+        return new BoundAggregate(call.ResultType, Value.FromArray(), Add, (left, right) => Append(left, right.AsArray().Span, limit))
         {
             Subtract = (state, row) =>
             {
@@ -90,6 +89,8 @@ internal static class CollectingAggregates
 
         return new BoundAggregate(call.ResultType, Value.FromMap(), Apply(1), Merge) { Subtract = Apply(-1) };
     }
+
+    private static Value OnlyKey(Value counts) => counts.AsMap().Span is [var only] ? only.Key : Value.Null;
 
     private static Value ChangeCount(Value state, Value value, int change, int limit)
     {

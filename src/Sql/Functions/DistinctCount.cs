@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using System.Numerics;
 using System.Text;
 using Platform.Sql.Types;
+using Platform.Sql.Values;
 
 namespace Platform.Sql.Functions;
 
@@ -33,7 +34,7 @@ internal static class DistinctCount
     {
         var text = value.Kind switch
         {
-            ValueKind.Time or ValueKind.Date or ValueKind.Timestamp => Values.SqlTimes.Milliseconds(value).ToString(CultureInfo.InvariantCulture),
+            ValueKind.Time or ValueKind.Date or ValueKind.Timestamp => SqlTimes.Milliseconds(value).ToString(CultureInfo.InvariantCulture),
             ValueKind.Array or ValueKind.Map => JsonText.Of(type, value),
             _ => value.ToString(),
         };

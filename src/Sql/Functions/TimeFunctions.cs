@@ -86,9 +86,6 @@ internal static class TimeFunctions
     private static long Shift(ReadOnlySpan<Value> arguments, int sign)
     {
         var milliseconds = (long)(Math.BigMul(arguments[0].AsInt64(), arguments[1].AsInt64()) / NodaConstants.NanosecondsPerMillisecond);
-        // A date moves only by whole days.
-        if (arguments[2].Kind == ValueKind.Date)
-            milliseconds -= milliseconds % SqlTimes.MillisecondsPerDay;
         return checked(SqlTimes.Milliseconds(arguments[2]) + (sign * milliseconds));
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Platform.Sql.Types;
 
 namespace Platform.Sql.Values;
 
@@ -15,7 +16,7 @@ internal sealed class BoundedCache<T>(Func<string, T> create)
         if (_entries.TryGetValue(key, out var cached))
             return cached;
         if (key.Length > MaxKeyLength)
-            throw new Types.EvaluationException($"The pattern {EvaluationLimits.Quote(key)} is longer than the limit of {MaxKeyLength} characters.");
+            throw new EvaluationException($"The pattern {EvaluationLimits.Quote(key)} is longer than the limit of {MaxKeyLength} characters.");
         var created = create(key);
         if (_entries.Count >= Capacity)
             _entries.Clear();

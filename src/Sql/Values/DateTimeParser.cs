@@ -6,6 +6,7 @@ namespace Platform.Sql.Values;
 internal struct DateTimeParser(string text)
 {
     private const int MaxZoneLength = 40;
+    private const int MaxAdjacentDigits = 100;
 
     private long _year = 1970;
     private long _month = 1;
@@ -99,8 +100,9 @@ internal struct DateTimeParser(string text)
 
     private readonly int CountDigits()
     {
-        var count = text.AsSpan(Position).IndexOfAnyExceptInRange('0', '9');
-        return count < 0 ? text.Length - Position : count;
+        var ahead = text.AsSpan(Position, Math.Min(text.Length - Position, MaxAdjacentDigits));
+        var count = ahead.IndexOfAnyExceptInRange('0', '9');
+        return count < 0 ? ahead.Length : count;
     }
 
     private bool TryReadNumber(PatternElement element, ReadOnlySpan<PatternElement> following)
@@ -108,7 +110,7 @@ internal struct DateTimeParser(string text)
         var isNegative = element.Letter == 'u' && TryTake("-");
         // In a pattern such as yyyyMMdd, a field of variable width leaves digits for the fields after it.
         var reserved = 0;
-        for (var index = 0; index < following.Length && following[index].IsNumber; index++)
+        for (var index = 0; index < following.Length && following[index].IsNumber && reserved < MaxAdjacentDigits; index++)
             reserved += following[index].Count;
         var length = Math.Clamp(CountDigits() - reserved, element.Count, element.MaxDigits);
         if (length > CountDigits() || !long.TryParse(text.AsSpan(Position, length), CultureInfo.InvariantCulture, out var number))

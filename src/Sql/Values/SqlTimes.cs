@@ -59,7 +59,8 @@ internal static partial class SqlTimes
         var zone = match.Groups["zone"].Success ? TimeZones.Find(match.Groups["zone"].Value) : DateTimeZone.Utc;
         if (zone is null || DateOf(match) is not { } date || TimeOf(match) is not { } time)
             throw Invalid(text, Expected);
-        return TimeZones.ToMilliseconds(date.At(time), zone);
+        var milliseconds = TimeZones.ToMilliseconds(date.At(time), zone);
+        return Part(match, "hour", 0) == 24 ? milliseconds + MillisecondsPerDay : milliseconds;
     }
 
     public static Value ParseDate(string text)
@@ -95,9 +96,12 @@ internal static partial class SqlTimes
         var hour = Part(match, "hour", 0);
         var minute = Part(match, "minute", 0);
         var second = Part(match, "second", 0);
+        var milliseconds = int.Parse(match.Groups["fraction"].Value.PadRight(3, '0').AsSpan(0, 3), CultureInfo.InvariantCulture);
+        // ISO 8601 allows 24:00 for the end of a day.
+        if (hour == 24 && minute + second + milliseconds == 0)
+            return LocalTime.Midnight;
         if (hour > 23 || minute > 59 || second > 59)
             return null;
-        var milliseconds = int.Parse(match.Groups["fraction"].Value.PadRight(3, '0').AsSpan(0, 3), CultureInfo.InvariantCulture);
         return new LocalTime(hour, minute, second, milliseconds);
     }
 

@@ -147,6 +147,6 @@ public sealed class OperatorTests : ExpressionTest
         Assert.Equal("[2020-02-29]", Assign("ARRAY['2020-02-29']", SqlType.Array(SqlType.Date)));
         Assert.Throws<SqlException>(() => Assign("1.234", SqlType.Decimal(4, 2)));
         Assert.Throws<SqlException>(() => Assign("1.5", SqlType.Integer));
-        Assert.Throws<SqlException>(() => Assign("STRUCT(b := 1)", SqlType.Struct(new SqlField("A", SqlType.Integer))));
+        Assert.Equal("Struct{A=2}", Assign("STRUCT(b := 1, a := 2)", SqlType.Struct(new SqlField("A", SqlType.Integer))));
     }
 }

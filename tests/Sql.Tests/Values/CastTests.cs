@@ -24,6 +24,7 @@ public sealed class CastTests : ExpressionTest
     [InlineData("CAST('1' AS BOOLEAN)", "false")]
     [InlineData("CAST('2024-03' AS TIMESTAMP)", "2024-03-01T00:00:00.000")]
     [InlineData("CAST('2024-03-01T10:30-0230' AS TIMESTAMP)", "2024-03-01T13:00:00.000")]
+    [InlineData("CAST('2024-02-29T24' AS TIMESTAMP)", "2024-03-01T00:00:00.000")]
     [InlineData("CAST('2024-02-29' AS DATE)", "2024-02-29")]
     [InlineData("CAST('07:08:09.5' AS TIME)", "07:08:09")]
     public void Text_is_parsed(string sql, string expected) => Assert.Equal(expected, Evaluate(sql));
@@ -42,7 +43,7 @@ public sealed class CastTests : ExpressionTest
     [InlineData("CAST(9.96 AS DECIMAL(2, 1))", "too large")]
     [InlineData("CAST('1e100000' AS DECIMAL(2, 1))", "not a valid")]
     [InlineData("CAST('2023-02-29' AS DATE)", "not a valid DATE")]
-    [InlineData("CAST('24:00' AS TIME)", "not a valid TIME")]
+    [InlineData("CAST('24:01' AS TIME)", "not a valid TIME")]
     [InlineData("CAST(FROM_UNIXTIME(9223372036854775807) AS STRING)", "range")]
     public void Invalid_values_fail_for_the_row(string sql, string reason) => AssertFailsForTheRow(sql, reason);
 
