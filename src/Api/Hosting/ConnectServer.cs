@@ -18,6 +18,9 @@ internal sealed class ConnectServer : IAsyncDisposable
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
+    private static readonly SingleDocument Documentation =
+        new("connect", "Platform: Kafka Connect", "Compatible with the REST API of Apache Kafka Connect, with the same operation ids.");
+
     private readonly Config _rest;
     private readonly WorkerMetrics _metrics;
     private readonly WebApplication _app;
@@ -32,7 +35,7 @@ internal sealed class ConnectServer : IAsyncDisposable
         Worker = new Worker(worker);
         Operations = new ConnectorOperations(Worker);
         builder.WebHost.ConfigureKestrel(Listen);
-        builder.Services.AddCommon(http).AddConnectDocumentation().AddSingleton(rest).AddSingleton(Worker).AddSingleton(Operations)
+        Documentation.AddTo(builder.Services.AddCommon(http)).AddSingleton(rest).AddSingleton(Worker).AddSingleton(Operations)
             .AddSingleton(new OffsetOperations(Worker))
             .AddSingleton(new ConnectorViews(Worker, Operations, rest.Get(RestKeys.MaskSecrets)));
         builder.Services.ConfigureHttpJsonOptions(json =>
@@ -53,7 +56,7 @@ internal sealed class ConnectServer : IAsyncDisposable
         _app.UseMiddleware<PathSlashesMiddleware>();
         _app.UseRouting();
         _app.UseMiddleware<AuthenticationMiddleware>();
-        _app.UseConnectDocumentation();
+        Documentation.Serve(_app);
         _app.MapConnect();
         _app.MapMetrics();
         _metrics = new WorkerMetrics(Worker);

@@ -7,6 +7,7 @@ internal enum Surface
     RestV2,
     RestV3,
     Connect,
+    Sql,
 }
 
 /// <summary>Put on a listener's connections: which surfaces they may reach.</summary>

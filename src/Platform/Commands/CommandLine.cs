@@ -29,6 +29,7 @@ internal static class CommandLine
         ApiCommand.Create(),
         DashboardCommand.Create(),
         ConnectCommand.Create(),
+        Sql.SqlServerCommand.Create(),
         StorageCommand.Create(),
         DumpLogCommand.Create(),
         TopicsCommand.Create(),

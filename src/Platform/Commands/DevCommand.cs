@@ -26,6 +26,11 @@ internal static class DevCommand
         Description = "Port of Kafka Connect. 0 selects a free port. The default is 8083, or a free port if that is in use.",
     };
 
+    private static readonly Option<ushort?> SqlPort = new("--sql-port")
+    {
+        Description = "Port of the SQL server. 0 selects a free port. The default is 8088, or a free port if that is in use.",
+    };
+
     private static readonly Option<bool> Secure = new("--secure")
     {
         Description = "Require TLS and authentication. Creates certificates and the user admin, and writes client configs to the data directory.",
@@ -39,9 +44,9 @@ internal static class DevCommand
     /// <summary>The verb.</summary>
     public static Command Create()
     {
-        var command = new Command("dev", "Run a broker, the HTTP APIs, Kafka Connect and the dashboard in one process.")
+        var command = new Command("dev", "Run a broker, the HTTP APIs, Kafka Connect, SQL and the dashboard in one process.")
         {
-            DataDir, Brokers, KafkaPort, ConnectPort, Secure, Demo,
+            DataDir, Brokers, KafkaPort, ConnectPort, SqlPort, Secure, Demo,
         };
         var settings = command.AddSettings(HttpConfigs.RegistryPort, HttpConfigs.RestPort, HttpConfigs.DashboardPort, HttpConfigs.Host,
             HttpConfigs.AdvertisedHost, HttpConfigs.AllowHost, HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes,
@@ -56,6 +61,7 @@ internal static class DevCommand
             Path.GetFullPath(parsed.GetValue(DataDir)!), parsed.GetValue(Brokers), parsed.GetValue(KafkaPort), settings)
         {
             ConnectPort = parsed.GetValue(ConnectPort),
+            SqlPort = parsed.GetValue(SqlPort),
         };
         if (options.Brokers is < 1 or > MaxBrokers)
             throw new CommandException($"--brokers {options.Brokers}: 1 to {MaxBrokers} brokers run in one process");
@@ -80,6 +86,7 @@ internal static class DevCommand
             registry   {{host.Api.Registry.ToString().TrimEnd('/')}}
             rest       {{rest}}
             connect    {{host.Connect.ToString().TrimEnd('/')}}
+            sql        {{host.Sql.ToString().TrimEnd('/')}}
             dashboard  {{host.Dashboard.ToString().TrimEnd('/')}}
 
             Try next:

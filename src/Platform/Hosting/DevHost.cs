@@ -26,6 +26,9 @@ internal sealed record DevOptions(string DataDir, int Brokers, int KafkaPort, Pr
     /// <summary>The port of Kafka Connect; null if the user has not named one.</summary>
     public int? ConnectPort { get; init; }
 
+    /// <summary>The port of the SQL server; null if the user has not named one.</summary>
+    public int? SqlPort { get; init; }
+
     /// <summary>Certificates and the one user; null for a cluster that is open to everybody.</summary>
     public DevSecurity? Security { get; init; }
 }
@@ -45,9 +48,11 @@ internal sealed class DevHost : IAsyncDisposable
     private readonly BoundControllers _controllers = new();
     private readonly List<BrokerHost> _brokers = [];
     private readonly TaskCompletionSource<DemoShop> _demo = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Uri> _registryStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private WebApplication? _api;
     private WebApplication? _dashboard;
     private ConnectServer? _connect;
+    private SqlServer? _sql;
     private Uri? _registry;
 
     private DevHost()
@@ -66,6 +71,9 @@ internal sealed class DevHost : IAsyncDisposable
     /// <summary>The URL of Kafka Connect.</summary>
     public Uri Connect => Reachable(_connect!.Addresses[0]);
 
+    /// <summary>The URL of the SQL server.</summary>
+    public Uri Sql => Reachable(_sql!.Address);
+
     /// <summary>Base address of the dashboard.</summary>
     public Uri Dashboard => Reachable(DashboardHost.AddressOf(_dashboard!));
 
@@ -82,11 +90,15 @@ internal sealed class DevHost : IAsyncDisposable
         try
         {
             await host.StartBrokersAsync(options, cancellation);
+            var sql = new DevSql(options, host.ApiOptionsOf(options), host._logging, host._registryStarted.Task);
             // The web applications need the broker's port and nothing of each other.
             await Task.WhenAll(
                 Task.Run(() => host.StartApiAsync(options, cancellation), cancellation),
                 Task.Run(() => host.StartConnectAsync(options, cancellation), cancellation),
+                Task.Run(() => host.StartSqlAsync(sql, options, cancellation), cancellation),
                 Task.Run(() => host.StartDashboardAsync(options, cancellation), cancellation));
+            if (sql.WasUsed)
+                await host._sql!.StartEngineAsync(cancellation);
             return host;
         }
         catch
@@ -109,6 +121,8 @@ internal sealed class DevHost : IAsyncDisposable
         await StopAsync(_dashboard);
         if (_demo.Task.IsCompleted)
             await (await _demo.Task).DisposeAsync();
+        if (_sql is not null)
+            await _sql.DisposeAsync();
         if (_connect is not null)
             await _connect.DisposeAsync();
         await StopAsync(_api);
@@ -175,6 +189,9 @@ internal sealed class DevHost : IAsyncDisposable
     private async Task StartConnectAsync(DevOptions options, CancellationToken cancellation) =>
         _connect = await DevConnect.StartAsync(options, ApiOptionsOf(options), _connectLogging, cancellation);
 
+    private async Task StartSqlAsync(DevSql sql, DevOptions options, CancellationToken cancellation) =>
+        _sql = await sql.StartAsync(() => _connect is null ? null : DevConnect.ClientPropertiesOf(options, Connect), cancellation);
+
     private async Task StartApiAsync(DevOptions options, CancellationToken cancellation)
     {
         _api = ApiHost.Build(ApiOptionsOf(options));
@@ -182,6 +199,7 @@ internal sealed class DevHost : IAsyncDisposable
         await ApiHost.WhenReadyAsync(_api, cancellation);
         _registry = options.Security is { Login: var login } ? new UriBuilder(Api.Registry) { UserName = DevSecurity.User, Password = login.Split(':')[1] }.Uri
             : Api.Registry;
+        _registryStarted.SetResult(_registry);
         _demo.SetResult(new DemoShop(new ShopClients(InnerServers, options.Security?.ForClients, _registry), _logging.CreateLogger<DemoShop>()));
     }
 

@@ -150,6 +150,8 @@ internal static partial class HttpConfigs
 
     public static readonly ConnectConfigs Connect = new(Group);
 
+    public static readonly SqlConfigs Sql = new(Group);
+
     /// <summary>What may be set for each cluster of the dashboard.</summary>
     public static readonly ConfigParts OfCluster = new(Clusters,
         [BootstrapServers, CommandConfig, ClusterColor, ReadOnly, SchemaRegistry, Masking, ConsoleTopic, AlertWebhook,

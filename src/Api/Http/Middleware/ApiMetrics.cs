@@ -41,6 +41,7 @@ internal sealed class ApiMetrics : IDisposable
         Surface.Registry => "registry",
         Surface.RestV2 => "rest_v2",
         Surface.Connect => "connect",
+        Surface.Sql => "sql",
         _ => "rest_v3",
     };
 }

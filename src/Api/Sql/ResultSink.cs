@@ -1,0 +1,133 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json.Nodes;
+using Platform.Api.Http;
+using Platform.Sql.Engine;
+using Platform.Sql.Formats;
+using Platform.Sql.Planning;
+using Platform.Sql.Types;
+
+namespace Platform.Api.Sql;
+
+/// <summary>The three forms in which ksqlDB streams rows. In each, a row is one line.</summary>
+internal enum ResultFormat
+{
+    /// <summary>A JSON array of objects with the fields header, row, finalMessage or errorMessage.</summary>
+    Ksql,
+
+    /// <summary>An object with the columns, and then an array for each row. It has no tombstones.</summary>
+    Delimited,
+
+    /// <summary>The same, as the items of one JSON array.</summary>
+    Json,
+}
+
+/// <summary>Writes a result to an HTTP response, and flushes each batch.</summary>
+internal sealed class ResultSink(HttpResponse response, ResultFormat format) : IResultSink
+{
+    private IReadOnlyList<Column>? _columns;
+    private bool _hasItems;
+
+    public Task BeginAsync(string queryId, IReadOnlyList<Column> columns, CancellationToken cancellation)
+    {
+        _columns = columns;
+        response.ContentType = format switch
+        {
+            ResultFormat.Ksql => SqlMediaTypes.Ksql,
+            ResultFormat.Delimited => SqlMediaTypes.Delimited,
+            _ => MediaTypes.Json,
+        };
+        Write(format == ResultFormat.Ksql
+            ? new JsonObject { ["header"] = new JsonObject { ["queryId"] = queryId, ["schema"] = ColumnText.Of(columns) } }
+            : new JsonObject
+            {
+                ["queryId"] = queryId,
+                ["columnNames"] = Entities.ArrayOf(columns.Select(static column => column.Name)),
+                ["columnTypes"] = Entities.ArrayOf(columns.Select(static column => column.Type.ToString())),
+            });
+        return FlushAsync(cancellation);
+    }
+
+    public Task WriteAsync(IReadOnlyList<ResultRow> rows, CancellationToken cancellation)
+    {
+        using var json = new Utf8JsonWriter(response.BodyWriter, JsonValues.Compact);
+        foreach (var row in rows.Where(row => format == ResultFormat.Ksql || !row.IsTombstone))
+        {
+            BeginItem();
+            WriteRow(json, row);
+            json.Flush();
+            json.Reset();
+            EndItem();
+        }
+        return FlushAsync(cancellation);
+    }
+
+    public Task WriteTextAsync(string text, CancellationToken cancellation)
+    {
+        if (!response.HasStarted)
+            response.ContentType = "text/plain; charset=utf-8";
+        Encoding.UTF8.GetBytes(text, response.BodyWriter);
+        return FlushAsync(cancellation);
+    }
+
+    public Task EndAsync(string? finalMessage, CancellationToken cancellation) =>
+        EndAsync(finalMessage is not null && format == ResultFormat.Ksql ? new JsonObject { ["finalMessage"] = finalMessage } : null, cancellation);
+
+    /// <summary>Reports an error after the status was sent.</summary>
+    public Task FailAsync(JsonObject error, CancellationToken cancellation) =>
+        _columns is null ? WriteTextAsync($"error: {error["message"]}\n", cancellation)
+            : EndAsync(format == ResultFormat.Ksql ? new JsonObject { ["errorMessage"] = error } : error, cancellation);
+
+    private Task EndAsync(JsonObject? last, CancellationToken cancellation)
+    {
+        if (_columns is null)
+            return Task.CompletedTask;
+        if (last is not null)
+            Write(last);
+        if (format != ResultFormat.Delimited)
+            response.BodyWriter.Write("]"u8);
+        return FlushAsync(cancellation);
+    }
+
+    private void WriteRow(Utf8JsonWriter json, ResultRow row)
+    {
+        if (format == ResultFormat.Ksql)
+        {
+            json.WriteStartObject();
+            json.WriteStartObject("row"u8);
+            json.WritePropertyName("columns"u8);
+        }
+        json.WriteStartArray();
+        for (var index = 0; index < row.Columns.Length; index++)
+            JsonValues.Write(json, _columns![index].Type, row.Columns[index], timesAsText: true);
+        json.WriteEndArray();
+        if (format != ResultFormat.Ksql)
+            return;
+        if (row.IsTombstone)
+            json.WriteBoolean("tombstone"u8, true);
+        json.WriteEndObject();
+        json.WriteEndObject();
+    }
+
+    private void Write(JsonObject item)
+    {
+        BeginItem();
+        response.BodyWriter.Write(JsonSerializer.SerializeToUtf8Bytes(item, SqlErrorMiddleware.Json));
+        EndItem();
+    }
+
+    private void BeginItem()
+    {
+        if (format != ResultFormat.Delimited)
+            response.BodyWriter.Write(_hasItems ? ",\n"u8 : "["u8);
+        _hasItems = true;
+    }
+
+    private void EndItem()
+    {
+        if (format == ResultFormat.Delimited)
+            response.BodyWriter.Write("\n"u8);
+    }
+
+    private async Task FlushAsync(CancellationToken cancellation) => await response.BodyWriter.FlushAsync(cancellation);
+}

@@ -1,0 +1,45 @@
+using Microsoft.AspNetCore.Connections;
+using Platform.Api;
+using Platform.Api.Hosting;
+using Platform.Client;
+using Platform.Serialization.Registry;
+using Platform.Sql.Engine;
+
+namespace Platform.Hosting;
+
+/// <summary>Starts the SQL server of `platform dev`.</summary>
+/// <param name="options">The options of the command.</param>
+/// <param name="http">The options of the other HTTP APIs, which the server shares.</param>
+/// <param name="loggers">Writes the server's log.</param>
+/// <param name="registry">Completes with the URL of the schema registry.</param>
+internal sealed class DevSql(DevOptions options, ApiOptions http, ILoggerFactory loggers, Task<Uri> registry)
+{
+    private string StateDirectory => Path.Combine(options.DataDir, "sql");
+
+    /// <summary>The engine creates its directory when it first starts. Until then there are no queries, and it need not be loaded.</summary>
+    public bool WasUsed => Directory.Exists(StateDirectory);
+
+    public async Task<SqlServer> StartAsync(Func<IReadOnlyDictionary<string, string>?> connect, CancellationToken cancellation)
+    {
+        Task<SqlServer> StartOnAsync(int port) => SqlServer.StartAsync(new SqlServerOptions(port, EngineOptionsAsync, connect), http, cancellation);
+
+        if (options.SqlPort is { } named)
+            return await StartOnAsync(named);
+        // A command line from before SQL existed must keep working, also if it gives this port to another service.
+        int?[] otherPorts = [http.RegistryPort, http.RestPort, options.Http[HttpConfigs.DashboardPort], options.ConnectPort];
+        try
+        {
+            return await StartOnAsync(otherPorts.Contains(SqlServerOptions.DefaultPort) ? 0 : SqlServerOptions.DefaultPort);
+        }
+        catch (IOException error) when (error.InnerException is AddressInUseException)
+        {
+            return await StartOnAsync(0);
+        }
+    }
+
+    private async Task<SqlEngineOptions> EngineOptionsAsync(Uri address, CancellationToken cancellation) =>
+        new(new ClientOptions { BootstrapServers = http.BootstrapServers, Security = http.Security, LoggerFactory = loggers, ClientId = "platform-sql" }, StateDirectory)
+        {
+            Registry = new SchemaRegistryOptions((await registry.WaitAsync(cancellation)).AbsoluteUri),
+        };
+}

@@ -1,0 +1,132 @@
+using Platform.Client;
+using Platform.Client.Admin;
+using Platform.Protocol;
+using Platform.Serialization.Registry;
+using Platform.Sql.Catalog;
+using Platform.Sql.Planning;
+using Platform.Sql.Syntax;
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Engine;
+
+/// <summary>Runs a statement that changes the catalog. Topics are created and deleted as the caller, so the caller's ACLs apply.</summary>
+internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
+{
+    private const int MaxAttempts = 20;
+    private const int MaxMetadataPolls = 100;
+    private static readonly TimeSpan MetadataBackoff = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>Returns the plan that was carried out, and the sequence number of its command.</summary>
+    public async Task<(StatementPlan Plan, long Sequence)> RunAsync(Statement statement, SqlSettings settings, CancellationToken cancellation)
+    {
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            var state = await engine.Commands.CatchUpAsync(cancellation);
+            engine.Commands.ThrowIfDamaged();
+            var sequence = state.Catalog.Sequence;
+            var plan = await StatementPlanner.PlanAsync(statement, state.Catalog, settings, new CallerCluster(caller, engine.Services.Registry), cancellation);
+            if (plan.Change is not { } change)
+                return (plan, sequence - 1);
+            await AuthorizeAsync(plan, state.Catalog, cancellation);
+            await CreateTopicsAsync(plan, cancellation);
+            await caller.RequireAsync(AclOperation.Write, TopicsToWrite(plan), cancellation);
+            await RegisterSchemasAsync(plan, cancellation);
+            var deployment = change.Query is { } query && !state.Deployments.ContainsKey(query.Id) ? await DeployAsync(query, sequence, cancellation) : null;
+            // From here on, a client that disconnects must not leave the statement half done.
+            if (!await engine.Commands.TryAppendAsync(Command.Of(sequence, change, deployment), CancellationToken.None))
+                continue;
+            await engine.Supervisor.ReconcileAsync();
+            await engine.Supervisor.DeleteRemainsAsync([.. (change.TerminatedQueries ?? []).Select(id => state.Deployments[id].ApplicationId)], CancellationToken.None);
+            await DeleteAsync(plan);
+            return (plan, sequence);
+        }
+        throw new SqlServiceException(SqlErrorCodes.Unavailable, "Other statements kept changing the catalog. Retry.");
+    }
+
+    private static IEnumerable<string> TopicsToWrite(StatementPlan plan) =>
+        plan.SchemasToRegister.Count > 0 && plan.Change!.Source is { } source ? [source.Topic, .. plan.TopicsWritten] : plan.TopicsWritten;
+
+    private async Task AuthorizeAsync(StatementPlan plan, SqlCatalog catalog, CancellationToken cancellation)
+    {
+        var change = plan.Change!;
+        var sources = ((string?[])[change.DroppedSource, change.Source?.Name]).OfType<string>().Where(catalog.Sources.ContainsKey);
+        await caller.RequireAsync(AclOperation.Read, plan.TopicsRead.Concat(sources.Select(name => catalog.Sources[name].Topic)), cancellation);
+        // Stopping a query changes what its topic receives, so it needs the same permission as writing there.
+        var stopped = ((IReadOnlyList<string>?[])[change.TerminatedQueries, change.PausedQueries, change.ResumedQueries]).SelectMany(static ids => ids ?? [])
+            .Select(id => catalog.Queries[id]).Where(static query => query.Kind != QueryKind.SourceTable);
+        await caller.RequireAsync(AclOperation.Write, TopicsToWrite(plan).Concat(stopped.Select(static query => query.Sink.Topic)), cancellation);
+        await caller.RequireAsync(AclOperation.Delete, plan.TopicsToDelete, cancellation);
+    }
+
+    private async Task CreateTopicsAsync(StatementPlan plan, CancellationToken cancellation)
+    {
+        foreach (var topic in plan.TopicsToCreate)
+        {
+            var configs = new Dictionary<string, string?> { ["cleanup.policy"] = topic.CleanupPolicy };
+            if (topic.RetentionMs is { } retention)
+                configs["retention.ms"] = retention.ToString(CultureInfo.InvariantCulture);
+            var request = new NewTopic(topic.Name, topic.Partitions, topic.Replicas ?? -1) { Configs = configs };
+            var result = (await caller.Admin.CreateTopicsAsync([request], cancellation: cancellation))[0];
+            if (result.Error == ErrorCode.TopicAuthorizationFailed)
+                throw new SqlServiceException(SqlErrorCodes.Forbidden, $"The topic '{topic.Name}' cannot be created without the CREATE permission.");
+            if (result.Error is not (ErrorCode.None or ErrorCode.TopicAlreadyExists))
+                throw new SqlException($"The topic '{topic.Name}' cannot be created: {result.ErrorMessage ?? result.Error.Describe()}");
+            // The next statement may ask a broker that does not know the topic yet.
+            for (var poll = 0; poll < MaxMetadataPolls && (await caller.Admin.DescribeTopicsAsync([topic.Name], cancellation))[0].Error != ErrorCode.None; poll++)
+                await Task.Delay(MetadataBackoff, engine.Services.Options.Time, cancellation);
+        }
+    }
+
+    private async Task RegisterSchemasAsync(StatementPlan plan, CancellationToken cancellation)
+    {
+        foreach (var (subject, schema) in plan.SchemasToRegister)
+        {
+            try
+            {
+                await engine.Services.Registry!.RegisterAsync(subject, schema, cancellation: cancellation);
+            }
+            catch (RegistryException error)
+            {
+                throw new SqlException($"The schema of the subject '{subject}' cannot be registered: {error.Message}", inner: error);
+            }
+        }
+    }
+
+    // The offsets are fixed now, so a query that starts at the latest offset misses no record that is written after the statement.
+    private async Task<QueryDeployment> DeployAsync(QueryDefinition query, long sequence, CancellationToken cancellation)
+    {
+        var admin = engine.Services.Admin;
+        var startsAtEnd = SqlSettings.Restore(query.Settings)[SqlSettings.AutoOffsetReset] == "latest";
+        var offsets = new Dictionary<string, long[]>();
+        foreach (var topic in query.Sources.Select(static source => source.Topic).DefaultIfEmpty(query.Sink.Topic).Distinct())
+        {
+            var partitions = Enumerable.Range(0, (await admin.DescribeTopicAsync(topic, cancellation)).Partitions.Count).Select(index => new TopicPartition(topic, index)).ToList();
+            var found = await admin.ListOffsetsAsync(partitions, startsAtEnd ? OffsetSpec.Latest : OffsetSpec.Earliest, cancellation);
+            partitions.ForEach(partition => KafkaException.ThrowIfError(found[partition].Error, $"listing the offsets of {partition}"));
+            offsets[topic] = [.. partitions.Select(partition => found[partition].Offset)];
+        }
+        return new(ServiceNames.ApplicationId(engine.Services.Options.ServiceId, query.Id, sequence), offsets);
+    }
+
+    private async Task DeleteAsync(StatementPlan plan)
+    {
+        if (plan.TopicsToDelete.Count == 0)
+            return;
+        foreach (var result in await caller.Admin.DeleteTopicsAsync(plan.TopicsToDelete))
+        {
+            if (result.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
+                throw new SqlException($"The source was dropped, but its topic '{result.Item}' was not deleted: {result.ErrorMessage ?? result.Error.Describe()}");
+        }
+        foreach (var subject in engine.Services.Registry is null ? [] : plan.SubjectsToDelete)
+        {
+            try
+            {
+                await engine.Services.Registry!.DeleteSubjectAsync(subject);
+            }
+            catch (RegistryException error) when (error.IsNotFound)
+            {
+                // No record was written with this subject.
+            }
+        }
+    }
+}

@@ -1,0 +1,144 @@
+using System.Collections.Concurrent;
+using System.Text;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using Platform.Client;
+using Platform.Client.Admin;
+using Platform.Client.Consuming;
+using Platform.Client.Producing;
+using Platform.Protocol;
+
+namespace Platform.Sql.Engine;
+
+/// <summary>Follows and appends to the command topic, from which every server of a service derives the same catalog.</summary>
+internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, ILogger logger, Action onChange) : IAsyncDisposable
+{
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly TopicPartition _partition = new(ServiceNames.CommandTopic(options.ServiceId), 0);
+    private readonly Lazy<KafkaProducer> _producer = new(() => new(ProducerOptions.From(options.Client) with { LingerMs = 0, DeliveryTimeoutMs = 60_000 }));
+
+    /// <summary>The keys of this server's commands in flight, and whether each took effect.</summary>
+    private readonly ConcurrentDictionary<string, bool> _outcomes = new();
+    private volatile ServiceState _state = ServiceState.Empty;
+    private volatile TaskCompletionSource _advanced = Background.NewCompletion(options.Time);
+    private volatile string? _damage;
+    private long _position;
+
+    public ServiceState State => _state;
+
+    /// <summary>Why the topic cannot be applied any further, or null. Running queries continue, but the catalog is read-only.</summary>
+    public string? Damage => _damage;
+
+    public async Task CreateTopicAsync(CancellationToken cancellation)
+    {
+        if ((await admin.DescribeTopicsAsync([_partition.Topic], cancellation))[0].Error == ErrorCode.None)
+            return;
+        var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers.Count;
+        // Each command has a unique key, so compaction removes none. The policy also makes brokers reject DeleteRecords.
+        var topic = new NewTopic(_partition.Topic, 1, (short)Math.Clamp(brokers, 1, 3)) { Configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact" } };
+        var result = (await admin.CreateTopicsAsync([topic], cancellation: cancellation))[0];
+        if (result.Error != ErrorCode.TopicAlreadyExists)
+            KafkaException.ThrowIfError(result.Error, $"creating the command topic {_partition.Topic}", result.ErrorMessage);
+    }
+
+    public async Task FollowAsync(CancellationToken stop)
+    {
+        await using var reader = new StateTopicReader(_partition.Topic, () => ConsumerOptions.From(options.Client) with { FetchMaxWaitMs = 5_000 }, options.Time);
+        reader.Follow(_partition.Partition);
+        await reader.RunAsync(async cancellation =>
+        {
+            var before = _state;
+            if (await reader.PollAsync(Apply, PollTimeout, cancellation) == StatePoll.Rewound)
+                MarkDamaged("was deleted or truncated");
+            Volatile.Write(ref _position, reader.Position(_partition.Partition));
+            if (!ReferenceEquals(before, _state))
+                onChange();
+            Interlocked.Exchange(ref _advanced, Background.NewCompletion(options.Time)).TrySetResult();
+        }, error => logger.BackgroundFailure("read the command topic", error.Message), PollTimeout, stop);
+    }
+
+    /// <summary>Waits until all commands that exist now are applied.</summary>
+    public async Task<ServiceState> CatchUpAsync(CancellationToken cancellation)
+    {
+        var end = (await admin.ListOffsetsAsync([_partition], OffsetSpec.Latest, cancellation))[_partition];
+        KafkaException.ThrowIfError(end.Error, $"reading the command topic {_partition.Topic}");
+        if (end.Offset < Volatile.Read(ref _position) && (await admin.ListOffsetsAsync([_partition], OffsetSpec.Latest, cancellation))[_partition].Offset == 0)
+            MarkDamaged("was deleted");
+        await WaitUntilAsync(() => Volatile.Read(ref _position) >= end.Offset, cancellation);
+        return _state;
+    }
+
+    public Task WaitForSequenceAsync(long sequence, CancellationToken cancellation) => WaitUntilAsync(() => _state.Catalog.Sequence > sequence, cancellation);
+
+    /// <summary>Returns false if another command came first. The statement must then be checked again.</summary>
+    public async Task<bool> TryAppendAsync(Command command, CancellationToken cancellation)
+    {
+        ThrowIfDamaged();
+        var key = Guid.NewGuid().ToString();
+        _outcomes[key] = false;
+        try
+        {
+            var written = await _producer.Value.SendAsync(new ProducerRecord(_partition.Topic, command.ToJson(), Encoding.UTF8.GetBytes(key)), cancellation);
+            await WaitUntilAsync(() => Volatile.Read(ref _position) > written.Offset, cancellation);
+            ThrowIfDamaged();
+            return _outcomes[key];
+        }
+        finally
+        {
+            _outcomes.TryRemove(key, out _);
+        }
+    }
+
+    public void ThrowIfDamaged()
+    {
+        if (_damage is { } damage)
+            throw new SqlServiceException(SqlErrorCodes.ServerError, damage);
+    }
+
+    public ValueTask DisposeAsync() => _producer.IsValueCreated ? _producer.Value.CloseAsync(TimeSpan.Zero) : default;
+
+    private void Apply(ConsumeResult record)
+    {
+        if (_damage is not null)
+            return;
+        try
+        {
+            var command = Command.Parse(record.Value.GetValueOrDefault().Span);
+            if (command.Sequence > _state.Catalog.Sequence)
+            {
+                MarkDamaged($"has lost records before offset {record.Offset}");
+                return;
+            }
+            _outcomes.TryUpdate(Encoding.UTF8.GetString(record.Key.GetValueOrDefault().Span), command.Sequence == _state.Catalog.Sequence, false);
+            _state = _state.Apply(command);
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            MarkDamaged($"has a record at offset {record.Offset} that this server cannot read ({error.Message})");
+        }
+    }
+
+    private void MarkDamaged(string what)
+    {
+        if (_damage is not null)
+            return;
+        _damage = $"The command topic {_partition.Topic} {what}, so streams, tables and queries cannot be changed. "
+            + "Restore the topic and restart the servers, or run your statements again with a new ksql.service.id.";
+        logger.CommandTopicDamaged(_damage);
+    }
+
+    private async Task WaitUntilAsync(Func<bool> condition, CancellationToken cancellation)
+    {
+        var started = options.Time.GetTimestamp();
+        for (var advanced = _advanced.Task; !condition(); advanced = _advanced.Task)
+        {
+            var remaining = CatchUpTimeout - options.Time.GetElapsedTime(started);
+            if (remaining <= TimeSpan.Zero)
+                throw new SqlServiceException(SqlErrorCodes.CommandNotApplied, "This server has not caught up with the command topic in time. Retry.");
+            await Background.WhenEnded(advanced.WaitAsync(remaining, options.Time, cancellation));
+            cancellation.ThrowIfCancellationRequested();
+        }
+    }
+}

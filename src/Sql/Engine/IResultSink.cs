@@ -1,0 +1,23 @@
+using Platform.Sql.Planning;
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Engine;
+
+/// <summary>Receives the result of a SELECT or PRINT. A call returns when the client has room, so a slow client slows only its own query.</summary>
+internal interface IResultSink
+{
+    Task BeginAsync(string queryId, IReadOnlyList<Column> columns, CancellationToken cancellation);
+
+    Task WriteAsync(IReadOnlyList<ResultRow> rows, CancellationToken cancellation);
+
+    Task WriteTextAsync(string text, CancellationToken cancellation);
+
+    /// <summary>Ends a result. A pull query over a table has no final message.</summary>
+    Task EndAsync(string? finalMessage, CancellationToken cancellation);
+}
+
+/// <summary>Some partitions of a table, as one server returns them for a pull query.</summary>
+internal sealed record PartitionRows(IReadOnlyList<int> Partitions, IAsyncEnumerable<Value[]> Rows);
+
+/// <summary>Asks another server to run the same pull query on those of the given partitions that it has. Returns null if it is unreachable.</summary>
+internal delegate Task<PartitionRows?> RemotePull(string serverUrl, IReadOnlyCollection<int> partitions, CancellationToken cancellation);

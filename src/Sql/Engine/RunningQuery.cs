@@ -1,0 +1,98 @@
+using Platform.Client;
+using Platform.Protocol;
+using Platform.Sql.Catalog;
+using Platform.Sql.Planning;
+using Platform.Sql.Planning.Topologies;
+using Platform.Streams;
+using Platform.Streams.State;
+
+namespace Platform.Sql.Engine;
+
+/// <summary>This server's instance of a persistent query. It restarts after a failure, because the cause may have been corrected.</summary>
+internal sealed class RunningQuery : IAsyncDisposable
+{
+    private static readonly TimeSpan RestartBackoff = TimeSpan.FromSeconds(30);
+
+    private readonly EngineServices _services;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _run;
+    private volatile Instance? _instance;
+    private volatile string? _failure;
+    private volatile string? _lastRecordError;
+    private long _failedRows;
+
+    public RunningQuery(EngineServices services, QueryDefinition definition, QueryDeployment deployment)
+    {
+        _services = services;
+        Definition = definition;
+        Deployment = deployment;
+        _run = Background.Run(services.Options.Time, RunAsync);
+    }
+
+    public QueryDefinition Definition { get; }
+
+    public QueryDeployment Deployment { get; }
+
+    /// <summary>The error that stopped the query, until it runs again.</summary>
+    public string? Failure => _instance?.App.State == StreamAppState.Running ? null : _failure;
+
+    /// <summary>The last record that was skipped, or the last expression that failed.</summary>
+    public string? LastRecordError => _lastRecordError;
+
+    /// <summary>The number of rows for which an expression or the serialization failed.</summary>
+    public long FailedRows => Volatile.Read(ref _failedRows);
+
+    public StreamAppMetrics? Metrics => _instance?.App.Metrics;
+
+    /// <summary>The table's store, and those of its partitions that this server can read now.</summary>
+    public (StateStore<Planning.Rows.SqlKey, Value[]> Store, Dictionary<int, IByteStore> Partitions)? LocalTable =>
+        _instance is { Table: { } table } instance ? (table.Store, instance.App.LocalPartitionsOf(table.Store)) : null;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Background.WhenEnded(_run);
+        _stop.Dispose();
+    }
+
+    private async Task RunAsync()
+    {
+        while (!_stop.IsCancellationRequested)
+        {
+            try
+            {
+                _instance ??= Compile();
+                await _instance.App.RunAsync(_stop.Token);
+            }
+            catch (Exception error) when (!_stop.IsCancellationRequested)
+            {
+                _failure = error.Message;
+                _services.Logger.QueryFailed(Definition.Id, RestartBackoff.TotalSeconds, error.Message);
+                await Task.Delay(RestartBackoff, _services.Options.Time, _stop.Token);
+            }
+        }
+    }
+
+    private Instance Compile()
+    {
+        var query = QueryCompiler.Compile(Definition, Deployment.ApplicationId, _services.Registry, error =>
+        {
+            Interlocked.Increment(ref _failedRows);
+            _lastRecordError = $"{error.Step}: {error.Message}";
+            _services.ProcessingLog.Write(Definition.Id, error);
+        });
+        var options = _services.StreamsOptionsOf(SqlSettings.Restore(Definition.Settings)) with
+        {
+            StartOffsets = Deployment.StartOffsets
+                .SelectMany(static topic => topic.Value.Select((offset, index) => KeyValuePair.Create(new TopicPartition(topic.Key, index), offset))).ToDictionary(),
+            OnSkippedRecord = record =>
+            {
+                _lastRecordError = $"Skipped offset {record.Offset} of {record.TopicPartition}: {record.Reason}";
+                _services.ProcessingLog.Write(Definition.Id, record);
+            },
+        };
+        return new(new StreamApp(query.Topology, options), query.Table);
+    }
+
+    private sealed record Instance(StreamApp App, TableStore? Table);
+}

@@ -1,0 +1,97 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Platform.Client;
+using Platform.Client.Admin;
+using Platform.Serialization.Registry;
+using Platform.Streams.Storage;
+
+namespace Platform.Sql.Engine;
+
+/// <summary>One server of a SQL service: its copy of the catalog, and its share of the persistent queries.</summary>
+internal sealed class SqlEngine : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly List<Task> _loops = [];
+
+    /// <summary>Queries start only when the replay is complete, because a later command may terminate them.</summary>
+    private volatile bool _isReplayed;
+
+    private SqlEngine(SqlEngineOptions options)
+    {
+        var state = StateDirectory.Open(options.StateDirectory);
+        var admin = new AdminClient(options.Client);
+        var logger = (options.Client.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger("Platform.Sql");
+        var registry = options.Registry is null ? null : new SchemaRegistryClient(options.Registry);
+        Services = new(options, admin, registry, state, new ProcessingLogWriter(options, admin, logger), logger);
+        Commands = new CommandLog(options, admin, logger, OnChange);
+        Servers = new ServerList(options, admin, logger, OnChange);
+        Supervisor = new QuerySupervisor(Services, Servers, () => Commands.State);
+        ClientQueries = new ClientQueries(options.MaxClientQueries, _stop.Token);
+    }
+
+    public EngineServices Services { get; }
+
+    public CommandLog Commands { get; }
+
+    public ServerList Servers { get; }
+
+    public QuerySupervisor Supervisor { get; }
+
+    public ClientQueries ClientQueries { get; }
+
+    public static async Task<SqlEngine> StartAsync(SqlEngineOptions options, CancellationToken cancellation)
+    {
+        var engine = new SqlEngine(options);
+        try
+        {
+            await engine.Commands.CreateTopicAsync(cancellation);
+            engine.Run(engine.Commands.FollowAsync);
+            engine.Run(engine.Servers.FollowAsync);
+            engine.Run(engine.Services.ProcessingLog.RunAsync);
+            var state = await engine.Commands.CatchUpAsync(cancellation);
+            engine._isReplayed = true;
+            await engine.Supervisor.ReconcileAsync();
+            // The server that terminated a query may have stopped before it cleaned up.
+            engine.Run(stop => engine.Supervisor.DeleteRemainsAsync(state.RetiredApplications, stop));
+            return engine;
+        }
+        catch
+        {
+            await engine.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Ends the queries of clients, so that their requests do not delay the shutdown.</summary>
+    public Task BeginShutdownAsync() => _stop.CancelAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Supervisor.DisposeAsync();
+        await Background.WhenEnded(Task.WhenAll(_loops));
+        await Commands.DisposeAsync();
+        await Services.Admin.DisposeAsync();
+        Services.Registry?.Dispose();
+        Services.State.Dispose();
+    }
+
+    private void Run(Func<CancellationToken, Task> loop) => _loops.Add(Background.Run(Services.Options.Time, () => loop(_stop.Token)));
+
+    private void OnChange()
+    {
+        if (_isReplayed)
+            _ = Background.Run(Services.Options.Time, ReconcileAsync);
+    }
+
+    private async Task ReconcileAsync()
+    {
+        try
+        {
+            await Supervisor.ReconcileAsync();
+        }
+        catch (Exception error)
+        {
+            Services.Logger.BackgroundFailure("start or stop its queries", error.Message);
+        }
+    }
+}

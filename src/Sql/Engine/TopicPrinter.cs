@@ -1,0 +1,72 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using Platform.Client.Consuming;
+using Platform.Protocol;
+using Platform.Protocol.Records;
+using Platform.Serialization.Mapping;
+using Platform.Serialization.Registry;
+using Platform.Sql.Syntax;
+using Platform.Sql.Types;
+
+namespace Platform.Sql.Engine;
+
+/// <summary>Runs PRINT. It shows data with a registered schema as JSON, text as it is, and anything else in hexadecimal.</summary>
+internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller caller)
+{
+    public async Task RunAsync(PrintTopic print, IResultSink sink, CancellationToken cancellation)
+    {
+        var topic = await new CallerCluster(caller, registry).DescribeTopicAsync(print.Topic, cancellation)
+            ?? throw new SqlException($"The topic '{print.Topic}' does not exist. Topic names are case-sensitive, and SHOW TOPICS lists them.", print.Position);
+        await caller.RequireAsync(AclOperation.Read, [topic.Name], cancellation);
+        await using var consumer = new KafkaConsumer(ConsumerOptions.From(caller.Client) with
+        {
+            AutoOffsetReset = print.FromBeginning ? AutoOffsetReset.Earliest : AutoOffsetReset.Latest,
+            IsolationLevel = IsolationLevel.ReadCommitted,
+            AllowAutoCreateTopics = false,
+        });
+        consumer.Assign(Enumerable.Range(0, topic.Partitions).Select(index => new TopicPartition(topic.Name, index)));
+        await sink.WriteTextAsync("", cancellation);
+        var remaining = print.Limit ?? long.MaxValue;
+        for (var seen = 0L; remaining > 0; seen++)
+        {
+            var record = await consumer.ConsumeAsync(cancellation).FirstAsync(cancellation);
+            if (seen % Math.Max(1, print.Interval) != 0)
+                continue;
+            var time = new Timestamp(Math.Max(0, record.Timestamp) / 1_000, (int)(Math.Max(0, record.Timestamp) % 1_000) * 1_000_000);
+            await sink.WriteTextAsync($"rowtime: {time}, key: {await ShowAsync(record.Key, cancellation)}, "
+                + $"value: {await ShowAsync(record.Value, cancellation)}, partition: {record.TopicPartition.Partition}\n", cancellation);
+            remaining--;
+        }
+    }
+
+    private async Task<string> ShowAsync(ReadOnlyMemory<byte>? data, CancellationToken cancellation)
+    {
+        if (data is not { } bytes)
+            return "<null>";
+        if (await DecodeAsync(bytes, cancellation) is { } json)
+            return json;
+        var isText = Utf8.IsValid(bytes.Span) && !bytes.Span.ContainsAnyInRange((byte)0, (byte)8);
+        return isText ? Encoding.UTF8.GetString(bytes.Span) : $"0x{Convert.ToHexString(bytes.Span)}";
+    }
+
+    private async Task<string?> DecodeAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
+    {
+        // A small BIGINT key also starts with zero bytes, but no schema has the id 0.
+        if (registry is null || SchemaTag.Read(bytes.Span, default, SchemaTag.ValueHeader, out var tagBytes) is not { Id: > 0 } tag)
+            return null;
+        try
+        {
+            var codec = (await registry.GetCodecAsync(tag, cancellation: cancellation)).Codec;
+            var json = new ArrayBufferWriter<byte>();
+            using (var writer = new Utf8JsonWriter(json, Formats.JsonValues.Compact))
+                codec.ToJson(bytes[tagBytes..], writer, JsonStyle.Plain);
+            return Encoding.UTF8.GetString(json.WrittenSpan);
+        }
+        catch (Exception error) when (error is RegistryException or DataMismatchException)
+        {
+            return null;
+        }
+    }
+}
