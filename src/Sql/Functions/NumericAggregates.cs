@@ -102,10 +102,11 @@ internal static class NumericAggregates
     }
 
     // The state is [count, sum, sum of squared deviations], updated as by Youngs and Cramer.
-    private static BoundAggregate Variance(CallSite call) =>
-        Reversible(call.ResultType, call.Arguments[0].Evaluate, Value.FromArray(0.0, 0.0, 0.0), AccumulateVariance, MergeVariance)
-            with
-        { Result = state => VarianceOf(state) };
+    private static BoundAggregate Variance(CallSite call)
+    {
+        var aggregate = Reversible(call.ResultType, call.Arguments[0].Evaluate, Value.FromArray(0.0, 0.0, 0.0), AccumulateVariance, MergeVariance);
+        return aggregate with { Result = state => VarianceOf(state) };
+    }
 
     private static Value AccumulateVariance(Value state, Value value, int sign)
     {
