@@ -1,8 +1,5 @@
 using System.Net.Http.Headers;
-using System.Security.Authentication;
-using System.Text;
 using System.Text.Json;
-using Platform.Client.Security;
 
 namespace Platform.Connect.Rest;
 
@@ -33,29 +30,19 @@ internal sealed class ConnectHttp : IDisposable
     // The name of a connector may be a dot segment.
     private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
-    private readonly HttpClient _http;
-    private string? _certificateProblem;
+    private readonly ServiceConnection _worker;
 
     /// <param name="properties">Has <c>connect.url</c>, and optionally <c>connect.basic.auth.user.info</c> and <c>connect.ssl.*</c>.</param>
     /// <exception cref="FormatException">A property is invalid.</exception>
     public ConnectHttp(Properties properties)
     {
-        var text = properties.GetValueOrDefault(UrlProperty, "");
-        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            throw new FormatException($"{UrlProperty} must be a URL such as http://localhost:8083, not '{text[(text.LastIndexOf('@') + 1)..]}'");
-        Url = url.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
-
-        var ssl = properties.Where(property => property.Key.StartsWith(TlsPrefix, StringComparison.Ordinal))
-            .Select(property => KeyValuePair.Create(property.Key[Prefix.Length..], property.Value));
-        var tls = new TlsClient(new SecuritySettings(ssl), TimeProvider.System);
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = tls.OptionsFor(url.IdnHost, problem => _certificateProblem = problem) };
-        _http = new HttpClient(handler) { MaxResponseContentBufferSize = MaxResponseBytes, Timeout = RequestTimeout };
-        if ((properties.GetValueOrDefault(UserInfoProperty) ?? Uri.UnescapeDataString(url.UserInfo)) is { Length: > 0 } userInfo)
-            _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(userInfo)));
+        _worker = new ServiceConnection(properties, Prefix, "http://localhost:8083");
+        _worker.Http.MaxResponseContentBufferSize = MaxResponseBytes;
+        _worker.Http.Timeout = RequestTimeout;
     }
 
     /// <summary>The worker's URL, without credentials.</summary>
-    public string Url { get; }
+    public string Url => _worker.Url;
 
     /// <summary>Returns the body of a successful response.</summary>
     /// <exception cref="ConnectRequestException">The request has failed.</exception>
@@ -73,7 +60,7 @@ internal sealed class ConnectHttp : IDisposable
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _worker.Dispose();
 
     private static string? MessageOf(byte[] response)
     {
@@ -94,15 +81,12 @@ internal sealed class ConnectHttp : IDisposable
             request.Content = new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
         try
         {
-            using var response = await _http.SendAsync(request, cancellation);
+            using var response = await _worker.Http.SendAsync(request, cancellation);
             return ((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellation));
         }
         catch (HttpRequestException error)
         {
-            var cause = error.InnerException is AuthenticationException tls
-                ? $"the TLS handshake failed: {_certificateProblem ?? tls.Message}. Check the {TlsPrefix}* properties"
-                : error.Message;
-            throw new ConnectRequestException(null, $"Kafka Connect at {Url} cannot be reached: {cause}", error);
+            throw new ConnectRequestException(null, $"Kafka Connect at {Url} cannot be reached: {_worker.CauseOf(error)}", error);
         }
         catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
         {

@@ -54,6 +54,7 @@ internal static class CommandLine
         ConsumeCommand.Create(),
         SchemasCommand.Create(),
         ConnectorsCommand.Create(),
+        Sql.SqlCommand.Create(),
         PerfCommand.Create(),
         ProfilesCommand.Create(),
         CompletionCommand.Create(),

@@ -28,7 +28,7 @@ internal sealed class SqlSettings
     public static readonly SqlSetting StandbyReplicas = new SqlSetting("num.standby.replicas", "0", "The standby replicas of each state store.").Between(0, 16);
 
     public static readonly SqlSetting MaxTaskIdleMs =
-        new SqlSetting("max.task.idle.ms", "0", "How long a join waits for an input that has no records.").Between(-1, int.MaxValue);
+        new SqlSetting("max.task.idle.ms", "0", "Only 0: a join waits for records that the broker has, and for no others.").OneOf("0");
 
     public static readonly SqlSetting CompressionType =
         new SqlSetting("producer.compression.type", "none", "The compression of the records that a query writes.")

@@ -33,7 +33,7 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             await RegisterSchemasAsync(plan, cancellation);
             var deployment = change.Query is { } query && !state.Deployments.ContainsKey(query.Id) ? await DeployAsync(query, sequence, cancellation) : null;
             // From here on, a client that disconnects must not leave the statement half done.
-            if (!await engine.Commands.TryAppendAsync(Command.Of(sequence, change, deployment), CancellationToken.None))
+            if (!await engine.Commands.TryAppendAsync(CatalogCommand.Of(sequence, change, deployment), CancellationToken.None))
                 continue;
             await engine.Supervisor.ReconcileAsync();
             await engine.Supervisor.DeleteRemainsAsync([.. (change.TerminatedQueries ?? []).Select(id => state.Deployments[id].ApplicationId)], CancellationToken.None);

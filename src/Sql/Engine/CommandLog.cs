@@ -73,7 +73,7 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
     public Task WaitForSequenceAsync(long sequence, CancellationToken cancellation) => WaitUntilAsync(() => _state.Catalog.Sequence > sequence, cancellation);
 
     /// <summary>Returns false if another command came first. The statement must then be checked again.</summary>
-    public async Task<bool> TryAppendAsync(Command command, CancellationToken cancellation)
+    public async Task<bool> TryAppendAsync(CatalogCommand command, CancellationToken cancellation)
     {
         ThrowIfDamaged();
         var key = Guid.NewGuid().ToString();
@@ -105,7 +105,7 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
             return;
         try
         {
-            var command = Command.Parse(record.Value.GetValueOrDefault().Span);
+            var command = CatalogCommand.Parse(record.Value.GetValueOrDefault().Span);
             if (command.Sequence > _state.Catalog.Sequence)
             {
                 MarkDamaged($"has lost records before offset {record.Offset}");

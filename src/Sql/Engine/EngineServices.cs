@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
-using Platform.Protocol.Compression;
+using Platform.Protocol.Records;
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
 using Platform.Streams;

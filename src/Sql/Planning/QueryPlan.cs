@@ -21,7 +21,8 @@ internal sealed class QueryPlan
         var references = query.Joins.Select(join => join.Source).Prepend(query.From);
         QuerySource[] sources = [.. references.Select(from => new QuerySource(lookup(from.Name, from.Position), from))];
         ClauseRules.Check(query, sources);
-        Scope = new(sources, settings.ForFunctions(), log);
+        var functions = settings.ForFunctions() with { OnNestedError = error => log.Report(ProcessingErrorKind.Evaluation, "argument", error) };
+        Scope = new(sources, functions, log);
         Joins = new JoinPlanner(Scope).Plan(query.Joins);
         var key = Joins.Count == 0 ? QueryKey.Of(sources[0]) : Joins[^1].Key;
         if (query.Where is not null)

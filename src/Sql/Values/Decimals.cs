@@ -55,14 +55,6 @@ internal static class Decimals
         return double.Parse(number.ToString(), CultureInfo.InvariantCulture);
     }
 
-    public static string PlainText(BigDecimal number)
-    {
-        if (number.Scale <= 0)
-            return Rescale(number, 0).ToString();
-        var digits = BigInteger.Abs(number.Unscaled).ToString(CultureInfo.InvariantCulture).PadLeft(number.Scale + 1, '0');
-        return (number.Unscaled.Sign < 0 ? "-" : "") + digits.Insert(digits.Length - number.Scale, ".");
-    }
-
     public static BigDecimal Rescale(BigDecimal number, int scale, Rounding rounding = Rounding.HalfAwayFromZero)
     {
         if (scale == number.Scale)

@@ -13,7 +13,7 @@ internal static class SqlValueText
     public static string OfPrimitive(Value value) => value.Kind switch
     {
         ValueKind.Double => OfDouble(value.AsDouble()),
-        ValueKind.Decimal => Decimals.PlainText(value.AsDecimal()),
+        ValueKind.Decimal => DecimalText.Plain(value.AsDecimal()),
         ValueKind.Date or ValueKind.Time or ValueKind.Timestamp => SqlTimes.Print(value),
         _ => value.ToString(),
     };

@@ -15,7 +15,6 @@ internal sealed class QueryScope(IReadOnlyList<QuerySource> sources, FunctionSet
 {
     private const int MaxNamesInHint = 20;
 
-    private static readonly string[] FunctionsWithUnit = ["TIMESTAMPADD", "TIMESTAMPSUB", "DATEADD", "DATESUB", "TIMEADD", "TIMESUB"];
     private static readonly string[] TimeUnits = ["MILLISECOND", "SECOND", "MINUTE", "HOUR", "DAY"];
 
     private int _sourcesWidth;
@@ -105,7 +104,7 @@ internal sealed class QueryScope(IReadOnlyList<QuerySource> sources, FunctionSet
         _ => null,
     });
 
-    private static bool StartsWithTimeUnit(FunctionCall call) => FunctionsWithUnit.Contains(call.Name, StringComparer.OrdinalIgnoreCase)
+    private static bool StartsWithTimeUnit(FunctionCall call) => FunctionCatalog.TakesTimeUnit(call.Name)
         && call.Arguments is [ColumnReference { Source: null } unit, ..] && TimeUnits.Contains(unit.Name.TrimEnd('S'));
 
     private QuerySource? OwnerOf(ColumnReference reference)

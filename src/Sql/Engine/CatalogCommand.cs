@@ -1,0 +1,32 @@
+using System.Text.Json;
+using Platform.Sql.Catalog;
+
+namespace Platform.Sql.Engine;
+
+/// <summary>What a persistent query needs besides its definition.</summary>
+/// <param name="ApplicationId">Its group, and the prefix of its internal topics.</param>
+/// <param name="StartOffsets">For each input topic, the first offset to read in each partition.</param>
+internal sealed record QueryDeployment(string ApplicationId, Dictionary<string, long[]> StartOffsets);
+
+/// <summary>A record of the command topic.</summary>
+/// <param name="Sequence">The sequence number of the catalog that the statement was checked against. All servers ignore the command if another
+/// one came first, so no lock is needed.</param>
+/// <param name="Change">The <see cref="CatalogChange"/>.</param>
+/// <param name="Deployment">Set for a new query.</param>
+internal sealed record CatalogCommand(long Sequence, JsonElement Change, QueryDeployment? Deployment)
+{
+    public const int CurrentVersion = 1;
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { MaxDepth = 1_000 };
+
+    public int Version { get; init; } = CurrentVersion;
+
+    public static CatalogCommand Of(long sequence, CatalogChange change, QueryDeployment? deployment) =>
+        new(sequence, JsonSerializer.Deserialize<JsonElement>(change.ToJson(), Json), deployment);
+
+    public static CatalogCommand Parse(ReadOnlySpan<byte> json) => JsonSerializer.Deserialize<CatalogCommand>(json, Json) is { Version: CurrentVersion } command
+        ? command
+        : throw new JsonException("It was written by a newer version.");
+
+    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
+}
