@@ -5,6 +5,7 @@
 #   ./test.sh --long   only the campaigns with the trait Suite=Long, which take minutes each; run them before a release
 # Set KAFKA_HOME to an Apache Kafka 4.x directory to include the tests that need its Java clients and tools.
 # Set TEST_CONNECT_CONTRACT to a directory with recordings of Kafka Connect and Debezium to include the tests that compare with them.
+# Set TEST_SQL_CONTRACT to a directory with ksqlDB's published cases to include them.
 # --all installs OpenSearch from conda-forge if micromamba is there. Otherwise its tests are skipped, unless TEST_OPENSEARCH names such an environment.
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
@@ -45,7 +46,7 @@ if [ ${#missing[@]} -gt 0 ]; then
 fi
 
 install_node_clients() {
-  local clients=(node encryption)
+  local clients=(node encryption ksqldb)
   [ "$mode" != --all ] || clients+=(generated)
   for client in "${clients[@]}"; do
     (cd "tests/Compatibility/clients/$client" && npm ci --no-audit --no-fund --loglevel=error) || return
@@ -111,7 +112,7 @@ for project in "${alone[@]}"; do
   run "$(basename "$project")" "$project" "$filter"
 done
 # Two projects at a time, because the longest mostly wait for brokers and browsers. Those start first.
-{ printf '%s\n' tests/{Compatibility,Dashboard.Tests,Broker.Tests,Api.Tests,Confluent,Connect.Tests,Connectors.Tests}/*.csproj
+{ printf '%s\n' tests/{Compatibility,Dashboard.Tests,Broker.Tests,Api.Tests,Confluent,Connect.Tests,Streams.Tests,Sql.Tests,Connectors.Tests}/*.csproj
   grep -l IsTestProject tests/*/*.csproj; } | awk '!seen[$0]++' | grep -vxFf <(printf '%s\n' "${alone[@]}" "$install" "$simulation") \
   | xargs -P 2 -I '{}' bash -c 'run "$(basename {})" {} "$filter"'
 [ "$mode" != --all ] || run_portable

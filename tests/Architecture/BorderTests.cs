@@ -6,7 +6,7 @@ namespace Platform.Architecture;
 /// <summary>Who may import whom, and what the pure core may not touch; see ARCHITECTURE.md.</summary>
 public sealed class BorderTests
 {
-    private static readonly string[] PureFolders = ["src/Cluster", "src/Connect/Herding"];
+    private static readonly string[] PureFolders = ["src/Cluster", "src/Connect/Herding", "src/Streams/Operators", "src/Streams/Topologies"];
 
     private static readonly string[] ImpureNamespaces =
         ["System.IO", "System.Net", "System.Net.Sockets", "System.Threading.Tasks", "System.Threading.Channels", "Microsoft.Extensions.Logging"];
@@ -29,9 +29,11 @@ public sealed class BorderTests
     [InlineData("Connect.Abstractions", "Serialization")]
     [InlineData("Connect", "Connect.Abstractions")]
     [InlineData("Connectors", "Connect.Abstractions")]
-    [InlineData("Api", "Client", "Serialization", "Connect")]
+    [InlineData("Streams", "Client")]
+    [InlineData("Sql", "Streams", "Connectors")]
+    [InlineData("Api", "Client", "Serialization", "Connect", "Sql")]
     [InlineData("Dashboard", "Client", "Cluster", "Serialization", "Connect")]
-    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors")]
+    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors", "Sql")]
     public void A_project_references_only_what_the_design_allows(string project, params string[] allowed)
     {
         var file = XDocument.Load(Path.Combine(SourceTree.Root, "src", project, project + ".csproj"));

@@ -32,8 +32,11 @@ internal sealed class SqlServer : IAsyncDisposable
     {
         _engine = new SqlEngineHost(cancellation => options.Engine(Address, cancellation));
         var builder = ApiHost.CreateBuilder(http);
+        // Kestrel warns that HTTP/2 needs TLS, which CleartextHttp2 makes untrue.
+        builder.Logging.AddFilter("Microsoft.AspNetCore.Server.Kestrel", LogLevel.Error);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, http, options.Port));
-        Documentation.AddTo(builder.Services.AddCommon(http)).AddSingleton(_engine).AddSingleton<PeerPulls>().AddSingleton(new ConnectorStatements(options.Connect));
+        Documentation.AddTo(builder.Services.AddCommon(http)).AddSingleton(_engine).AddSingleton<PeerPulls>()
+            .AddSingleton(new ConnectorStatements(options.Connect));
         _app = builder.Build();
         _app.UseMiddleware<MetricsMiddleware>();
         _app.UseMiddleware<ErrorMiddleware>();

@@ -106,5 +106,6 @@ internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, Row
         await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
     }
 
-    private void Write(JsonObject line) => context.Response.BodyWriter.Write([.. JsonSerializer.SerializeToUtf8Bytes(line, SqlErrorMiddleware.Json), (byte)'\n']);
+    private void Write(JsonObject line) =>
+        context.Response.BodyWriter.Write([.. JsonSerializer.SerializeToUtf8Bytes(line, SqlErrorMiddleware.Json), (byte)'\n']);
 }

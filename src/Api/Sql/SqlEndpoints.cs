@@ -18,7 +18,8 @@ internal static class SqlEndpoints
 
         // Only a route handler appears in the OpenAPI document, so a plain request delegate is wrapped in one.
         RouteHandlerBuilder Post<TRequest>(string path, string name, string summary, RequestDelegate serve) where TRequest : notnull =>
-            api.MapPost(path, (HttpRequest request) => serve(request.HttpContext)).WithName(name).WithSummary(summary).Accepts<TRequest>(MediaTypes.Json, "*/*");
+            api.MapPost(path, (HttpRequest request) => serve(request.HttpContext)).WithName(name).WithSummary(summary)
+                .Accepts<TRequest>(MediaTypes.Json, "*/*");
 
         Post<KsqlRequest>("/ksql", "runStatements", "Run statements other than SELECT and PRINT", RunStatementsAsync).Produces<JsonArray>();
         Post<KsqlRequest>("/query", "query", "Run a push or pull query", QueryAsync).Produces<JsonArray>(contentType: SqlMediaTypes.Ksql);
@@ -53,7 +54,9 @@ internal static class SqlEndpoints
             await SqlErrorMiddleware.WriteAsync(context, description);
             return;
         }
-        await context.Response.WriteAsJsonAsync(runner.Results, SqlErrorMiddleware.Json, Accepts(context, SqlMediaTypes.Ksql) ? SqlMediaTypes.Ksql : MediaTypes.Json);
+        await context.Response.WriteAsJsonAsync(runner.Results, SqlErrorMiddleware.Json, Accepts(context, SqlMediaTypes.Ksql)
+            ? SqlMediaTypes.Ksql
+            : MediaTypes.Json);
     }
 
     private static async Task QueryAsync(HttpContext context) =>
@@ -97,7 +100,8 @@ internal static class SqlEndpoints
         ["KsqlServerInfo"] = new JsonObject
         {
             ["version"] = CompatibleVersion,
-            ["kafkaClusterId"] = await request.HttpContext.RequestServices.GetRequiredService<ClusterGateway>().ClusterIdAsync(request.HttpContext.RequestAborted),
+            ["kafkaClusterId"] = await request.HttpContext.RequestServices.GetRequiredService<ClusterGateway>()
+                .ClusterIdAsync(request.HttpContext.RequestAborted),
             ["ksqlServiceId"] = (await EngineOf(request.HttpContext)).Services.Options.ServiceId,
             ["serverStatus"] = (await EngineOf(request.HttpContext)).Commands.Damage is null ? "RUNNING" : "DEGRADED",
         },
@@ -125,10 +129,14 @@ internal static class SqlEndpoints
     private static async Task<JsonObject> GetClusterStatusAsync(HttpRequest request) => new()
     {
         ["clusterStatus"] = new JsonObject((await EngineOf(request.HttpContext)).Servers.Urls.Select(url => KeyValuePair.Create(
-            Uri.TryCreate(url, UriKind.Absolute, out var address) ? address.Authority : request.Host.ToString(), (JsonNode?)new JsonObject { ["hostAlive"] = true }))),
+            Uri.TryCreate(url, UriKind.Absolute, out var address)
+                ? address.Authority
+                : request.Host.ToString(), (JsonNode?)new JsonObject { ["hostAlive"] = true }))),
     };
 
-    private static Task<SqlEngine> EngineOf(HttpContext context) => context.RequestServices.GetRequiredService<SqlEngineHost>().GetAsync(context.RequestAborted);
+    private static Task<SqlEngine> EngineOf(HttpContext context) =>
+        context.RequestServices.GetRequiredService<SqlEngineHost>().GetAsync(context.RequestAborted);
 
-    private static bool Accepts(HttpContext context, string type) => context.Request.Headers.Accept.ToString().Contains(type, StringComparison.OrdinalIgnoreCase);
+    private static bool Accepts(HttpContext context, string type) =>
+        context.Request.Headers.Accept.ToString().Contains(type, StringComparison.OrdinalIgnoreCase);
 }

@@ -40,7 +40,8 @@ internal sealed class SqlErrorMiddleware(RequestDelegate next)
             SqlException => SqlErrorCodes.BadStatement,
             SqlServiceException service => service.Code,
             ProblemException problem => problem.ErrorCode < 1_000 ? problem.ErrorCode * CodesPerStatus : problem.ErrorCode,
-            KafkaException kafka when KafkaProblems.CodeOf(kafka.Code) is < 50_000 and var client => client is 40_101 or 40_301 ? client : SqlErrorCodes.BadStatement,
+            KafkaException kafka when KafkaProblems.CodeOf(kafka.Code) is < 50_000 and var client =>
+                client is 40_101 or 40_301 ? client : SqlErrorCodes.BadStatement,
             KafkaException or TimeoutException or RegistryException or Client.Serialization.SerializationException => SqlErrorCodes.Unavailable,
             StreamsException => SqlErrorCodes.ServerError,
             _ => null,

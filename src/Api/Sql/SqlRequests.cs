@@ -18,7 +18,8 @@ internal sealed record KsqlRequest(
 /// <param name="Sql">A SELECT or PRINT statement.</param>
 /// <param name="Properties">Properties for this request, such as auto.offset.reset.</param>
 /// <param name="SessionVariables">The values of the variables in the statement.</param>
-internal sealed record QueryStreamRequest(string Sql, Dictionary<string, JsonElement>? Properties = null, Dictionary<string, JsonElement>? SessionVariables = null);
+internal sealed record QueryStreamRequest(
+    string Sql, Dictionary<string, JsonElement>? Properties = null, Dictionary<string, JsonElement>? SessionVariables = null);
 
 /// <summary>The body of /close-query.</summary>
 /// <param name="QueryId">The id from the header of the query's result.</param>
@@ -73,5 +74,6 @@ internal static class SqlRequests
 
     private static IEnumerable<KeyValuePair<string, string>> TextOf(Dictionary<string, JsonElement>? values) => (values ?? [])
         .Where(static value => value.Value.ValueKind != JsonValueKind.Null)
-        .Select(static value => KeyValuePair.Create(value.Key, value.Value.ValueKind == JsonValueKind.String ? value.Value.GetString()! : value.Value.GetRawText()));
+        .Select(static value =>
+            KeyValuePair.Create(value.Key, value.Value.ValueKind == JsonValueKind.String ? value.Value.GetString()! : value.Value.GetRawText()));
 }

@@ -38,7 +38,8 @@ internal sealed class DevSql(DevOptions options, ApiOptions http, ILoggerFactory
     }
 
     private async Task<SqlEngineOptions> EngineOptionsAsync(Uri address, CancellationToken cancellation) =>
-        new(new ClientOptions { BootstrapServers = http.BootstrapServers, Security = http.Security, LoggerFactory = loggers, ClientId = "platform-sql" }, StateDirectory)
+        new(new ClientOptions { BootstrapServers = http.BootstrapServers, Security = http.Security, LoggerFactory = loggers, ClientId = "platform-sql" },
+            StateDirectory)
         {
             Registry = new SchemaRegistryOptions((await registry.WaitAsync(cancellation)).AbsoluteUri),
         };

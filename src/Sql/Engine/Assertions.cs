@@ -34,7 +34,8 @@ internal sealed class Assertions(SqlEngine engine, SqlCaller caller)
     {
         var registry = engine.Services.Registry ?? throw new SqlException("ASSERT SCHEMA needs a schema registry. Set schema.registry.url.", assert.Position);
         await WaitAsync(assert.TimeoutMs, async () =>
-            await ExistsAsync(registry, assert, cancellation) == assert.Exists ? null : $"The schema {(assert.Exists ? "does not exist" : "exists")}.", cancellation);
+            await ExistsAsync(registry, assert, cancellation) == assert.Exists
+                ? null : $"The schema {(assert.Exists ? "does not exist" : "exists")}.", cancellation);
         var entity = Entities.Of("assert_schema", "subject", assert.Subject);
         entity["id"] = assert.Id;
         entity["exists"] = assert.Exists;

@@ -36,7 +36,8 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             if (!await engine.Commands.TryAppendAsync(CatalogCommand.Of(sequence, change, deployment), CancellationToken.None))
                 continue;
             await engine.Supervisor.ReconcileAsync();
-            await engine.Supervisor.DeleteRemainsAsync([.. (change.TerminatedQueries ?? []).Select(id => state.Deployments[id].ApplicationId)], CancellationToken.None);
+            await engine.Supervisor.DeleteRemainsAsync(
+                [.. (change.TerminatedQueries ?? []).Select(id => state.Deployments[id].ApplicationId)], CancellationToken.None);
             await DeleteAsync(plan);
             return (plan, sequence);
         }
@@ -72,7 +73,8 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             if (result.Error is not (ErrorCode.None or ErrorCode.TopicAlreadyExists))
                 throw new SqlException($"The topic '{topic.Name}' cannot be created: {result.ErrorMessage ?? result.Error.Describe()}");
             // The next statement may ask a broker that does not know the topic yet.
-            for (var poll = 0; poll < MaxMetadataPolls && (await caller.Admin.DescribeTopicsAsync([topic.Name], cancellation))[0].Error != ErrorCode.None; poll++)
+            for (var poll = 0; poll < MaxMetadataPolls
+                && (await caller.Admin.DescribeTopicsAsync([topic.Name], cancellation))[0].Error != ErrorCode.None; poll++)
                 await Task.Delay(MetadataBackoff, engine.Services.Options.Time, cancellation);
         }
     }
@@ -100,7 +102,8 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
         var offsets = new Dictionary<string, long[]>();
         foreach (var topic in query.Sources.Select(static source => source.Topic).DefaultIfEmpty(query.Sink.Topic).Distinct())
         {
-            var partitions = Enumerable.Range(0, (await admin.DescribeTopicAsync(topic, cancellation)).Partitions.Count).Select(index => new TopicPartition(topic, index)).ToList();
+            var partitions = Enumerable.Range(0, (await admin.DescribeTopicAsync(topic, cancellation)).Partitions.Count)
+                .Select(index => new TopicPartition(topic, index)).ToList();
             var found = await admin.ListOffsetsAsync(partitions, startsAtEnd ? OffsetSpec.Latest : OffsetSpec.Earliest, cancellation);
             partitions.ForEach(partition => KafkaException.ThrowIfError(found[partition].Error, $"listing the offsets of {partition}"));
             offsets[topic] = [.. partitions.Select(partition => found[partition].Offset)];
@@ -115,7 +118,8 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
         foreach (var result in await caller.Admin.DeleteTopicsAsync(plan.TopicsToDelete))
         {
             if (result.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))
-                throw new SqlException($"The source was dropped, but its topic '{result.Item}' was not deleted: {result.ErrorMessage ?? result.Error.Describe()}");
+                throw new SqlException(
+                    $"The source was dropped, but its topic '{result.Item}' was not deleted: {result.ErrorMessage ?? result.Error.Describe()}");
         }
         foreach (var subject in engine.Services.Registry is null ? [] : plan.SubjectsToDelete)
         {

@@ -14,7 +14,8 @@ internal sealed class ClientQueries(int limit, CancellationToken shutdown)
         lock (_entries)
         {
             if (_entries.Count >= limit)
-                throw new SqlServiceException(SqlErrorCodes.TooManyQueries, $"This server already runs {limit} queries for clients. Close one, or raise ksql.max.push.queries.");
+                throw new SqlServiceException(
+                    SqlErrorCodes.TooManyQueries, $"This server already runs {limit} queries for clients. Close one, or raise ksql.max.push.queries.");
             var id = $"transient_{name}_{Random.Shared.NextInt64()}";
             return _entries[id] = new Entry(this, id, text, caller.Name, CancellationTokenSource.CreateLinkedTokenSource(aborted, shutdown));
         }

@@ -37,7 +37,9 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
             return;
         var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers.Count;
         // Each command has a unique key, so compaction removes none. The policy also makes brokers reject DeleteRecords.
-        var topic = new NewTopic(_partition.Topic, 1, (short)Math.Clamp(brokers, 1, 3)) { Configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact" } };
+        var topic = new NewTopic(
+            _partition.Topic, 1, (short)Math.Clamp(brokers, 1, 3))
+        { Configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact" } };
         var result = (await admin.CreateTopicsAsync([topic], cancellation: cancellation))[0];
         if (result.Error != ErrorCode.TopicAlreadyExists)
             KafkaException.ThrowIfError(result.Error, $"creating the command topic {_partition.Topic}", result.ErrorMessage);
@@ -45,7 +47,8 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
 
     public async Task FollowAsync(CancellationToken stop)
     {
-        await using var reader = new StateTopicReader(_partition.Topic, () => ConsumerOptions.From(options.Client) with { FetchMaxWaitMs = 5_000 }, options.Time);
+        await using var reader =
+            new StateTopicReader(_partition.Topic, () => ConsumerOptions.From(options.Client) with { FetchMaxWaitMs = 5_000 }, options.Time);
         reader.Follow(_partition.Partition);
         await reader.RunAsync(async cancellation =>
         {

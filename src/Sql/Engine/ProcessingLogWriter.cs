@@ -19,7 +19,8 @@ internal sealed class ProcessingLogWriter(SqlEngineOptions options, AdminClient 
     private const int MaxLoggedRecordBytes = 4_096;
     private const int DeserializationError = 0;
 
-    private readonly Channel<byte[]> _entries = Channel.CreateBounded<byte[]>(new BoundedChannelOptions(MaxQueuedEntries) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Channel<byte[]> _entries =
+        Channel.CreateBounded<byte[]>(new BoundedChannelOptions(MaxQueuedEntries) { FullMode = BoundedChannelFullMode.DropWrite });
 
     public void Write(string queryId, SkippedRecord record)
     {

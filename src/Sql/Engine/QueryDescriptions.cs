@@ -79,7 +79,8 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
         description["id"] = query.Id;
         description["queryType"] = "PERSISTENT";
         description["sinks"] = new JsonArray(query.Sink.Name);
-        description["overriddenProperties"] = new JsonObject(query.Settings.Select(static setting => KeyValuePair.Create(setting.Key, (JsonNode?)setting.Value)));
+        description["overriddenProperties"] =
+            new JsonObject(query.Settings.Select(static setting => KeyValuePair.Create(setting.Key, (JsonNode?)setting.Value)));
         return description;
     }
 

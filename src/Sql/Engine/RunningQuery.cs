@@ -84,7 +84,8 @@ internal sealed class RunningQuery : IAsyncDisposable
         var options = _services.StreamsOptionsOf(SqlSettings.Restore(Definition.Settings)) with
         {
             StartOffsets = Deployment.StartOffsets
-                .SelectMany(static topic => topic.Value.Select((offset, index) => KeyValuePair.Create(new TopicPartition(topic.Key, index), offset))).ToDictionary(),
+                .SelectMany(static topic => topic.Value.Select((offset, index) => KeyValuePair.Create(new TopicPartition(topic.Key, index), offset)))
+                .ToDictionary(),
             OnSkippedRecord = record =>
             {
                 _lastRecordError = $"Skipped offset {record.Offset} of {record.TopicPartition}: {record.Reason}";

@@ -57,14 +57,16 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
             var statement = session.Parse(part, state.Catalog);
             if (index == parts.Count - 1 && statement is SelectStatement or PrintTopic)
                 return statement;
-            session = session.After(statement) ?? throw new SqlException("This endpoint runs one SELECT or PRINT. Send other statements to /ksql.", part.Position);
+            session = session.After(statement)
+                ?? throw new SqlException("This endpoint runs one SELECT or PRINT. Send other statements to /ksql.", part.Position);
         }
         throw new SqlException("The request has no SELECT or PRINT.");
     }
 
     private async Task<ClientQuery> CompileAsync(SelectStatement select, CancellationToken cancellation)
     {
-        var query = QueryCompiler.Compile(select.Query, engine.Commands.State.Catalog, session.Settings, error => engine.Services.ProcessingLog.Write(_queryId, error));
+        var query = QueryCompiler.Compile(select.Query, engine.Commands.State.Catalog, session.Settings, error =>
+            engine.Services.ProcessingLog.Write(_queryId, error));
         await session.Caller.RequireAsync(AclOperation.Read, query.Plan.Topics, cancellation);
         return query;
     }

@@ -55,7 +55,8 @@ internal sealed class ServerList(SqlEngineOptions options, AdminClient admin, IL
         while (true)
         {
             await member.PollAsync(_urls.Count == 0 ? RefreshInterval / 10 : RefreshInterval, stop);
-            var urls = (await admin.DescribeGroupAsync(group, stop)).Members.Select(static other => other.ClientId).Distinct().Order(StringComparer.Ordinal).ToList();
+            var urls = (await admin.DescribeGroupAsync(group, stop)).Members.Select(static other => other.ClientId).Distinct().Order(StringComparer.Ordinal)
+                .ToList();
             if (!urls.Contains(Self) || urls.SequenceEqual(_urls))
                 continue;
             _urls = urls;

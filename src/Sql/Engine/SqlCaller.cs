@@ -17,7 +17,8 @@ internal sealed record SqlCaller(AdminClient Admin, string? Name)
     public async Task RequireAsync(AclOperation operation, IEnumerable<string> topics, CancellationToken cancellation)
     {
         if (await FirstDeniedAsync(operation, topics, cancellation) is { } topic)
-            throw new SqlServiceException(SqlErrorCodes.Forbidden, $"{Name} lacks the {operation.ToString().ToUpperInvariant()} permission on the topic '{topic}'.");
+            throw new SqlServiceException(
+                SqlErrorCodes.Forbidden, $"{Name} lacks the {operation.ToString().ToUpperInvariant()} permission on the topic '{topic}'.");
     }
 
     // A topic that does not exist has no data to protect, and a query that uses it could otherwise never be terminated.

@@ -36,7 +36,8 @@ public sealed class KGroupedStream<TKey, TValue>
     }
 
     /// <summary>Uses one window for each distinct set of records that are at most <paramref name="difference"/> apart.</summary>
-    public WindowedStream<TKey, TValue> Sliding(TimeSpan difference, TimeSpan grace) => WindowedBy(Define(WindowKind.Sliding, difference, grace, nameof(difference)));
+    public WindowedStream<TKey, TValue> Sliding(TimeSpan difference, TimeSpan grace) =>
+        WindowedBy(Define(WindowKind.Sliding, difference, grace, nameof(difference)));
 
     /// <summary>Groups the records of a key into sessions, which end after <paramref name="gap"/> without a record.</summary>
     public WindowedStream<TKey, TValue> Session(TimeSpan gap, TimeSpan grace) => WindowedBy(Define(WindowKind.Session, gap, grace, nameof(gap)));

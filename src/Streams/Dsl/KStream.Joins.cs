@@ -58,7 +58,8 @@ public sealed partial class KStream<TKey, TValue>
         var left = Partitioned(keySerde).Step;
         var right = other.Partitioned(keySerde).Step;
         var name = Plan.NewName("stream-join", left, right);
-        var codecs = new JoinCodecs<TKey, TValue, TRight>(Topology.KeyCodec(keySerde, name), Topology.ValueCodec<TValue>(name), Topology.ValueCodec<TRight>(name));
+        var codecs =
+            new JoinCodecs<TKey, TValue, TRight>(Topology.KeyCodec(keySerde, name), Topology.ValueCodec<TValue>(name), Topology.ValueCodec<TRight>(name));
         var step = Plan.Add(new Step<TKey, TResult>("stream-stream join", left, right) { StateName = name, IsJoin = true });
         step.Connect = task =>
         {

@@ -6,12 +6,14 @@ public sealed partial class KStream<TKey, TValue>
 {
     /// <summary>Adds a custom processor, which can forward any records, use stores and schedule timers.</summary>
     /// <param name="create">Called once for each task. It returns the function that processes the task's records.</param>
-    /// <param name="stores">The stores from <see cref="Topology.AddStore"/> that the processor uses. With stores, the stream is partitioned by key first.</param>
+    /// <param name="stores">The stores from <see cref="Topology.AddStore"/> that the processor uses. With stores, the stream is
+    /// partitioned by key first.</param>
     public KStream<TNewKey, TResult> Process<TNewKey, TResult>(
         Func<ProcessorContext<TNewKey, TResult>, Action<StreamRecord<TKey, TValue>>> create, params StateStore[] stores)
     {
         var storeSteps = stores.Select(static store => store.ProcessorStep
-            ?? throw new ArgumentException($"The store {store.Name} belongs to a table. A processor can only use stores from AddStore.", nameof(stores))).ToList();
+            ?? throw new ArgumentException($"The store {store.Name} belongs to a table. A processor can only use stores from AddStore.", nameof(stores)))
+            .ToList();
         var input = (stores.Length > 0 ? Partitioned(KeySerde) : this).Step;
         var step = Plan.Add(new Step<TNewKey, TResult>("processor", [input, .. storeSteps])
         {

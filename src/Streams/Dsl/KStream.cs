@@ -57,7 +57,8 @@ public sealed partial class KStream<TKey, TValue>
 
     /// <summary>Replaces each key. A later aggregation or join repartitions the stream.</summary>
     public KStream<TNewKey, TValue> SelectKey<TNewKey>(Func<TKey, TValue, TNewKey> selector, ISerde<TNewKey>? keySerde = null) => Rekey<TNewKey, TValue>(
-        "select key", keySerde ?? Topology.SerdeOf<TNewKey>(), (in record, output) => output.Forward(record.With(selector(record.Key, record.Value), record.Value)));
+        "select key", keySerde ?? Topology.SerdeOf<TNewKey>(), (in record, output) =>
+            output.Forward(record.With(selector(record.Key, record.Value), record.Value)));
 
     /// <summary>Calls an action for each record. After a failure it can see a record again, even with exactly-once processing.</summary>
     public KStream<TKey, TValue> Peek(Action<TKey, TValue> action) => Transform<TValue>("peek", (in record, output) =>
@@ -116,7 +117,8 @@ public sealed partial class KStream<TKey, TValue>
     }
 
     /// <summary>Groups the records by their key for an aggregation, which ignores null keys and values.</summary>
-    public KGroupedStream<TKey, TValue> GroupByKey() => new(NeedsRepartition ? Where(static (key, value) => key is not null && value is not null).Repartition() : this);
+    public KGroupedStream<TKey, TValue> GroupByKey() =>
+        new(NeedsRepartition ? Where(static (key, value) => key is not null && value is not null).Repartition() : this);
 
     /// <summary>Groups the records by a new key, through a repartition topic.</summary>
     public KGroupedStream<TNewKey, TValue> GroupBy<TNewKey>(Func<TValue, TNewKey> selector, ISerde<TNewKey>? keySerde = null) =>

@@ -75,7 +75,8 @@ public sealed partial class KTable<TKey, TValue>
     {
         var values = State.Codec<TValue>.Of(valueSerde ?? Topology.SerdeOf<TValue>(), topic, isKey: false);
         Changes.Transform<byte[]?>("serialize", (in record, output) =>
-            output.Forward(record.WithValue(record.Value.New.HasValue ? values.Write(record.Value.New.Value) : null))).To(topic, keySerde, Serdes.For<byte[]?>());
+            output.Forward(record.WithValue(record.Value.New.HasValue ? values.Write(record.Value.New.Value) : null)))
+                .To(topic, keySerde, Serdes.For<byte[]?>());
     }
 
     /// <summary>Makes the table available to interactive queries. An aggregation is read from its own store.</summary>

@@ -75,7 +75,8 @@ internal sealed class ClassicMembership : IMembership, IRebalanceListener
     public ValueTask DisposeAsync() => _consumer.DisposeAsync();
 
     private IEnumerable<TaskId> TasksOf(IEnumerable<TopicPartition> partitions) => partitions
-        .Where(partition => _subtopologyOfTopic.ContainsKey(partition.Topic)).Select(partition => new TaskId(_subtopologyOfTopic[partition.Topic], partition.Partition));
+        .Where(partition => _subtopologyOfTopic.ContainsKey(partition.Topic))
+        .Select(partition => new TaskId(_subtopologyOfTopic[partition.Topic], partition.Partition));
 
     private async ValueTask ApplyAsync(CancellationToken cancellation)
     {

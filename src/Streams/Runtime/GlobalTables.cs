@@ -17,7 +17,8 @@ internal sealed class GlobalTables(AppRuntime app)
     public async Task FollowAsync(CancellationToken stop)
     {
         var layout = await app.PrepareTopicsAsync(stop);
-        var partitions = app.Plan.GlobalTopics.SelectMany(topic => Enumerable.Range(0, layout.PartitionsOf(topic)).Select(index => new TopicPartition(topic, index)));
+        var partitions =
+            app.Plan.GlobalTopics.SelectMany(topic => Enumerable.Range(0, layout.PartitionsOf(topic)).Select(index => new TopicPartition(topic, index)));
         var logs = await LogRange.ReadAsync(app.Admin, [.. partitions], stop);
         var changelogs = logs.Keys.Select(partition => new Changelog(partition, Open(partition.Topic), app.Time)).ToList();
         if (changelogs.Exists(changelog => changelog.IsObsolete(logs[changelog.Partition])))

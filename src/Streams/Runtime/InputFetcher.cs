@@ -17,7 +17,8 @@ internal sealed class InputFetcher(ConsumerOptions options) : IAsyncDisposable
     private readonly Dictionary<TopicPartition, InputPartition> _inputs = [];
     private readonly HashSet<TopicPartition> _paused = [];
 
-    public static ConsumerOptions ForMerging(ConsumerOptions options) => options with { FetchMaxWaitMs = Math.Min(options.FetchMaxWaitMs, MergingFetchMaxWaitMs) };
+    public static ConsumerOptions ForMerging(ConsumerOptions options) =>
+        options with { FetchMaxWaitMs = Math.Min(options.FetchMaxWaitMs, MergingFetchMaxWaitMs) };
 
     public void Add(InputPartition input, long offset)
     {

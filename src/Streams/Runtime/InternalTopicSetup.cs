@@ -30,7 +30,8 @@ internal static class InternalTopicSetup
 
     /// <summary>The names of all topics that the application owns.</summary>
     public static IEnumerable<string> NamesOf(TopologyPlan plan) => plan.Subtopologies.SelectMany(subtopology =>
-        subtopology.Sources.Where(static source => source.IsInternal).Select(static source => source.Name).Concat(subtopology.StateNames.Select(plan.ChangelogOf)));
+        subtopology.Sources.Where(static source => source.IsInternal).Select(static source => source.Name)
+            .Concat(subtopology.StateNames.Select(plan.ChangelogOf)));
 
     public static async Task<TopicLayout> PrepareAsync(AdminClient admin, TopologyPlan plan, short replicationFactor, CancellationToken cancellation)
     {
@@ -47,7 +48,8 @@ internal static class InternalTopicSetup
         var layout = new TopicLayout(plan, existing);
         var wanted = Required(plan, layout, replicationFactor).ToList();
         if (wanted.Find(topic => existing.GetValueOrDefault(topic.Name, topic.Partitions) != topic.Partitions) is { } changed)
-            throw new StreamsException($"The internal topic {changed.Name} has {existing[changed.Name]} partitions, but its input now has {changed.Partitions}. "
+            throw new StreamsException(
+                $"The internal topic {changed.Name} has {existing[changed.Name]} partitions, but its input now has {changed.Partitions}. "
                 + "The keys have moved, so the state is no longer valid. Use a new application id to rebuild it.");
         var missing = wanted.FindAll(topic => !existing.ContainsKey(topic.Name));
         if (missing.Count == 0)

@@ -94,7 +94,8 @@ internal sealed class ResultWriter : IAsyncDisposable
         request.MemberId = member.MemberId;
         request.GenerationIdOrMemberEpoch = member.Generation;
         var coordinator = Destination.GroupCoordinator(member.GroupId);
-        var response = await _app.Admin.Cluster.SendAsync(request, coordinator, new RequestSettings(MaxVersion: OffsetCommits.LastVersionWithNames), cancellation);
+        var response =
+            await _app.Admin.Cluster.SendAsync(request, coordinator, new RequestSettings(MaxVersion: OffsetCommits.LastVersionWithNames), cancellation);
         foreach (var partition in response.Topics.SelectMany(static topic => topic.Partitions).Where(static partition => partition.ErrorCode != ErrorCode.None))
         {
             _app.Admin.Cluster.ForgetCoordinator(coordinator);

@@ -121,7 +121,8 @@ public sealed class StreamApp
             return null;
         var subtopology = _topology.Plan.SubtopologyOf(store.Name);
         var partition = Murmur2.Partition(store.PartitionKey(key), layout.TasksOf(subtopology));
-        return subtopology.Sources.Select(source => runtime.Owners.GetValueOrDefault(new(source.Name, partition))).FirstOrDefault(static owner => owner is not null);
+        return subtopology.Sources.Select(source => runtime.Owners.GetValueOrDefault(new(source.Name, partition)))
+            .FirstOrDefault(static owner => owner is not null);
     }
 
     /// <summary>The restored partitions of a store that are active in this instance.</summary>

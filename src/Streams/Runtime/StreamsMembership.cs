@@ -74,7 +74,8 @@ internal sealed class StreamsMembership(AppRuntime app, string memberId) : IMemb
             .Select(static ids => new Request.TaskIds { SubtopologyId = ids.Key, Partitions = [.. ids.Select(static task => task.Partition)] }),
     ];
 
-    private static Request.TaskOffset Write(TaskId task, long offset) => new() { SubtopologyId = task.Subtopology, Partition = task.Partition, Offset = offset };
+    private static Request.TaskOffset Write(TaskId task, long offset) =>
+        new() { SubtopologyId = task.Subtopology, Partition = task.Partition, Offset = offset };
 
     private Request Heartbeat(IReadOnlyList<TaskProgress> progress)
     {

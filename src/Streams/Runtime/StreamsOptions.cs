@@ -52,7 +52,8 @@ public sealed record StreamsOptions
     /// <summary><c>num.stream.threads</c>: how many tasks can process records at the same time.</summary>
     public int Threads { get; init; } = 1;
 
-    /// <summary><c>num.standby.replicas</c>. It is a config of the group, so setting it requires the ALTER_CONFIGS permission. Null leaves it unchanged.</summary>
+    /// <summary><c>num.standby.replicas</c>. It is a config of the group, so setting it requires the ALTER_CONFIGS permission. Null leaves
+    /// it unchanged.</summary>
     public int? StandbyReplicas { get; init; }
 
     /// <summary><c>auto.offset.reset</c> for streams without a committed offset. Tables always start at the earliest offset.</summary>

@@ -37,7 +37,8 @@ internal sealed class TransientRun(Topology topology, StreamsOptions options, St
     {
         var plan = topology.Plan;
         _task = new LocalTopology(plan, _environment, name => directory.OpenStore(plan.ApplicationId, name), static _ => { });
-        var sources = _task.Graphs.SelectMany(static graph => graph.Subtopology.Sources.Where(static source => !source.IsInternal).Select(source => (graph, source)))
+        var sources =
+            _task.Graphs.SelectMany(static graph => graph.Subtopology.Sources.Where(static source => !source.IsInternal).Select(source => (graph, source)))
             .ToDictionary(static use => use.source.Name);
         await using var admin = new Client.Admin.AdminClient(options.Client);
         var topics = await admin.DescribeTopicsAsync(sources.Keys, cancellation);

@@ -22,7 +22,8 @@ internal sealed class Worker(AppRuntime app, int number)
         {
             await RunSessionAsync(stop, abort);
         }
-        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion && !_isClassic && app.Options.GroupProtocol == StreamsGroupProtocol.Automatic)
+        catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion && !_isClassic
+            && app.Options.GroupProtocol == StreamsGroupProtocol.Automatic)
         {
             app.Logger.UsingClassicGroup(app.Plan.ApplicationId);
             _isClassic = true;

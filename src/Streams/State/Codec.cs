@@ -16,7 +16,8 @@ internal sealed class Codec<T>(Func<T, byte[]?> write, Func<ReadOnlyMemory<byte>
 
     public T Read(ReadOnlyMemory<byte>? data) => read(data);
 
-    private static TResult Wait<TResult>(ValueTask<TResult> result) => result.IsCompletedSuccessfully ? result.Result : result.AsTask().GetAwaiter().GetResult();
+    private static TResult Wait<TResult>(ValueTask<TResult> result) =>
+        result.IsCompletedSuccessfully ? result.Result : result.AsTask().GetAwaiter().GetResult();
 }
 
 internal static class Codecs

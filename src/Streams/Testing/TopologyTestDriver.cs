@@ -58,7 +58,8 @@ public sealed class TopologyTestDriver
         if (!_task.Reads(record.Topic))
             return;
         var offset = _offsets[record.Topic] = _offsets.GetValueOrDefault(record.Topic, -1) + 1;
-        _task.Process(new RawRecord(new TopicPartition(record.Topic, record.Partition ?? 0), offset, record.Timestamp ?? 0, record.Key, record.Value, record.Headers));
+        _task.Process(
+            new RawRecord(new TopicPartition(record.Topic, record.Partition ?? 0), offset, record.Timestamp ?? 0, record.Key, record.Value, record.Headers));
         if (!_isCaching)
             Commit();
     }

@@ -62,7 +62,8 @@ internal sealed class Deployment(string bootstrapServers) : IAsyncDisposable
         var records = new List<(string, TValue)>();
         while (!condition(records))
         {
-            Assert.False(limit.IsCancellationRequested, $"{topic} has {records.Count} records; {string.Join("; ", _instances.Select(static one => one.App.LastError))}");
+            Assert.False(
+                limit.IsCancellationRequested, $"{topic} has {records.Count} records; {string.Join("; ", _instances.Select(static one => one.App.LastError))}");
             Assert.DoesNotContain(_instances, static instance => instance.HasFailedUnexpectedly);
             records.AddRange((await consumer.PollAsync(TimeSpan.FromMilliseconds(200))).Select(static record => (record.Key, record.Value)));
         }
@@ -72,7 +73,8 @@ internal sealed class Deployment(string bootstrapServers) : IAsyncDisposable
     /// <summary>Waits until the latest count of each of <paramref name="keys"/> keys is at least <paramref name="count"/>, and returns those counts.</summary>
     public async Task<long[]> CountsAsync(string topic, int keys, long count)
     {
-        static long[] Latest(List<(string Key, long Value)> records) => [.. records.GroupBy(static record => record.Key).Select(static key => key.Last().Value)];
+        static long[] Latest(List<(string Key, long Value)> records) =>
+            [.. records.GroupBy(static record => record.Key).Select(static key => key.Last().Value)];
 
         return Latest(await ReadUntilAsync<long>(topic, records => Latest(records).Count(value => value >= count) == keys));
     }
@@ -104,7 +106,8 @@ internal sealed class Deployment(string bootstrapServers) : IAsyncDisposable
         public bool HasFailedUnexpectedly => _run.IsFaulted && !_isFailureExpected ? throw _run.Exception : false;
 
         public Task RunsTasksAsync(int count) =>
-            Eventually.EqualAsync((StreamAppState.Running, count), () => Task.FromResult((HasFailedUnexpectedly ? default : App.State, App.Metrics.ActiveTasks)));
+            Eventually.EqualAsync((StreamAppState.Running, count), () =>
+                Task.FromResult((HasFailedUnexpectedly ? default : App.State, App.Metrics.ActiveTasks)));
 
         public async Task<string> FailureAsync()
         {

@@ -29,6 +29,7 @@ internal static class SharedWork
         await deployment.ProduceAsync(input, Keys, 10);
 
         var results = await deployment.ReadUntilAsync<long>(output, static records => records.Count(static record => record.Value == 40) >= Keys);
-        Assert.All(results.GroupBy(static record => record.Key), static key => Assert.Equal(Enumerable.Range(1, 40), key.Select(static record => (int)record.Value)));
+        Assert.All(results.GroupBy(static record => record.Key), static key =>
+            Assert.Equal(Enumerable.Range(1, 40), key.Select(static record => (int)record.Value)));
     }
 }

@@ -33,7 +33,8 @@ public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerF
     {
         var counts = Count();
         var instances = Enumerable.Range(1, 2).ToDictionary(
-            static port => port, port => _deployment.Start(_topology, _deployment.Options with { ApplicationServer = new DnsEndPoint("app", port), StandbyReplicas = 1 }));
+            static port => port, port =>
+                _deployment.Start(_topology, _deployment.Options with { ApplicationServer = new DnsEndPoint("app", port), StandbyReplicas = 1 }));
         await _deployment.ProduceAsync(_input, Keys, 3);
         await instances[1].RunsTasksAsync(1);
         await instances[2].RunsTasksAsync(1);
@@ -74,7 +75,8 @@ public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerF
         var start = DateTimeOffset.UtcNow.AddHours(-1).ToUnixTimeMilliseconds();
         var padding = new string(' ', 300);
         await _deployment.ProduceAsync(_input, Enumerable.Range(0, Records).Select(index => ($"{index % 3}", $"{index}", (long?)(start + (2 * index) + 1))));
-        await _deployment.ProduceAsync(prices, Enumerable.Range(0, Records).Select(index => ($"{index % 3}", $"{index}{padding}", (long?)(start + (2 * index)))));
+        await _deployment.ProduceAsync(prices, Enumerable.Range(0, Records)
+            .Select(index => ($"{index % 3}", $"{index}{padding}", (long?)(start + (2 * index)))));
         _topology.Stream<string, string>(_input).LeftJoin(_topology.Table<string, string>(prices), static (order, price) => order == price?.Trim()).To(_output);
 
         _deployment.Start(_topology);
@@ -113,10 +115,12 @@ public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerF
     public async Task A_changelog_without_its_first_records_stops_an_instance_that_needs_them()
     {
         await CountAndStopAsync();
-        var policy = new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>> { [ConfigResource.Topic(Changelog)] = [AlterConfig.Set("cleanup.policy", "delete")] };
+        var policy =
+            new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>> { [ConfigResource.Topic(Changelog)] = [AlterConfig.Set("cleanup.policy", "delete")] };
         await _deployment.Admin.IncrementalAlterConfigsAsync(policy).ThrowIfAnyFailed();
         var partition = new TopicPartition(Changelog, 0);
-        await Eventually.EqualAsync(1, async () => (await _deployment.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [partition] = 1 }))[partition].LowWatermark);
+        await Eventually.EqualAsync(1, async () =>
+            (await _deployment.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [partition] = 1 }))[partition].LowWatermark);
 
         _deployment.DeleteLocalState();
 

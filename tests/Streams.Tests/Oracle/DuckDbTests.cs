@@ -75,7 +75,8 @@ public sealed class DuckDbTests
     public void A_sum_over_a_join_of_tables_that_change_between_commits()
     {
         var topology = new Topology("sums");
-        var sums = topology.Table<string, string>("L").LeftJoin(topology.Table<string, string>("R"), static (left, right) => $"{left[0]}{(right is null ? 0 : 1)}")
+        var sums = topology.Table<string, string>("L")
+            .LeftJoin(topology.Table<string, string>("R"), static (left, right) => $"{left[0]}{(right is null ? 0 : 1)}")
             .GroupBy(static row => row[..1]).Aggregate(static () => 0, static (sum, row) => sum + row[1] - '0', static (sum, row) => sum - row[1] + '0')
             .Where(static sum => sum != 0).Materialize();
         for (var seed = 0; seed < Seeds; seed++)
@@ -140,7 +141,8 @@ public sealed class DuckDbTests
         using (var appender = database.CreateAppender("input"))
         {
             foreach (var (index, input) in inputs.Where(static input => input.Key != "end").Index())
-                appender.CreateRow().AppendValue(index).AppendValue(input.Side).AppendValue(input.Key).AppendValue(input.Value).AppendValue(input.Time).EndRow();
+                appender.CreateRow().AppendValue(index).AppendValue(input.Side).AppendValue(input.Key).AppendValue(input.Value).AppendValue(input.Time)
+                    .EndRow();
         }
         command.CommandText = $"{Tables} {sql}";
         using var reader = command.ExecuteReader();

@@ -124,7 +124,8 @@ internal sealed record Scenario(string Name, string Operation)
             ("foreign-key", "inner") => Table("L").Join(Table("R"), ForeignKeyOf, Pair).ToStream(),
             ("foreign-key", _) => Table("L").LeftJoin(Table("R"), ForeignKeyOf, Pair).ToStream(),
             _ => Table("L").GroupBy(static value => value[..1]).Aggregate(
-                    static () => new Total(0, 0), static (total, row) => total.Add(1, long.Parse(row[1..])), static (total, row) => total.Add(-1, -long.Parse(row[1..])))
+                    static () => new Total(0, 0), static (total, row) => total.Add(1, long.Parse(row[1..])), static (total, row) =>
+                        total.Add(-1, -long.Parse(row[1..])))
                 .Select(static total => total.ToString()).ToStream(),
         };
     }

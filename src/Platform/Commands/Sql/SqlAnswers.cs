@@ -56,7 +56,8 @@ internal static class SqlAnswers
             if (value is null or JsonArray { Count: 0 } || TextOf(value).Length == 0)
                 continue;
             if (name == "fields")
-                output.Rows([.. value.AsArray()], ("COLUMN", static field => field!["name"]), ("TYPE", static field => $"{TypeOf(field!["schema"]!)} {field["type"]}"));
+                output.Rows(
+                    [.. value.AsArray()], ("COLUMN", static field => field!["name"]), ("TYPE", static field => $"{TypeOf(field!["schema"]!)} {field["type"]}"));
             else if (name is "readQueries" or "writeQueries")
                 Output.Line($"{name}: {string.Join(", ", value.AsArray().Select(static query => query!["id"]))}");
             else if (name is "sourceDescription" or "queryDescription" or "metrics")

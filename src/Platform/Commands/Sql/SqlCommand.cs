@@ -28,7 +28,8 @@ internal static class SqlCommand
     };
 
     public static Command Create() =>
-        ClientCommand.Local("sql", "Run SQL statements at a prompt, from a file, or from standard input.", RunAsync, Url, Execute, ScriptFile, Define, ConfigFile);
+        ClientCommand.Local(
+            "sql", "Run SQL statements at a prompt, from a file, or from standard input.", RunAsync, Url, Execute, ScriptFile, Define, ConfigFile);
 
     private static async Task RunAsync(ParseResult parsed, Output output, CancellationToken cancellation)
     {

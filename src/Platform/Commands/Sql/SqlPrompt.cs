@@ -10,7 +10,8 @@ namespace Platform.Commands.Sql;
 /// <summary>The interactive prompt, with history and completion. Ctrl-C ends the running query, and not the process.</summary>
 internal sealed class SqlPrompt(SqlShell shell) : PromptCallbacks
 {
-    private static readonly string[] CommonWords = ["STREAM", "STREAMS", "TABLE", "TABLES", "QUERIES", "TOPICS", "CHANGES", "TUMBLING", "KAFKA_TOPIC", "VALUE_FORMAT"];
+    private static readonly string[] CommonWords =
+        ["STREAM", "STREAMS", "TABLE", "TABLES", "QUERIES", "TOPICS", "CHANGES", "TUMBLING", "KAFKA_TOPIC", "VALUE_FORMAT"];
 
     private IReadOnlyList<CompletionItem> _completions = [];
 
@@ -38,7 +39,8 @@ internal sealed class SqlPrompt(SqlShell shell) : PromptCallbacks
         }
     }
 
-    protected override Task<IReadOnlyList<CompletionItem>> GetCompletionItemsAsync(string text, int caret, TextSpan spanToBeReplaced, CancellationToken cancellationToken) =>
+    protected override Task<IReadOnlyList<CompletionItem>> GetCompletionItemsAsync(
+        string text, int caret, TextSpan spanToBeReplaced, CancellationToken cancellationToken) =>
         Task.FromResult(_completions);
 
     // A list that opens by itself would replace a new name with a known one when the user types on.
@@ -58,7 +60,8 @@ internal sealed class SqlPrompt(SqlShell shell) : PromptCallbacks
     // Statements about connectors contain passwords, so only the user may read the directory.
     private static string HistoryFile()
     {
-        var path = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create), "platform-sql");
+        var path =
+            Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create), "platform-sql");
         var directory = OperatingSystem.IsWindows()
             ? Directory.CreateDirectory(path)
             : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

@@ -58,7 +58,11 @@ internal static class SqlServerCommand
     private static string AdvertisedUrlOf(ApiOptions http, Uri bound)
     {
         var isOnAllInterfaces = http.BindAddress.Equals(IPAddress.Any) || http.BindAddress.Equals(IPAddress.IPv6Any);
-        return new UriBuilder(bound) { Host = http.AdvertisedHost ?? (isOnAllInterfaces ? Dns.GetHostName() : bound.Host) }.Uri.GetLeftPart(UriPartial.Authority);
+        return new UriBuilder(bound)
+        {
+            Host = http.AdvertisedHost
+            ?? (isOnAllInterfaces ? Dns.GetHostName() : bound.Host)
+        }.Uri.GetLeftPart(UriPartial.Authority);
     }
 
     private static SqlSettings SettingsOf(ProcessConfig config)
@@ -66,7 +70,8 @@ internal static class SqlServerCommand
         try
         {
             return KeyValues.ParseAll([.. config[HttpConfigs.Sql.Properties]]).Aggregate(
-                SqlSettings.Default.With(SqlSettings.ServiceId, config.Get(HttpConfigs.Sql.ServiceId)), static (settings, one) => settings.With(one.Key, one.Value));
+                SqlSettings.Default.With(SqlSettings.ServiceId, config.Get(HttpConfigs.Sql.ServiceId)), static (settings, one) =>
+                    settings.With(one.Key, one.Value));
         }
         catch (SqlException error)
         {
