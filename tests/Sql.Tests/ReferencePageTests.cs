@@ -1,7 +1,6 @@
 using System.Text;
 using Platform.Sql.Catalog;
 using Platform.Sql.Functions;
-using Platform.Testing;
 
 namespace Platform.Sql.Tests;
 

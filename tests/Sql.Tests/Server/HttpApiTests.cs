@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using Platform.Connect.Tests.Support;
-using Platform.Testing;
 
 namespace Platform.Sql.Tests.Server;
 

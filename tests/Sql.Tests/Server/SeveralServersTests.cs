@@ -1,5 +1,4 @@
 using Platform.Connect.Tests.Support;
-using Platform.Testing;
 
 namespace Platform.Sql.Tests.Server;
 
