@@ -82,11 +82,11 @@ public sealed class SecuredCommandTests : IAsyncLifetime
         Assert.Equal(Typed, results);
     }
 
-    // Not tried here are those that never end, and those that call a schema registry or a Connect worker.
+    // Not tried here are those that never end, and those that call a schema registry, a Connect worker or a SQL server.
     [Fact]
     public void No_command_is_forgotten() => Assert.Equal(
-        Verbs("", Root).Except(["api", "dashboard", "profiles set"])
-            .Where(verb => verb.Split(' ')[0] is not ("schemas" or "connectors")).Order(),
+        Verbs("", Root).Except(["api", "dashboard", "profiles set", "sql-server"])
+            .Where(verb => verb.Split(' ')[0] is not ("schemas" or "connectors" or "sql")).Order(),
         Typed.Select(typed => Verbs("", Root).Single(verb => $"{typed.Words} ".StartsWith($"{verb} ", StringComparison.Ordinal)))
             .Distinct().Order());
 

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Platform.Api.Http;
 using Platform.Sql.Catalog;
 using Platform.Sql.Engine;
 using Platform.Sql.Types;
@@ -8,8 +10,10 @@ using Platform.Sql.Types;
 namespace Platform.Api.Sql;
 
 /// <summary>/inserts-stream: a line with the target, and then a JSON object on each line. Each row is acknowledged once a broker has it.</summary>
-internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, RowWriter writer, int maxLineBytes)
+internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, RowWriter writer, bool isArray)
 {
+    private readonly int _maxLineBytes = context.RequestServices.GetRequiredService<ApiOptions>().MaxBodyBytes;
+    private readonly StreamedItems _acknowledgements = new(context.Response.BodyWriter, isArray);
     private readonly List<Task> _sent = [];
     private SourceDefinition? _target;
     private long _acknowledged;
@@ -19,14 +23,14 @@ internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, Row
         var (engine, session) = await SqlRequests.OpenAsync(context, new KsqlRequest(""));
         await using var writer = new RowWriter(engine, session);
         // The stream stays open for as long as the client likes.
-        if (context.Features.Get<Microsoft.AspNetCore.Server.Kestrel.Core.Features.IHttpMinRequestBodyDataRateFeature>() is { } rate)
+        if (context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
             rate.MinDataRate = null;
-        await new InsertsEndpoint(context, engine, writer, context.RequestServices.GetRequiredService<ApiOptions>().MaxBodyBytes).RunAsync();
+        await new InsertsEndpoint(context, engine, writer, SqlMediaTypes.PrefersJson(context)).RunAsync();
     }
 
     private async Task RunAsync()
     {
-        context.Response.ContentType = SqlMediaTypes.Delimited;
+        context.Response.ContentType = isArray ? MediaTypes.Json : SqlMediaTypes.Delimited;
         try
         {
             while (await ReadSomeAsync(context.Request.BodyReader))
@@ -40,8 +44,9 @@ internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, Row
             description.Remove("@type");
             description["status"] = "error";
             description["seq"] = _acknowledged;
-            Write(description);
+            _acknowledgements.Write(description);
         }
+        _acknowledgements.Close();
     }
 
     // Returns false at the end of the body.
@@ -56,8 +61,8 @@ internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, Row
                 await TakeAsync(rest.Slice(0, end).ToArray());
                 rest = rest.Slice(rest.GetPosition(1, end));
             }
-            if (rest.Length > maxLineBytes)
-                throw new SqlServiceException(SqlErrorCodes.BadRequest, $"A line is longer than {maxLineBytes} bytes. Send one row on each line.");
+            if (rest.Length > _maxLineBytes)
+                throw new SqlServiceException(SqlErrorCodes.BadRequest, $"A line is longer than {_maxLineBytes} bytes. Send one row on each line.");
             if (read.IsCompleted)
                 await TakeAsync(rest.ToArray());
             return !read.IsCompleted;
@@ -101,11 +106,8 @@ internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, Row
         foreach (var row in sent)
         {
             await row;
-            Write(new JsonObject { ["status"] = "ok", ["seq"] = _acknowledged++ });
+            _acknowledgements.Write(new JsonObject { ["status"] = "ok", ["seq"] = _acknowledged++ });
         }
         await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
     }
-
-    private void Write(JsonObject line) =>
-        context.Response.BodyWriter.Write([.. JsonSerializer.SerializeToUtf8Bytes(line, SqlErrorMiddleware.Json), (byte)'\n']);
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Platform.Api.Http;
@@ -25,8 +24,8 @@ internal enum ResultFormat
 /// <summary>Writes a result to an HTTP response, and flushes each batch.</summary>
 internal sealed class ResultSink(HttpResponse response, ResultFormat format) : IResultSink
 {
+    private readonly StreamedItems _items = new(response.BodyWriter, isArray: format != ResultFormat.Delimited);
     private IReadOnlyList<Column>? _columns;
-    private bool _hasItems;
 
     public Task BeginAsync(string queryId, IReadOnlyList<Column> columns, CancellationToken cancellation)
     {
@@ -37,7 +36,7 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
             ResultFormat.Delimited => SqlMediaTypes.Delimited,
             _ => MediaTypes.Json,
         };
-        Write(format == ResultFormat.Ksql
+        _items.Write(format == ResultFormat.Ksql
             ? new JsonObject { ["header"] = new JsonObject { ["queryId"] = queryId, ["schema"] = ColumnText.Of(columns) } }
             : new JsonObject
             {
@@ -53,11 +52,11 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
         using var json = new Utf8JsonWriter(response.BodyWriter, JsonValues.Compact);
         foreach (var row in rows.Where(row => format == ResultFormat.Ksql || !row.IsTombstone))
         {
-            BeginItem();
+            _items.BeginItem();
             WriteRow(json, row);
             json.Flush();
             json.Reset();
-            EndItem();
+            _items.EndItem();
         }
         return FlushAsync(cancellation);
     }
@@ -83,9 +82,8 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
         if (_columns is null)
             return Task.CompletedTask;
         if (last is not null)
-            Write(last);
-        if (format != ResultFormat.Delimited)
-            response.BodyWriter.Write("]"u8);
+            _items.Write(last);
+        _items.Close();
         return FlushAsync(cancellation);
     }
 
@@ -107,26 +105,6 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
             json.WriteBoolean("tombstone"u8, true);
         json.WriteEndObject();
         json.WriteEndObject();
-    }
-
-    private void Write(JsonObject item)
-    {
-        BeginItem();
-        response.BodyWriter.Write(JsonSerializer.SerializeToUtf8Bytes(item, SqlErrorMiddleware.Json));
-        EndItem();
-    }
-
-    private void BeginItem()
-    {
-        if (format != ResultFormat.Delimited)
-            response.BodyWriter.Write(_hasItems ? ",\n"u8 : "["u8);
-        _hasItems = true;
-    }
-
-    private void EndItem()
-    {
-        if (format == ResultFormat.Delimited)
-            response.BodyWriter.Write("\n"u8);
     }
 
     private async Task FlushAsync(CancellationToken cancellation) => await response.BodyWriter.FlushAsync(cancellation);

@@ -54,7 +54,7 @@ internal static class SqlEndpoints
             await SqlErrorMiddleware.WriteAsync(context, description);
             return;
         }
-        await context.Response.WriteAsJsonAsync(runner.Results, SqlErrorMiddleware.Json, Accepts(context, SqlMediaTypes.Ksql)
+        await context.Response.WriteAsJsonAsync(runner.Results, SqlErrorMiddleware.Json, SqlMediaTypes.Accepts(context, SqlMediaTypes.Ksql)
             ? SqlMediaTypes.Ksql
             : MediaTypes.Json);
     }
@@ -66,14 +66,14 @@ internal static class SqlEndpoints
     {
         var request = await SqlRequests.ReadAsync<QueryStreamRequest>(context);
         var format = ResultFormat.Delimited;
-        if (!Accepts(context, SqlMediaTypes.Delimited) && Accepts(context, "json"))
-            format = Accepts(context, SqlMediaTypes.Ksql) ? ResultFormat.Ksql : ResultFormat.Json;
+        if (SqlMediaTypes.PrefersJson(context))
+            format = SqlMediaTypes.Accepts(context, SqlMediaTypes.Ksql) ? ResultFormat.Ksql : ResultFormat.Json;
         await SelectAsync(context, new KsqlRequest(request.Sql, request.Properties, request.SessionVariables), format);
     }
 
     private static async Task SelectAsync(HttpContext context, KsqlRequest request, ResultFormat format)
     {
-        if (Accepts(context, "+protobuf") && !Accepts(context, "json"))
+        if (SqlMediaTypes.Accepts(context, "+protobuf") && !SqlMediaTypes.Accepts(context, "json"))
             throw new ProblemException(StatusCodes.Status406NotAcceptable, $"Rows in Protobuf are not supported. Accept {SqlMediaTypes.Ksql}.");
         var (engine, session) = await SqlRequests.OpenAsync(context, request);
         var sink = new ResultSink(context.Response, format);
@@ -136,7 +136,4 @@ internal static class SqlEndpoints
 
     private static Task<SqlEngine> EngineOf(HttpContext context) =>
         context.RequestServices.GetRequiredService<SqlEngineHost>().GetAsync(context.RequestAborted);
-
-    private static bool Accepts(HttpContext context, string type) =>
-        context.Request.Headers.Accept.ToString().Contains(type, StringComparison.OrdinalIgnoreCase);
 }

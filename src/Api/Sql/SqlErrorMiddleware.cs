@@ -58,9 +58,3 @@ internal sealed class SqlErrorMiddleware(RequestDelegate next)
     private static bool IsJson(string? contentType) =>
         contentType?.Split(';')[0].Trim() is { } type && (type.EndsWith("json", StringComparison.Ordinal) || type == SqlMediaTypes.Delimited);
 }
-
-internal static class SqlMediaTypes
-{
-    public const string Ksql = "application/vnd.ksql.v1+json";
-    public const string Delimited = "application/vnd.ksqlapi.delimited.v1";
-}

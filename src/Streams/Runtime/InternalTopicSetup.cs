@@ -6,7 +6,7 @@ namespace Platform.Streams.Runtime;
 /// <summary>Checks the topics of a topology, and creates its repartition and changelog topics.</summary>
 internal static class InternalTopicSetup
 {
-    /// <summary>How long a changelog keeps its tombstones. A local store that is older may have missed some, so it is restored anew.</summary>
+    /// <summary>How long a changelog keeps its tombstones. A local store that is older may have missed some, so it is restored from scratch.</summary>
     public static readonly TimeSpan TombstoneRetention = TimeSpan.FromDays(7);
 
     private const string SegmentBytes = "52428800";

@@ -82,7 +82,7 @@ public sealed class StreamApp
 
     /// <summary>Processes records until <paramref name="stop"/> is cancelled. It then commits, leaves the group and returns.</summary>
     /// <exception cref="StreamsException">A function of the topology threw, a source topic is missing, or state cannot be restored.</exception>
-    /// <exception cref="KafkaException">A broker rejected a request for good, for example for lack of an ACL.</exception>
+    /// <exception cref="KafkaException">A broker rejected a request permanently, for example for lack of an ACL.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
         CallerContext.Leave();

@@ -39,19 +39,14 @@ public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerF
         await instances[1].RunsTasksAsync(1);
         await instances[2].RunsTasksAsync(1);
 
-        await Eventually.AssertAsync(() =>
+        foreach (var key in Enumerable.Range(0, Keys).Select(static key => $"{key}"))
         {
-            Assert.All(Enumerable.Range(0, Keys), key =>
-            {
-                var owner = instances[1].App.FindOwner(counts, $"{key}");
-                Assert.True(instances[owner!.Port].App.Query(counts).TryGet($"{key}", out var count));
-                Assert.Equal(3, count);
-            });
-            return Task.CompletedTask;
-        });
+            await WhenReadableAsync(3, () =>
+                instances[1].App.FindOwner(counts, key) is { } owner && instances[owner.Port].App.Query(counts).TryGet(key, out var count) ? count : 0);
+        }
         await instances[1].StopAsync();
         await instances[2].RunsTasksAsync(2);
-        Assert.Equal(Keys, instances[2].App.Query(counts).All().Count());
+        await WhenReadableAsync(Keys, () => instances[2].App.Query(counts).All().Count());
     }
 
     [Fact]
@@ -64,7 +59,7 @@ public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerF
         var app = _deployment.Start(_topology, _deployment.Options with { CacheBytes = 1, Threads = 2 });
 
         await app.RunsTasksAsync(2);
-        await Eventually.EqualAsync(ManyKeys, () => Task.FromResult(app.App.Query(counts).All().Count(static row => row.Value == 2)));
+        await WhenReadableAsync(ManyKeys, () => app.App.Query(counts).All().Count(static row => row.Value == 2));
     }
 
     [Fact]
@@ -211,6 +206,19 @@ public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerF
 
         Assert.Equal([("Oslo", "150")], totals);
     }
+
+    // A store cannot be read during a rebalance.
+    private static Task WhenReadableAsync(long expected, Func<long> read) => Eventually.EqualAsync(expected, () =>
+    {
+        try
+        {
+            return Task.FromResult(read());
+        }
+        catch (StreamsException)
+        {
+            return Task.FromResult(-1L);
+        }
+    });
 
     private StateStore<string, long> Count()
     {
