@@ -31,11 +31,15 @@ internal sealed class ShareFetcher(SharePartitions shares, ReplicaManager replic
             // Asked for before the records are: nothing that comes in between is missed.
             var changes = found.ConvertAll(static share => share.Changed);
             var isRemotePending = false;
-            if (minBytes == 1 || read.Count > 0 || time.SteadyMs() >= deadlineMs || HasMinBytes(found, settings, minBytes))
+            // One reading of the clock decides both steps. Otherwise a deadline between them would end the fetch without the available records.
+            var isDue = time.SteadyMs() >= deadlineMs;
+            if (minBytes == 1 || read.Count > 0 || isDue || HasMinBytes(found, settings, minBytes))
                 isRemotePending = await AcquireAsync(session, found, demand, read);
-            var leftMs = (int)(deadlineMs - time.SteadyMs());
-            if (read.Count > 0 || leftMs <= 0)
+            if (read.Count > 0 || isDue)
                 return read;
+            var leftMs = (int)(deadlineMs - time.SteadyMs());
+            if (leftMs <= 0)
+                continue;
             if (isRemotePending)
                 await Task.Delay(TimeSpan.FromMilliseconds(Math.Min(leftMs, RemoteBackoffMs)), time);
             else
