@@ -128,7 +128,8 @@ public sealed partial class KafkaProducer : IAsyncDisposable
         new(_gates.EnterAsync(
             record.Topic, () => PostSlowlyAsync(record, size, known, target, state, cancellation), cancellation));
 
-    private TopicMetadata? KnownTopic(string topic) =>
+    /// <summary>The cached metadata of a topic. Unlike <see cref="TopicAsync"/>, it sends no request.</summary>
+    internal TopicMetadata? KnownTopic(string topic) =>
         _cluster.Metadata.Topics.TryGetValue(topic, out var known) && IsUsable(known) ? known : null;
 
     private ProducerRecord WithPartition(in ProducerRecord record, TopicMetadata topic)

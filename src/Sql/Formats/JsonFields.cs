@@ -15,6 +15,9 @@ internal sealed class JsonFields
     private readonly Slot[] _slots;
     private readonly Dictionary<string, Slot[]>.AlternateLookup<ReadOnlySpan<char>> _slotsByName;
 
+    /// <summary>Has the bit of each field's name set. All bits are set if a name is not ASCII.</summary>
+    private readonly ulong _nameFilter;
+
     public JsonFields(IReadOnlyList<SqlField> fields)
     {
         _slots = [.. fields.Select((field, index) => new Slot(index, field))];
@@ -22,7 +25,10 @@ internal sealed class JsonFields
             .ToDictionary(group => group.Key, group => group.ToArray(), StringComparer.OrdinalIgnoreCase);
         _slotsByName = groups.GetAlternateLookup<ReadOnlySpan<char>>();
         foreach (var slot in _slots)
+        {
             slot.IsUnique = groups[slot.Name].Length == 1;
+            _nameFilter |= Ascii.IsValid(slot.Name) ? FilterBitOf(Encoding.ASCII.GetBytes(slot.Name)) : ulong.MaxValue;
+        }
     }
 
     public Value[] Read(ref Utf8JsonReader reader)
@@ -37,6 +43,10 @@ internal sealed class JsonFields
                 values[next] = _slots[next].Read(ref reader);
                 next++;
             }
+            else if ((_nameFilter & FilterBitOf(reader.ValueSpan)) == 0 && !reader.ValueIsEscaped && Ascii.IsValid(reader.ValueSpan))
+            {
+                reader.Skip();
+            }
             else if (ReadByName(ref reader, values) is var index and >= 0)
             {
                 next = index + 1;
@@ -49,6 +59,9 @@ internal sealed class JsonFields
         }
         return values;
     }
+
+    /// <summary>A hash that ignores case, so most undeclared properties are skipped without decoding their names.</summary>
+    private static ulong FilterBitOf(ReadOnlySpan<byte> name) => name.IsEmpty ? 1 : 1UL << (((name[0] | ' ') + (7 * name.Length)) % 64);
 
     /// <summary>Returns the index of the field that took the property, or -1.</summary>
     private int ReadByName(ref Utf8JsonReader reader, Value[] values)

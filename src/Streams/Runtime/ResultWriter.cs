@@ -57,8 +57,9 @@ internal sealed class ResultWriter : IAsyncDisposable
                 await _producer.PostAsync(record, _onDelivery, null, cancellation);
                 continue;
             }
-            var partitions = (await _producer.TopicAsync(record.Topic, cancellation)).Partitions.Count;
-            await _producer.PostAsync(record with { Partition = Murmur2.Partition(key.Span[..^windowBytes], partitions) }, _onDelivery, null, cancellation);
+            var topic = _producer.KnownTopic(record.Topic) ?? await _producer.TopicAsync(record.Topic, cancellation);
+            var partition = Murmur2.Partition(key.Span[..^windowBytes], topic.Partitions.Count);
+            await _producer.PostAsync(record with { Partition = partition }, _onDelivery, null, cancellation);
         }
         output.Clear();
     }

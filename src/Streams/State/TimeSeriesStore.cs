@@ -31,8 +31,8 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
     private readonly Dictionary<byte[], TimeSeries<TKey, TValue>> _series = new(ByteKeys.Comparer);
     private readonly List<TimedRow<TKey, TValue>> _dirty = [];
 
-    /// <summary>The store has no row with a later time, so lookups of recent times need no read.</summary>
-    private long _latestStored;
+    /// <summary>Every row with a later time is in the cache, so lookups of recent times need no read.</summary>
+    private long _latestUncached;
 
     /// <summary>The store has no expired row before this key.</summary>
     private byte[] _expiredUpTo;
@@ -49,7 +49,7 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
         _segmentMs = segmentLength.Value > 0 ? segmentLength.Value : segmentLength.Advance(Math.Max(MinSegmentMs, retention / 2));
         _horizon = new StoredNumber(state, section, HorizonPart);
         _latest = new StoredNumber(state, section, LatestPart);
-        _latestStored = _latest.Value;
+        _latestUncached = _latest.Value;
         _expiredUpTo = SegmentStart(0);
         state.Add(this);
     }
@@ -76,7 +76,7 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
             _series.Add(keyBytes, series = new(key, keyBytes));
         series.IsRecent = true;
         from = Math.Max(from, Horizon);
-        if (from < series.LoadedFrom && from <= _latestStored)
+        if (from < series.LoadedFrom && from <= _latestUncached)
             Load(series, from);
         series.LoadedFrom = Math.Min(series.LoadedFrom, from);
         return series;
@@ -128,7 +128,6 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
         }
         DeleteExpired(writes, MinExpirationsPerCommit + (2 * _dirty.Count));
         _dirty.Clear();
-        _latestStored = _latest.Value;
         DropDeadRows();
     }
 
@@ -140,6 +139,8 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
             {
                 _series.Remove(key);
                 _cachedRows -= series.Rows.Count;
+                if (series.Rows.Count > 0)
+                    _latestUncached = Math.Max(_latestUncached, series.Rows[^1].Time);
             }
             series.IsRecent = false;
         }
@@ -176,7 +177,7 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
 
     private void Load(TimeSeries<TKey, TValue> series, long from)
     {
-        var to = Math.Min(series.LoadedFrom - 1, _latestStored);
+        var to = Math.Min(series.LoadedFrom - 1, _latestUncached);
         var loaded = new List<TimedRow<TKey, TValue>>();
         for (var segment = from / _segmentMs; segment <= to / _segmentMs; segment++)
         {

@@ -22,13 +22,22 @@ internal sealed class KeySerde(ISerde<Value[]?> columns, SourceWindow? window) :
         return window is null ? bytes : AppendWindowAsync(bytes, value.Window!);
     }
 
-    public async ValueTask<SqlKey?> DeserializeAsync(ReadOnlyMemory<byte>? data, SerializationContext context, CancellationToken cancellation)
+    public ValueTask<SqlKey?> DeserializeAsync(ReadOnlyMemory<byte>? data, SerializationContext context, CancellationToken cancellation)
     {
         if (data is not { } bytes)
-            return null;
+            return default;
         if (bytes.Length < WindowBytes)
             throw new SerializationException($"The key has {bytes.Length} bytes, too few to end with a window. Check WINDOW_TYPE.");
-        var key = SqlKey.Of(await columns.DeserializeAsync(bytes[..^WindowBytes], context, cancellation));
+        var values = columns.DeserializeAsync(bytes[..^WindowBytes], context, cancellation);
+        // This runs for each record, and an async method costs a state machine even if it never waits.
+        return values.IsCompletedSuccessfully ? new(KeyOf(values.Result, bytes)) : KeyOfAsync(values, bytes);
+    }
+
+    private async ValueTask<SqlKey?> KeyOfAsync(ValueTask<Value[]?> values, ReadOnlyMemory<byte> bytes) => KeyOf(await values, bytes);
+
+    private SqlKey? KeyOf(Value[]? values, ReadOnlyMemory<byte> bytes)
+    {
+        var key = SqlKey.Of(values);
         if (key is null || window is null)
             return key;
         var start = BinaryPrimitives.ReadInt64BigEndian(bytes.Span[^sizeof(long)..]);
