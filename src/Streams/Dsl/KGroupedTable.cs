@@ -48,7 +48,7 @@ public sealed class KGroupedTable<TKey, TValue>
             if (current.KeyBytes is not null)
                 output.Forward(record.With(current.Key, new Change<TValue>(staysInGroup ? old.Value : default, current.Value)));
         });
-        var values = Codec<TValue>.Of(topology.SerdeOf<TValue>(), topic.Name, isKey: false);
+        var values = Codec<TValue>.Of(topology.InternalSerdeOf<TValue>(), topic.Name, isKey: false);
         var changes = new Codec<Change<TValue>>(change => Write(change, values), data => Read(data!.Value, values));
         return new(new(topology, topology.Plan.AddRepartition(regrouped.Step, topic, keys, changes), keySerde));
     }

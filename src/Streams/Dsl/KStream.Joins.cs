@@ -96,7 +96,7 @@ public sealed partial class KStream<TKey, TValue>
             var output = task.OutletOf(step);
             task.OutletOf(Step).Add((in record) =>
             {
-                if (record.Value is null)
+                if (record.IsTombstone)
                     return;
                 var right = table.Find(store, rightKey(record.Key, record.Value));
                 if (right.HasValue || kind == JoinKind.Left)

@@ -45,12 +45,14 @@ public sealed partial class KStream<TKey, TValue>
     public KStream<TKey, TResult> Select<TResult>(Func<TValue, TResult> selector) => Select((_, value) => selector(value));
 
     /// <summary>Replaces each value with a function of the key and the value.</summary>
-    public KStream<TKey, TResult> Select<TResult>(Func<TKey, TValue, TResult> selector) =>
-        Transform<TResult>("map", (in record, output) => output.Forward(record.WithValue(selector(record.Key, record.Value))));
+    public KStream<TKey, TResult> Select<TResult>(Func<TKey, TValue, TResult> selector) => Transform<TResult>("map", (in record, output) =>
+        output.Forward(record.HasPlaceholder ? record.AsTombstone<TResult>() : record.WithValue(selector(record.Key, record.Value))));
 
     /// <summary>Replaces each value with any number of values.</summary>
     public KStream<TKey, TResult> SelectMany<TResult>(Func<TValue, IEnumerable<TResult>> selector) => Transform<TResult>("flat-map", (in record, output) =>
     {
+        if (record.HasPlaceholder)
+            return;
         foreach (var value in selector(record.Value))
             output.Forward(record.WithValue(value));
     });
@@ -58,7 +60,7 @@ public sealed partial class KStream<TKey, TValue>
     /// <summary>Replaces each key. A later aggregation or join repartitions the stream.</summary>
     public KStream<TNewKey, TValue> SelectKey<TNewKey>(Func<TKey, TValue, TNewKey> selector, ISerde<TNewKey>? keySerde = null) => Rekey<TNewKey, TValue>(
         "select key", keySerde ?? Topology.SerdeOf<TNewKey>(), (in record, output) =>
-            output.Forward(record.With(selector(record.Key, record.Value), record.Value)));
+            output.Forward(record.WithKey(selector(record.Key, record.Value))));
 
     /// <summary>Calls an action for each record. After a failure it can see a record again, even with exactly-once processing.</summary>
     public KStream<TKey, TValue> Peek(Action<TKey, TValue> action) => Transform<TValue>("peek", (in record, output) =>
@@ -118,11 +120,11 @@ public sealed partial class KStream<TKey, TValue>
 
     /// <summary>Groups the records by their key for an aggregation, which ignores null keys and values.</summary>
     public KGroupedStream<TKey, TValue> GroupByKey() =>
-        new(NeedsRepartition ? Where(static (key, value) => key is not null && value is not null).Repartition() : this);
+        new(NeedsRepartition ? WithoutTombstones().Where(static (key, _) => key is not null).Repartition() : this);
 
     /// <summary>Groups the records by a new key, through a repartition topic.</summary>
     public KGroupedStream<TNewKey, TValue> GroupBy<TNewKey>(Func<TValue, TNewKey> selector, ISerde<TNewKey>? keySerde = null) =>
-        Where(static value => value is not null).SelectKey((_, value) => selector(value), keySerde).GroupByKey();
+        WithoutTombstones().SelectKey((_, value) => selector(value), keySerde).GroupByKey();
 
     /// <summary>Treats each record as an update of its key, and a null value as a deletion. Records without a key are ignored.</summary>
     public KTable<TKey, TValue> ToTable()
@@ -130,7 +132,7 @@ public sealed partial class KStream<TKey, TValue>
         var changes = Partitioned(KeySerde).Transform<Change<TValue>>("to table", static (in record, output) =>
         {
             if (record.Key is not null)
-                output.Forward(record.WithValue(new Change<TValue>(default, Optional<TValue>.Of(record.Value))));
+                output.Forward(record.WithValue(new Change<TValue>(default, record.IsTombstone ? default : Optional<TValue>.Of(record.Value))));
         });
         return new(Topology, changes.Step, KeySerde);
     }
@@ -163,9 +165,15 @@ public sealed partial class KStream<TKey, TValue>
     internal KStream<TKey, TValue> RepartitionWith(ISerde<TKey> keySerde, int? partitions = null)
     {
         var topic = Plan.RepartitionTopic(Plan.NewName("keyed", Step), partitions);
-        var values = Codec<TValue>.Of(Topology.SerdeOf<TValue>(), topic.Name, isKey: false);
+        var values = Codec<TValue>.Of(Topology.InternalSerdeOf<TValue>(), topic.Name, isKey: false);
         return new(Topology, Plan.AddRepartition(Step, topic, Codec<TKey>.Of(keySerde, topic.Name, isKey: true), values, keySerde.WindowBytes()), keySerde);
     }
+
+    private KStream<TKey, TValue> WithoutTombstones() => Transform<TValue>("filter", static (in record, output) =>
+    {
+        if (!record.IsTombstone)
+            output.Forward(record);
+    });
 
     private KStream<TKey, TValue> Partitioned(ISerde<TKey> keySerde) => NeedsRepartition ? RepartitionWith(keySerde) : this;
 }

@@ -66,18 +66,12 @@ public sealed partial class KTable<TKey, TValue>
     public KGroupedTable<TNewKey, TValue> GroupBy<TNewKey>(Func<TValue, TNewKey> selector, ISerde<TNewKey>? keySerde = null) =>
         GroupBy((_, value) => selector(value), static (_, value) => value, keySerde ?? Topology.SerdeOf<TNewKey>());
 
-    /// <summary>Converts the updates to a stream. A deletion has the default value, so use a nullable type to recognize it.</summary>
-    public KStream<TKey, TValue?> ToStream() =>
-        Changes.Transform<TValue?>("to stream", static (in record, output) => output.Forward(record.WithValue<TValue?>(record.Value.New.Value)));
+    /// <summary>Converts the updates to a stream. A deletion becomes a tombstone.</summary>
+    public KStream<TKey, TValue?> ToStream() => Changes.Transform<TValue?>("to stream", static (in record, output) =>
+        output.Forward(record.Value.New.HasValue ? record.WithValue<TValue?>(record.Value.New.Value) : record.AsTombstone<TValue?>()));
 
     /// <summary>Writes the updates to a topic, and a tombstone for each deletion.</summary>
-    public void To(string topic, ISerde<TKey>? keySerde = null, ISerde<TValue>? valueSerde = null)
-    {
-        var values = State.Codec<TValue>.Of(valueSerde ?? Topology.SerdeOf<TValue>(), topic, isKey: false);
-        Changes.Transform<byte[]?>("serialize", (in record, output) =>
-            output.Forward(record.WithValue(record.Value.New.HasValue ? values.Write(record.Value.New.Value) : null)))
-                .To(topic, keySerde, Serdes.For<byte[]?>());
-    }
+    public void To(string topic, ISerde<TKey>? keySerde = null, ISerde<TValue>? valueSerde = null) => ToStream().To(topic, keySerde, valueSerde!);
 
     /// <summary>Makes the table available to interactive queries. An aggregation is read from its own store.</summary>
     public StateStore<TKey, TValue> Materialize() => Store ?? Materialized().Store!;

@@ -18,10 +18,10 @@ internal static class TopicSteps
     public static Step<TKey, TValue> AddSource<TKey, TValue>(this TopologyPlan plan, TopicUse topic, Codec<TKey> keys, Codec<TValue> values, string lineage) =>
         plan.AddSource(topic, (in RawRecord raw, out StreamRecord<TKey, TValue> record) =>
         {
-            record = new(raw.Key is null ? default! : keys.Read(raw.Key), raw.Value is null ? default! : values.Read(raw.Value), raw.Timestamp)
-            {
-                Headers = raw.Headers,
-            };
+            var key = raw.Key is null ? default! : keys.Read(raw.Key);
+            record = raw.Value is null
+                ? StreamRecord<TKey, TValue>.Tombstone(key, raw.Timestamp, raw.Headers)
+                : new(key, values.Read(raw.Value), raw.Timestamp) { Headers = raw.Headers };
             return true;
         }, lineage);
 
@@ -31,7 +31,8 @@ internal static class TopicSteps
         var step = plan.Add(new Step($"write {topic.Name}", parent) { Sink = topic });
         step.Connect = task => task.OutletOf(parent).Add((in record) =>
         {
-            var serialized = new ProducerRecord(topic.Name, values.WriteOrNull(record.Value), keys.WriteOrNull(record.Key))
+            var value = record.HasPlaceholder ? null : values.WriteOrNull(record.Value);
+            var serialized = new ProducerRecord(topic.Name, value, keys.WriteOrNull(record.Key))
             {
                 Timestamp = record.Timestamp,
                 Headers = record.Headers,

@@ -41,6 +41,11 @@ public sealed partial class Topology
         var values = Codec<TValue>.Of(valueSerde ?? SerdeOf<TValue>(), topic, isKey: false);
         return DecodedStream(topic, keySerde, (in RawRecord raw, out StreamRecord<TKey, TValue> record) =>
         {
+            if (raw.Value is null)
+            {
+                record = StreamRecord<TKey, TValue>.Tombstone(keys.Read(raw.Key), raw.Timestamp, raw.Headers);
+                return true;
+            }
             var value = values.Read(raw.Value);
             var time = timestamp is null || value is null ? raw.Timestamp : timestamp(value).ToUnixTimeMilliseconds();
             record = new(keys.Read(raw.Key), value, time) { Headers = raw.Headers };
@@ -92,16 +97,21 @@ public sealed partial class Topology
         string topic, ISerde<TKey> keySerde, RecordDecoder<TKey, TValue> decode, bool startsAtEarliest = false) =>
         new(this, Plan.AddSource(new TopicUse(CheckName(topic, nameof(topic))) { StartsAtEarliest = startsAtEarliest }, decode), keySerde);
 
-    internal ISerde<T> SerdeOf<T>() => _serdes.GetValueOrDefault(typeof(T)) as ISerde<T> ?? Serdes.BuiltInOrNull<T>() ?? Serdes.Json<T>();
+    internal ISerde<T> SerdeOf<T>() => ChosenSerdeOf<T>() ?? Serdes.Json<T>();
+
+    /// <summary>The serde for values that the application reads back from a store or a repartition topic.</summary>
+    internal ISerde<T> InternalSerdeOf<T>() => ChosenSerdeOf<T>() ?? new CheckedJsonSerde<T>();
 
     internal Codec<TKey> KeyCodec<TKey>(ISerde<TKey> serde, string stateName) => Codec<TKey>.Of(serde, Plan.ChangelogOf(stateName), isKey: true);
 
     internal Codec<TValue> ValueCodec<TValue>(string stateName, ISerde<TValue>? serde = null) =>
-        Codec<TValue>.Of(serde ?? SerdeOf<TValue>(), Plan.ChangelogOf(stateName), isKey: false);
+        Codec<TValue>.Of(serde ?? InternalSerdeOf<TValue>(), Plan.ChangelogOf(stateName), isKey: false);
 
     internal static string CheckName(string name, string parameter) => LegalName().IsMatch(name)
         ? name
         : throw new ArgumentException($"'{name}' is not a valid name. Use 1 to 249 ASCII letters, digits, '.', '_' and '-'.", parameter);
+
+    private ISerde<T>? ChosenSerdeOf<T>() => _serdes.GetValueOrDefault(typeof(T)) as ISerde<T> ?? Serdes.BuiltInOrNull<T>();
 
     [GeneratedRegex(@"\A[A-Za-z0-9._-]{1,249}\z")]
     private static partial Regex LegalName();

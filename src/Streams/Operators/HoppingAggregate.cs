@@ -8,7 +8,7 @@ internal sealed class HoppingAggregate<TKey, TValue, TAggregate>(
 {
     public void Process(in StreamRecord<TKey, TValue> record)
     {
-        if (record.Key is null || record.Value is null)
+        if (record.Key is null || record.IsTombstone)
             return;
         table.AdvanceStreamTime(record.Timestamp);
         var first = Math.Max(0, record.Timestamp - windows.Size + windows.Advance) / windows.Advance * windows.Advance;

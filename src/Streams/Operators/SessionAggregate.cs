@@ -8,7 +8,7 @@ internal sealed class SessionAggregate<TKey, TValue, TAggregate>(
 {
     public void Process(in StreamRecord<TKey, TValue> record)
     {
-        if (record.Key is null || record.Value is null)
+        if (record.Key is null || record.IsTombstone)
             return;
         table.AdvanceStreamTime(record.Timestamp);
         var from = Math.Max(record.Timestamp - windows.Size, table.Store.Horizon);

@@ -12,7 +12,7 @@ internal sealed class SlidingAggregate<TKey, TValue, TAggregate>(
 {
     public void Process(in StreamRecord<TKey, TValue> record)
     {
-        if (record.Key is null || record.Value is null)
+        if (record.Key is null || record.IsTombstone)
             return;
         table.AdvanceStreamTime(record.Timestamp);
         if (table.IsClosed(Math.Max(0, record.Timestamp - windows.Size)))

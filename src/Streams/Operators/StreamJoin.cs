@@ -54,7 +54,7 @@ internal sealed class StreamJoin<TKey, TLeft, TRight, TResult>
     private void Process<TOwn, TOther>(
         in StreamRecord<TKey, TOwn> record, StreamJoinSide<TKey, TOwn> own, StreamJoinSide<TKey, TOther> other, Func<TOwn?, TOther?, TResult> join)
     {
-        if (record.Value is null)
+        if (record.IsTombstone)
             return;
         if (record.Key is null)
         {

@@ -13,7 +13,7 @@ internal sealed class StreamTableJoin<TKey, TLeft, TRight, TResult>(
 
     public void ProcessStream(in StreamRecord<TKey, TLeft> record)
     {
-        if (record.Value is null)
+        if (record.IsTombstone)
             return;
         var right = record.Key is null ? default : _table.Find(record.Key).Value;
         if (right.HasValue || kind == JoinKind.Left)

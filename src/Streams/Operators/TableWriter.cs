@@ -30,7 +30,7 @@ internal sealed class TableWriter<TKey, TValue>
     /// <summary>Adds a record of a stream to the aggregate of its key.</summary>
     public void Aggregate<TInput>(in StreamRecord<TKey, TInput> record, Aggregator<TInput, TValue> aggregator)
     {
-        if (record.Key is null || record.Value is null)
+        if (record.Key is null || record.IsTombstone)
             return;
         var row = _rows.Find(record.Key);
         Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, record.Timestamp), record.Headers);

@@ -64,14 +64,20 @@ public sealed class TopologyTestDriver
             Commit();
     }
 
-    /// <summary>Takes the committed records of an output topic that have not been read yet. A tombstone has the default value.</summary>
+    /// <summary>Takes the committed records of an output topic that have not been read yet.</summary>
     public IReadOnlyList<StreamRecord<TKey, TValue>> Read<TKey, TValue>(string topic, ISerde<TKey>? keySerde = null, ISerde<TValue>? valueSerde = null)
     {
         var keys = Codec<TKey>.Of(keySerde ?? _topology.SerdeOf<TKey>(), topic, isKey: true);
         var values = Codec<TValue>.Of(valueSerde ?? _topology.SerdeOf<TValue>(), topic, isKey: false);
-        return [.. ReadSerialized(topic).Select(record => new StreamRecord<TKey, TValue>(
-            record.Key is null ? default! : keys.Read(record.Key), record.Value is null ? default! : values.Read(record.Value), record.Timestamp!.Value)
-        { Headers = record.Headers })];
+        var records = new List<StreamRecord<TKey, TValue>>();
+        foreach (var record in ReadSerialized(topic))
+        {
+            var key = record.Key is null ? default! : keys.Read(record.Key);
+            records.Add(record.Value is null
+                ? StreamRecord<TKey, TValue>.Tombstone(key, record.Timestamp!.Value, record.Headers)
+                : new(key, values.Read(record.Value), record.Timestamp!.Value) { Headers = record.Headers });
+        }
+        return records;
     }
 
     /// <summary>Takes the committed records of an output topic that have not been read yet, without deserializing them.</summary>
@@ -102,6 +108,9 @@ public sealed class TopologyTestDriver
         _task.Commit();
         _output.AddRange(_uncommitted);
         _uncommitted.Clear();
+        // Reading the state back reveals a serde that loses data, which would otherwise show only after a restart.
+        if (!_isCaching)
+            Evict(all: true);
     }
 
     /// <summary>Simulates a crash with exactly-once processing: all state and results since the last commit are lost.</summary>
@@ -109,6 +118,13 @@ public sealed class TopologyTestDriver
     {
         _uncommitted.Clear();
         _task = Start();
+    }
+
+    /// <summary>Drops cached rows, as a full cache does. Call it only after a commit.</summary>
+    internal void Evict(bool all)
+    {
+        foreach (var state in _task.Graphs.SelectMany(static graph => graph.States))
+            state.Evict(all);
     }
 
     private static MemoryByteStore Open(Dictionary<string, MemoryByteStore> stores, string name) =>

@@ -52,6 +52,12 @@ internal sealed class Deployment(string bootstrapServers) : IAsyncDisposable
     public Task ProduceAsync(string topic, int keys, int count) =>
         ProduceAsync(topic, Enumerable.Range(0, keys * count).Select(index => ($"{index % keys}", $"{index % keys}", (long?)null)));
 
+    public async Task<long> RecordsInAsync(string topic)
+    {
+        var partitions = (await Admin.DescribeTopicAsync(topic)).Partitions.Select(partition => new TopicPartition(topic, partition.Index));
+        return (await Admin.ListOffsetsAsync(partitions, OffsetSpec.Latest)).Sum(static result => result.Value.Offset);
+    }
+
     /// <summary>Reads committed records until they fit a condition.</summary>
     public async Task<List<(string Key, TValue Value)>> ReadUntilAsync<TValue>(string topic, Func<List<(string Key, TValue Value)>, bool> condition)
     {

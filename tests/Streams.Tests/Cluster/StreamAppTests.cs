@@ -171,6 +171,19 @@ public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerF
     }
 
     [Fact]
+    public async Task Windowed_results_need_no_metadata_request_each()
+    {
+        const int Windows = 5_000;
+        _topology.Stream<string, string>(_input).GroupByKey().Tumbling(TimeSpan.FromDays(10_000), TimeSpan.Zero).Count().To(_output);
+        await _deployment.ProduceAsync(_input, Windows, 1);
+
+        _deployment.Start(_topology);
+        await Eventually.EqualAsync(Windows, () => _deployment.RecordsInAsync(_output));
+
+        Assert.InRange(MetadataRequests.Count(), 1, Windows / 2);
+    }
+
+    [Fact]
     public async Task A_host_starts_and_stops_the_application()
     {
         Count();
@@ -190,7 +203,7 @@ public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerF
     [Fact]
     public async Task The_guide_shows_the_samples_and_they_run()
     {
-        var samples = ((string[])["OrderTotals.cs", "OrderTotalsTests.cs"])
+        var samples = ((string[])["OrderTotals.cs", "OrderTotalsTests.cs", "SilentSensorsTests.cs"])
             .Select(static name => File.ReadAllText(Path.Combine(Repository.Root, "tests", "Streams.Tests", "Samples", name)));
         Assert.Equal(samples, Manual.Blocks("streams.md", "csharp"));
         foreach (var topic in (string[])["users", "orders", "city-totals"])

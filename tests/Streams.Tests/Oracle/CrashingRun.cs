@@ -1,6 +1,6 @@
 namespace Platform.Streams.Tests.Oracle;
 
-/// <summary>Runs a scenario with caching, commits at random, and crashes at random. After a crash it replays the input since the last commit.</summary>
+/// <summary>Runs a scenario with caching, and commits, evicts and crashes at random. After a crash it replays the input since the last commit.</summary>
 internal static class CrashingRun
 {
     public static List<Result> Of(Scenario scenario, List<Input> inputs, Random random)
@@ -15,6 +15,8 @@ internal static class CrashingRun
             {
                 driver.Commit();
                 committed = next;
+                if (random.Next(2) == 0)
+                    driver.Evict(all: random.Next(4) == 0);
             }
             if (random.Next(6) == 0)
             {

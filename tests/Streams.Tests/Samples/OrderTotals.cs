@@ -15,7 +15,7 @@ public static class OrderTotals
         var topology = new Topology("order-totals");
         var users = topology.Table<string, User>("users");
         topology.Stream<string, Order>("orders")
-            .Where(order => order.Amount > 100)
+            .Where(order => order is { Amount: > 100 })
             .SelectKey((_, order) => order.UserId)
             .Join(users, (order, user) => new CityOrder(user.City, order.Amount))
             .GroupBy(order => order.City)
