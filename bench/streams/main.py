@@ -101,15 +101,17 @@ class Benchmark:
             report(f"Memory with {count} small aggregations", f"{server.megabytes():.0f} MB")
 
     def keys(self):
-        peaks = []
+        peaks, rates = [], []
         for keys in [self.options.bids // 10, self.options.bids]:
             with SqlServer(self.options, f"keys{keys}_") as server:
                 statement = f"CREATE TABLE keys_{keys} AS SELECT (ROWOFFSET * {PARTITIONS} + ROWPARTITION) % {keys} AS k, COUNT(*) FROM bids " \
                             f"GROUP BY (ROWOFFSET * {PARTITIONS} + ROWPARTITION) % {keys};"
                 server.finish(server.create(statement), 2 * self.options.bids)
                 peaks.append(server.megabytes("VmHWM"))
+                rates.append(self.options.bids / server.cpu_seconds())
                 server.run(f"DROP TABLE keys_{keys} DELETE TOPIC;")
         report("Peak memory of a count with ten times the keys", f"{peaks[1]:.0f} MB", f"{peaks[0]:.0f} MB", peaks[1] / peaks[0])
+        report("Its records per CPU second", f"{rates[1]:,.0f}", f"{rates[0]:,.0f}", rates[1] / rates[0])
 
     def kills(self):
         options, chance = self.options, random.Random(1)

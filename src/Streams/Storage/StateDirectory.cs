@@ -119,7 +119,10 @@ internal sealed class StateDirectory : IDisposable
         var tables = new BlockBasedTableOptions()
             .SetBlockCache(Cache.CreateLru(BlockCacheBytes))
             .SetFilterPolicy(BloomFilterPolicy.Create(10, false))
-            .SetCacheIndexAndFilterBlocks(true);
+            .SetCacheIndexAndFilterBlocks(true)
+            .SetIndexType(BlockBasedTableIndexType.TwoLevelIndex);
+        // The whole filter of a large file does not fit into a shard of the cache, so each lookup would read it again.
+        Native.Instance.rocksdb_block_based_options_set_partition_filters(tables.Handle, 1);
         var options = new DbOptions()
             .SetCreateIfMissing()
             .SetMaxOpenFiles(MaxOpenFiles)
