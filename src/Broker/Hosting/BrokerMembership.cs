@@ -23,7 +23,7 @@ internal sealed class BrokerMembership(NodeParts node, Func<IReadOnlyList<EndPoi
     public long Epoch => _lifecycle?.BrokerEpoch ?? -1;
 
     /// <summary>False when the controller may have given this broker's partitions to others unheard.</summary>
-    public bool IsInTouch() => _lifecycle?.IsInTouch(_session) ?? false;
+    public bool IsInTouch() => _lifecycle?.IsInTouch(_session) == true && !node.Quorum.MaySeemCrashed;
 
     /// <summary>Registers; returns when the controller lets this broker serve.</summary>
     public async Task JoinAsync(CancellationToken cancellation)

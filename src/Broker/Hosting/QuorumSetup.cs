@@ -28,6 +28,7 @@ internal static class QuorumSetup
             FormattedWith = () => BootstrapFile.Read(options.Files, config.Node.MetadataLogDir),
             Logger = options.LoggerFactory.CreateLogger<ControllerLoop>(),
             OnFatal = onFatal,
+            ConnectToBroker = config.Node.IsController && config[BrokerConfigs.CrashDetectionEnable] ? options.Connect ?? ConnectPlainAsync : null,
             Raft = new RaftDriverOptions
             {
                 ClusterId = clusterId,
@@ -75,6 +76,9 @@ internal static class QuorumSetup
     public static DuplicateNodeCheck Duplicates(NodeParts node) => new(node.Quorum.Local, node.ClusterId,
         () => node.Addresses.Voters.Find(node.NodeId),
         ClientOptions(node.Config, node.Options, node.Config[BrokerConfigs.ControllerQuorumRequestTimeoutMs]));
+
+    private static Task<IBrokerTransport> ConnectPlainAsync(BrokerEndpoint endpoint, CancellationToken cancellation) =>
+        SocketTransport.ConnectAsync(endpoint, tls: null, cancellation);
 
     private static VoterConnections Connections(
         BrokerConfig config, BrokerHostOptions options, QuorumAddresses addresses, int timeoutMs) =>

@@ -25,6 +25,7 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
     private readonly ImageWaiters _imageWaiters;
     private readonly BrokerHeartbeatTracker _heartbeats;
     private readonly ControllerUpkeep _upkeep;
+    private readonly CrashWatch _crashes;
     private readonly List<ControllerOperation> _waiting = [];
     private volatile StrongBox<LeaderAndEpoch> _leader = new(default);
     private ActiveController? _active;
@@ -52,6 +53,7 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
         MutationQuotas = new MutationQuotas(options.Config[BrokerConfigs.ControllerQuotaWindowNum]
             * options.Config[BrokerConfigs.ControllerQuotaWindowSizeSeconds]);
         _upkeep = new ControllerUpkeep(_heartbeats, options.Config, options.Logger);
+        _crashes = new CrashWatch(options, () => _raft.NowMs, work => _loop.TryPost(work), OnCrash);
     }
 
     /// <summary>The newest image that all publishers of this node have taken. From any thread.</summary>
@@ -90,6 +92,9 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
     /// <summary>True while this node leads the quorum or has fetched from a leader within the timeout. From any thread.</summary>
     public bool HasQuorum(int timeoutMs) => IsLeader || _raft.NowMs - timeoutMs < _raft.Node.LastFetchedMs;
 
+    /// <summary>True if the active controller may have taken this node for crashed, because its fetches fail. From any thread.</summary>
+    public bool MaySeemCrashed => !IsLeader && (!HasQuorum(CrashDetector.SilenceMs) || _raft.NowMs - CrashDetector.SilenceMs < _raft.LastFailedFetchMs);
+
     /// <summary>Completes when this node has applied the metadata up to an offset. From any thread.</summary>
     public Task WhenAppliedAsync(long offset) => _imageWaiters.WhenAppliedAsync(offset);
 
@@ -120,10 +125,10 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
     /// <summary>Answers Vote, BeginQuorumEpoch, EndQuorumEpoch, DescribeQuorum, FetchSnapshot, and Fetch of the
     /// metadata log.</summary>
     /// <exception cref="KafkaException">The node is stopping, or its queue is full.</exception>
-    public ValueTask<IResponse> HandleRequest(IRequest request)
+    public ValueTask<IResponse> HandleRequest(IRequest request, CancellationToken connectionClosed = default)
     {
         var answer = Client.Background.NewCompletion<IResponse>(_options.Raft.Time);
-        if (!_loop.TryPost(() => _raft.Handle(request, answer), () => answer.SetException(Refused())))
+        if (!_loop.TryPost(() => Handle(request, answer, connectionClosed), () => answer.SetException(Refused())))
             answer.SetException(Refused());
         return new ValueTask<IResponse>(answer.Task);
     }
@@ -146,7 +151,7 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
         _loader.Dispose();
     }
 
-    int IQuorumWork.SleepMs => (int)Math.Clamp(_raft.Node.NextTickMs - _raft.NowMs, 0, MaxSleepMs);
+    int IQuorumWork.SleepMs => (int)Math.Clamp(Math.Min(_raft.Node.NextTickMs, _crashes.NextProbeMs) - _raft.NowMs, 0, MaxSleepMs);
 
     void IQuorumWork.OnTurn()
     {
@@ -157,6 +162,7 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
         _active?.OnApplied(Image);
         if (_active is { } active)
             _upkeep.Run(active, _raft.NowMs);
+        _crashes.OnTurn((_active?.Latest ?? Image).Cluster, isActive: _active is not null);
         // What the operations above appended is flushed in this turn, too.
         _raft.OnTurn();
         Volatile.Write(ref _kraftVersion, _raft.Node.KRaftVersion);
@@ -187,6 +193,20 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
     private static SnapshotPolicy Policy(BrokerConfig config) => new(
         config[BrokerConfigs.MetadataLogMaxRecordBytesBetweenSnapshots],
         config[BrokerConfigs.MetadataLogMaxSnapshotIntervalMs]);
+
+    private void Handle(IRequest request, TaskCompletionSource<IResponse> answer, CancellationToken connectionClosed)
+    {
+        // Version 15 moved the replica id. The field that a version lacks is -1.
+        if (request is FetchRequest fetch)
+            _crashes.OnFetch(Math.Max(fetch.ReplicaId, fetch.ReplicaState.ReplicaId), answer.Task, connectionClosed);
+        _raft.Handle(request, answer);
+    }
+
+    private void OnCrash(BrokerProbe probe)
+    {
+        if (_active is { } active && active.Latest.Cluster.Broker(probe.BrokerId) is { Fenced: false } broker && broker.Epoch == probe.BrokerEpoch)
+            _upkeep.FenceCrashed(active, probe);
+    }
 
     private void Run(ControllerOperation operation)
     {

@@ -1,3 +1,4 @@
+using Platform.Client.Network;
 using Platform.Cluster.Controller;
 
 namespace Platform.Broker.Quorum;
@@ -19,6 +20,9 @@ internal sealed record ControllerLoopOptions
 
     /// <summary>What the node was formatted to begin a new cluster with; nothing for the newest levels.</summary>
     public Func<IReadOnlyList<IMetadataRecord>> FormattedWith { get; init; } = static () => [];
+
+    /// <summary>Opens a plain connection to a broker's port, to detect a crash. Null disables the detection.</summary>
+    public Func<BrokerEndpoint, CancellationToken, Task<IBrokerTransport>>? ConnectToBroker { get; init; }
 
     /// <summary>The log of the process.</summary>
     public required ILogger Logger { get; init; }

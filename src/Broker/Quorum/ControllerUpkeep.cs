@@ -56,6 +56,14 @@ internal sealed class ControllerUpkeep(BrokerHeartbeatTracker heartbeats, Broker
         WriteWhenIdle(active, nowMs);
     }
 
+    /// <summary>Fences a broker without waiting for its session to expire. The session ends, so the next process can register at once.</summary>
+    public void FenceCrashed(ActiveController active, BrokerProbe evidence)
+    {
+        logger.FencingCrashedBroker(evidence.BrokerId, evidence.Host, evidence.Port);
+        heartbeats.Remove(evidence.BrokerId);
+        active.Run(new ControllerOperation<IReadOnlyList<int>>(FenceBroker.Expired));
+    }
+
     // Whoever allows an unclean election waits for one.
     private void HurryWhenSettingsChange(ConfigurationsImage settings, long nowMs)
     {

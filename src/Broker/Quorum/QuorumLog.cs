@@ -16,6 +16,9 @@ internal static partial class QuorumLog
         "Controller: fencing brokers [{Brokers}], whose sessions expired without a heartbeat")]
     public static partial void FencingBrokers(this ILogger logger, string brokers);
 
+    [LoggerMessage(LogLevel.Warning, "Controller: fencing broker {BrokerId}, which has stopped fetching and refuses connections at {Host}:{Port}")]
+    public static partial void FencingCrashedBroker(this ILogger logger, int brokerId, string host, int port);
+
     [LoggerMessage(LogLevel.Error, "Controller: an operation failed, nothing was changed")]
     public static partial void OperationFailed(this ILogger logger, Exception error);
 

@@ -75,6 +75,7 @@ internal sealed class RaftDriver
     private bool _flushNeeded;
     private VoterSet? _snapshotVoters;
     private ErrorCode _refusal;
+    private long _lastFailedFetchMs = long.MinValue;
 
     /// <summary>Opens the log and reads the state; <paramref name="post"/> brings responses to the quorum's
     /// thread.</summary>
@@ -105,6 +106,9 @@ internal sealed class RaftDriver
     /// <summary>The time, in ms since 1970; a clock that is set while the node runs does not move it, since timeouts
     /// hang on it.</summary>
     public long NowMs => _startMs + (long)_options.Time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
+
+    /// <summary>When a fetch of this node last got no response. From any thread.</summary>
+    public long LastFailedFetchMs => Volatile.Read(ref _lastFailedFetchMs);
 
     /// <summary>Gives an input to raft and carries out what follows.</summary>
     public void Step(RaftInput input)
@@ -231,8 +235,15 @@ internal sealed class RaftDriver
     }
 
     private void Send(RaftOutput.Send send) => _options.Transport.Send(send.NodeId, send.Message,
-        response => _post(() => Step(new RaftInput.Response(send.RequestId, send.NodeId, response))),
-        () => _post(() => Step(new RaftInput.Refused(send.RequestId, send.NodeId))));
+        response => OnSent(send, new RaftInput.Response(send.RequestId, send.NodeId, response), hasFailed: response is null),
+        () => OnSent(send, new RaftInput.Refused(send.RequestId, send.NodeId), hasFailed: true));
+
+    private void OnSent(RaftOutput.Send send, RaftInput outcome, bool hasFailed)
+    {
+        if (hasFailed && send.Message is FetchRequest)
+            Volatile.Write(ref _lastFailedFetchMs, NowMs);
+        _post(() => Step(outcome));
+    }
 
     private void Reply(long token, IResponse response)
     {

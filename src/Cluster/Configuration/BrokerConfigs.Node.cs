@@ -78,6 +78,11 @@ public static partial class BrokerConfigs
         (int)(9 * Time.Second), min: 1,
         doc: "A broker without a heartbeat for this long is fenced and loses its leaderships.");
 
+    /// <summary>Whether a crashed broker is fenced before its session expires.</summary>
+    public static readonly ConfigKey<bool> CrashDetectionEnable = Group.Boolean("platform.broker.crash.detection.enable", true,
+        doc: "The active controller fences a broker at once if the broker stops fetching metadata and its port refuses connections."
+        + " Set it on the controllers. Kafka has no such config, and always waits for broker.session.timeout.ms.");
+
     /// <summary>Time to register.</summary>
     public static readonly ConfigKey<int> InitialBrokerRegistrationTimeoutMs = Group.Int(
         "initial.broker.registration.timeout.ms", (int)Time.Minute, min: 1,

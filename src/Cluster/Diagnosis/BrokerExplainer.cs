@@ -21,7 +21,7 @@ internal static class BrokerExplainer
         if (!wasFenced && now.Fenced && before!.Epoch == now.Epoch)
             yield return Told(ClusterEventKind.BrokerFenced, before.InControlledShutdown
                 ? $"broker {id} was fenced: it completed its controlled shutdown"
-                : $"broker {id} was fenced: the active controller received no heartbeat from it within broker.session.timeout.ms");
+                : $"broker {id} was fenced: it crashed, or the active controller received no heartbeat from it within broker.session.timeout.ms");
         if (wasFenced && !now.Fenced)
             yield return Told(ClusterEventKind.BrokerUnfenced, $"broker {id} was unfenced: it has caught up with the metadata log");
         if (before?.Epoch == now.Epoch && before.LogDirs.Except(now.LogDirs).ToList() is { Count: > 0 } failed)

@@ -17,7 +17,7 @@ internal sealed class Causes(ClusterImage before, ClusterImage after)
         (_, null) => $"broker {brokerId} is not registered",
         ({ } old, { } now) when old.Epoch != now.Epoch => $"broker {brokerId} restarted",
         (_, { InControlledShutdown: true }) => $"broker {brokerId} is shutting down",
-        (_, { Fenced: true }) => $"broker {brokerId} is fenced because it missed its heartbeats",
+        (_, { Fenced: true }) => $"broker {brokerId} is fenced because it crashed or missed its heartbeats",
         _ => null,
     };
 }

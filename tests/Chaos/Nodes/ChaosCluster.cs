@@ -6,7 +6,7 @@ namespace Platform.Chaos.Nodes;
 /// <summary>The processes of a scenario, their disks and their network.</summary>
 public sealed class ChaosCluster : IAsyncDisposable
 {
-    private const int KafkaPort = 9092, ControllerPort = 9093;
+    internal const int KafkaPort = 9092, ControllerPort = 9093;
     private const string ClusterId = "5L6g3nShT-eMCtK--X86sw";
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
     private readonly string _folder;

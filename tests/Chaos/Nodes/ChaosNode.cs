@@ -110,6 +110,9 @@ public sealed class ChaosNode(int id, string command, NodeDisk disk, string logF
         || line.Contains("UNKNOWN_SERVER_ERROR", StringComparison.Ordinal)
         || line.Contains("NullReferenceException", StringComparison.Ordinal));
 
+    /// <summary>The number of lines in the logs of all its processes that match a regular expression.</summary>
+    public int CountLogLines(string pattern) => File.ReadLines(logFile).Count(line => System.Text.RegularExpressions.Regex.IsMatch(line, pattern));
+
     /// <summary>The last lines of its log.</summary>
     public string LastWords(int lines) =>
         File.Exists(logFile) ? string.Join('\n', File.ReadLines(logFile).TakeLast(lines)) : "(no log)";

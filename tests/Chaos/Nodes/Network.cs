@@ -11,6 +11,7 @@ public sealed class Network
 {
     private readonly Dictionary<int, HashSet<int>> _deafTo = [];
     private readonly Dictionary<int, int> _lossPercent = [];
+    private readonly Dictionary<int, (IReadOnlyList<int> Sources, int[] Ports)> _rejected = [];
     private readonly HashSet<int> _silent = [];
     private readonly int _nodes;
     private readonly string _prefix;
@@ -84,6 +85,13 @@ public sealed class Network
             await DeafenAsync(other, (_deafTo.GetValueOrDefault(other) ?? []).Append(node));
     }
 
+    /// <summary>Ports of a node reset the connections of other nodes and refuse new ones, as a proxy that is down does.</summary>
+    public Task RejectAsync(int node, IReadOnlyList<int> sources, params int[] ports)
+    {
+        _rejected[node] = (sources, ports);
+        return ApplyAsync(node);
+    }
+
     /// <summary>A node loses this many of 100 packets that it receives.</summary>
     public Task LoseAsync(int node, int percent)
     {
@@ -94,7 +102,8 @@ public sealed class Network
     /// <summary>Everything arrives again.</summary>
     public async Task HealAsync()
     {
-        var broken = _deafTo.Keys.Concat(_lossPercent.Keys).Concat(_silent).Distinct().ToList();
+        var broken = _deafTo.Keys.Concat(_lossPercent.Keys).Concat(_silent).Concat(_rejected.Keys).Distinct().ToList();
+        _rejected.Clear();
         _deafTo.Clear();
         _lossPercent.Clear();
         _silent.Clear();
@@ -119,6 +128,11 @@ public sealed class Network
             .Append(" chain heard {\n  type filter hook input priority 0;\n  iifname \"lo\" accept\n");
         if (_deafTo.GetValueOrDefault(node) is { Count: > 0 } deafTo)
             rules.Append("  ip saddr { ").AppendJoin(", ", deafTo.Order().Select(AddressOf)).Append(" } drop\n");
+        if (_rejected.TryGetValue(node, out var rejected))
+        {
+            rules.Append("  ip saddr { ").AppendJoin(", ", rejected.Sources.Select(AddressOf));
+            rules.Append(" } tcp dport { ").AppendJoin(", ", rejected.Ports).Append(" } reject with tcp reset\n");
+        }
         if (_lossPercent.GetValueOrDefault(node) is > 0 and var percent)
             rules.Append("  numgen random mod 100 < ").Append(percent).Append(" drop\n");
         rules.Append(" }\n");

@@ -25,9 +25,9 @@ public sealed class ExplainerTests
 
         Assert.Equal(
         [
-            "broker 1 was fenced: the active controller received no heartbeat from it within broker.session.timeout.ms",
-            "the leadership of orders-0 moved from broker 1 to broker 2: broker 1 is fenced because it missed its heartbeats",
-            "broker 1 left the ISR of orders-0 [2 3]: broker 1 is fenced because it missed its heartbeats",
+            "broker 1 was fenced: it crashed, or the active controller received no heartbeat from it within broker.session.timeout.ms",
+            "the leadership of orders-0 moved from broker 1 to broker 2: broker 1 is fenced because it crashed or missed its heartbeats",
+            "broker 1 left the ISR of orders-0 [2 3]: broker 1 is fenced because it crashed or missed its heartbeats",
         ], told);
     }
 

@@ -23,8 +23,10 @@ internal sealed class NodeCluster : IDisposable
     private Exception? _failure;
     private int _clients = 100;
 
-    public NodeCluster(ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0)
+    public NodeCluster(ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0, bool hasDefaultTimeouts = false)
     {
+        if (hasDefaultTimeouts)
+            Settings = Settings.Where(static config => !config.Key.StartsWith("controller.") && !config.Key.StartsWith("broker.")).ToDictionary();
         (Seed, Bug, WidePartitions) = (seed, bug, widePartitions);
         PowerFails = bug != NodeBug.None || SimRandom.Stream(seed, "power").Chance(0.5);
         Scheduler = new SimScheduler(seed);

@@ -13,6 +13,8 @@ public enum NodeHarm
     Interruption,
     /// <summary>One direction of a link, or all links of a node, delay for as long as that lasts.</summary>
     Cut,
+    /// <summary>A proxy or a firewall resets and refuses the connections of a node that is alive.</summary>
+    Rejection,
     /// <summary>Segments are late or sent again.</summary>
     SlowNetwork,
     /// <summary>A process stands still.</summary>

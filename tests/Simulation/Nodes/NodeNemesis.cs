@@ -25,7 +25,7 @@ internal sealed class NodeNemesis(NodeCluster cluster)
         if (_registrationOfLost is not null && _registrationOfLost == SpareDisk.RegistrationOf(cluster, _lost))
             return;
         _registrationOfLost = null;
-        Do(Random.Next(26));
+        Do(Random.Next(28));
     }
 
     private void Do(int harm)
@@ -82,6 +82,9 @@ internal sealed class NodeNemesis(NodeCluster cluster)
             case 20 or 21:
                 Any().Interrupt();
                 break;
+            case 22 or 23:
+                Reject(Any().Id, isBothWays: Random.Chance(0.7));
+                break;
             default:
                 Heal();
                 break;
@@ -111,6 +114,16 @@ internal sealed class NodeNemesis(NodeCluster cluster)
         Cut(id, NodeCluster.Ids);
         foreach (var other in NodeCluster.Ids)
             Cut(other, [id]);
+    }
+
+    // Both ways, the controller cannot tell this from a crash, and fences a leader that clients still write to.
+    private void Reject(int id, bool isBothWays)
+    {
+        var others = NodeCluster.Ids.Where(other => other != id);
+        var links = others.SelectMany(other => isBothWays ? new[] { (other, id), (id, other) } : [(other, id)]).ToList();
+        links.ForEach(link => cluster.Wire.Reject(link.Item1, link.Item2));
+        cluster.Scheduler.After(Random.Next(2_000), () => links.ForEach(link => cluster.Wire.Admit(link.Item1, link.Item2)));
+        cluster.Count(NodeHarm.Rejection);
     }
 
     // An operator restarts the node that has most to hand over, or switches off the whole cluster.

@@ -12,6 +12,7 @@ internal sealed class SimWire(SimScheduler scheduler, ulong seed)
     private const int RetransmissionMs = 200;
     private readonly Dictionary<(string Host, int Port), SimServer> _servers = [];
     private readonly SortedSet<(int From, int To)> _cut = [];
+    private readonly SortedSet<(int From, int To)> _rejected = [];
     private readonly List<SimConnection> _connections = [];
     private readonly Random _random = SimRandom.Stream(seed, "wire");
 
@@ -26,8 +27,19 @@ internal sealed class SimWire(SimScheduler scheduler, ulong seed)
 
     public void Cut(int from, int to) => _cut.Add((from, to));
 
+    /// <summary>Resets the connections that one machine opened to another, and refuses new ones, as a proxy that is down or a firewall does.</summary>
+    public void Reject(int from, int to)
+    {
+        _rejected.Add((from, to));
+        foreach (var connection in _connections.Where(connection => connection.Requests.Route == (from, to)))
+            scheduler.After(DelayMs(), connection.Break);
+    }
+
+    public void Admit(int from, int to) => _rejected.Remove((from, to));
+
     public void Heal()
     {
+        _rejected.Clear();
         _cut.Clear();
         (Loss, MaxDelayMs) = (0, 3);
     }
@@ -76,7 +88,7 @@ internal sealed class SimWire(SimScheduler scheduler, ulong seed)
             var host = SimMachine.IdOf(to.Host);
             if (IsCut(from, host) || IsCut(host, from))
                 Knock(from, process, to, opened);
-            else if (_servers.TryGetValue((to.Host, to.Port), out var server))
+            else if (!_rejected.Contains((from, host)) && _servers.TryGetValue((to.Host, to.Port), out var server))
                 opened.TrySetResult(Open(from, process, server, to.Port));
             else
                 opened.TrySetException(new SocketException((int)SocketError.ConnectionRefused));
@@ -136,6 +148,8 @@ internal sealed class SimPipe(SimWire wire, SimScheduler scheduler, int from, in
     private bool _isBroken;
 
     public SimProcess Reader { get; } = reader;
+
+    public (int From, int To) Route => (from, to);
 
     public bool IsClosed { get; private set; }
 

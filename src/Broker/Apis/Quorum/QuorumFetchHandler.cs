@@ -8,7 +8,7 @@ namespace Platform.Broker.Apis.Quorum;
 internal sealed class QuorumFetchHandler(ControllerLoop quorum) : IApiHandler<FetchRequest, FetchResponse>
 {
     public async ValueTask<FetchResponse?> HandleAsync(FetchRequest request, RequestContext context) =>
-        (FetchResponse)await quorum.HandleRequest(request);
+        (FetchResponse)await quorum.HandleRequest(request, context.Aborted);
 
     public FetchResponse? Fail(FetchRequest request, ErrorCode error, string message) => new() { ErrorCode = error };
 }
