@@ -11,15 +11,8 @@ source bench/shared/kafka.sh
 published=${PUBLISHED:-$published}
 load=artifacts/bin/Load/release/Platform.Load
 
-# Platform selects Reno for loopback listeners, while Kafka keeps the host's congestion control. A network namespace gives both Reno.
-if [ -z "${BENCH_IN_NAMESPACE:-}" ]; then
-    [ -n "${PUBLISHED:-}" ] || publish_broker
-    dotnet build bench/load -c Release -v q --nologo
-    BENCH_IN_NAMESPACE=1 unshare --net $([ "$(id -u)" = 0 ] || echo --map-root-user) bench/kafka.sh "$@"
-    exit
-fi
-ip link set lo up
-echo reno >/proc/sys/net/ipv4/tcp_congestion_control
+[ -n "${BENCH_IN_NAMESPACE:-}" ] || dotnet build bench/load -c Release -v q --nologo
+enter_reno_namespace "$@"
 
 # Both keep the segments that they write to and hardly more.
 settings=(log.segment.bytes=96000000 log.retention.bytes=1 log.retention.ms=-1 log.retention.check.interval.ms=100

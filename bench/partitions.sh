@@ -7,7 +7,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-source bench/shared/broker.sh many=10000 alone=50000 seconds=20 data-dir= only=idle,replicated,alone,beside,pause,dev -- "$@"
+source bench/shared/broker.sh many=10000 alone=50000 seconds=20 data-dir= only=idle,replicated,librdkafka,alone,beside,pause,dev -- "$@"
 source bench/shared/cluster.sh
 published=${PUBLISHED:-$published}
 [ -n "${PUBLISHED:-}" ] || publish_broker
@@ -58,6 +58,22 @@ steady() {
     stop_cluster
 }
 if wants replicated; then steady 100 10000 "-"; steady 2000 10000 "100 ms"; steady "$many" 5000 "250 ms"; fi
+
+# librdkafka_p99 PARTITIONS: sets p99. librdkafka sends one request for each partition, and the nodes start with a common limit of open files.
+librdkafka_p99() {
+    three_nodes "librdkafka$1" min.insync.replicas=2
+    platform topics create single -p "$1" -r 3 -b "$servers" >/dev/null
+    sleep 10
+    p99=$(/usr/bin/python3 bench/partitions_latency.py "$servers" single "$1" 15)
+    stop_cluster
+}
+if wants librdkafka; then
+    files=$(ulimit -Sn); ulimit -Sn 20000
+    librdkafka_p99 100; few=$p99
+    librdkafka_p99 2000
+    ulimit -Sn "$files"
+    row "librdkafka, 10,000 single records per second, acks=all: p99 with 100 partitions; with 2,000" "$few ms; $p99 ms" "1.3 times"
+fi
 
 # start_again: sets took to the milliseconds until the node says that it serves.
 start_again() {

@@ -23,3 +23,15 @@ start_kafka() {
     broker_pid=$!; started+=("$broker_pid")
     await_broker "$1"
 }
+
+# enter_reno_namespace ARGUMENT...: publishes the broker, and runs the calling script again in a network namespace of its own.
+# Platform selects Reno for loopback listeners, while Kafka keeps the host's congestion control. The namespace gives both Reno.
+enter_reno_namespace() {
+    if [ -z "${BENCH_IN_NAMESPACE:-}" ]; then
+        [ -n "${PUBLISHED:-}" ] || publish_broker
+        BENCH_IN_NAMESPACE=1 unshare --net $([ "$(id -u)" = 0 ] || echo --map-root-user) "bench/$(basename "$0")" "$@"
+        exit
+    fi
+    ip link set lo up
+    echo reno >/proc/sys/net/ipv4/tcp_congestion_control
+}
