@@ -63,6 +63,9 @@ public sealed record DashboardOptions
     /// </summary>
     public Func<IReadOnlyDictionary<string, string>?>? Connect { get; init; }
 
+    /// <summary>The same for a SQL server: <c>sql.url</c> and the other <c>sql.*</c> client properties.</summary>
+    public Func<IReadOnlyDictionary<string, string>?>? Sql { get; init; }
+
     /// <summary>Fields of messages that nobody sees, such as <c>orders-* value.card.number last 4</c>.</summary>
     public IReadOnlyList<string> Masking { get; init; } = [];
 

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Platform.Api;
 using Platform.Cluster.Configuration;
+using Platform.Connect.Rest;
 using Platform.Dashboard;
 
 namespace Platform.Hosting;
@@ -148,7 +149,11 @@ internal static partial class HttpConfigs
     /// <summary>Those about callers of the HTTP APIs.</summary>
     public static readonly CallerConfigs Callers = new(Group);
 
-    public static readonly ConnectConfigs Connect = new(Group);
+    public static readonly ServiceConfigs Connect = new(Group, ConnectHttp.Prefix, "Kafka Connect",
+        "Kafka Connect worker whose connectors the dashboard shows. platform dev uses its own worker.");
+
+    public static readonly ServiceConfigs SqlClient = new(Group, "sql.", "the SQL server",
+        "SQL server on which the dashboard runs statements. platform dev uses its own server.");
 
     public static readonly SqlConfigs Sql = new(Group);
 
@@ -156,7 +161,7 @@ internal static partial class HttpConfigs
     public static readonly ConfigParts OfCluster = new(Clusters,
         [BootstrapServers, CommandConfig, ClusterColor, ReadOnly, SchemaRegistry, Masking, ConsoleTopic, AlertWebhook,
         AlertLagSeconds, AlertStuckSeconds, AlertDiskPercent, AlertDiskFullPercent, AlertErrorsPerSecond, AlertForSeconds, AlertResolveSeconds,
-        Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All])
+        Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All, .. SqlClient.All])
     {
         Passed = ["security.", "ssl.", "sasl."],
     };

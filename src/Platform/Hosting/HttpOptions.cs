@@ -99,6 +99,7 @@ internal static class HttpOptions
         PathPrefix = config.Get(HttpConfigs.PathPrefix) ?? "",
         SchemaRegistry = HttpConfigs.Callers.RegistryAddress(config) is { } registry ? () => registry : null,
         Connect = HttpConfigs.Connect.ClientProperties(config) is { } connect ? () => connect : null,
+        Sql = HttpConfigs.SqlClient.ClientProperties(config) is { } sql ? () => sql : null,
         Masking = config[HttpConfigs.Masking],
         ClusterName = config[HttpConfigs.ClusterName],
         ClusterColor = config[HttpConfigs.ClusterColor],

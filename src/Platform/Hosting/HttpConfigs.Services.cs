@@ -1,0 +1,34 @@
+using Platform.Cluster.Configuration;
+
+namespace Platform.Hosting;
+
+internal static partial class HttpConfigs
+{
+    /// <summary>How the dashboard reaches Kafka Connect or a SQL server. The names are those of the CLI's profiles.</summary>
+    internal sealed class ServiceConfigs
+    {
+        public ServiceConfigs(ConfigGroup group, string prefix, string service, string urlDescription)
+        {
+            var tls = prefix + "ssl.";
+            Url = group.Custom(prefix + "url", ConfigValueTypes.Text<string?>("an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
+                urlDescription);
+            All =
+            [
+                Url,
+                group.OptionalPassword(prefix + "basic.auth.user.info", $"The dashboard's credentials for {service}, as user:password."),
+                group.OptionalString(tls + "truststore.location", $"Truststore with the CA of {service}. Defaults to the operating system's CAs."),
+                group.OptionalPassword(tls + "truststore.password", "Password of that truststore."),
+                group.OptionalString(tls + "keystore.location", $"Keystore with the dashboard's client certificate for {service}."),
+                group.OptionalPassword(tls + "keystore.password", "Password of that keystore. PEM files need none."),
+            ];
+        }
+
+        public ConfigKey<string?> Url { get; }
+
+        public IReadOnlyList<ConfigKey> All { get; }
+
+        /// <summary>The properties of the REST client; null without a URL.</summary>
+        public Dictionary<string, string>? ClientProperties(ProcessConfig config) =>
+            config.Get(Url) is null ? null : config.Beginning([.. All.Select(key => key.Name)]).ToDictionary();
+    }
+}
