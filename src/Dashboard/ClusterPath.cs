@@ -21,6 +21,12 @@ internal static class ClusterPath
 
     public static string ConnectorEditor(string clusterBase, string name) => $"{clusterBase}/connectors/edit?id={Uri.EscapeDataString(name)}";
 
+    public static string SqlEditor(string clusterBase, string statement) => $"{clusterBase}/sql?sql={Uri.EscapeDataString(statement)}";
+
+    public static string SqlSource(string clusterBase, string name) => $"{clusterBase}/sql/source?name={Uri.EscapeDataString(name)}";
+
+    public static string SqlQuery(string clusterBase, string id) => $"{clusterBase}/sql/query?id={Uri.EscapeDataString(id)}";
+
     public static string Message(string clusterBase, string topic, int partition, long offset) =>
         string.Create(CultureInfo.InvariantCulture, $"{Topic(clusterBase, topic)}/messages/{partition}/{offset}");
 

@@ -35,7 +35,7 @@ internal sealed class SqlServer : IAsyncDisposable
         // Kestrel warns that HTTP/2 needs TLS, which CleartextHttp2 makes untrue.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Server.Kestrel", LogLevel.Error);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, http, options.Port));
-        Documentation.AddTo(builder.Services.AddCommon(http)).AddSingleton(_engine).AddSingleton<PeerPulls>()
+        Documentation.AddTo(builder.Services.AddCommon(http)).AddSingleton(_engine).AddSingleton<PeerPulls>().AddSingleton<PeerStatuses>()
             .AddSingleton(new ConnectorStatements(options.Connect));
         _app = builder.Build();
         _app.UseMiddleware<MetricsMiddleware>();

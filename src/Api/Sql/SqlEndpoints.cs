@@ -29,6 +29,7 @@ internal static class SqlEndpoints
             .Produces<string>(contentType: SqlMediaTypes.Delimited);
         Post<CloseQueryRequest>("/close-query", "closeQuery", "End a push query", CloseQueryAsync);
         api.MapPost(PeerPulls.Path, PeerPulls.ServeAsync).ExcludeFromDescription();
+        api.MapGet(PeerStatuses.Path, PeerStatuses.ServeAsync).ExcludeFromDescription();
         api.MapGet("/", () => TypedResults.Redirect("info", permanent: false, preserveMethod: true)).ExcludeFromDescription();
         api.MapGet("/info", GetInfoAsync).WithName("serverInfo").WithSummary("Get the version, the service id and the Kafka cluster id");
         api.MapGet("/healthcheck", CheckHealthAsync).WithName("healthCheck").WithSummary("Check the command topic and the connection to Kafka");

@@ -46,7 +46,15 @@ internal sealed class SqlErrorMiddleware(RequestDelegate next)
             StreamsException => SqlErrorCodes.ServerError,
             _ => null,
         };
-        return code is null ? null : new() { ["@type"] = "generic_error", ["error_code"] = code, ["message"] = error.Message };
+        if (code is null)
+            return null;
+        var description = new JsonObject { ["@type"] = "generic_error", ["error_code"] = code, ["message"] = error.Message };
+        if (error is SqlException { Position: { Line: > 0 } position })
+        {
+            description["line"] = position.Line;
+            description["column"] = position.Column;
+        }
+        return description;
     }
 
     public static Task WriteAsync(HttpContext context, JsonObject error)

@@ -69,7 +69,10 @@ internal static class SqlRequests
         var variables = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (name, value) in TextOf(request.SessionVariables))
             variables[name] = value;
-        return (engine, new(CallerOf(context), engine.Services.Options.Settings.With(TextOf(request.StreamsProperties)), variables));
+        return (engine, new(CallerOf(context), engine.Services.Options.Settings.With(TextOf(request.StreamsProperties)), variables)
+        {
+            RemoteStatuses = context.RequestServices.GetRequiredService<PeerStatuses>().For(context),
+        });
     }
 
     private static IEnumerable<KeyValuePair<string, string>> TextOf(Dictionary<string, JsonElement>? values) => (values ?? [])

@@ -21,6 +21,7 @@ using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Features.Doctor;
 using Platform.Dashboard.Features.Messages;
 using Platform.Dashboard.Features.Schemas;
+using Platform.Dashboard.Features.Sql;
 using Platform.Dashboard.Live;
 using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
@@ -166,7 +167,7 @@ public static class DashboardHost
         services.AddSingleton(provider => new AdminClient(provider.GetRequiredService<KafkaCluster>()));
         services.AddScoped(provider => new ClusterCommands(provider.GetRequiredService<AdminClient>(), provider.GetRequiredService<Viewer>(),
             provider.GetRequiredService<AuditTrail>(), options, provider.GetRequiredService<ClusterMonitor>()));
-        services.AddMessages(options).AddSchemas(options).AddConnectors().AddAdministration();
+        services.AddMessages(options).AddSchemas(options).AddConnectors().AddSql().AddAdministration();
         services.AddSingleton<ControllerClient>();
         services.AddSingleton<IClusterSource, KafkaClusterSource>();
         services.AddSingleton<ConsoleTopic>();

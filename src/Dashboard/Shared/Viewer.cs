@@ -58,7 +58,9 @@ public sealed class Viewer
         ? $"You need the {needed.Word()} role to {what}. Your role is {role.Word()}." : "Your session has ended. Sign in again.";
 
     private static Role RoleFor(Change change) =>
-        change is Change.Topic or Change.Records or Change.Group or Change.ConnectorState ? Dashboard.Role.Operator : Dashboard.Role.Admin;
+        change is Change.Topic or Change.Records or Change.Group or Change.ConnectorState or Change.QueryState
+            ? Dashboard.Role.Operator
+            : Dashboard.Role.Admin;
 
     private static string Words(Change change, string name) => change switch
     {
@@ -91,4 +93,10 @@ public enum Change
 
     /// <summary>Whether a connector runs: pause, stop, resume and restart.</summary>
     ConnectorState,
+
+    /// <summary>A stream, table, type or query of the SQL server.</summary>
+    Query,
+
+    /// <summary>Whether a persistent query runs: pause and resume.</summary>
+    QueryState,
 }

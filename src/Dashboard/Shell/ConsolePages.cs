@@ -32,6 +32,7 @@ internal static class ConsolePages
         new("/groups", "Groups", Icons.Material.Outlined.GroupWork, cluster => cluster.Groups.Count) { Key = 'g', Keywords = "consumer lag offsets" },
         new("/schemas", "Schemas", Icons.Material.Outlined.Schema) { Key = 's', Keywords = "registry subjects Avro Protobuf" },
         new("/connectors", "Connectors", Icons.Material.Outlined.Cable) { Key = 'c', Keywords = "Kafka Connect source sink tasks" },
+        new("/sql", "SQL", Icons.Material.Outlined.Terminal) { Key = 'k', Keywords = "ksqlDB editor streams tables queries" },
         new("/transactions", "Transactions", Icons.Material.Outlined.SwapHoriz) { Key = 'x' },
         new("/brokers", "Brokers", Icons.Material.Outlined.Dns, cluster => cluster.Brokers.Count) { Key = 'b', Section = "Cluster", Keywords = "quorum" },
         new("/moves", "Reassignments", Icons.Material.Outlined.Balance) { Key = 'm', Keywords = "partition balance preferred leader election" },

@@ -5,7 +5,7 @@ using Platform.Serialization.Registry;
 namespace Platform.Demo;
 
 /// <summary>Creates the topics of the demo shop, and keeps its clients running until it is disposed.</summary>
-internal sealed partial class DemoShop(ShopClients clients, ILogger logger) : IAsyncDisposable
+internal sealed partial class DemoShop(ShopClients clients, ShopQueries queries, ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan RestartBackoff = TimeSpan.FromSeconds(5);
 
@@ -48,6 +48,7 @@ internal sealed partial class DemoShop(ShopClients clients, ILogger logger) : IA
 
     private Task RunClientsAsync() => Task.WhenAll(
         KeepRunningAsync(clients.ProduceAsync),
+        KeepRunningAsync(queries.CreateAsync),
         KeepRunningAsync(clients.AnalyzeAsync),
         KeepRunningAsync(stopping => clients.FulfillAsync(1, stopping)),
         KeepRunningAsync(stopping => clients.FulfillAsync(2, stopping)),
@@ -62,12 +63,13 @@ internal sealed partial class DemoShop(ShopClients clients, ILogger logger) : IA
             try
             {
                 await client(_stopping.Token);
+                return;
             }
             catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
             {
                 return;
             }
-            catch (Exception error) when (error is KafkaException or SerializationException or RegistryException)
+            catch (Exception error) when (error is KafkaException or SerializationException or RegistryException or IOException)
             {
                 LogClientFailed(logger, error.Message);
                 await Task.WhenAny(Task.Delay(RestartBackoff, _stopping.Token));

@@ -48,6 +48,7 @@ internal sealed class DevHost : IAsyncDisposable
     private readonly BoundControllers _controllers = new();
     private readonly List<BrokerHost> _brokers = [];
     private readonly TaskCompletionSource<DemoShop> _demo = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<IReadOnlyDictionary<string, string>> _sqlClient = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Uri> _registryStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private WebApplication? _api;
     private WebApplication? _dashboard;
@@ -189,8 +190,11 @@ internal sealed class DevHost : IAsyncDisposable
     private async Task StartConnectAsync(DevOptions options, CancellationToken cancellation) =>
         _connect = await DevConnect.StartAsync(options, ApiOptionsOf(options), _connectLogging, cancellation);
 
-    private async Task StartSqlAsync(DevSql sql, DevOptions options, CancellationToken cancellation) =>
+    private async Task StartSqlAsync(DevSql sql, DevOptions options, CancellationToken cancellation)
+    {
         _sql = await sql.StartAsync(() => _connect is null ? null : DevConnect.ClientPropertiesOf(options, Connect), cancellation);
+        _sqlClient.SetResult(sql.ClientPropertiesOf(Sql));
+    }
 
     private async Task StartApiAsync(DevOptions options, CancellationToken cancellation)
     {
@@ -200,7 +204,8 @@ internal sealed class DevHost : IAsyncDisposable
         _registry = options.Security is { Login: var login } ? new UriBuilder(Api.Registry) { UserName = DevSecurity.User, Password = login.Split(':')[1] }.Uri
             : Api.Registry;
         _registryStarted.SetResult(_registry);
-        _demo.SetResult(new DemoShop(new ShopClients(InnerServers, options.Security?.ForClients, _registry), _logging.CreateLogger<DemoShop>()));
+        var clients = new ShopClients(InnerServers, options.Security?.ForClients, _registry);
+        _demo.SetResult(new DemoShop(clients, new ShopQueries(_sqlClient.Task), _logging.CreateLogger<DemoShop>()));
     }
 
     // People log in where clients do, with the files that were made for them.
@@ -231,6 +236,7 @@ internal sealed class DevHost : IAsyncDisposable
             Metrics = _metrics,
             SchemaRegistry = () => _registry,
             Connect = () => _connect is null ? null : DevConnect.ClientPropertiesOf(options, Connect),
+            Sql = () => _sqlClient.Task.IsCompleted ? _sqlClient.Task.Result : null,
             Terminal = Terminal(options),
             StartDemo = StartDemoAsync,
         });

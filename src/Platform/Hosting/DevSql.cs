@@ -19,6 +19,12 @@ internal sealed class DevSql(DevOptions options, ApiOptions http, ILoggerFactory
     /// <summary>The engine creates its directory when it first starts. Until then there are no queries, and it need not be loaded.</summary>
     public bool WasUsed => Directory.Exists(StateDirectory);
 
+    public Dictionary<string, string> ClientPropertiesOf(Uri server) => new()
+    {
+        [HttpConfigs.SqlClient.Url.Name] = server.AbsoluteUri,
+        [HttpConfigs.SqlClient.UserInfo.Name] = options.Security?.Login ?? "",
+    };
+
     public async Task<SqlServer> StartAsync(Func<IReadOnlyDictionary<string, string>?> connect, CancellationToken cancellation)
     {
         Task<SqlServer> StartOnAsync(int port) => SqlServer.StartAsync(new SqlServerOptions(port, EngineOptionsAsync, connect), http, cancellation);

@@ -12,10 +12,11 @@ internal static partial class HttpConfigs
             var tls = prefix + "ssl.";
             Url = group.Custom(prefix + "url", ConfigValueTypes.Text<string?>("an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
                 urlDescription);
+            UserInfo = group.OptionalPassword(prefix + "basic.auth.user.info", $"The dashboard's credentials for {service}, as user:password.");
             All =
             [
                 Url,
-                group.OptionalPassword(prefix + "basic.auth.user.info", $"The dashboard's credentials for {service}, as user:password."),
+                UserInfo,
                 group.OptionalString(tls + "truststore.location", $"Truststore with the CA of {service}. Defaults to the operating system's CAs."),
                 group.OptionalPassword(tls + "truststore.password", "Password of that truststore."),
                 group.OptionalString(tls + "keystore.location", $"Keystore with the dashboard's client certificate for {service}."),
@@ -24,6 +25,8 @@ internal static partial class HttpConfigs
         }
 
         public ConfigKey<string?> Url { get; }
+
+        public ConfigKey UserInfo { get; }
 
         public IReadOnlyList<ConfigKey> All { get; }
 

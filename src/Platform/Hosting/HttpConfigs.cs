@@ -4,6 +4,7 @@ using Platform.Api;
 using Platform.Cluster.Configuration;
 using Platform.Connect.Rest;
 using Platform.Dashboard;
+using Platform.Sql.Remote;
 
 namespace Platform.Hosting;
 
@@ -152,7 +153,7 @@ internal static partial class HttpConfigs
     public static readonly ServiceConfigs Connect = new(Group, ConnectHttp.Prefix, "Kafka Connect",
         "Kafka Connect worker whose connectors the dashboard shows. platform dev uses its own worker.");
 
-    public static readonly ServiceConfigs SqlClient = new(Group, "sql.", "the SQL server",
+    public static readonly ServiceConfigs SqlClient = new(Group, SqlHttpClient.Prefix, "the SQL server",
         "SQL server on which the dashboard runs statements. platform dev uses its own server.");
 
     public static readonly SqlConfigs Sql = new(Group);

@@ -119,9 +119,9 @@ internal sealed class CatalogDescriptions(SqlEngine engine, ServiceState state, 
         description["partitions"] = topic.Partitions.Count;
         description["replication"] = topic.Partitions.Count == 0 ? 0 : topic.Partitions[0].Replicas.Count;
         description["statement"] = source.StatementText;
-        description["readQueries"] = Entities.ArrayOf(queries.Where(query => query.Reads(source.Name)).Select(_queries.Summarize));
-        description["writeQueries"] = Entities.ArrayOf(
-            queries.Where(query => query.Kind != QueryKind.SourceTable && query.Sink.Name == source.Name).Select(_queries.Summarize));
+        description["readQueries"] = await _queries.SummarizeAsync(queries.Where(query => query.Reads(source.Name)), cancellation);
+        description["writeQueries"] = await _queries.SummarizeAsync(
+            queries.Where(query => query.Kind != QueryKind.SourceTable && query.Sink.Name == source.Name), cancellation);
         return description;
     }
 }

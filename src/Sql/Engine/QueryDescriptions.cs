@@ -1,5 +1,5 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
-using Platform.Protocol;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
 using Platform.Sql.Syntax;
@@ -7,9 +7,12 @@ using Platform.Sql.Types;
 
 namespace Platform.Sql.Engine;
 
-/// <summary>Answers SHOW QUERIES and EXPLAIN. States, counters and errors are those of this server.</summary>
+/// <summary>Answers SHOW QUERIES and EXPLAIN. States, counters and errors are collected from all servers.</summary>
 internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, SqlSession session)
 {
+    /// <summary>For each server, the statuses of its queries by their ids, or null if it did not respond. The servers are asked once.</summary>
+    private Dictionary<string, Dictionary<string, QueryStatus>?>? _statusesByServer;
+
     public async Task<JsonObject> ListAsync(bool isExtended, CancellationToken cancellation)
     {
         if (isExtended)
@@ -19,24 +22,39 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
                 descriptions.Add(await DescribeAsync(query, cancellation));
             return Entities.Of("query_descriptions", "queryDescriptions", descriptions);
         }
-        var pushQueries = engine.ClientQueries.VisibleTo(session.Caller).Select(static query => Summary(query.Id, query.Text, "PUSH", "RUNNING", sink: null));
-        return Entities.Of("queries", "queries", Entities.ArrayOf(state.Catalog.Queries.Values.Select(Summarize).Concat(pushQueries)));
+        var summaries = await SummarizeAsync(state.Catalog.Queries.Values, cancellation);
+        foreach (var query in engine.ClientQueries.VisibleTo(session.Caller))
+            summaries.Add(Summary(query.Id, query.Text, "PUSH", [QueryStatus.Running], sink: null));
+        return Entities.Of("queries", "queries", summaries);
     }
 
-    public JsonObject Summarize(QueryDefinition query) => Summary(query.Id, query.StatementText, "PERSISTENT", StateOf(query), query.Sink);
+    public async Task<JsonArray> SummarizeAsync(IEnumerable<QueryDefinition> queries, CancellationToken cancellation)
+    {
+        var summaries = new JsonArray();
+        foreach (var query in queries)
+        {
+            var statuses = await StatusesOfAsync(query, cancellation);
+            summaries.Add(Summary(query.Id, query.StatementText, "PERSISTENT", [.. statuses.Values.Select(static status => status.State)], query.Sink));
+        }
+        return summaries;
+    }
 
     public async Task<JsonObject> ExplainAsync(Explain explain, CancellationToken cancellation) =>
         Entities.Of("queryDescription", "queryDescription", await DescriptionOfAsync(explain, cancellation));
 
-    private static JsonObject Summary(string id, string text, string type, string status, SourceDefinition? sink) => new()
+    // A query with a server that does not respond is not known to be healthy.
+    private static string WorstOf(IEnumerable<string> states) =>
+        ((string[])[QueryStatus.Error, QueryStatus.Unresponsive, QueryStatus.Paused]).FirstOrDefault(states.Contains) ?? QueryStatus.Running;
+
+    private static JsonObject Summary(string id, string text, string type, string[] states, SourceDefinition? sink) => new()
     {
         ["queryString"] = text,
         ["sinks"] = Entities.ArrayOf(sink is null ? [] : (string[])[sink.Name]),
         ["sinkKafkaTopics"] = Entities.ArrayOf(sink is null ? [] : (string[])[sink.Topic]),
         ["id"] = id,
-        ["statusCount"] = new JsonObject { [status] = 1 },
+        ["statusCount"] = new JsonObject(states.CountBy(static one => one).Select(static count => KeyValuePair.Create(count.Key, (JsonNode?)count.Value))),
         ["queryType"] = type,
-        ["state"] = status,
+        ["state"] = WorstOf(states),
     };
 
     private static JsonObject Describe(QueryPlan plan, string text, string topology) => new()
@@ -64,7 +82,11 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
         {
             var query = QueryCompiler.Compile(select.Query, state.Catalog, session.Settings, static _ => { });
             var topology = (query as StreamingQuery)?.BuildTopology("explain", engine.Services.Registry, static _ => { }).Describe();
-            return Describe(query.Plan, statement.Text, topology ?? "");
+            var description = Describe(query.Plan, statement.Text, topology ?? "");
+            description["fields"] = Entities.FieldsOf(query.Columns);
+            description["resultType"] = query.Plan.ResultKind.ToString().ToUpperInvariant();
+            description["keyColumns"] = Entities.ArrayOf(query.Plan.ResultKind == SourceKind.Table ? query.Plan.Projection.IdentifyingColumns : []);
+            return description;
         }
         var cluster = new CallerCluster(session.Caller, engine.Services.Registry);
         var planned = (await StatementPlanner.PlanAsync(statement, state.Catalog, session.Settings, cluster, cancellation)).Change?.Query
@@ -89,35 +111,37 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
         var deployment = state.Deployments[query.Id];
         var description = Describe(query, deployment.ApplicationId);
         description["consumerGroupId"] = deployment.ApplicationId;
-        description["state"] = StateOf(query);
-        description["servers"] = Entities.ArrayOf(engine.Supervisor.ServersOf(query, deployment).Where(static url => url.Length > 0));
-        if (engine.Supervisor.Find(query.Id) is not { } running)
-            return description;
-        if (running.Metrics is { } metrics)
-        {
-            description["metrics"] = new JsonObject
-            {
-                ["processedRecords"] = metrics.ProcessedRecords,
-                ["skippedRecords"] = metrics.SkippedRecords,
-                ["lateRecords"] = metrics.LateRecords,
-                ["failedRows"] = running.FailedRows,
-                ["activeTasks"] = metrics.ActiveTasks,
-                ["lag"] = metrics.Lag,
-            };
-        }
-        // An error can quote a record.
-        if (!await session.Caller.MayAsync(AclOperation.Read, query.Sources.Select(static source => source.Topic), cancellation))
-            return description;
-        description["lastRecordError"] = running.LastRecordError;
-        if (running.Failure is { } failure)
-            description["queryErrors"] = new JsonArray(new JsonObject { ["errorMessage"] = failure, ["type"] = "UNKNOWN" });
+        var statuses = await StatusesOfAsync(query, cancellation);
+        description["state"] = WorstOf(statuses.Values.Select(static status => status.State));
+        description["servers"] = Entities.ArrayOf(statuses.Keys.Where(static url => url.Length > 0));
+        if (statuses.Count > 1)
+            description["serverStatuses"] = JsonSerializer.SerializeToNode(statuses, JsonSerializerOptions.Web);
+        if (statuses.Values.Select(static status => status.Metrics).OfType<QueryCounters>().ToList() is [_, ..] counters)
+            description["metrics"] = JsonSerializer.SerializeToNode(counters.Aggregate(static (sum, next) => sum.Plus(next)), JsonSerializerOptions.Web);
+        description["lastRecordError"] = statuses.Values.Select(static status => status.LastRecordError).FirstOrDefault(static error => error is not null);
+        description["queryErrors"] = Entities.ArrayOf(statuses.Values.Select(static status => status.Failure).OfType<string>().Distinct()
+            .Select(static failure => new JsonObject { ["errorMessage"] = failure, ["type"] = "UNKNOWN" }));
         return description;
     }
 
-    private string StateOf(QueryDefinition query)
+    // Returns the status on each server that should run the query.
+    private async Task<Dictionary<string, QueryStatus>> StatusesOfAsync(QueryDefinition query, CancellationToken cancellation)
     {
+        var servers = engine.Supervisor.ServersOf(query, state.Deployments[query.Id]).DefaultIfEmpty(engine.Servers.Self);
         if (query.IsPaused)
-            return "PAUSED";
-        return engine.Supervisor.Find(query.Id)?.Failure is null ? "RUNNING" : "ERROR";
+            return servers.ToDictionary(static url => url, static _ => new QueryStatus(QueryStatus.Paused));
+        var known = _statusesByServer ??= await AskServersAsync(cancellation);
+        return servers.ToDictionary(static url => url, url => known.GetValueOrDefault(url) is { } queries
+            ? queries.GetValueOrDefault(query.Id) ?? new QueryStatus(QueryStatus.Running)
+            : new QueryStatus(QueryStatus.Unresponsive));
+    }
+
+    private async Task<Dictionary<string, Dictionary<string, QueryStatus>?>> AskServersAsync(CancellationToken cancellation)
+    {
+        var others = engine.Servers.Urls.Except([engine.Servers.Self]).ToList();
+        var responses = await Task.WhenAll(others.Select(url => session.RemoteStatuses(url, cancellation)));
+        var statuses = others.Zip(responses).ToDictionary();
+        statuses[engine.Servers.Self] = await QueryStatus.ListLocalAsync(engine, session.Caller, cancellation);
+        return statuses;
     }
 }

@@ -19,6 +19,8 @@ internal sealed class QuerySupervisor(EngineServices services, ServerList server
     private readonly SemaphoreSlim _reconciling = new(1);
     private bool _isDisposed;
 
+    public IEnumerable<RunningQuery> Running => _running.Values;
+
     public RunningQuery? Find(string queryId) => _running.GetValueOrDefault(queryId);
 
     public IEnumerable<string> ServersOf(QueryDefinition query, QueryDeployment deployment)

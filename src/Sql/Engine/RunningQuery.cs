@@ -39,10 +39,10 @@ internal sealed class RunningQuery : IAsyncDisposable
     /// <summary>The last record that was skipped, or the last expression that failed.</summary>
     public string? LastRecordError => _lastRecordError;
 
-    /// <summary>The number of rows for which an expression or the serialization failed.</summary>
-    public long FailedRows => Volatile.Read(ref _failedRows);
-
-    public StreamAppMetrics? Metrics => _instance?.App.Metrics;
+    /// <summary>Null until the query is compiled.</summary>
+    public QueryCounters? Counters => _instance?.App.Metrics is { } app
+        ? new(app.ProcessedRecords, app.SkippedRecords, app.LateRecords, Volatile.Read(ref _failedRows), app.ActiveTasks, app.Lag, app.StateBytes)
+        : null;
 
     /// <summary>The table's store, and those of its partitions that this server can read now.</summary>
     public (StateStore<Planning.Rows.SqlKey, Value[]> Store, Dictionary<int, IByteStore> Partitions)? LocalTable =>

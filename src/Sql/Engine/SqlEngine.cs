@@ -11,6 +11,7 @@ internal sealed class SqlEngine : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _loops = [];
+    private readonly QueryMetrics _metrics;
 
     /// <summary>Queries start only when the replay is complete, because a later command may terminate them.</summary>
     private volatile bool _isReplayed;
@@ -26,6 +27,7 @@ internal sealed class SqlEngine : IAsyncDisposable
         Servers = new ServerList(options, admin, logger, OnChange);
         Supervisor = new QuerySupervisor(Services, Servers, () => Commands.State);
         ClientQueries = new ClientQueries(options.MaxClientQueries, _stop.Token);
+        _metrics = new QueryMetrics(() => Supervisor.Running);
     }
 
     public EngineServices Services { get; }
@@ -67,6 +69,7 @@ internal sealed class SqlEngine : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
+        _metrics.Dispose();
         await Supervisor.DisposeAsync();
         await Background.WhenEnded(Task.WhenAll(_loops));
         await Commands.DisposeAsync();

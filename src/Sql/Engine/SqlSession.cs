@@ -7,6 +7,9 @@ namespace Platform.Sql.Engine;
 /// <summary>The properties and variables of one request. SET and DEFINE change them for its remaining statements.</summary>
 internal sealed record SqlSession(SqlCaller Caller, SqlSettings Settings, IReadOnlyDictionary<string, string> Variables)
 {
+    /// <summary>Asks another server about its queries, as the caller.</summary>
+    public required RemoteStatuses RemoteStatuses { get; init; }
+
     public Statement Parse(ScriptPart part, SqlCatalog catalog) => StatementParser.Parse(part, catalog.Types, Variables);
 
     /// <summary>Returns the session after a SET, UNSET, DEFINE or UNDEFINE, or null for any other statement.</summary>

@@ -4,7 +4,11 @@ using Platform.Sql.Types;
 namespace Platform.Sql.Parsing;
 
 /// <summary>One statement of a script, from its first token to its semicolon.</summary>
-internal sealed record ScriptPart(string Text, TextPosition Position);
+internal sealed record ScriptPart(string Text, TextPosition Position)
+{
+    /// <summary>The text after as much white space as makes a server's line and column numbers refer to the whole script.</summary>
+    public string PaddedText => new string('\n', Position.Line - 1) + new string(' ', Position.Column - 1) + Text;
+}
 
 internal static class Script
 {

@@ -28,7 +28,8 @@ public enum StreamAppState
 /// <param name="LateRecords">Records that arrived after one of their windows had closed.</param>
 /// <param name="ActiveTasks">The tasks that the instance runs or restores.</param>
 /// <param name="Lag">The input records of the running tasks that are not processed yet.</param>
-public sealed record StreamAppMetrics(long ProcessedRecords, long SkippedRecords, long LateRecords, int ActiveTasks, long Lag);
+/// <param name="StateBytes">The estimated size of the local state. It includes overwritten values until RocksDB compacts them.</param>
+public sealed record StreamAppMetrics(long ProcessedRecords, long SkippedRecords, long LateRecords, int ActiveTasks, long Lag, long StateBytes);
 
 /// <summary>Runs one instance of a topology. All instances with the same application id share the work.</summary>
 public sealed class StreamApp
@@ -76,7 +77,8 @@ public sealed class StreamApp
         get
         {
             var tasks = _runtime?.ActiveTasks.Values ?? [];
-            return new(_counters.Processed, _counters.Skipped, _counters.Late, tasks.Count, tasks.Sum(static task => task.Lag));
+            var stateBytes = _runtime?.Directory.SizeOf(_topology.Plan.ApplicationId) ?? 0;
+            return new(_counters.Processed, _counters.Skipped, _counters.Late, tasks.Count, tasks.Sum(static task => task.Lag), stateBytes);
         }
     }
 

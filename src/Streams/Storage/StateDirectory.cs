@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Platform.Streams.State;
 using RocksDbSharp;
 
 namespace Platform.Streams.Storage;
@@ -66,6 +67,21 @@ internal sealed class StateDirectory : IDisposable
     {
         if (Directory.Exists(DatabasePath))
             new RocksStore(this, PrefixOf(applicationId)).Clear();
+    }
+
+    /// <summary>Estimates the bytes of all stores of an application, in files and in write buffers.</summary>
+    public long SizeOf(string applicationId)
+    {
+        var prefix = PrefixOf(applicationId);
+        _use.EnterReadLock();
+        try
+        {
+            return _isDisposed || !_database.IsValueCreated ? 0 : RocksSizes.Estimate(_database.Value, prefix, ByteKeys.EndOf(prefix));
+        }
+        finally
+        {
+            _use.ExitReadLock();
+        }
     }
 
     /// <summary>Runs an operation, during which the database cannot be closed.</summary>

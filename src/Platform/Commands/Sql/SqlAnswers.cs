@@ -1,33 +1,15 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using static Platform.Sql.Remote.EntityText;
 
 namespace Platform.Commands.Sql;
 
 /// <summary>Prints the answers to statements other than queries.</summary>
 internal static class SqlAnswers
 {
-    private const int MaxJsonDepth = 1_000;
+    public static JsonDocumentOptions JsonOptions => new() { MaxDepth = Json.MaxDepth };
 
-    private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = MaxJsonDepth };
-
-    /// <summary>For each type of answer that is a list: the field with the list, and the fields of its items that are shown.</summary>
-    private static readonly Dictionary<string, string[]> Lists = new()
-    {
-        ["streams"] = ["streams", "name", "topic", "keyFormat", "valueFormat", "isWindowed"],
-        ["tables"] = ["tables", "name", "topic", "keyFormat", "valueFormat", "isWindowed"],
-        ["queries"] = ["queries", "id", "queryType", "state", "sinks", "queryString"],
-        ["kafka_topics"] = ["topics", "name", "replicaInfo"],
-        ["properties"] = ["properties", "name", "value"],
-        ["variables"] = ["variables", "name", "value"],
-        ["function_names"] = ["functions", "name", "type", "category"],
-        ["connector_list"] = ["connectors", "name", "type", "className", "state"],
-        ["connector_plugins_list"] = ["connectorsPlugins", "className", "type", "version"],
-    };
-
-    public static JsonDocumentOptions JsonOptions => new() { MaxDepth = MaxJsonDepth };
-
-    public static string TextOf(JsonNode? value) => value?.GetValueKind() == JsonValueKind.String ? (string)value! : value?.ToJsonString(Compact) ?? "null";
+    public static string TextOf(JsonNode? value) => Of(value);
 
     public static void Print(JsonObject entity, Output output)
     {
@@ -47,7 +29,7 @@ internal static class SqlAnswers
     }
 
     private static (string, Func<JsonNode?, object?>) ColumnOf(string field) =>
-        (JsonNamingPolicy.KebabCaseUpper.ConvertName(field).Replace('-', ' '), item => TextOf(item![field]).ReplaceLineEndings(" "));
+        (HeadingOf(field), item => TextOf(item![field]).ReplaceLineEndings(" "));
 
     private static void PrintDetails(JsonObject details, Output output)
     {
@@ -70,16 +52,4 @@ internal static class SqlAnswers
                 Output.Line($"{name}:{(TextOf(value).Contains('\n') ? "\n" : " ")}{TextOf(value).TrimEnd()}");
         }
     }
-
-    private static string ArgumentsOf(JsonNode? variant) =>
-        string.Join(", ", variant!["arguments"]!.AsArray().Select(static argument => $"{argument!["name"]} {argument["type"]}"));
-
-    private static string TypeOf(JsonNode schema) => (string)schema["type"]! switch
-    {
-        "DECIMAL" => $"DECIMAL({schema["parameters"]!["precision"]}, {schema["parameters"]!["scale"]})",
-        "ARRAY" => $"ARRAY<{TypeOf(schema["memberSchema"]!)}>",
-        "MAP" => $"MAP<STRING, {TypeOf(schema["memberSchema"]!)}>",
-        "STRUCT" => $"STRUCT<{string.Join(", ", schema["fields"]!.AsArray().Select(static field => $"{field!["name"]} {TypeOf(field["schema"]!)}"))}>",
-        var name => name,
-    };
 }

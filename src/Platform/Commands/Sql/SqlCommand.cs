@@ -3,14 +3,15 @@ using Platform.Client.Configuration;
 using Platform.Commands.Producing;
 using Platform.Connect.Rest;
 using Platform.Hosting;
+using Platform.Sql.Remote;
 
 namespace Platform.Commands.Sql;
 
 /// <summary>`platform sql`: a prompt for a SQL server, which also runs files.</summary>
 internal static class SqlCommand
 {
-    private const string Prefix = "sql.";
-    private const string DefaultUrl = "http://localhost:8088";
+    private const string Prefix = SqlHttpClient.Prefix;
+    private const string DefaultUrl = SqlHttpClient.DefaultUrl;
 
     private static readonly Argument<string?> Url = new("url")
     {

@@ -19,6 +19,9 @@ internal sealed class Projection
 
     public IReadOnlyList<Column> Columns { get; }
 
+    /// <summary>The columns by which a client recognizes the updates of one row. Empty if a part of the key or the window is not selected.</summary>
+    public IReadOnlyList<string> IdentifyingColumns { get; private init; } = [];
+
     /// <summary>Computes the columns that do not have the role of a key. The key of the record already holds the others.</summary>
     public Func<Value[], Value[]> Evaluate { get; }
 
@@ -30,6 +33,7 @@ internal sealed class Projection
         return new([.. selected.Zip(values, (column, value) => new Column(column.Name, value.Type))], values, log)
         {
             _keyReaders = [.. selected.Select(column => KeyReaderOf(column, key))],
+            IdentifyingColumns = IdentifyingColumnsOf(selected, key),
         };
     }
 
@@ -56,6 +60,14 @@ internal sealed class Projection
 
     /// <summary>The row that tells a client about a deletion. Only the key columns and window bounds have values.</summary>
     public Value[] TombstoneOf(SqlKey key) => Array.ConvertAll(_keyReaders, read => read is null ? Value.Null : read(key));
+
+    private static List<string> IdentifyingColumnsOf(List<SelectedColumn> selected, QueryKey key)
+    {
+        var keys = selected.FindAll(column => KeyReaderOf(column, key) is not null);
+        var hasAllParts = key.Parts.All(part => part.Names.Any(name => keys.Exists(column => column.Text == SqlText.Of(name))));
+        var hasWindow = key.Window is null || keys.Exists(column => column.Expression is ColumnReference bound && PseudoColumns.IsWindowBound(bound.Name));
+        return hasAllParts && hasWindow ? keys.ConvertAll(column => column.Name) : [];
+    }
 
     private static Func<SqlKey, Value>? KeyReaderOf(SelectedColumn column, QueryKey key)
     {

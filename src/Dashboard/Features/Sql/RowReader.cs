@@ -1,0 +1,67 @@
+using System.Text.Json.Nodes;
+using Platform.Sql.Remote;
+using Platform.Sql.Syntax;
+
+namespace Platform.Dashboard.Features.Sql;
+
+/// <summary>Reads the rows of a SELECT or PRINT into a result. <paramref name="onStart"/> is called for the columns and for the first row.</summary>
+internal sealed class RowReader(SqlHttpClient client, ClientSession session, StatementResult result, Action onStart)
+{
+    public async Task SelectAsync(SelectStatement select, string text, CancellationToken cancellation)
+    {
+        await foreach (var item in client.QueryAsync(text, session, cancellation))
+        {
+            if (item["header"] is not null)
+            {
+                result.Rows = await DescribeAsync(select, text, cancellation);
+                onStart();
+            }
+            else if (item["row"] is JsonObject row && row["columns"] is JsonArray values && result.Rows is { } rows)
+            {
+                Add(rows, values, isTombstone: row["tombstone"] is not null);
+                // The remaining rows of a pull query would only be discarded.
+                if (rows is { Mode: ResultMode.List, IsTruncated: true })
+                    return;
+            }
+            else
+            {
+                result.Message = (string?)item["finalMessage"];
+            }
+        }
+    }
+
+    public Task PrintAsync(PrintTopic print, bool isFromBeginning, CancellationToken cancellation)
+    {
+        var rows = result.Rows = new ResultRows([new ResultColumn("RECORD")], ResultMode.Stream);
+        onStart();
+        // PRINT ignores auto.offset.reset.
+        var text = $"PRINT '{print.Topic.Replace("'", "''", StringComparison.Ordinal)}'"
+            + (print.FromBeginning || isFromBeginning ? " FROM BEGINNING" : "")
+            + string.Create(CultureInfo.InvariantCulture, $" INTERVAL {print.Interval}{(print.Limit is null ? "" : " LIMIT ")}{print.Limit};");
+        // The variables are replaced already. A second pass could select another topic than the one that was authorized.
+        return client.ReadLinesAsync(text, new ClientSession(), line => Add(rows, [line], isTombstone: false), cancellation);
+    }
+
+    private void Add(ResultRows rows, IList<JsonNode?> values, bool isTombstone)
+    {
+        rows.Add(values, isTombstone);
+        if (rows.Received == 1)
+            onStart();
+    }
+
+    // The header of a result does not tell whether it is a table, or which columns are its key.
+    private async Task<ResultRows> DescribeAsync(SelectStatement select, string text, CancellationToken cancellation)
+    {
+        var entities = await client.ExecuteAsync($"EXPLAIN {text}", session, cancellation);
+        var plan = SqlEntities.Read<Plan>(entities.FirstOrDefault()?["queryDescription"]) ?? new Plan([]);
+        var keys = plan.KeyColumns ?? [];
+        var mode = ResultMode.List;
+        if (select.Query.Emit != EmitMode.None && plan.ResultType == "TABLE")
+            mode = keys.Count > 0 ? ResultMode.Table : ResultMode.Changelog;
+        else if (select.Query.Emit != EmitMode.None)
+            mode = ResultMode.Stream;
+        return new ResultRows([.. plan.Fields.Select(field => new ResultColumn(field.Name, field.DataType, keys.Contains(field.Name)))], mode);
+    }
+
+    private sealed record Plan(IReadOnlyList<SqlColumn> Fields, string? ResultType = null, IReadOnlyList<string>? KeyColumns = null);
+}
