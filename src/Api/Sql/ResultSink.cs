@@ -69,6 +69,14 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
         return FlushAsync(cancellation);
     }
 
+    public Task WarnAsync(string message, CancellationToken cancellation)
+    {
+        if (response.HttpContext.Request.Query["warnings"] != "true")
+            return Task.CompletedTask;
+        _items.Write(new JsonObject { ["warning"] = message });
+        return FlushAsync(cancellation);
+    }
+
     public Task EndAsync(string? finalMessage, CancellationToken cancellation) =>
         EndAsync(finalMessage is not null && format == ResultFormat.Ksql ? new JsonObject { ["finalMessage"] = finalMessage } : null, cancellation);
 

@@ -56,6 +56,7 @@ internal sealed class ValueExporter
             ValueKind.Array when _items is not null => Value.FromArray(Array.ConvertAll(value.AsArray().ToArray(), _items.Export)),
             ValueKind.Map when _keys is not null && _items is not null => ExportMap(value.AsMap().ToArray()),
             ValueKind.Decimal or ValueKind.Date or ValueKind.Time or ValueKind.Timestamp => ExportLogical(value),
+            ValueKind.Integer when _type.Kind == DataKind.UInt64 => Value.FromUInt64(unchecked((ulong)value.AsInt64())),
             ValueKind.Integer when _type.IsCounted => FromCount(_type, value.AsInt64()),
             _ => value,
         };

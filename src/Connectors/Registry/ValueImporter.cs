@@ -92,6 +92,8 @@ internal sealed class ValueImporter
     /// <summary>Returns the value unchanged if there is no conversion.</summary>
     private Value ImportScalar(Value value) => (_kind, value.Kind) switch
     {
+        // Connect has no unsigned type. As in Confluent's converter, a uint64 keeps its bits.
+        (ValueKind.Integer, ValueKind.Decimal) when _type.Kind == DataKind.UInt64 => unchecked((long)(ulong)value.AsDecimal().Unscaled),
         (ValueKind.Integer, ValueKind.Decimal) => ScalarConversion.Convert(DataType.Of(DataKind.Int64), value),
         (ValueKind.Integer, ValueKind.Date) => value.AsDays(),
         (ValueKind.Integer, ValueKind.Time or ValueKind.Timestamp or ValueKind.LocalTimestamp) => (long)value.ToUnits(_type.Unit),

@@ -65,11 +65,11 @@ internal static partial class HttpConfigs
             "Cipher suites for the HTTP APIs, by their IANA names. Defaults to those of the operating system.");
 
         public ConfigKey<string> RegistryLoginSource { get; } = group.String("schema.registry.basic.auth.credentials.source", FromUrl,
-            "Source of the dashboard's schema registry credentials: URL for those in schema.registry.url, or USER_INFO.",
+            "Source of the credentials for schema.registry.url: URL for those in the URL, or USER_INFO.",
             oneOf: [FromUrl, FromUserInfo]);
 
         public ConfigKey<string?> RegistryUserInfo { get; } = group.OptionalPassword("schema.registry.basic.auth.user.info",
-            "The dashboard's schema registry credentials for USER_INFO, as user:password.");
+            "Credentials for schema.registry.url with USER_INFO, as user:password.");
 
         /// <summary>Those that are options of the command, too. Passwords are none: others could read them in the list of processes.</summary>
         public IReadOnlyList<ConfigKey> Options =>

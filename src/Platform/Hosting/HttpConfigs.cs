@@ -56,7 +56,7 @@ internal static partial class HttpConfigs
 
     public static readonly ConfigKey<string?> SchemaRegistry = Group.Custom("schema.registry.url", ConfigValueTypes.Text<string?>(
             "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
-        "Schema registry that the dashboard uses to show schemas and decode messages. The URL may contain a user and password. platform "
+        "Schema registry for records in Avro, Protobuf and JSON Schema. The URL may contain a user and password. platform "
         + "dev uses its own registry.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> Masking = Group.List("masking", "",
@@ -151,7 +151,7 @@ internal static partial class HttpConfigs
     public static readonly CallerConfigs Callers = new(Group);
 
     public static readonly ServiceConfigs Connect = new(Group, ConnectHttp.Prefix, "Kafka Connect",
-        "Kafka Connect worker whose connectors the dashboard shows. platform dev uses its own worker.");
+        "Kafka Connect worker on which connectors are listed and managed. platform dev uses its own worker.");
 
     public static readonly ServiceConfigs SqlClient = new(Group, SqlHttpClient.Prefix, "the SQL server",
         "SQL server on which the dashboard runs statements. platform dev uses its own server.");

@@ -10,6 +10,9 @@ internal static partial class EngineLog
     [LoggerMessage(LogLevel.Error, "{Reason}")]
     public static partial void CommandTopicDamaged(this ILogger logger, string reason);
 
+    [LoggerMessage(LogLevel.Warning, "The query {QueryId} may have wrong results: {Reason}")]
+    public static partial void KeysMisplaced(this ILogger logger, string queryId, string reason);
+
     [LoggerMessage(LogLevel.Error, "The query {QueryId} has failed, and is restarted in {Seconds} seconds: {Reason}")]
     public static partial void QueryFailed(this ILogger logger, string queryId, double seconds, string reason);
 }

@@ -12,6 +12,9 @@ internal interface IResultSink
 
     Task WriteTextAsync(string text, CancellationToken cancellation);
 
+    /// <summary>ksqlDB's formats have no place for a warning, so only a client that asks for warnings gets it.</summary>
+    Task WarnAsync(string message, CancellationToken cancellation) => Task.CompletedTask;
+
     /// <summary>Ends a result. A pull query over a table has no final message.</summary>
     Task EndAsync(string? finalMessage, CancellationToken cancellation);
 }

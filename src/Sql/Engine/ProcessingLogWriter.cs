@@ -18,6 +18,7 @@ internal sealed class ProcessingLogWriter(SqlEngineOptions options, AdminClient 
     private const int MaxMessageLength = 1_000;
     private const int MaxLoggedRecordBytes = 4_096;
     private const int DeserializationError = 0;
+    private const int ProductionError = 2;
 
     private readonly Channel<byte[]> _entries =
         Channel.CreateBounded<byte[]>(new BoundedChannelOptions(MaxQueuedEntries) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -35,6 +36,15 @@ internal sealed class ProcessingLogWriter(SqlEngineOptions options, AdminClient 
             ["offset"] = record.Offset,
         });
     }
+
+    /// <summary>Logs a result that its topic rejects, with the position of the input record.</summary>
+    public void WriteRejected(string queryId, SkippedRecord cause) => Write(queryId, "sink", ProductionError, "productionError", new JsonObject
+    {
+        ["errorMessage"] = Shorten(cause.Reason),
+        ["topic"] = cause.TopicPartition.Topic,
+        ["partition"] = cause.TopicPartition.Partition,
+        ["offset"] = cause.Offset,
+    });
 
     public void Write(string queryId, ProcessingError error) => Write(
         queryId, error.Step, (int)error.Kind, error.Kind == ProcessingErrorKind.Evaluation ? "recordProcessingError" : "serializationError",
@@ -61,7 +71,7 @@ internal sealed class ProcessingLogWriter(SqlEngineOptions options, AdminClient 
         }
     }
 
-    private static string Shorten(string message) => message.Length <= MaxMessageLength ? message : message[..MaxMessageLength];
+    public static string Shorten(string message) => message.Length <= MaxMessageLength ? message : message[..MaxMessageLength];
 
     private void Write(string queryId, string step, int type, string field, JsonObject details) => _entries.Writer.TryWrite(JsonSerializer.SerializeToUtf8Bytes(
         new JsonObject

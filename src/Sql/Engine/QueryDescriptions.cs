@@ -118,6 +118,7 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
             description["serverStatuses"] = JsonSerializer.SerializeToNode(statuses, JsonSerializerOptions.Web);
         if (statuses.Values.Select(static status => status.Metrics).OfType<QueryCounters>().ToList() is [_, ..] counters)
             description["metrics"] = JsonSerializer.SerializeToNode(counters.Aggregate(static (sum, next) => sum.Plus(next)), JsonSerializerOptions.Web);
+        description["warning"] = statuses.Values.Select(static status => status.Warning).FirstOrDefault(static warning => warning is not null);
         description["lastRecordError"] = statuses.Values.Select(static status => status.LastRecordError).FirstOrDefault(static error => error is not null);
         description["queryErrors"] = Entities.ArrayOf(statuses.Values.Select(static status => status.Failure).OfType<string>().Distinct()
             .Select(static failure => new JsonObject { ["errorMessage"] = failure, ["type"] = "UNKNOWN" }));

@@ -16,9 +16,10 @@ internal sealed class QueryMetrics : IDisposable
     {
         _queries = queries;
         AddCounter("processed_records_total", "Input records, including those of repartition topics.", static query => query.Counters?.ProcessedRecords);
-        AddCounter("skipped_records_total", "Records that could not be decoded, or had an invalid timestamp.", static query => query.Counters?.SkippedRecords);
+        AddCounter("skipped_records_total", "Invalid records, and results that their topic would reject.", static query => query.Counters?.SkippedRecords);
         AddCounter("late_records_total", "Records that were dropped because their window had closed.", static query => query.Counters?.LateRecords);
         AddCounter("failed_rows_total", "Rows for which an expression or the serialization failed.", static query => query.Counters?.FailedRows);
+        AddCounter("misplaced_keys_total", "Input records outside the murmur2 partition of their key.", static query => query.Counters?.MisplacedKeys);
         AddGauge("active_tasks", "Tasks that this server runs or restores.", static query => query.Counters?.ActiveTasks);
         AddGauge("lag_records", "Input records that this server's tasks have not processed yet.", static query => query.Counters?.Lag);
         AddGauge("state_bytes", "Estimated size of the query's state on this server.", static query => query.Counters?.StateBytes);

@@ -5,11 +5,12 @@ namespace Platform.Sql.Engine;
 
 /// <summary>The counters of a persistent query, since it last started on each server.</summary>
 internal sealed record QueryCounters(
-    long ProcessedRecords, long SkippedRecords, long LateRecords, long FailedRows, long ActiveTasks, long Lag, long StateBytes)
+    long ProcessedRecords, long SkippedRecords, long LateRecords, long FailedRows, long ActiveTasks, long Lag, long StateBytes, long MisplacedKeys)
 {
     public QueryCounters Plus(QueryCounters other) => new(
         ProcessedRecords + other.ProcessedRecords, SkippedRecords + other.SkippedRecords, LateRecords + other.LateRecords,
-        FailedRows + other.FailedRows, ActiveTasks + other.ActiveTasks, Lag + other.Lag, StateBytes + other.StateBytes);
+        FailedRows + other.FailedRows, ActiveTasks + other.ActiveTasks, Lag + other.Lag, StateBytes + other.StateBytes,
+        MisplacedKeys + other.MisplacedKeys);
 }
 
 /// <summary>Returns the statuses of another server's queries by their ids, or null if the server is unreachable.</summary>
@@ -27,6 +28,9 @@ internal sealed record QueryStatus(string State, QueryCounters? Metrics = null, 
     public const string Error = "ERROR";
     public const string Unresponsive = "UNRESPONSIVE";
 
+    /// <summary>Why the results may be wrong although the query runs. It quotes no record.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>The statuses of this server's queries by their ids.</summary>
     public static async Task<Dictionary<string, QueryStatus>> ListLocalAsync(SqlEngine engine, SqlCaller caller, CancellationToken cancellation)
     {
@@ -34,7 +38,7 @@ internal sealed record QueryStatus(string State, QueryCounters? Metrics = null, 
         foreach (var query in engine.Supervisor.Running)
         {
             var failure = query.Failure;
-            var status = new QueryStatus(failure is null ? Running : Error, query.Counters, query.LastRecordError, failure);
+            var status = new QueryStatus(failure is null ? Running : Error, query.Counters, query.LastRecordError, failure) { Warning = query.Warning };
             if ((failure ?? status.LastRecordError) is not null && !await MayReadAsync(caller, query.Definition, cancellation))
                 status = status with { LastRecordError = null, Failure = null };
             statuses[query.Definition.Id] = status;

@@ -2,9 +2,12 @@ using Platform.Client;
 using Platform.Protocol;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
+using Platform.Sql.Planning.Rows;
 using Platform.Sql.Planning.Topologies;
+using Platform.Sql.Types;
 using Platform.Streams;
 using Platform.Streams.State;
+using Platform.Streams.Topologies;
 
 namespace Platform.Sql.Engine;
 
@@ -15,6 +18,7 @@ internal sealed class RunningQuery : IAsyncDisposable
 
     private readonly EngineServices _services;
     private readonly CancellationTokenSource _stop = new();
+    private readonly MisplacedKeys _misplacedKeys;
     private readonly Task _run;
     private volatile Instance? _instance;
     private volatile string? _failure;
@@ -26,6 +30,11 @@ internal sealed class RunningQuery : IAsyncDisposable
         _services = services;
         Definition = definition;
         Deployment = deployment;
+        _misplacedKeys = new(definition, warning =>
+        {
+            services.Logger.KeysMisplaced(definition.Id, warning);
+            services.ProcessingLog.Write(definition.Id, new ProcessingError(ProcessingErrorKind.Evaluation, "partitioning", warning));
+        });
         _run = Background.Run(services.Options.Time, RunAsync);
     }
 
@@ -39,13 +48,17 @@ internal sealed class RunningQuery : IAsyncDisposable
     /// <summary>The last record that was skipped, or the last expression that failed.</summary>
     public string? LastRecordError => _lastRecordError;
 
+    /// <summary>Why the results may be wrong although the query runs.</summary>
+    public string? Warning => _misplacedKeys.Warning;
+
     /// <summary>Null until the query is compiled.</summary>
     public QueryCounters? Counters => _instance?.App.Metrics is { } app
-        ? new(app.ProcessedRecords, app.SkippedRecords, app.LateRecords, Volatile.Read(ref _failedRows), app.ActiveTasks, app.Lag, app.StateBytes)
+        ? new(app.ProcessedRecords, app.SkippedRecords, app.LateRecords, Volatile.Read(ref _failedRows), app.ActiveTasks, app.Lag, app.StateBytes,
+            _misplacedKeys.Count)
         : null;
 
     /// <summary>The table's store, and those of its partitions that this server can read now.</summary>
-    public (StateStore<Planning.Rows.SqlKey, Value[]> Store, Dictionary<int, IByteStore> Partitions)? LocalTable =>
+    public (StateStore<SqlKey, Value[]> Store, Dictionary<int, IByteStore> Partitions)? LocalTable =>
         _instance is { Table: { } table } instance ? (table.Store, instance.App.LocalPartitionsOf(table.Store)) : null;
 
     public async ValueTask DisposeAsync()
@@ -53,6 +66,18 @@ internal sealed class RunningQuery : IAsyncDisposable
         await _stop.CancelAsync();
         await Background.WhenEnded(_run);
         _stop.Dispose();
+    }
+
+    private static ErrorAdvice AdviceOf(QueryDefinition query)
+    {
+        var kind = query.Sink.Kind.ToString().ToUpperInvariant();
+        var restart = query.Kind == QueryKind.InsertInto
+            ? $"run TERMINATE {query.Id}, and then the INSERT INTO statement again"
+            : $"run DROP {kind} {Identifiers.Quote(query.Sink.Name)}, and then its CREATE statement again";
+        var policy = query.Sink.Kind == Syntax.SourceKind.Table ? " and cleanup.policy" : "";
+        return new(
+            $"To rebuild the state from the input, {restart}.",
+            $"To continue without the earlier results, create the topic with its former partition count{policy}. To start over, {restart}.");
     }
 
     private async Task RunAsync()
@@ -91,6 +116,13 @@ internal sealed class RunningQuery : IAsyncDisposable
                 _lastRecordError = $"Skipped offset {record.Offset} of {record.TopicPartition}: {record.Reason}";
                 _services.ProcessingLog.Write(Definition.Id, record);
             },
+            OnRejectedResult = cause =>
+            {
+                _lastRecordError = $"Skipped the result of offset {cause.Offset} of {cause.TopicPartition}: {cause.Reason}";
+                _services.ProcessingLog.WriteRejected(Definition.Id, cause);
+            },
+            WatchPartitioning = _misplacedKeys.Watch,
+            Advice = AdviceOf(Definition),
         };
         return new(new StreamApp(query.Topology, options), query.Table);
     }

@@ -95,10 +95,15 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
             if (rows.Count < remaining)
                 rows.Add(row);
         });
+        var skipped = new SkippedRecordNotice(services.Options.ServiceId);
         var options = services.StreamsOptionsOf(session.Settings) with
         {
             Client = session.Caller.Client,
-            OnSkippedRecord = record => services.ProcessingLog.Write(_queryId, record),
+            OnSkippedRecord = record =>
+            {
+                skipped.Add(record);
+                services.ProcessingLog.Write(_queryId, record);
+            },
         };
         await using var run = new TransientRun(topology, query.IsPull ? options with { AutoOffsetReset = AutoOffsetReset.Earliest } : options, services.State)
         {
@@ -110,7 +115,8 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
         {
             cancellation.ThrowIfCancellationRequested();
             if (!await run.StepAsync(cancellation))
-                return Completed;
+                return skipped.AppendTo(Completed);
+            await skipped.WarnAsync(sink, cancellation);
             if (rows.Count > 0)
                 await sink.WriteAsync(rows, cancellation);
             remaining -= rows.Count;

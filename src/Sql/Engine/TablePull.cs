@@ -1,8 +1,11 @@
+using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using Platform.Client.Producing;
 using Platform.Protocol;
 using Platform.Sql.Planning;
+using Platform.Sql.Planning.Rows;
 using Platform.Sql.Types;
+using Platform.Streams;
 
 namespace Platform.Sql.Engine;
 
@@ -21,26 +24,52 @@ internal sealed class TablePull(SqlEngine engine, TablePullQuery query)
         var partitions = wanted.Where(stores.ContainsKey).Order().ToList();
         var records = partitions.Select(partition => store.Read(stores[partition]))
             .SelectMany(reader => query.Keys is null ? reader.All() : query.Keys.SelectMany(reader.Find));
-        return new(partitions, records.Select(record => query.RowOf(record)).OfType<Value[]>().ToAsyncEnumerable());
+        var rows = query.ComparesPartitions ? records.Select(Pack) : records.Select(record => query.RowOf(record)).OfType<Value[]>();
+        return new(partitions, rows.ToAsyncEnumerable());
     }
 
     public async IAsyncEnumerable<Value[]> ReadAsync(RemotePull remote, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var layout = await LayoutAsync(cancellation);
+        var rows = FindAsync(layout, remote, cancellation);
+        if (!query.ComparesPartitions)
+        {
+            await foreach (var row in rows)
+                yield return row;
+            yield break;
+        }
+        var records = (await rows.ToListAsync(cancellation)).Select(Unpack);
+        // Producers with different partitioners leave a key in several partitions. A newer row replaces an older one, but a part of an aggregate does not.
+        if (!layout.IsAggregate)
+            records = records.GroupBy(static record => record.Key).Select(static versions => versions.MaxBy(static record => record.Timestamp));
+        foreach (var row in records.Select(record => query.RowOf(record)).OfType<Value[]>())
+            yield return row;
+    }
+
+    private static Value[] Pack(StreamRecord<SqlKey, Value[]> record) => [record.Timestamp, .. record.Key.Columns, .. record.Value];
+
+    private StreamRecord<SqlKey, Value[]> Unpack(Value[] row)
+    {
+        var keyEnd = 1 + query.Plan.Sources[0].KeyColumns.Count;
+        return new(new(row[1..keyEnd]), row[keyEnd..], row[0].AsInt64());
+    }
+
+    private async IAsyncEnumerable<Value[]> FindAsync(StoreLayout layout, RemotePull remote, [EnumeratorCancellation] CancellationToken cancellation)
+    {
         var remaining = Enumerable.Range(0, layout.Partitions).ToHashSet();
-        // A single key is usually in the partition of its hash. It is elsewhere if its producer has another partitioner than Kafka's.
+        // A single key is usually in the partition of its hash. It is elsewhere if its producer has a custom partitioner.
         if (query.Keys is [var key] && layout.Table.CanLocateKeys)
         {
-            var expected = Murmur2.Partition(layout.Table.Store.PartitionKey(key), layout.Partitions);
+            var expected = layout.LikelyPartitionsOf(key);
             var isFound = false;
-            await foreach (var row in CollectAsync([expected], remote, cancellation))
+            await foreach (var row in CollectAsync([.. expected], remote, cancellation))
             {
                 isFound = true;
                 yield return row;
             }
             if (isFound)
                 yield break;
-            remaining.Remove(expected);
+            remaining.ExceptWith(expected);
         }
         await foreach (var row in CollectAsync(remaining, remote, cancellation))
             yield return row;
@@ -83,16 +112,30 @@ internal sealed class TablePull(SqlEngine engine, TablePullQuery query)
         if (Layouts.TryGetValue(deployment, out var known))
             return known;
         var compiled = QueryCompiler.Compile(definition, deployment.ApplicationId, engine.Services.Registry, static _ => { });
+        if (compiled.Plan.Aggregation?.Window is { EmitsFinal: true } window && window.Retention <= window.Size + window.Grace)
+            throw new SqlException("This table deletes each window when it closes. Add a longer RETENTION to its WINDOW clause, or use EMIT CHANGES here.");
         var changelog = compiled.Topology.Plan.ChangelogOf(compiled.Table!.Store.Name);
+        var subtopology = compiled.Topology.Plan.SubtopologyOf(compiled.Table.Store.Name);
+        var followsSource = compiled.Plan.Topics.Any(subtopology.ReliesOnPartitioningOf);
         for (var waited = TimeSpan.Zero; waited < Timeout; waited += Backoff)
         {
             // The query creates the topic when it starts.
             if ((await engine.Services.Admin.DescribeTopicsAsync([changelog], cancellation))[0] is { Error: ErrorCode.None } topic)
-                return Layouts.GetValue(deployment, _ => new(compiled.Table, topic.Partitions.Count));
+                return Layouts.GetValue(deployment, _ => new(compiled.Table, topic.Partitions.Count, followsSource, compiled.Plan.Aggregation is not null));
             await Task.Delay(Backoff, engine.Services.Options.Time, cancellation);
         }
         throw new SqlServiceException(SqlErrorCodes.Unavailable, $"The query of this table has not started. EXPLAIN {query.QueryId} shows its errors.");
     }
 
-    private sealed record StoreLayout(Planning.Topologies.TableStore Table, int Partitions);
+    /// <summary>A store that follows its source has each key in the partition that the source's producer chose.</summary>
+    private sealed record StoreLayout(Planning.Topologies.TableStore Table, int Partitions, bool FollowsSource, bool IsAggregate)
+    {
+        /// <summary>The partitions that Kafka's default partitioner and, for a source's keys, librdkafka's choose.</summary>
+        public HashSet<int> LikelyPartitionsOf(SqlKey key)
+        {
+            var bytes = Table.Store.PartitionKey(key);
+            var partition = Murmur2.Partition(bytes, Partitions);
+            return FollowsSource ? [partition, (int)(Crc32.HashToUInt32(bytes) % (uint)Partitions)] : [partition];
+        }
+    }
 }

@@ -72,9 +72,40 @@ internal sealed class RegistryRows(FormatSpec format, RowShape shape, bool isKey
         var draft = DerivedSchema.Of(format, shape.Type);
         var subject = RowFormats.SubjectOf(topic, isKey);
         // A lookup needs no permission to write, and the statement has usually registered the schema.
-        var id = (await registry.LookupAsync(subject, draft, cancellation: cancellation))?.Id
-            ?? await registry.RegisterAsync(subject, draft, cancellation: cancellation);
+        var known = (await registry.LookupAsync(subject, draft, cancellation: cancellation))?.Id;
+        if (known is null && await FindLatestWriterAsync(subject, cancellation) is { } latest)
+            return latest;
+        var id = known ?? await RegisterAsync(subject, draft, cancellation);
         return format.Name == "JSON_SR" ? new Writer(id, new JsonRows(shape).Write) : WriterOf(id, MappedSchema.Parse(draft, format));
+    }
+
+    /// <summary>The producers of a topic own its subject, so their schema is used if it has a field for each column.</summary>
+    private async Task<Writer?> FindLatestWriterAsync(string subject, CancellationToken cancellation)
+    {
+        try
+        {
+            var latest = await registry.GetSchemaAsync(subject, cancellation: cancellation);
+            var schema = await MappedSchema.LoadAsync(latest, format, registry, cancellation);
+            return latest.Id is { } id && ToConnect.HasAllFields(shape.Type, schema.ConnectSchema()) ? WriterOf(id, schema) : null;
+        }
+        catch (RegistryException error) when (error.IsNotFound)
+        {
+            return null;
+        }
+    }
+
+    private async Task<int> RegisterAsync(string subject, SchemaDraft draft, CancellationToken cancellation)
+    {
+        try
+        {
+            return await registry.RegisterAsync(subject, draft, cancellation: cancellation);
+        }
+        catch (RegistryException error) when (error.Status == (int)HttpStatusCode.Conflict)
+        {
+            throw new DataMismatchException(
+                $"the latest schema of the subject {subject} lacks some of the columns, and a schema with all of them is incompatible with it. "
+                + "Register a version with these columns, or declare only those of the schema");
+        }
     }
 
     private Writer WriterOf(int id, MappedSchema schema)

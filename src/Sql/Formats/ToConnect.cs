@@ -8,6 +8,18 @@ namespace Platform.Sql.Formats;
 /// <summary>Compiles the conversion of a row to the Connect data of the schema that it is written with.</summary>
 internal sealed class ToConnect(bool isProtobuf)
 {
+    /// <summary>Whether the schema has a field for each column and nested field of the type.</summary>
+    public static bool HasAllFields(SqlType type, Schema schema)
+    {
+        if (type.Kind is SqlKind.Array or SqlKind.Map)
+            return schema.ValueSchema is { } items && HasAllFields(type.Item!, items);
+        if (type.Kind != SqlKind.Struct || schema.Type != SchemaType.Struct)
+            return type.Kind != SqlKind.Struct && schema.Type != SchemaType.Struct;
+        var matches = schema.Fields.Zip(SourcesOf(type, schema))
+            .Where(match => match.Second >= 0 && HasAllFields(type.Fields[match.Second].Type, match.First.Schema));
+        return matches.DistinctBy(match => match.Second).Count() == type.Fields.Count;
+    }
+
     public Func<Value, Value> Compile(SqlType type, Schema schema)
     {
         var convert = (type.Kind, schema.Type) switch

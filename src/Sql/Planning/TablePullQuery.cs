@@ -53,6 +53,9 @@ internal sealed class TablePullQuery : ClientQuery
         return pull;
     }
 
+    /// <summary>Whether the rows of one key must be compared across partitions before they are filtered.</summary>
+    public bool ComparesPartitions => Keys is not null && Plan.Sources[0].Window is null;
+
     /// <summary>Returns the result for a record of the store, or null if WHERE rejects it.</summary>
     public Value[]? RowOf(in StreamRecord<SqlKey, Value[]> record)
     {

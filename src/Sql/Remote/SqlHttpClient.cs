@@ -65,10 +65,11 @@ internal sealed class SqlHttpClient
         return await ReadJsonAsync(response, cancellation) as JsonArray ?? throw NotASqlServer(response);
     }
 
-    /// <summary>Runs a SELECT or PRINT. A SELECT has a line with the columns and a line for each row, without tombstones.</summary>
+    /// <summary>Runs a SELECT or PRINT. A SELECT has a line with the columns and a line for each row or warning, without tombstones.</summary>
     public async Task ReadLinesAsync(string text, ClientSession session, Action<string> take, CancellationToken cancellation)
     {
-        using var response = await SendAsync("query-stream", new { Sql = text, session.Properties, SessionVariables = session.Variables }, cancellation);
+        using var response = await SendAsync(
+            "query-stream?warnings=true", new { Sql = text, session.Properties, SessionVariables = session.Variables }, cancellation);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
         while (await lines.ReadLineAsync(cancellation) is { } line)
             take(line);

@@ -24,6 +24,7 @@ internal sealed class AppRuntime : IAsyncDisposable
         Admin = new AdminClient(options.Client with { ClientId = $"{plan.ApplicationId}-admin" });
         Logger = (options.Client.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger("Platform.Streams");
         Globals = new GlobalTables(this);
+        WrittenTopics = new WrittenTopics(this);
     }
 
     public TopologyPlan Plan { get; }
@@ -40,6 +41,8 @@ internal sealed class AppRuntime : IAsyncDisposable
 
     public GlobalTables Globals { get; }
 
+    public WrittenTopics WrittenTopics { get; }
+
     public TimeProvider Time => Options.Client.TimeProvider;
 
     /// <summary>The active tasks of all workers, for interactive queries and metrics.</summary>
@@ -53,8 +56,12 @@ internal sealed class AppRuntime : IAsyncDisposable
     public static long MaxTimestampOf(StreamsOptions options) =>
         options.Client.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds() + (long)options.MaxTimestampAhead.TotalMilliseconds;
 
-    public async Task<TopicLayout> PrepareTopicsAsync(CancellationToken cancellation) =>
-        Layout = await InternalTopicSetup.PrepareAsync(Admin, Plan, Options.ReplicationFactor, cancellation);
+    public async Task<TopicLayout> PrepareTopicsAsync(CancellationToken cancellation)
+    {
+        var layout = Layout = await InternalTopicSetup.PrepareAsync(Admin, Plan, Options, cancellation);
+        await WrittenTopics.RefreshAsync(cancellation);
+        return layout;
+    }
 
     public TaskEnvironment CreateEnvironment() => new()
     {
@@ -62,6 +69,9 @@ internal sealed class AppRuntime : IAsyncDisposable
         Counters = Counters,
         CoalescesUpdates = Options.CacheBytes > 0,
         OnSkipped = OnSkipped,
+        OnRejected = Options.OnRejectedResult,
+        Limits = WrittenTopics.Limits,
+        Advice = Options.Advice,
     };
 
     public async ValueTask DisposeAsync()

@@ -1,6 +1,7 @@
 using Platform.Client.Admin;
 using Platform.Streams.State;
 using Platform.Streams.Storage;
+using Platform.Streams.Topologies;
 
 namespace Platform.Streams.Runtime;
 
@@ -73,6 +74,6 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
         Position = position;
     }
 
-    public StreamsException Lost(string evidence) => new(
-        $"The changelog {partition} has lost records: {evidence}. The state cannot be restored. To rebuild it from the input, use a new application id.");
+    public StreamsException Lost(string evidence, ErrorAdvice advice) =>
+        new($"The changelog {partition} has lost records: {evidence}. The state cannot be restored. {advice.Rebuild}");
 }

@@ -11,10 +11,14 @@ internal static class InternalTopicSetup
 
     private const string SegmentBytes = "52428800";
 
+    private static readonly string AnyTimestamp = $"{long.MaxValue}";
+
     public static IReadOnlyDictionary<string, string?> ChangelogConfigs { get; } = new Dictionary<string, string?>
     {
         ["cleanup.policy"] = "compact",
         ["delete.retention.ms"] = $"{(long)TombstoneRetention.TotalMilliseconds}",
+        ["message.timestamp.before.max.ms"] = AnyTimestamp,
+        ["message.timestamp.after.max.ms"] = AnyTimestamp,
         ["segment.bytes"] = SegmentBytes,
     };
 
@@ -24,7 +28,8 @@ internal static class InternalTopicSetup
         ["cleanup.policy"] = "delete",
         ["retention.ms"] = "-1",
         ["message.timestamp.type"] = "CreateTime",
-        ["message.timestamp.after.max.ms"] = $"{long.MaxValue}",
+        ["message.timestamp.before.max.ms"] = AnyTimestamp,
+        ["message.timestamp.after.max.ms"] = AnyTimestamp,
         ["segment.bytes"] = SegmentBytes,
     };
 
@@ -33,7 +38,7 @@ internal static class InternalTopicSetup
         subtopology.Sources.Where(static source => source.IsInternal).Select(static source => source.Name)
             .Concat(subtopology.StateNames.Select(plan.ChangelogOf)));
 
-    public static async Task<TopicLayout> PrepareAsync(AdminClient admin, TopologyPlan plan, short replicationFactor, CancellationToken cancellation)
+    public static async Task<TopicLayout> PrepareAsync(AdminClient admin, TopologyPlan plan, StreamsOptions options, CancellationToken cancellation)
     {
         var names = plan.Subtopologies.SelectMany(static subtopology => subtopology.Sources).Select(static source => source.Name)
             .Union(plan.GlobalTopics).Union(NamesOf(plan));
@@ -46,11 +51,11 @@ internal static class InternalTopicSetup
             existing[topic.Name] = topic.Partitions.Count;
         }
         var layout = new TopicLayout(plan, existing);
-        var wanted = Required(plan, layout, replicationFactor).ToList();
+        var wanted = Required(plan, layout, options.ReplicationFactor).ToList();
         if (wanted.Find(topic => existing.GetValueOrDefault(topic.Name, topic.Partitions) != topic.Partitions) is { } changed)
             throw new StreamsException(
                 $"The internal topic {changed.Name} has {existing[changed.Name]} partitions, but its input now has {changed.Partitions}. "
-                + "The keys have moved, so the state is no longer valid. Use a new application id to rebuild it.");
+                + $"The keys have moved, so the state is no longer valid. {options.Advice.Rebuild}");
         var missing = wanted.FindAll(topic => !existing.ContainsKey(topic.Name));
         if (missing.Count == 0)
             return layout;

@@ -12,6 +12,10 @@ internal sealed class Recovery(AppRuntime app)
     /// <summary>The cause of the last recovery.</summary>
     public Exception? LastError { get; private set; }
 
+    private string Consequence => app.Options.IsExactlyOnce
+        ? "Its uncommitted results are aborted."
+        : "The records since then may be processed again, which can repeat results and count records twice.";
+
     public async Task RunAsync(Func<Task> work, CancellationToken stop)
     {
         for (var backoffMs = FirstBackoffMs; !stop.IsCancellationRequested; backoffMs = Math.Min(MaxBackoffMs, backoffMs * 2))
@@ -31,7 +35,7 @@ internal sealed class Recovery(AppRuntime app)
                 LastError = error;
                 if (app.Time.SteadyMs() - startedMs > HealthyRunMs)
                     backoffMs = FirstBackoffMs;
-                app.Logger.Recovering(app.Plan.ApplicationId, backoffMs, error.Message);
+                app.Logger.Recovering(app.Plan.ApplicationId, backoffMs, Consequence, error.Message);
             }
             await Background.WhenEnded(Task.Delay(TimeSpan.FromMilliseconds(backoffMs), app.Time, stop));
         }
@@ -46,10 +50,19 @@ internal sealed class Recovery(AppRuntime app)
         _ => false,
     };
 
-    private static bool IsPermanent(ErrorCode code) => code
+    /// <summary>Returns the broker's rejection of a record, if that is the error or its cause.</summary>
+    public static KafkaException? RejectionIn(Exception? error) => error switch
+    {
+        KafkaException kafka => IsRejection(kafka.Code) ? kafka : RejectionIn(kafka.InnerException),
+        _ => null,
+    };
+
+    private static bool IsRejection(ErrorCode code) =>
+        code is ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp;
+
+    private static bool IsPermanent(ErrorCode code) => IsRejection(code) || code
         is ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
         or ErrorCode.TransactionalIdAuthorizationFailed or ErrorCode.SaslAuthenticationFailed or ErrorCode.UnsupportedSaslMechanism
-        or ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.InvalidRecord or ErrorCode.InvalidTimestamp
         or ErrorCode.InvalidTopicException or ErrorCode.InvalidReplicationFactor or ErrorCode.InvalidConfig or ErrorCode.PolicyViolation
         or ErrorCode.InvalidRequest or ErrorCode.UnsupportedVersion or ErrorCode.InvalidTransactionTimeout or ErrorCode.InvalidSessionTimeout
         or ErrorCode.GroupIdNotFound or ErrorCode.InconsistentGroupProtocol or ErrorCode.GroupMaxSizeReached

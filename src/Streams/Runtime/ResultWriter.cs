@@ -13,6 +13,9 @@ internal sealed class ResultWriter : IAsyncDisposable
 {
     private const int BatchBytes = 128 << 10;
 
+    /// <summary>The largest record, if a topic's <c>max.message.bytes</c> allows it.</summary>
+    private const int MaxRequestBytes = 16 << 20;
+
     /// <summary>The transaction of a dead instance blocks its consumers and its successor until this time after the commit was due.</summary>
     private const int TransactionMarginMs = 10_000;
 
@@ -21,20 +24,28 @@ internal sealed class ResultWriter : IAsyncDisposable
     private readonly DeliveryCallback _onDelivery;
     private volatile KafkaException? _failure;
 
-    public ResultWriter(AppRuntime app, string workerId)
+    public ResultWriter(AppRuntime app, string workerId, TaskEnvironment environment)
     {
         _app = app;
         var id = $"{app.Plan.ApplicationId}-{workerId}";
+        var limits = environment.Limits.Values.Select(static topic => topic.MaxBatchBytes).ToList();
         var options = ProducerOptions.From(app.Options.Client) with
         {
             ClientId = $"{app.Plan.ApplicationId}-producer",
-            BatchSize = BatchBytes,
+            // A broker applies max.message.bytes to a whole batch.
+            BatchSize = limits.Append(BatchBytes).Min(),
+            MaxRequestSize = Math.Min(limits.Append(new ProducerOptions().MaxRequestSize).Max(), MaxRequestBytes),
             TransactionTimeoutMs = app.Options.CommitIntervalMs + TransactionMarginMs,
         };
         options = app.Options.ConfigureProducer?.Invoke(options) ?? options;
         _producer = new KafkaProducer(options with { TransactionalId = app.Options.IsExactlyOnce ? id : null });
+        // A topic that a broker creates has its default partition count and cleanup policy, which would silently corrupt a table.
+        _producer.Cluster.MetadataCache.AllowAutoTopicCreation = false;
         _onDelivery = OnDelivery;
+        Filter = new(app, environment, options);
     }
+
+    public ResultFilter Filter { get; }
 
     public bool HasUncommittedRecords { get; private set; }
 

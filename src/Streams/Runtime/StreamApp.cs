@@ -83,7 +83,7 @@ public sealed class StreamApp
     }
 
     /// <summary>Processes records until <paramref name="stop"/> is cancelled. It then commits, leaves the group and returns.</summary>
-    /// <exception cref="StreamsException">A function of the topology threw, a source topic is missing, or state cannot be restored.</exception>
+    /// <exception cref="StreamsException">A function threw, a topic is missing or rejects a result, or state cannot be restored.</exception>
     /// <exception cref="KafkaException">A broker rejected a request permanently, for example for lack of an ACL.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -143,8 +143,14 @@ public sealed class StreamApp
         var loops = _workers.Select(worker => Background.Run(runtime.Time, () => worker.RunAsync(stopping.Token, abort.Token))).ToList();
         if (_topology.Plan.GlobalTopics.Count > 0)
             loops.Add(Background.Run(runtime.Time, () => new Recovery(runtime).RunAsync(() => runtime.Globals.FollowAsync(stopping.Token), stopping.Token)));
+        var watching = Background.Run(
+            runtime.Time, () => new Recovery(runtime).RunAsync(() => runtime.WrittenTopics.WatchAsync(stopping.Token), stopping.Token));
+        loops.Add(watching);
         var first = await Task.WhenAny(loops);
         await stopping.CancelAsync();
+        // A last commit would only wait for the deleted topic.
+        if (watching.IsFaulted)
+            await abort.CancelAsync();
         await Task.WhenAll(loops.OrderBy(loop => loop != first));
     }
 }

@@ -5,6 +5,7 @@ namespace Platform.Streams.Runtime;
 /// <summary>One partition of a subtopology. It looks up its offsets, restores its stores, and then runs, unless it is a standby task.</summary>
 internal sealed class StreamTask
 {
+    private readonly AppRuntime _app;
     private readonly Dictionary<string, Changelog> _changelogs;
     private readonly CancellationTokenSource _closed = new();
     private readonly Task<TaskStart> _opening;
@@ -12,10 +13,11 @@ internal sealed class StreamTask
 
     public StreamTask(AppRuntime app, TaskId id, bool isActive)
     {
+        _app = app;
         Id = id;
         IsActive = isActive;
         Subtopology = app.Plan.Subtopologies.FirstOrDefault(subtopology => subtopology.Id == id.Subtopology)
-            ?? throw new StreamsException($"The group {app.Plan.ApplicationId} runs another topology. Stop all its instances, or use a new application id.");
+            ?? throw new StreamsException($"The group {app.Plan.ApplicationId} runs another topology. Stop all its instances. {app.Options.Advice.Rebuild}");
         _changelogs = Subtopology.StateNames.ToDictionary(static name => name, name => new Changelog(
             new TopicPartition(app.Plan.ChangelogOf(name), id.Partition), app.Directory.OpenStore(app.Plan.ApplicationId, $"{name}/{id.Partition}"), app.Time));
         _opening = TaskStart.ReadAsync(app, this, _closed.Token);
@@ -53,12 +55,12 @@ internal sealed class StreamTask
             var log = start.Logs[changelog.Partition];
             var expected = start.Committed.Values.Select(offset => CommitMetadata.EndOffsetOf(changelog, offset.Metadata)).DefaultIfEmpty().Max();
             if (log.End < expected)
-                throw changelog.Lost($"it ends at offset {log.End}, but the last commit had reached offset {expected}");
+                throw changelog.Lost($"it ends at offset {log.End}, but the last commit had reached offset {expected}", _app.Options.Advice);
             if (changelog.IsObsolete(log))
                 changelog.Store.Clear();
             changelog.Open(log);
             if (changelog.Position < log.Start)
-                throw changelog.Lost($"it starts at offset {log.Start}, but the local store needs offset {changelog.Position}");
+                throw changelog.Lost($"it starts at offset {log.Start}, but the local store needs offset {changelog.Position}", _app.Options.Advice);
             if (!IsActive || changelog.Position < changelog.EndOffset)
                 reader.Add(changelog);
         }
@@ -73,7 +75,13 @@ internal sealed class StreamTask
         foreach (var changelog in Changelogs)
             reader.Remove(changelog);
         var graph = new TaskGraph(Subtopology, environment, name => _changelogs[name].Store);
-        Inputs = [.. Start.Inputs.Select(input => new InputPartition(input.Key, graph) { IsFetchedToEnd = input.Value >= Start.Logs[input.Key].End })];
+        Inputs = [.. Start.Inputs.Select(input => new InputPartition(input.Key, graph)
+        {
+            IsFetchedToEnd = input.Value >= Start.Logs[input.Key].End,
+            Observer = ObserverOf(input.Key),
+        })];
+        if (Inputs.Length > 0)
+            graph.Current = (Inputs[0].Partition, Start.Inputs[Inputs[0].Partition]);
         _graph = graph;
         return true;
     }
@@ -85,5 +93,11 @@ internal sealed class StreamTask
         _closed.Dispose();
         foreach (var changelog in Changelogs)
             reader.Remove(changelog);
+    }
+
+    private RecordObserver? ObserverOf(TopicPartition input)
+    {
+        var partitions = _app.Layout!.PartitionsOf(input.Topic);
+        return partitions > 1 && Subtopology.ReliesOnPartitioningOf(input.Topic) ? _app.Options.WatchPartitioning?.Invoke(input, partitions) : null;
     }
 }

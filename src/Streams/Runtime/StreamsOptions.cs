@@ -3,6 +3,7 @@ using Platform.Client.Consuming;
 using Platform.Client.Network;
 using Platform.Client.Producing;
 using Platform.Streams.Storage;
+using Platform.Streams.Topologies;
 
 namespace Platform.Streams;
 
@@ -88,6 +89,14 @@ public sealed record StreamsOptions
 
     /// <summary>Further configs to set on the streams group before joining it.</summary>
     internal IReadOnlyDictionary<string, string> GroupConfigs { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>If set, a result that its topic would reject is skipped and reported here. Otherwise it stops the application.</summary>
+    internal Action<SkippedRecord>? OnRejectedResult { get; init; }
+
+    /// <summary>Creates an observer for an input partition on whose partitioning a stateful step relies. It gets the topic's partition count.</summary>
+    internal Func<TopicPartition, int, RecordObserver>? WatchPartitioning { get; init; }
+
+    internal ErrorAdvice Advice { get; init; } = ErrorAdvice.ForApplications;
 
     internal bool IsExactlyOnce => ProcessingGuarantee == ProcessingGuarantee.ExactlyOnce;
 

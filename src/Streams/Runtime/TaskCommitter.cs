@@ -21,13 +21,20 @@ internal sealed class TaskCommitter(AppRuntime app, TaskEnvironment environment,
         {
             foreach (var state in task.Graph!.States)
             {
-                if (state.Flush() is { Count: > 0 } writes)
-                    changes.Add((task.ChangelogOf(state.Name), writes));
+                var changelog = task.ChangelogOf(state.Name);
+                var writes = state.Flush();
+                writer.Filter.FilterWrites(task.Graph, changelog.Partition.Topic, writes);
+                if (writes.Count > 0)
+                    changes.Add((changelog, writes));
             }
+            writer.Filter.FilterOutput(task.Graph);
+            await writer.SendAsync(environment.Output, cancellation);
         }
-        await writer.SendAsync(environment.Output, cancellation);
         if (changes.Count == 0 && !writer.HasUncommittedRecords && !tasks.Any(HasAdvanced))
             return;
+        // Without a transaction, state that reached its changelog while a sink fails would count the repeated records twice.
+        if (changes.Count > 0 && !app.Options.IsExactlyOnce)
+            await writer.FlushAsync(cancellation);
         foreach (var (changelog, writes) in changes)
             await writer.SendAsync(changelog, writes, cancellation);
         await writer.FlushAsync(cancellation);

@@ -42,7 +42,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
             IsolationLevel = Client.Consuming.IsolationLevel.ReadCommitted,
             AutoOffsetReset = Client.Consuming.AutoOffsetReset.None,
         });
-        _writer = new(app, workerId);
+        _writer = new(app, workerId, _environment);
         _committer = new(app, _environment, _fetcher, _writer);
         _cacheBytes = Math.Max(AppRuntime.MinCacheBytes, app.Options.CacheBytes / app.Options.Threads);
     }
@@ -53,19 +53,16 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     /// <summary>Runs until <paramref name="stop"/>, and then commits. Only <paramref name="abort"/> interrupts a commit.</summary>
     public async Task RunAsync(CancellationToken stop, CancellationToken abort)
     {
-        await _writer.InitializeAsync(stop);
-        var hasWork = false;
-        while (!stop.IsCancellationRequested)
+        try
         {
-            var heartbeatInMs = await _membership.PollAsync(this, abort);
-            var isRestoring = await RestoreAsync(abort);
-            if (!await FetchAsync(hasWork || isRestoring ? 0 : WaitMs(heartbeatInMs), stop))
-                break;
-            hasWork = await ProcessAsync(abort);
-            if (_app.Time.SteadyMs() >= _nextCommitMs || _running.Sum(static task => task.Graph!.CachedBytes) > _cacheBytes)
-                await CommitAsync(abort);
+            await LoopAsync(stop, abort);
         }
-        await CommitAsync(abort);
+        catch (KafkaException error) when (Recovery.RejectionIn(error) is { } rejection)
+        {
+            // A broker rejects a whole batch, so the record is not known exactly.
+            var ranges = string.Join(", ", _running.SelectMany(UncommittedRangesOf));
+            throw new StreamsException($"A broker rejected a result of the records at {ranges}: {rejection.Message}", error);
+        }
     }
 
     public IReadOnlyList<TaskProgress> Progress() =>
@@ -97,6 +94,33 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
         await _writer.DisposeAsync();
         await _changelogs.DisposeAsync();
         await _fetcher.DisposeAsync();
+    }
+
+    private async Task LoopAsync(CancellationToken stop, CancellationToken abort)
+    {
+        await _writer.InitializeAsync(stop);
+        var hasWork = false;
+        while (!stop.IsCancellationRequested)
+        {
+            var heartbeatInMs = await _membership.PollAsync(this, abort);
+            var isRestoring = await RestoreAsync(abort);
+            if (!await FetchAsync(hasWork || isRestoring ? 0 : WaitMs(heartbeatInMs), stop))
+                break;
+            hasWork = await ProcessAsync(abort);
+            if (_app.Time.SteadyMs() >= _nextCommitMs || _running.Sum(static task => task.Graph!.CachedBytes) > _cacheBytes)
+                await CommitAsync(abort);
+        }
+        await CommitAsync(abort);
+    }
+
+    private IEnumerable<string> UncommittedRangesOf(StreamTask task)
+    {
+        foreach (var input in task.Inputs)
+        {
+            var first = task.Start!.Committed.TryGetValue(input.Partition, out var committed) ? committed.Offset : task.Start.Inputs[input.Partition];
+            if (_fetcher.NextOffsetOf(input) is { } next && next > first)
+                yield return $"offsets {first} to {next - 1} of {input.Partition}";
+        }
     }
 
     private int WaitMs(int heartbeatInMs)
@@ -144,18 +168,23 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     {
         var hasWork = false;
         var now = _app.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        _environment.Now = now;
         _environment.MaxTimestamp = AppRuntime.MaxTimestampOf(_app.Options);
         foreach (var task in _running)
         {
             var count = 0;
             for (; count < RecordsPerTurn && InputPartition.Earliest(task.Inputs) is { } input; count++)
+            {
                 input.ProcessNext();
+                _writer.Filter.MarkCause(task.Graph!);
+            }
             task.Graph!.AdvanceWallClock(now);
             task.Lag = task.Inputs.Sum(_fetcher.LagOf);
             _app.Counters.CountProcessed(count);
             if (count > 0)
                 _lastRecordMs = _app.Time.SteadyMs();
             hasWork |= count == RecordsPerTurn;
+            _writer.Filter.FilterOutput(task.Graph);
             await _writer.SendAsync(_environment.Output, cancellation);
         }
         return hasWork;

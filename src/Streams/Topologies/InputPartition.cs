@@ -2,6 +2,8 @@ using Platform.Streams.Records;
 
 namespace Platform.Streams.Topologies;
 
+internal delegate void RecordObserver(in RawRecord record);
+
 /// <summary>The fetched records of one partition that a task has not processed yet.</summary>
 internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
 {
@@ -11,6 +13,9 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
     private long? _headTimestamp;
 
     public TopicPartition Partition => partition;
+
+    /// <summary>Sees each record before it is processed.</summary>
+    public RecordObserver? Observer { get; init; }
 
     public bool IsEmpty => _records.Count == 0;
 
@@ -54,6 +59,7 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
             Load(record);
         _headTimestamp = null;
         graph.Current = (partition, record.Offset);
+        Observer?.Invoke(record);
         try
         {
             foreach (var reader in _readers)
@@ -78,7 +84,7 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
             catch (Exception error) when (error is not (SerializationException { IsRetriable: true } or OutOfMemoryException))
             {
                 if (_isInternal)
-                    throw new StreamsException($"The internal topic {partition.Topic} has a record of another type. Use a new application id.", error);
+                    throw new StreamsException($"The internal topic {partition.Topic} has a record of another type. {graph.Environment.Advice.Rebuild}", error);
                 graph.Skip(new(partition, record.Offset, error.Message) { Key = record.Key, Value = record.Value });
             }
         }

@@ -18,6 +18,10 @@ internal sealed class Subtopology(string id, IReadOnlyList<Step> steps)
 
     public IReadOnlyList<string> StateNames { get; } = [.. steps.Select(static step => step.StateName).OfType<string>()];
 
+    /// <summary>Whether a stateful step reads a topic of the user without a repartition, and so relies on where its producers put the keys.</summary>
+    public bool ReliesOnPartitioningOf(string topic) =>
+        steps.Any(step => (step.IsJoin || step.StateName is not null) && step.Inputs.Any(input => input.Name == topic && !input.IsInternal));
+
     /// <summary>Disjoint sets of source topics that must have equal partition counts.</summary>
     public List<HashSet<string>> CopartitionGroups()
     {

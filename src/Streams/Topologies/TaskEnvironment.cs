@@ -21,9 +21,28 @@ internal sealed class TaskEnvironment
 
     public Action<SkippedRecord>? OnSkipped { get; init; }
 
+    /// <summary>Receives the input record of each result that its topic would reject. If it is null, such a result stops the application.</summary>
+    public Action<SkippedRecord>? OnRejected { get; init; }
+
+    /// <summary>The limits of the topics that the tasks write, as far as they are known.</summary>
+    public IReadOnlyDictionary<string, TopicLimits> Limits { get; init; } = new Dictionary<string, TopicLimits>();
+
+    public ErrorAdvice Advice { get; init; } = ErrorAdvice.ForApplications;
+
+    /// <summary>The wall-clock time at the start of the current turn.</summary>
+    public long Now { get; set; }
+
     /// <summary>The results that have not been sent yet.</summary>
     public List<OutputRecord> Output { get; } = [];
 
     /// <summary>Windowed operators skip later records, because a single one would close all windows.</summary>
     public long MaxTimestamp { get; set; } = long.MaxValue / 2;
+
+    public void Reject(SkippedRecord cause)
+    {
+        if (OnRejected is null)
+            throw new StreamsException($"The result of the record at offset {cause.Offset} of {cause.TopicPartition} cannot be written. {cause.Reason}");
+        Counters.CountSkipped();
+        OnRejected(cause);
+    }
 }

@@ -24,6 +24,17 @@ public sealed class PullQueryTests : PlanningTest
     }
 
     [Fact]
+    public async Task Final_results_stay_readable_after_their_windows_close()
+    {
+        await Sql.ExecuteAsync("CREATE TABLE closed AS SELECT id, COUNT(*) AS n FROM payments WINDOW TUMBLING (SIZE 10 SECONDS) GROUP BY id EMIT FINAL;");
+
+        foreach (var timestamp in (long[])[1_000, 2_000, 15_000, 60_000])
+            Write("payments", "1", "{'paid':1}", timestamp);
+
+        Assert.Equal(["0,2", "10000,1"], await SelectAsync("SELECT WINDOWSTART, n FROM closed WHERE id = 1;"));
+    }
+
+    [Fact]
     public async Task Lookup_in_a_windowed_table_finds_each_window_of_the_key()
     {
         await Sql.ExecuteAsync("CREATE TABLE t AS SELECT id, COUNT(*) AS n FROM payments WINDOW TUMBLING (SIZE 1 SECOND) GROUP BY id;");

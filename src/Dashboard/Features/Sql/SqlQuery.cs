@@ -38,6 +38,9 @@ public sealed record SqlQuery(string Id, string QueryType, string State, string?
     /// <summary>The last record that was skipped, or the last expression that failed.</summary>
     public string? LastRecordError { get; init; }
 
+    /// <summary>Why its results may be wrong although it runs.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>The errors that have stopped it.</summary>
     public IReadOnlyList<SqlQueryError> QueryErrors { get; init; } = [];
 

@@ -79,6 +79,8 @@ internal sealed partial class SqlShell
                 printer = new SqlRowPrinter([.. item["columnNames"]!.AsArray().Select(static name => (string)name!)], _output);
             else if (item is JsonArray row)
                 printer.Print(row);
+            else if (item["warning"] is { } warning)
+                Output.Warning((string)warning!);
             else
                 throw new IOException((string?)item["message"]);
         }, cancellation);

@@ -30,8 +30,15 @@ internal static class WindowPlanner
         return new(window.Type == WindowType.Session ? WindowKind.Session : WindowKind.Hopping, window.Size, window.Grace ?? defaultGrace)
         {
             Advance = window.Advance,
-            Retention = window.Retention ?? 0,
+            Retention = window.Retention ?? DefaultRetention(window, emit),
             EmitsFinal = emit == EmitMode.Final,
         };
     }
+
+    /// <summary>
+    /// A final result exists only after its window has closed, so pull queries need it kept beyond that. A session is not kept, because a late record
+    /// would merge with it and send it again.
+    /// </summary>
+    private static long DefaultRetention(WindowClause window, EmitMode emit) =>
+        emit == EmitMode.Final && window.Type != WindowType.Session ? window.Size + (window.Grace ?? 0) + TimeSpan.MillisecondsPerDay : 0;
 }

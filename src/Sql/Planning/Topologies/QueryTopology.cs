@@ -51,6 +51,8 @@ internal sealed class QueryTopology
     private QueryResults AddSteps(SourceDefinition? sink, bool readsWholeTables)
     {
         var rows = Filter(ReadAndJoin(readsWholeTables));
+        if (sink is { IsDerived: true, Kind: SourceKind.Table, Timestamp: null })
+            rows = _topics.SkipUnwritableTimes(rows, sink);
         if (_plan.Aggregation is { } aggregation)
             return new AggregationTopology(_plan, aggregation).Add(rows, GroupSerdeOf(sink));
 

@@ -44,6 +44,29 @@ internal sealed class TopicAccess(Topology topology, SchemaRegistryClient? regis
         return new(stream, usesRegistry ? null : definition.KeyFormat with { FullName = null });
     }
 
+    /// <summary>
+    /// Skips the rows whose timestamps the sink rejects, before they change any state. An aggregate keeps its latest timestamp, so one such row
+    /// would make all later results of its key unwritable.
+    /// </summary>
+    public KeyedRows SkipUnwritableTimes(KeyedRows rows, SourceDefinition sink)
+    {
+        var input = rows.Stream;
+        var step = topology.Plan.Add(new Step<SqlKey?, Value[]?>("check timestamp", input.Step));
+        step.Connect = task =>
+        {
+            var output = task.OutletOf(step);
+            var environment = task.Environment;
+            task.OutletOf(input.Step).Add((in record) =>
+            {
+                if (environment.Limits.GetValueOrDefault(sink.Topic)?.CheckTimestamp(record.Timestamp, environment.Now) is { } reason)
+                    environment.Reject(new(task.Current.Partition, task.Current.Offset, reason));
+                else
+                    output.Forward(record);
+            });
+        };
+        return rows with { Stream = new(topology, step, input.KeySerde, input.NeedsRepartition) };
+    }
+
     /// <summary>A result that the sink's formats cannot hold is logged and dropped. An unreachable registry fails the task, which retries.</summary>
     public void Write(KStream<SqlKey?, Value[]?> results, SourceDefinition sink, ProcessingLog log)
     {

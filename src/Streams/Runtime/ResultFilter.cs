@@ -1,0 +1,90 @@
+using Platform.Client.Producing;
+using Platform.Protocol.Records;
+using Platform.Streams.State;
+using Platform.Streams.Topologies;
+
+namespace Platform.Streams.Runtime;
+
+/// <summary>Finds the results and changelog records that their topics would reject, and reports each with the input record that caused it.</summary>
+internal sealed class ResultFilter(AppRuntime app, TaskEnvironment environment, ProducerOptions producer)
+{
+    /// <summary>For each input record with results, the number of results in the output after it was processed.</summary>
+    private readonly List<(int End, TopicPartition Partition, long Offset)> _causes = [];
+
+    /// <summary>Only the broker knows the compressed size. An application that would stop anyway lets the broker decide.</summary>
+    private readonly bool _checksBatchSize = producer.CompressionType == CompressionType.None || environment.OnRejected is not null;
+
+    /// <summary>Attributes the latest results to the record that the task has just processed.</summary>
+    public void MarkCause(TaskGraph task)
+    {
+        if (environment.Output.Count > (_causes.Count == 0 ? 0 : _causes[^1].End))
+            _causes.Add((environment.Output.Count, task.Current.Partition, task.Current.Offset));
+    }
+
+    /// <summary>Removes the rejected results from the output, all of which the task must have produced.</summary>
+    public void FilterOutput(TaskGraph task)
+    {
+        var output = environment.Output;
+        var now = app.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        TopicLimits? limits = null;
+        var kept = 0;
+        for (var index = 0; index < output.Count; index++)
+        {
+            var record = output[index].Record;
+            if (limits?.Topic != record.Topic)
+                limits = environment.Limits.GetValueOrDefault(record.Topic);
+            if (Check(record, limits, now) is { } reason)
+                Reject(task, index, reason);
+            else if (kept++ != index)
+                output[kept - 1] = output[index];
+        }
+        output.RemoveRange(kept, output.Count - kept);
+        _causes.Clear();
+    }
+
+    /// <summary>Removes the rejected writes, so that the local store stays equal to its changelog.</summary>
+    public void FilterWrites(TaskGraph task, string changelog, List<StoreWrite> writes)
+    {
+        var limits = environment.Limits.GetValueOrDefault(changelog);
+        writes.RemoveAll(write =>
+        {
+            if (CheckSize(new ProducerRecord(changelog, write.Value, write.Key), limits) is not { } reason)
+                return false;
+            RejectDelayed(task, reason);
+            return true;
+        });
+    }
+
+    private string? Check(in ProducerRecord record, TopicLimits? limits, long now)
+    {
+        if (limits is { RequiresKey: true } && record.Key is null)
+            return $"The result has no key, which the compacted topic {record.Topic} requires.";
+        return limits?.CheckTimestamp(record.Timestamp ?? now, now) ?? CheckSize(record, limits);
+    }
+
+    private string? CheckSize(in ProducerRecord record, TopicLimits? limits)
+    {
+        var size = RecordAccumulator.SizeOf(record) + RecordBatchHeader.Size;
+        if (_checksBatchSize && size > limits?.MaxBatchBytes)
+            return $"The result has {size} bytes, but max.message.bytes of the topic {record.Topic} is {limits.MaxBatchBytes}.";
+        if (size > producer.MaxRequestSize)
+            return $"The result for the topic {record.Topic} has {size} bytes, but max.request.size is {producer.MaxRequestSize}.";
+        return null;
+    }
+
+    private void Reject(TaskGraph task, int index, string reason)
+    {
+        foreach (var (end, partition, offset) in _causes)
+        {
+            if (index >= end)
+                continue;
+            environment.Reject(new(partition, offset, reason));
+            return;
+        }
+        RejectDelayed(task, reason);
+    }
+
+    // A cached row or a timer does not remember the records that it comes from.
+    private void RejectDelayed(TaskGraph task, string reason) =>
+        environment.Reject(new(task.Current.Partition, task.Current.Offset, $"{reason} The result comes from this record or an earlier one."));
+}

@@ -1,0 +1,10 @@
+namespace Platform.Streams.Topologies;
+
+/// <summary>The sentences that end errors with what to do. A SQL user has other means than the author of an application.</summary>
+/// <param name="Rebuild">How to replace state that is lost or invalid.</param>
+/// <param name="MissingSink">How to continue without the sink topic.</param>
+internal sealed record ErrorAdvice(string Rebuild, string MissingSink)
+{
+    public static ErrorAdvice ForApplications { get; } = new(
+        "To rebuild the state from the input, use a new application id.", "Create it, and start the application again.");
+}
