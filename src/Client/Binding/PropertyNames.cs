@@ -40,7 +40,7 @@ internal static class PropertyNames
     /// <summary>Returns the known name of which a name is probably a misspelling, or null.</summary>
     public static string? Nearest(string name, IEnumerable<string> known) => known
         .Where(other => Math.Abs(other.Length - name.Length) <= MaxTypos)
-        .Select(other => (Name: other, Typos: EditDistance(name, other)))
+        .Select(other => (Name: other, Typos: EditDistance.Between(name, other)))
         .Where(other => other.Typos <= Math.Min(MaxTypos, name.Length / 3))
         .OrderBy(other => other.Typos).Select(other => other.Name).FirstOrDefault();
 
@@ -61,22 +61,5 @@ internal static class PropertyNames
         var reader = new PropertyReader([], _ => true);
         read(reader);
         return reader.Known;
-    }
-
-    // Levenshtein distance.
-    public static int EditDistance(string left, string right)
-    {
-        var row = Enumerable.Range(0, right.Length + 1).ToArray();
-        foreach (var character in left)
-        {
-            var diagonal = row[0]++;
-            for (var column = 1; column < row.Length; column++)
-            {
-                var substitution = diagonal + (character == right[column - 1] ? 0 : 1);
-                diagonal = row[column];
-                row[column] = Math.Min(substitution, Math.Min(row[column], row[column - 1]) + 1);
-            }
-        }
-        return row[^1];
     }
 }

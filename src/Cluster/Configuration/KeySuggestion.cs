@@ -14,28 +14,10 @@ internal static class KeySuggestion
         {
             if (Math.Abs(candidate.Length - name.Length) >= best)
                 continue;
-            var distance = Distance(name, candidate);
+            var distance = EditDistance.Between(name, candidate);
             if (distance < best)
                 (best, nearest) = (distance, candidate);
         }
         return nearest;
-    }
-
-    // Levenshtein's distance, with one row of the table.
-    private static int Distance(string from, string to)
-    {
-        var row = Enumerable.Range(0, to.Length + 1).ToArray();
-        for (var i = 1; i <= from.Length; i++)
-        {
-            var diagonal = row[0];
-            row[0] = i;
-            for (var j = 1; j <= to.Length; j++)
-            {
-                var replaced = diagonal + (from[i - 1] == to[j - 1] ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.Min(replaced, Math.Min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[to.Length];
     }
 }

@@ -59,7 +59,7 @@ internal sealed class PluginCatalog(Func<IEnumerable<Assembly>> builtIn, IReadOn
     {
         var simpleName = name[(name.LastIndexOf('.') + 1)..];
         var nearest = Scan().Where(plugin => kinds.Contains(plugin.Kind))
-            .Select(plugin => (plugin.Name, Typos: plugin.ShortNames.Min(other => PropertyNames.EditDistance(simpleName, other))))
+            .Select(plugin => (plugin.Name, Typos: plugin.ShortNames.Min(other => EditDistance.Between(simpleName, other))))
             .Where(plugin => plugin.Typos <= 2)
             .OrderBy(plugin => plugin.Typos).Select(plugin => plugin.Name).FirstOrDefault();
         return nearest is null
