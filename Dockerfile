@@ -10,7 +10,7 @@ FROM mcr.microsoft.com/dotnet/aspnet:10.0
 RUN apt-get update && apt-get install -y --no-install-recommends curl libgssapi-krb5-2 libzstd1 && rm -rf /var/lib/apt/lists/*
 COPY --from=build /app /opt/platform
 RUN ln -s /opt/platform/platform /usr/local/bin/platform && mkdir -p /var/lib/platform
-EXPOSE 9092 9093 8080 8081 8082 8083
+EXPOSE 9092 9093 8080 8081 8082 8083 8088
 ENTRYPOINT ["platform"]
 # A published port arrives at the address of the container, not at its loopback.
 CMD ["dev", "--host", "0.0.0.0"]

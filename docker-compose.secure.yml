@@ -26,7 +26,7 @@ x-kafka-environment: &kafka-environment
   KAFKA_SSL_CLIENT_AUTH: required
   KAFKA_SASL_ENABLED_MECHANISMS: SCRAM-SHA-256,SCRAM-SHA-512
   KAFKA_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-  KAFKA_SUPER_USERS: User:CN=kafka-1;User:CN=kafka-2;User:CN=kafka-3;User:CN=connect;User:CN=admin
+  KAFKA_SUPER_USERS: User:CN=kafka-1;User:CN=kafka-2;User:CN=kafka-3;User:CN=connect;User:CN=sql;User:CN=admin
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_LOG_DIRS: /var/lib/platform
@@ -35,7 +35,7 @@ services:
   certificates:
     build: .
     image: platform:latest
-    command: ["certificates", "create", "--directory", "/certificates", "kafka-1", "kafka-2", "kafka-3", "connect", "admin"]
+    command: ["certificates", "create", "--directory", "/certificates", "kafka-1", "kafka-2", "kafka-3", "connect", "sql", "admin"]
     volumes: ["certificates:/certificates"]
 
   kafka-1:
@@ -111,8 +111,35 @@ services:
       timeout: 5s
       retries: 12
 
+  # Callers need a certificate, and then act as User:CN=sql: curl --cacert ca.pem --cert admin.pem https://localhost:8088/info
+  sql:
+    image: platform:latest
+    depends_on: [kafka-1, kafka-2, kafka-3]
+    restart: unless-stopped
+    command: ["sql-server"]
+    environment:
+      PLATFORM_BOOTSTRAP_SERVERS: kafka-1:19092,kafka-2:19092,kafka-3:19092
+      PLATFORM_COMMAND_CONFIG: /certificates/sql.properties
+      PLATFORM_HOST: 0.0.0.0
+      PLATFORM_ADVERTISED_HOST: sql
+      PLATFORM_SQL_STATE_DIR: /var/lib/platform
+      PLATFORM_SSL_CLIENT_AUTHENTICATION: REQUIRED
+      PLATFORM_SSL_KEYSTORE_LOCATION: /certificates/sql.pem
+      PLATFORM_SSL_TRUSTSTORE_LOCATION: /certificates/ca.pem
+      PLATFORM_CONNECT_URL: https://connect:8083
+      PLATFORM_CONNECT_SSL_KEYSTORE_LOCATION: /certificates/sql.pem
+      PLATFORM_CONNECT_SSL_TRUSTSTORE_LOCATION: /certificates/ca.pem
+    ports: ["127.0.0.1:8088:8088"]
+    volumes: ["sql:/var/lib/platform", "certificates:/certificates:ro"]
+    healthcheck:
+      test: ["CMD", "curl", "-fsS", "--cacert", "/certificates/ca.pem", "--cert", "/certificates/sql.pem", "https://localhost:8088/health"]
+      interval: 10s
+      timeout: 5s
+      retries: 12
+
 volumes:
   certificates:
   kafka-1:
   kafka-2:
   kafka-3:
+  sql:

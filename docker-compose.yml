@@ -1,4 +1,4 @@
-# Three nodes that are broker and controller, the HTTP APIs, Kafka Connect and the dashboard, from one image.
+# Three nodes that are broker and controller, the HTTP APIs, Kafka Connect, a SQL server and the dashboard, from one image.
 # docker compose up --build
 
 x-kafka: &kafka
@@ -97,6 +97,26 @@ services:
       timeout: 5s
       retries: 12
 
+  sql:
+    image: platform:latest
+    depends_on: [kafka-1, kafka-2, kafka-3]
+    restart: unless-stopped
+    command:
+      - sql-server
+      - --bootstrap-servers=kafka-1:19092,kafka-2:19092,kafka-3:19092
+      - --schema-registry-url=http://api:8081
+      - --connect-url=http://connect:8083
+      - --sql-state-dir=/var/lib/platform
+      - --host=0.0.0.0
+      - --advertised-host=sql
+    ports: ["127.0.0.1:8088:8088"]
+    volumes: ["sql:/var/lib/platform"]
+    healthcheck:
+      test: ["CMD", "curl", "-fsS", "http://localhost:8088/health"]
+      interval: 10s
+      timeout: 5s
+      retries: 12
+
   dashboard:
     image: platform:latest
     depends_on: [kafka-1, kafka-2, kafka-3]
@@ -106,6 +126,7 @@ services:
       - --bootstrap-servers=kafka-1:19092,kafka-2:19092,kafka-3:19092
       - --schema-registry-url=http://api:8081
       - --connect-url=http://connect:8083
+      - --sql-url=http://sql:8088
       - --host=0.0.0.0
     ports: ["127.0.0.1:8080:8080"]
     healthcheck:
@@ -118,3 +139,4 @@ volumes:
   kafka-1:
   kafka-2:
   kafka-3:
+  sql:

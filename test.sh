@@ -29,7 +29,7 @@ esac
 
 # Debian packages: foreign Kafka clients, a browser, promtool, docker-compose, object storage, databases and a KDC, to check against the
 # real thing.
-packages=(kcat nftables iproute2 python3-confluent-kafka python3-kafka python3-snappy python3-lz4 python3-yaml python3-protobuf python3-avro
+packages=(kcat tmux nftables iproute2 python3-confluent-kafka python3-kafka python3-snappy python3-lz4 python3-yaml python3-protobuf python3-avro
   python3-jsonschema python3-requests python3-swift chromium-headless-shell prometheus docker-compose curl libzstd1 gcc libc6-dev e2fsprogs
   socat nginx krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit python3-gssapi postgresql mariadb-server)
 [ -z "${KAFKA_HOME:-}" ] || command -v javac >/dev/null || packages+=(default-jdk-headless)

@@ -43,6 +43,7 @@ internal sealed class SqlServer : IAsyncDisposable
         _app.UseMiddleware<SqlErrorMiddleware>();
         _app.UseMiddleware<PublicAddressMiddleware>();
         _app.UseMiddleware<CrossOriginMiddleware>();
+        _app.UseWebSockets();
         _app.UseRouting();
         _app.UseMiddleware<AuthenticationMiddleware>();
         Documentation.Serve(_app);

@@ -50,6 +50,12 @@ internal sealed class PeerPulls(ListenerTls tls) : IDisposable
             var served = (await lines.ReadLineAsync(cancellation) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
             return new([.. served.Select(static partition => int.Parse(partition, CultureInfo.InvariantCulture))], ReadRowsAsync(url, lines, cancellation));
         }
+        catch (HttpRequestException error) when (error.InnerException is System.Security.Authentication.AuthenticationException)
+        {
+            // Unlike a server that is down, this does not pass by waiting.
+            throw new SqlServiceException(SqlErrorCodes.ServerError, $"The TLS handshake with the server {url} failed. "
+                + "Each server's certificate must name its advertised.host, and ssl.truststore.location must have the CA of all servers.");
+        }
         catch (Exception error) when (error is HttpRequestException or IOException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
             return null;

@@ -27,6 +27,26 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
     private readonly StreamedItems _items = new(response.BodyWriter, isArray: format != ResultFormat.Delimited);
     private IReadOnlyList<Column>? _columns;
 
+    public static void WriteRow(Utf8JsonWriter json, IReadOnlyList<Column> columns, ResultRow row, ResultFormat format)
+    {
+        if (format == ResultFormat.Ksql)
+        {
+            json.WriteStartObject();
+            json.WriteStartObject("row"u8);
+            json.WritePropertyName("columns"u8);
+        }
+        json.WriteStartArray();
+        for (var index = 0; index < row.Columns.Length; index++)
+            JsonValues.Write(json, columns[index].Type, row.Columns[index], timesAsText: true);
+        json.WriteEndArray();
+        if (format != ResultFormat.Ksql)
+            return;
+        if (row.IsTombstone)
+            json.WriteBoolean("tombstone"u8, true);
+        json.WriteEndObject();
+        json.WriteEndObject();
+    }
+
     public Task BeginAsync(string queryId, IReadOnlyList<Column> columns, CancellationToken cancellation)
     {
         _columns = columns;
@@ -53,7 +73,7 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
         foreach (var row in rows.Where(row => format == ResultFormat.Ksql || !row.IsTombstone))
         {
             _items.BeginItem();
-            WriteRow(json, row);
+            WriteRow(json, _columns!, row, format);
             json.Flush();
             json.Reset();
             _items.EndItem();
@@ -85,26 +105,6 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
             _items.Write(last);
         _items.Close();
         return FlushAsync(cancellation);
-    }
-
-    private void WriteRow(Utf8JsonWriter json, ResultRow row)
-    {
-        if (format == ResultFormat.Ksql)
-        {
-            json.WriteStartObject();
-            json.WriteStartObject("row"u8);
-            json.WritePropertyName("columns"u8);
-        }
-        json.WriteStartArray();
-        for (var index = 0; index < row.Columns.Length; index++)
-            JsonValues.Write(json, _columns![index].Type, row.Columns[index], timesAsText: true);
-        json.WriteEndArray();
-        if (format != ResultFormat.Ksql)
-            return;
-        if (row.IsTombstone)
-            json.WriteBoolean("tombstone"u8, true);
-        json.WriteEndObject();
-        json.WriteEndObject();
     }
 
     private async Task FlushAsync(CancellationToken cancellation) => await response.BodyWriter.FlushAsync(cancellation);

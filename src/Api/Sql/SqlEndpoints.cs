@@ -9,7 +9,7 @@ namespace Platform.Api.Sql;
 internal static class SqlEndpoints
 {
     /// <summary>ksqlDB's CLI and clients enable their features by this number.</summary>
-    private const string CompatibleVersion = "7.9.0";
+    public const string CompatibleVersion = "7.9.0";
 
     public static void MapSql(this IEndpointRouteBuilder endpoints)
     {
@@ -28,20 +28,31 @@ internal static class SqlEndpoints
         Post<InsertsHeader>("/inserts-stream", "insertRows", "Insert the rows on the lines that follow the target", InsertsEndpoint.ServeAsync)
             .Produces<string>(contentType: SqlMediaTypes.Delimited);
         Post<CloseQueryRequest>("/close-query", "closeQuery", "End a push query", CloseQueryAsync);
+        // With HTTP/2, a browser opens a WebSocket with CONNECT.
+        api.MapMethods("/ws/query", [HttpMethods.Get, HttpMethods.Connect], QuerySocket.ServeAsync).ExcludeFromDescription();
         api.MapPost(PeerPulls.Path, PeerPulls.ServeAsync).ExcludeFromDescription();
         api.MapGet("/", () => TypedResults.Redirect("info", permanent: false, preserveMethod: true)).ExcludeFromDescription();
         api.MapGet("/info", GetInfoAsync).WithName("serverInfo").WithSummary("Get the version, the service id and the Kafka cluster id");
         api.MapGet("/healthcheck", CheckHealthAsync).WithName("healthCheck").WithSummary("Check the command topic and the connection to Kafka");
         api.MapGet("/health", CheckHealthAsync).WithName("health").WithSummary("Check the same without authentication, for probes");
         api.MapGet("/clusterStatus", GetClusterStatusAsync).WithName("clusterStatus").WithSummary("List the live servers of the service");
+        api.MapService();
+    }
+
+    public static Task<SqlEngine> EngineOf(HttpContext context) =>
+        context.RequestServices.GetRequiredService<SqlEngineHost>().GetAsync(context.RequestAborted);
+
+    public static async Task<ScriptRunner> NewRunnerAsync(HttpContext context, KsqlRequest request)
+    {
+        var (engine, session) = await SqlRequests.OpenAsync(context, request);
+        var connectors = context.RequestServices.GetRequiredService<ConnectorStatements>();
+        return new(engine, session, (statement, cancellation) => connectors.RunAsync(context, statement, cancellation));
     }
 
     private static async Task RunStatementsAsync(HttpContext context)
     {
         var request = await SqlRequests.ReadAsync<KsqlRequest>(context);
-        var (engine, session) = await SqlRequests.OpenAsync(context, request);
-        var connectors = context.RequestServices.GetRequiredService<ConnectorStatements>();
-        var runner = new ScriptRunner(engine, session, (statement, cancellation) => connectors.RunAsync(context, statement, cancellation));
+        var runner = await NewRunnerAsync(context, request);
         try
         {
             await runner.RunAsync(request.Ksql, context.RequestAborted);
@@ -133,7 +144,4 @@ internal static class SqlEndpoints
                 ? address.Authority
                 : request.Host.ToString(), (JsonNode?)new JsonObject { ["hostAlive"] = true }))),
     };
-
-    private static Task<SqlEngine> EngineOf(HttpContext context) =>
-        context.RequestServices.GetRequiredService<SqlEngineHost>().GetAsync(context.RequestAborted);
 }

@@ -25,6 +25,10 @@ internal sealed record QueryStreamRequest(
 /// <param name="QueryId">The id from the header of the query's result.</param>
 internal sealed record CloseQueryRequest(string QueryId);
 
+/// <summary>The body of /ksql/terminate.</summary>
+/// <param name="DeleteTopicList">Regular expressions for the topics of queries that are deleted too.</param>
+internal sealed record TerminateRequest(string?[]? DeleteTopicList = null);
+
 /// <summary>The first line of /inserts-stream.</summary>
 /// <param name="Target">The name of a stream or table.</param>
 internal sealed record InsertsHeader(string Target);
@@ -36,6 +40,7 @@ internal sealed record PartitionRequest(KsqlRequest Query, int[] Partitions);
 [JsonSerializable(typeof(KsqlRequest))]
 [JsonSerializable(typeof(QueryStreamRequest))]
 [JsonSerializable(typeof(CloseQueryRequest))]
+[JsonSerializable(typeof(TerminateRequest))]
 [JsonSerializable(typeof(InsertsHeader))]
 [JsonSerializable(typeof(PartitionRequest))]
 internal sealed partial class SqlJson : JsonSerializerContext;

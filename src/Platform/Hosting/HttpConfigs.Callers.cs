@@ -16,7 +16,7 @@ internal static partial class HttpConfigs
         private const string FromUrl = "URL", FromUserInfo = "USER_INFO";
 
         public ConfigKey<IReadOnlyList<string>> Method { get; } = group.List("authentication.method", None,
-            "Authentication for the REST proxy and the schema registry: BASIC (user and password), BEARER (OAuth token), CERTIFICATE, or"
+            "Authentication for the REST proxy, schema registry and SQL server: BASIC (user and password), BEARER (OAuth token), CERTIFICATE, or"
             + " several of these. The brokers verify the credentials and apply their ACLs, so command.config must use authentication. With"
             + " NONE, every caller acts as the principal of command.config.", oneOf: [None, "BASIC", "BEARER", "CERTIFICATE"]);
 
@@ -30,7 +30,7 @@ internal static partial class HttpConfigs
             + "authentication, and to none with it.");
 
         public ConfigKey<string?> KeystoreLocation { get; } = group.OptionalString("ssl.keystore.location",
-            "Keystore (PEM, PKCS12 or JKS) for the REST proxy and the schema registry, which then accept only HTTPS. New connections use"
+            "Keystore (PEM, PKCS12 or JKS) for the REST proxy, schema registry and SQL server, which then accept only HTTPS. New connections use"
             + " a replaced file within 10 seconds.");
 
         public ConfigKey<string?> KeystoreType { get; } = group.OptionalString("ssl.keystore.type",
@@ -43,7 +43,7 @@ internal static partial class HttpConfigs
             "Password of the private key. Defaults to the keystore password.");
 
         public ConfigKey<string?> TruststoreLocation { get; } = group.OptionalString("ssl.truststore.location",
-            "Truststore with the CAs for callers and for other instances of the registry and REST proxy. Defaults to the operating system's CAs.");
+            "Truststore with the CAs for callers and for other instances of the same service. Defaults to the operating system's CAs.");
 
         public ConfigKey<string?> TruststoreType { get; } = group.OptionalString("ssl.truststore.type",
             "File format: JKS, PKCS12 or PEM. The format is detected from the content.");

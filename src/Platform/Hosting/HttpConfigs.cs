@@ -28,7 +28,7 @@ internal static partial class HttpConfigs
             text => (text, "Not an IP address")), Api.BindAddress, "IP address to listen on. Use 0.0.0.0 for all interfaces, for example in a container.");
 
     public static readonly ConfigKey<string?> AdvertisedHost = Group.OptionalString("advertised.host",
-        "Host name that other schema registry instances use to reach this one. For platform dev, it is also the brokers' advertised host, "
+        "Host name that other schema registries or SQL servers use to reach this one. For platform dev, it is also the brokers' advertised host, "
         + "which defaults to localhost if host is 0.0.0.0.");
 
     public static readonly ConfigKey<int> RegistryPort = Port("registry.port", Api.RegistryPort, "schema registry");
@@ -55,7 +55,7 @@ internal static partial class HttpConfigs
 
     public static readonly ConfigKey<string?> SchemaRegistry = Group.Custom("schema.registry.url", ConfigValueTypes.Text<string?>(
             "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
-        "Schema registry that the dashboard uses to show schemas and decode messages. The URL may contain a user and password. platform "
+        "Schema registry that the dashboard and the SQL server use for schemas and records. The URL may contain a user and password. platform "
         + "dev uses its own registry.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> Masking = Group.List("masking", "",
@@ -150,7 +150,7 @@ internal static partial class HttpConfigs
     public static readonly CallerConfigs Callers = new(Group);
 
     public static readonly ServiceConfigs Connect = new(Group, ConnectHttp.Prefix, "Kafka Connect",
-        "Kafka Connect worker whose connectors the dashboard shows. platform dev uses its own worker.");
+        "Kafka Connect worker for the dashboard and for SQL statements about connectors. platform dev uses its own worker.");
 
     public static readonly ServiceConfigs SqlClient = new(Group, "sql.", "the SQL server",
         "SQL server on which the dashboard runs statements. platform dev uses its own server.");

@@ -21,6 +21,9 @@ internal sealed record CatalogCommand(long Sequence, JsonElement Change, QueryDe
 
     public int Version { get; init; } = CurrentVersion;
 
+    /// <summary>Lets every server report the outcome.</summary>
+    public CommandStatus? Status { get; init; }
+
     public static CatalogCommand Of(long sequence, CatalogChange change, QueryDeployment? deployment) =>
         new(sequence, JsonSerializer.Deserialize<JsonElement>(change.ToJson(), Json), deployment);
 

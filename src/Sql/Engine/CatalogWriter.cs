@@ -32,8 +32,9 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             await caller.RequireAsync(AclOperation.Write, TopicsToWrite(plan), cancellation);
             await RegisterSchemasAsync(plan, cancellation);
             var deployment = change.Query is { } query && !state.Deployments.ContainsKey(query.Id) ? await DeployAsync(query, sequence, cancellation) : null;
+            var command = CatalogCommand.Of(sequence, change, deployment) with { Status = CommandStatus.Of(statement, plan) };
             // From here on, a client that disconnects must not leave the statement half done.
-            if (!await engine.Commands.TryAppendAsync(CatalogCommand.Of(sequence, change, deployment), CancellationToken.None))
+            if (!await engine.Commands.TryAppendAsync(command, CancellationToken.None))
                 continue;
             await engine.Supervisor.ReconcileAsync();
             await engine.Supervisor.DeleteRemainsAsync(

@@ -13,6 +13,10 @@ namespace Platform.Sql.Engine;
 /// <summary>Follows and appends to the command topic, from which every server of a service derives the same catalog.</summary>
 internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, ILogger logger, Action onChange) : IAsyncDisposable
 {
+    private const short Replicas = 3;
+    private const short DefaultReplicas = -1;
+    private const int MaxCreateAttempts = 60;
+    private static readonly TimeSpan CreateBackoff = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(15);
 
@@ -35,14 +39,22 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
     {
         if ((await admin.DescribeTopicsAsync([_partition.Topic], cancellation))[0].Error == ErrorCode.None)
             return;
-        var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers.Count;
-        // Each command has a unique key, so compaction removes none. The policy also makes brokers reject DeleteRecords.
-        var topic = new NewTopic(
-            _partition.Topic, 1, (short)Math.Clamp(brokers, 1, 3))
-        { Configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact" } };
-        var result = (await admin.CreateTopicsAsync([topic], cancellation: cancellation))[0];
-        if (result.Error != ErrorCode.TopicAlreadyExists)
-            KafkaException.ThrowIfError(result.Error, $"creating the command topic {_partition.Topic}", result.ErrorMessage);
+        for (var attempt = 1; ; attempt++)
+        {
+            // While a cluster starts, some brokers are not registered yet. Its default replication factor makes this server wait for them.
+            var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers.Count;
+            var topic = new NewTopic(_partition.Topic, 1, brokers >= Replicas ? Replicas : DefaultReplicas)
+            {
+                // Each command has a unique key, so compaction removes none. The policy also makes brokers reject DeleteRecords.
+                Configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact" },
+            };
+            var result = (await admin.CreateTopicsAsync([topic], cancellation: cancellation))[0];
+            if (result.Error is ErrorCode.None or ErrorCode.TopicAlreadyExists)
+                return;
+            if (result.Error != ErrorCode.InvalidReplicationFactor || attempt == MaxCreateAttempts)
+                KafkaException.ThrowIfError(result.Error, $"creating the command topic {_partition.Topic}", result.ErrorMessage);
+            await Task.Delay(CreateBackoff, options.Time, cancellation);
+        }
     }
 
     public async Task FollowAsync(CancellationToken stop)

@@ -42,18 +42,6 @@ internal sealed class ScriptRunner(SqlEngine engine, SqlSession session, Func<St
     private static bool IsAboutConnectors(Statement statement) =>
         statement is CreateConnector or DropConnector or Show { Target: >= ShowTarget.Connectors } or Describe { Target: DescribeTarget.Connector };
 
-    private static string CommandIdOf(Statement statement) => statement switch
-    {
-        CreateSource create => $"{create.Kind}/{Identifiers.Quote(create.Name)}/create",
-        CreateAsSelect create => $"{create.Kind}/{Identifiers.Quote(create.Name)}/create",
-        AlterSource alter => $"{alter.Kind}/{Identifiers.Quote(alter.Name)}/alter",
-        DropSource drop => $"{drop.Kind}/{Identifiers.Quote(drop.Name)}/drop",
-        InsertInto insert => $"Stream/{Identifiers.Quote(insert.Target)}/create",
-        CreateType type => $"Type/{type.Name}/create",
-        DropType type => $"Type/{type.Name}/drop",
-        _ => $"{((ControlQuery)statement).Action}/{((ControlQuery)statement).QueryId ?? "ALL"}/execute",
-    };
-
     // Connector configs contain secrets, so their text is not repeated in responses.
     private Statement Parse(ScriptPart part, SqlSession current, Catalog.SqlCatalog catalog)
     {
@@ -113,9 +101,9 @@ internal sealed class ScriptRunner(SqlEngine engine, SqlSession session, Func<St
         var (plan, sequence) = await new CatalogWriter(engine, session.Caller).RunAsync(statement, session.Settings, cancellation);
         if (plan.Change is null && statement is CreateSource or CreateAsSelect)
             return Entities.Warning(plan.Message);
-        var commandId = CommandIdOf(statement);
-        var entity = Entities.Of("currentStatus", "commandId", char.ToLowerInvariant(commandId[0]) + commandId[1..]);
-        entity["commandStatus"] = new JsonObject { ["status"] = "SUCCESS", ["message"] = plan.Message, ["queryId"] = plan.Change?.Query?.Id };
+        var status = CommandStatus.Of(statement, plan);
+        var entity = Entities.Of("currentStatus", "commandId", status.Id);
+        entity["commandStatus"] = status.ToEntity();
         entity["commandSequenceNumber"] = sequence;
         return entity;
     }

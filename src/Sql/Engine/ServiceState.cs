@@ -10,6 +10,11 @@ internal sealed record ServiceState(SqlCatalog Catalog, ImmutableDictionary<stri
     /// <summary>A server that was down while more queries than this were terminated keeps some of their local state.</summary>
     private const int MaxRetired = 200;
 
+    private const int MaxStatuses = 1_000;
+
+    /// <summary>The latest commands, oldest first. Each id appears once.</summary>
+    public ImmutableList<CommandStatus> Statuses { get; private init; } = [];
+
     public static ServiceState Empty { get; } = new(SqlCatalog.Empty, ImmutableDictionary<string, QueryDeployment>.Empty, []);
 
     public ServiceState Apply(CatalogCommand command)
@@ -22,6 +27,10 @@ internal sealed record ServiceState(SqlCatalog Catalog, ImmutableDictionary<stri
         var deployments = Deployments.RemoveRange(terminated);
         if (change.Query is { } query && command.Deployment is { } deployment)
             deployments = deployments.SetItem(query.Id, deployment);
-        return new(Catalog.Apply(change), deployments, retired.RemoveRange(0, Math.Max(0, retired.Count - MaxRetired)));
+        var statuses = command.Status is { } status ? Statuses.RemoveAll(earlier => earlier.Id == status.Id).Add(status) : Statuses;
+        return new(Catalog.Apply(change), deployments, retired.RemoveRange(0, Math.Max(0, retired.Count - MaxRetired)))
+        {
+            Statuses = statuses.Count > MaxStatuses ? statuses.RemoveAt(0) : statuses,
+        };
     }
 }

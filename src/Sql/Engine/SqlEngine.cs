@@ -43,6 +43,7 @@ internal sealed class SqlEngine : IAsyncDisposable
         var engine = new SqlEngine(options);
         try
         {
+            engine.Services.State.DeleteAllTransientStores();
             await engine.Commands.CreateTopicAsync(cancellation);
             engine.Run(engine.Commands.FollowAsync);
             engine.Run(engine.Servers.FollowAsync);

@@ -8,6 +8,10 @@ internal sealed record ScriptPart(string Text, TextPosition Position);
 
 internal static class Script
 {
+    /// <summary>Whether no statement is left open. A semicolon in a string or a comment ends none.</summary>
+    public static bool IsComplete(string text) =>
+        Tokens.Of(text, Tokens.Start).LastOrDefault(static token => token.Type != TokenConstants.EOF) is null or { Type: SqlLexer.SEMICOLON };
+
     /// <summary>
     /// Splits a script at the semicolons outside strings, names and comments, and leaves out empty statements.
     /// Text after the last semicolon is a part too, so that parsing it reports what is missing.

@@ -36,7 +36,7 @@ internal sealed class TransientRun(Topology topology, StreamsOptions options, St
     public async Task OpenAsync(CancellationToken cancellation)
     {
         var plan = topology.Plan;
-        _task = new LocalTopology(plan, _environment, name => directory.OpenStore(plan.ApplicationId, name), static _ => { });
+        _task = new LocalTopology(plan, _environment, name => directory.OpenTransientStore(plan.ApplicationId, name), static _ => { });
         var sources =
             _task.Graphs.SelectMany(static graph => graph.Subtopology.Sources.Where(static source => !source.IsInternal).Select(source => (graph, source)))
             .ToDictionary(static use => use.source.Name);
@@ -83,7 +83,7 @@ internal sealed class TransientRun(Topology topology, StreamsOptions options, St
     {
         await _fetcher.DisposeAsync();
         if (_task is { HasState: true })
-            directory.DeleteApplication(topology.ApplicationId);
+            directory.DeleteTransientStores(topology.ApplicationId);
     }
 
     // An open transaction ends the readable part of a partition before its high watermark.

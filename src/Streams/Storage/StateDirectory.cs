@@ -16,6 +16,9 @@ internal sealed class StateDirectory : IDisposable
     private const ulong WriteBufferBytes = 16 << 20;
     private const int MaxOpenFiles = 256;
 
+    /// <summary>The keys of all transient stores start with this. No application id has a space.</summary>
+    private static readonly byte[] TransientPrefix = PrefixOf("transient stores");
+
     private readonly string _path;
     private readonly FileStream _lock;
     private readonly ReaderWriterLockSlim _use = new();
@@ -66,6 +69,27 @@ internal sealed class StateDirectory : IDisposable
     {
         if (Directory.Exists(DatabasePath))
             new RocksStore(this, PrefixOf(applicationId)).Clear();
+    }
+
+    /// <summary>Opens a store that is of no use after this process has ended.</summary>
+    public RocksStore OpenTransientStore(string runId, string name) => new(this, [.. TransientPrefix, .. PrefixOf(runId), .. PrefixOf(name)]);
+
+    public void DeleteTransientStores(string runId) => new RocksStore(this, [.. TransientPrefix, .. PrefixOf(runId)]).Clear();
+
+    /// <summary>Deletes the transient stores that a crash has left, and frees their disk space. No transient store may be in use.</summary>
+    public void DeleteAllTransientStores()
+    {
+        if (!Directory.Exists(DatabasePath))
+            return;
+        using (var lease = Use())
+        using (var iterator = lease.Database.NewIterator())
+        {
+            if (!iterator.Seek(TransientPrefix).Valid() || !iterator.GetKeySpan().StartsWith(TransientPrefix))
+                return;
+        }
+        new RocksStore(this, TransientPrefix).Clear();
+        using var compacting = Use();
+        compacting.Database.CompactRange(TransientPrefix, State.ByteKeys.EndOf(TransientPrefix));
     }
 
     /// <summary>Runs an operation, during which the database cannot be closed.</summary>

@@ -8,7 +8,7 @@ public sealed class ComposeTests
 
     [Fact]
     public async Task Docker_compose_finds_nothing_wrong() =>
-        Assert.Equal(["api", "connect", "dashboard", "kafka-1", "kafka-2", "kafka-3"], await ComposeCluster.ServiceNamesAsync(File));
+        Assert.Equal(["api", "connect", "dashboard", "kafka-1", "kafka-2", "kafka-3", "sql"], await ComposeCluster.ServiceNamesAsync(File));
 
     [ContainerFact]
     [Trait("Suite", "Slow")]
@@ -30,6 +30,12 @@ public sealed class ComposeTests
             .Select(broker => broker.GetProperty("broker_id").GetInt32()).Order());
         Assert.Contains("\"quantity\":4711", export);
         Assert.Equal("[]", await cluster.Host.ShellAsync("curl -fsS http://localhost:8083/connectors"));
+        var rows = await cluster.Host.ShellAsync("platform sql --json", """
+            SET 'auto.offset.reset' = 'earliest'; SHOW CONNECTORS; CREATE STREAM orders WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='AVRO');
+            CREATE TABLE counts AS SELECT quantity, COUNT(*) AS n FROM orders GROUP BY quantity; SELECT * FROM counts EMIT CHANGES LIMIT 1;
+            """);
+        Assert.EndsWith("{\"QUANTITY\":4711,\"N\":1}\n", rows);
+        Assert.Matches(@"_platform_commands +\[3\]", await cluster.Host.ShellAsync("platform sql -e 'SHOW ALL TOPICS;'"));
         Assert.DoesNotContain("no effect", cluster.ProcessOf("connect").Log);
         Assert.DoesNotContain("warning:", cluster.ProcessOf("kafka-1").Log);
     }

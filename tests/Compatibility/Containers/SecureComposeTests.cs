@@ -27,6 +27,14 @@ public sealed class SecureComposeTests
             """);
         await cluster.Host.ShellAsync("! curl -fsS --cacert ca.pem https://localhost:8083/connectors");
         Assert.DoesNotContain("warning:", cluster.ProcessOf("connect").Log);
+        await cluster.Host.ShellAsync("! curl -fsS --cacert ca.pem https://localhost:8088/info");
+        await cluster.Host.WriteFileAsync("admin.pem", await cluster["kafka-1"].ShellAsync("cat /certificates/admin.pem"));
+        await cluster.Host.WriteFileAsync("sql.properties", "sql.ssl.truststore.location=ca.pem\nsql.ssl.keystore.location=admin.pem");
+        var rows = await cluster.Host.ShellAsync("platform sql https://localhost:8088 --command-config sql.properties --json", """
+            SHOW CONNECTORS; CREATE STREAM clicks (n INT) WITH (KAFKA_TOPIC='clicks', VALUE_FORMAT='JSON', PARTITIONS=1);
+            INSERT INTO clicks VALUES (7); SELECT * FROM clicks;
+            """);
+        Assert.EndsWith("{\"N\":7}\n", rows);
         var produce = $"kcat -P {AsAlice} -t orders -p 0 -X enable.idempotence=true";
 
         await cluster.Host.ShellAsync($"seq 1 2000 | {produce}");

@@ -55,6 +55,7 @@ public class ParserLimitTests
         AssertRejected($"SELECT {new string('(', 40_000)}", "nested deeper");
         AssertRejected($"SELECT {Nest("a,", "a", "", ParserLimits.MaxTokens)} FROM s;", "words and symbols");
         AssertRejected($"SELECT '{new string('x', ParserLimits.MaxStatementLength)}' FROM s;", "longer than the limit");
+        Assert.Contains("several requests", Assert.Throws<SqlException>(() => Script.Split(new string(';', ParserLimits.MaxScriptLength + 1))).Message);
     }
 
     [Fact]

@@ -24,6 +24,9 @@ internal sealed class LocalSqlService(SchemaRegistryClient? registry = null) : I
 
     public SqlSettings Settings { get; set; } = SqlSettings.Default;
 
+    /// <summary>Whether new persistent queries hold their results back until <see cref="Commit"/>.</summary>
+    public bool IsCaching { get; set; }
+
     public Dictionary<string, SqlTopic> Topics { get; } = [];
 
     public List<ProcessingError> Errors { get; } = [];
@@ -80,6 +83,16 @@ internal sealed class LocalSqlService(SchemaRegistryClient? registry = null) : I
         CatchUp();
     }
 
+    public void Commit()
+    {
+        foreach (var query in _running.Values.Where(static query => query.Sink is not null))
+        {
+            query.Driver.Commit();
+            _log.AddRange(query.Driver.ReadSerialized(query.Sink!));
+        }
+        CatchUp();
+    }
+
     private async Task ApplyAsync(StatementPlan plan)
     {
         foreach (var topic in plan.TopicsToCreate)
@@ -99,7 +112,7 @@ internal sealed class LocalSqlService(SchemaRegistryClient? registry = null) : I
         if (change.Query is not { } definition)
             return;
         var query = QueryCompiler.Compile(definition, definition.Id, registry, Errors.Add);
-        _running[definition.Id] = new(new(query.Topology), query.Plan.Topics)
+        _running[definition.Id] = new(new(query.Topology, IsCaching), query.Plan.Topics)
         {
             Persistent = query,
             Sink = definition.Sink.Topic,

@@ -35,6 +35,8 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
         ];
         foreach (var statement in statements)
             Assert.Equal((statement, 40301), (statement, (await ann.ErrorOfAsync(statement)).Code));
+        Assert.Equal(403, (int)(await ann.Http.PostAsync("/ksql/terminate", content: null)).StatusCode);
+        Assert.Contains("CTAS_SUMS", (await admin.RunAsync("SHOW QUERIES;")).ToJsonString());
     }
 
     private async Task AdministerAsync(params string[] arguments)

@@ -15,17 +15,22 @@ public class DevFixture : IAsyncLifetime
 
     public string PathOf(string name) => Path.Combine(_directory.FullName, name);
 
-    public async Task InitializeAsync() => Process = await PlatformProcess.StartAsync(
-    [
-        "dev", "--data-dir", _directory.FullName, "--kafka-port", "0", "--registry-port", "0", "--rest-port", "0", "--dashboard-port", "0",
-        "--connect-port", "0", "--sql-port", "0", .. Options,
-    ]);
+    public Task InitializeAsync() => StartAsync(sqlPort: 0);
+
+    /// <summary>Starts the killed process again with the same SQL port.</summary>
+    public Task RestartAsync() => StartAsync(new Uri(Url).Port);
 
     public async Task DisposeAsync()
     {
         await Process.DisposeAsync();
         _directory.Delete(recursive: true);
     }
+
+    private async Task StartAsync(int sqlPort) => Process = await PlatformProcess.StartAsync(
+    [
+        "dev", "--data-dir", _directory.FullName, "--kafka-port", "0", "--registry-port", "0", "--rest-port", "0", "--dashboard-port", "0",
+        "--connect-port", "0", "--sql-port", $"{sqlPort}", .. Options,
+    ]);
 }
 
 public sealed class SecureDevFixture : DevFixture

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Platform.Connect.Tests.Support;
+using static Platform.Sql.Tests.Server.SqlApi;
 
 namespace Platform.Sql.Tests.Server;
 
@@ -141,6 +142,4 @@ public sealed class HttpApiTests(DevFixture dev) : IClassFixture<DevFixture>, ID
 
         Assert.True(exitCode == 0, output);
     }
-
-    private static string Stream(string name) => $"CREATE STREAM {name} (k STRING KEY, n INT) WITH (KAFKA_TOPIC='{name}', VALUE_FORMAT='JSON', PARTITIONS=2);";
 }

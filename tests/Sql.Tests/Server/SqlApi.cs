@@ -20,6 +20,9 @@ internal sealed class SqlApi(string url, string? login = null) : IDisposable
         ["statestore.cache.max.bytes"] = "0",
     };
 
+    /// <summary>The statement that creates a stream with a topic of the same name.</summary>
+    public static string Stream(string name) => $"CREATE STREAM {name} (k STRING KEY, n INT) WITH (KAFKA_TOPIC='{name}', VALUE_FORMAT='JSON', PARTITIONS=2);";
+
     public async Task<(int Status, JsonNode Body)> PostAsync(string path, string sql)
     {
         using var response = await Http.PostAsJsonAsync(path, new { Ksql = sql, StreamsProperties = Properties });

@@ -27,6 +27,7 @@ public class BrokerFixture : IAsyncLifetime
             ["group.coordinator.rebalance.protocols"] = Protocols,
             ["group.initial.rebalance.delay.ms"] = "0",
             ["group.streams.initial.rebalance.delay.ms"] = "0",
+            ["group.streams.min.session.timeout.ms"] = "3000",
             ["group.streams.min.heartbeat.interval.ms"] = "100",
             ["group.streams.heartbeat.interval.ms"] = "100",
             ["offsets.topic.num.partitions"] = "1",

@@ -43,10 +43,16 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
         return Task.CompletedTask;
     }
 
+    /// <summary>Whether the request comes from no web page, from one of this server, or from one of an allowed origin.</summary>
+    public static bool MayRead(HttpRequest request, ApiOptions options) => (string?)request.Headers.Origin is not { } origin
+        || IsSameOrigin(origin, request) || options.AllowedOrigins.Intersect([Any, origin], StringComparer.OrdinalIgnoreCase).Any();
+
     private bool IsNamed(string origin) => options.AllowedOrigins.Contains(origin, StringComparer.OrdinalIgnoreCase);
 
-    private bool MayLogIn(string origin, HttpRequest request) => IsNamed(origin)
-        || (Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase));
+    private bool MayLogIn(string origin, HttpRequest request) => IsNamed(origin) || IsSameOrigin(origin, request);
+
+    private static bool IsSameOrigin(string origin, HttpRequest request) =>
+        Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase);
 
     private static bool ChangesSomething(HttpRequest request) => request.Headers.Upgrade.Count > 0
         || !(HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method) || HttpMethods.IsOptions(request.Method));

@@ -31,6 +31,10 @@ internal static class SqlCommand
         ClientCommand.Local(
             "sql", "Run SQL statements at a prompt, from a file, or from standard input.", RunAsync, Url, Execute, ScriptFile, Define, ConfigFile);
 
+    /// <summary>Whether the command line opens the prompt.</summary>
+    public static bool IsInteractive(ParseResult parsed) =>
+        parsed.GetResult(Execute) is null && parsed.GetResult(ScriptFile) is null && !Console.IsInputRedirected && !Console.IsOutputRedirected;
+
     private static async Task RunAsync(ParseResult parsed, Output output, CancellationToken cancellation)
     {
         if (parsed.GetValue(Execute) is not null && parsed.GetValue(ScriptFile) is not null)
@@ -44,7 +48,7 @@ internal static class SqlCommand
             await shell.RunAsync(statements, cancellation);
         else if (parsed.GetValue(ScriptFile) is { } path)
             await shell.RunAsync(await ReadAsync(File.OpenRead(path), cancellation), cancellation);
-        else if (Console.IsInputRedirected || Console.IsOutputRedirected)
+        else if (!IsInteractive(parsed))
             await shell.RunAsync(await ReadAsync(Console.OpenStandardInput(), cancellation), cancellation);
         else
             await new SqlPrompt(shell).RunAsync(connection.Url);

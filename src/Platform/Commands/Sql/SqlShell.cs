@@ -38,6 +38,10 @@ internal sealed partial class SqlShell
         {
             throw new IOException(error.Message, error);
         }
+        catch (Exception error) when (error is HttpIOException or HttpRequestException)
+        {
+            throw new IOException($"the connection to the SQL server at {_server.Url} was lost during the statement: {error.Message}", error);
+        }
     }
 
     /// <summary>The names of the streams and tables, and of their columns.</summary>
@@ -121,7 +125,8 @@ internal sealed partial class SqlShell
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, $"{_server.Url}/{path}") { Content = JsonContent.Create(body) };
             var response = await _server.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
-            if (response.IsSuccessStatusCode)
+            // Another web server on this port may answer any request with a page.
+            if (response.IsSuccessStatusCode && response.Content.Headers.ContentType?.MediaType != "text/html")
                 return response;
             using (response)
             {

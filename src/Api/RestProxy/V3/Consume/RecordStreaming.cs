@@ -67,7 +67,7 @@ internal static class RecordStreaming
     }
 
     // Nothing is expected from the client but that it closes.
-    private static async Task WhenClosedAsync(WebSocket socket, CancellationTokenSource left)
+    public static async Task WhenClosedAsync(WebSocket socket, CancellationTokenSource left)
     {
         var buffer = new byte[1024];
         try
