@@ -29,7 +29,7 @@ internal static partial class HttpConfigs
             text => (text, "Not an IP address")), Api.BindAddress, "IP address to listen on. Use 0.0.0.0 for all interfaces, for example in a container.");
 
     public static readonly ConfigKey<string?> AdvertisedHost = Group.OptionalString("advertised.host",
-        "Host name that other schema registry instances use to reach this one. For platform dev, it is also the brokers' advertised host, "
+        "Host name that other schema registries or SQL servers use to reach this one. For platform dev, it is also the brokers' advertised host, "
         + "which defaults to localhost if host is 0.0.0.0.");
 
     public static readonly ConfigKey<int> RegistryPort = Port("registry.port", Api.RegistryPort, "schema registry");
@@ -56,7 +56,7 @@ internal static partial class HttpConfigs
 
     public static readonly ConfigKey<string?> SchemaRegistry = Group.Custom("schema.registry.url", ConfigValueTypes.Text<string?>(
             "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
-        "Schema registry for records in Avro, Protobuf and JSON Schema. The URL may contain a user and password. platform "
+        "Schema registry that the dashboard and the SQL server use for schemas and records. The URL may contain a user and password. platform "
         + "dev uses its own registry.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> Masking = Group.List("masking", "",
@@ -151,7 +151,7 @@ internal static partial class HttpConfigs
     public static readonly CallerConfigs Callers = new(Group);
 
     public static readonly ServiceConfigs Connect = new(Group, ConnectHttp.Prefix, "Kafka Connect",
-        "Kafka Connect worker on which connectors are listed and managed. platform dev uses its own worker.");
+        "Kafka Connect worker for the dashboard and for SQL statements about connectors. platform dev uses its own worker.");
 
     public static readonly ServiceConfigs SqlClient = new(Group, SqlHttpClient.Prefix, "the SQL server",
         "SQL server on which the dashboard runs statements. platform dev uses its own server.");

@@ -34,6 +34,10 @@ internal sealed partial class SqlShell
         {
             throw new IOException(error.Message, error);
         }
+        catch (Exception error) when (error is HttpIOException or HttpRequestException)
+        {
+            throw new IOException($"the connection to the SQL server at {_server.Url} was lost during the statement: {error.Message}", error);
+        }
     }
 
     /// <summary>The names of the streams and tables, and of their columns.</summary>
