@@ -32,7 +32,7 @@ public sealed class BorderTests
     [InlineData("Streams", "Client")]
     [InlineData("Sql", "Streams", "Connectors")]
     [InlineData("Api", "Client", "Serialization", "Connect", "Sql")]
-    [InlineData("Dashboard", "Client", "Cluster", "Serialization", "Connect")]
+    [InlineData("Dashboard", "Client", "Cluster", "Serialization", "Connect", "Sql")]
     [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors", "Sql")]
     public void A_project_references_only_what_the_design_allows(string project, params string[] allowed)
     {

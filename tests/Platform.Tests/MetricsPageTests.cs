@@ -9,6 +9,7 @@ using Platform.Connect.Workers;
 using Platform.Dashboard;
 using Platform.Dashboard.Hosting;
 using Platform.Protocol;
+using Platform.Sql.Engine;
 using Platform.Testing;
 
 namespace Platform.Tests;
@@ -71,6 +72,7 @@ public sealed class MetricsPageTests : IDisposable
         await using var dashboard = DashboardHost.Build(new DashboardOptions { BootstrapServers = broker.BootstrapServers, Metrics = _exporter });
         await using var worker = new Worker(new WorkerOptions(new WorkerConfig(StandaloneWorker), () => []));
         using var workerMetrics = new WorkerMetrics(worker);
+        using var queryMetrics = new QueryMetrics(() => []);
         return _exporter.Describe();
     }
 
@@ -92,13 +94,16 @@ public sealed class MetricsPageTests : IDisposable
         Section(page, "Nodes", metrics.Where(IsOfNode));
         Section(page, "HTTP APIs", metrics.Where(metric => IsOfApi(metric) && !IsOfNode(metric)));
         Section(page, "Kafka Connect", metrics.Where(IsOfConnect));
-        Section(page, "Dashboard", metrics.Where(metric => !IsOfApi(metric) && !IsOfNode(metric) && !IsOfConnect(metric)));
+        Section(page, "SQL", metrics.Where(IsOfSql));
+        Section(page, "Dashboard", metrics.Where(metric => !IsOfApi(metric) && !IsOfNode(metric) && !IsOfConnect(metric) && !IsOfSql(metric)));
         return page.ToString();
     }
 
     private static bool IsOfNode(MetricDescription metric) => metric.Labels.Contains("broker");
 
     private static bool IsOfConnect(MetricDescription metric) => metric.Name.StartsWith("kafka_connect_", StringComparison.Ordinal);
+
+    private static bool IsOfSql(MetricDescription metric) => metric.Name.StartsWith("platform_sql_", StringComparison.Ordinal);
 
     private static bool IsOfApi(MetricDescription metric) => metric.Name.StartsWith("platform_api_", StringComparison.Ordinal)
         || metric.Name.StartsWith("platform_http_", StringComparison.Ordinal);

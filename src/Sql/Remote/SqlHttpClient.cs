@@ -113,7 +113,10 @@ internal sealed class SqlHttpClient
             if (response.IsSuccessStatusCode)
                 return response;
             using (response)
-                throw await ReadJsonAsync(response, cancellation) is JsonObject error && error["message"] is not null ? ErrorOf(error) : NotASqlServer(response);
+            {
+                var error = await ReadJsonAsync(response, cancellation) as JsonObject;
+                throw error?["message"] is null ? NotASqlServer(response) : ErrorOf(error);
+            }
         }
         catch (HttpRequestException error)
         {

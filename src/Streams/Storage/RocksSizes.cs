@@ -6,8 +6,6 @@ namespace Platform.Streams.Storage;
 /// <summary>RocksDB's estimate of the size of a key range. The .NET binding has only the raw C function for it.</summary>
 internal static class RocksSizes
 {
-    private const byte MemtablesAndFiles = 0b11;
-
     public static long Estimate(RocksDb database, byte[] from, byte[] to)
     {
         var keys = GC.AllocateArray<byte>(from.Length + to.Length, pinned: true);
@@ -18,8 +16,17 @@ internal static class RocksSizes
         var arguments = GC.AllocateArray<nint>(4, pinned: true);
         ((nint[])[AddressOf(keys, 0), from.Length, AddressOf(keys, from.Length), to.Length]).CopyTo(arguments, 0);
         var size = GC.AllocateArray<long>(1, pinned: true);
-        Native.Instance.rocksdb_approximate_sizes_cf_with_flags(database.Handle, database.GetDefaultColumnFamily().Handle, 1,
-            AddressOf(arguments, 0), AddressOf(arguments, 1), AddressOf(arguments, 2), AddressOf(arguments, 3), MemtablesAndFiles, AddressOf(size, 0));
+        var options = Native.Instance.rocksdb_size_approximation_options_create();
+        try
+        {
+            Native.Instance.rocksdb_size_approximation_options_set_include_memtables(options, 1);
+            Native.Instance.rocksdb_approximate_sizes_with_options(database.Handle, options, num_ranges: 1,
+                AddressOf(arguments, 0), AddressOf(arguments, 1), AddressOf(arguments, 2), AddressOf(arguments, 3), AddressOf(size, 0));
+        }
+        finally
+        {
+            Native.Instance.rocksdb_size_approximation_options_destroy(options);
+        }
         GC.KeepAlive(keys);
         GC.KeepAlive(arguments);
         return size[0];

@@ -39,6 +39,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         { "/reset?group=billing", "Reset offsets" },
         { "/topics/orders/producers", "orders" },
         { "/topics/orders/statistics", "orders" },
+        { "/sql", "SQL editor" },
         { "/transactions", "Transactions" },
         { "/transactions/payments-7", "payments-7" },
         { "/transaction?id=..", ".." },

@@ -24,6 +24,8 @@ public sealed class RoleTests
     [InlineData(Change.Records, Role.Operator)]
     [InlineData(Change.Group, Role.Operator)]
     [InlineData(Change.ConnectorState, Role.Operator)]
+    [InlineData(Change.QueryState, Role.Operator)]
+    [InlineData(Change.Query, Role.Admin)]
     [InlineData(Change.Connector, Role.Admin)]
     [InlineData(Change.Schema, Role.Admin)]
     [InlineData(Change.Cluster, Role.Admin)]

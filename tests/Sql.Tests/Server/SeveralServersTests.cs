@@ -24,11 +24,17 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
         await Eventually.AssertAsync(async () =>
         {
             foreach (var api in (SqlApi[])[one, other])
-                Assert.Equal(4, (int?)(await api.RunAsync("EXPLAIN CTAS_COUNTS_1;"))[0]!["queryDescription"]!["metrics"]?["activeTasks"]);
+            {
+                var query = (await api.RunAsync("EXPLAIN CTAS_COUNTS_1;"))[0]!["queryDescription"]!;
+                Assert.Equal([4, 4], query["serverStatuses"]?.AsObject().Select(static server => (int?)server.Value!["metrics"]?["activeTasks"]));
+                Assert.Equal(8, (int?)query["metrics"]?["activeTasks"]);
+                Assert.Equal(2, (int?)(await api.RunAsync("SHOW QUERIES;"))[0]!["queries"]![0]!["statusCount"]!["RUNNING"]);
+            }
         });
         await Eventually.EqualAsync(Counts(1), () => other.RowsAsync("SELECT * FROM counts;"));
         await one.InsertAsync("clicks", Rows());
         await second.DisposeAsync();
+        Assert.Equal("UNRESPONSIVE", (string?)(await one.RunAsync("SHOW QUERIES;"))[0]!["queries"]![0]!["state"]);
         await using var restarted = await StartAsync(ports[1]);
 
         await Eventually.EqualAsync(Counts(2), () => one.RowsAsync("SELECT * FROM counts;"));
@@ -54,6 +60,26 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
         using var after = new SqlApi(dev.Url);
         await after.InsertAsync("views", Rows());
         await Eventually.EqualAsync(Counts(2), () => after.RowsAsync("SELECT * FROM totals;"));
+    }
+
+    [Fact]
+    public async Task The_state_size_of_a_query_is_in_its_description_and_in_the_metrics()
+    {
+        using var api = new SqlApi(dev.Url);
+        await api.RunAsync("""
+            CREATE STREAM texts (id INT KEY, text STRING) WITH (KAFKA_TOPIC='texts', VALUE_FORMAT='JSON', PARTITIONS=1);
+            CREATE STREAM copies AS SELECT * FROM texts;
+            """);
+        var created = await api.RunAsync("CREATE TABLE last_texts AS SELECT id, LATEST_BY_OFFSET(text) FROM texts GROUP BY id;");
+        var id = (string)created[0]!["commandStatus"]!["queryId"]!;
+
+        await api.InsertAsync("texts", Enumerable.Range(0, 1_000).Select(static key => $$"""{"id":{{key}},"text":"{{new string('x', 1_000)}}"}"""));
+
+        await Eventually.AssertAsync(async () =>
+            Assert.InRange((long?)(await api.RunAsync($"EXPLAIN {id};"))[0]!["queryDescription"]!["metrics"]?["stateBytes"] ?? 0, 300_000, 6_000_000));
+        var metrics = await api.Http.GetStringAsync("/metrics");
+        Assert.Matches($$"""platform_sql_query_state_bytes\{query_id="{{id}}"\} [1-9]""", metrics);
+        Assert.Matches("""platform_sql_query_state_bytes\{query_id="CSAS_COPIES_\d+"\} 0""", metrics);
     }
 
     private static IEnumerable<string> Rows() => Enumerable.Range(0, Keys).Select(static key => $$"""{"n":{{key}}}""");

@@ -96,7 +96,8 @@ public sealed class ResultRows
         return VisibleText.Of(text);
     }
 
-    private string KeyOf(IList<JsonNode?> values) => string.Join(',', _keyIndexes.Select(index => values.ElementAtOrDefault(index)?.ToJsonString(EntityText.Json)));
+    private string KeyOf(IList<JsonNode?> values) =>
+        string.Join(',', _keyIndexes.Select(index => values.ElementAtOrDefault(index)?.ToJsonString(EntityText.Json)));
 
     private void Update(LinkedListNode<ResultRow> existing, ResultRow row)
     {

@@ -23,7 +23,8 @@ internal sealed class SqlCommands(
     public bool IsConfigured => options.Sql is not null;
 
     /// <summary>The CLI command that shows a query.</summary>
-    public string ExplainCommand(string queryId) => Terminal.Platform(options, "sql", connection.Client.Url, "-e", $"EXPLAIN {Identifiers.Quote(queryId)};");
+    public string ExplainCommand(string queryId) =>
+        $"platform sql {Terminal.Quote(connection.Client.Url)} -e {Terminal.Quote($"EXPLAIN {Identifiers.Quote(queryId)};")}";
 
     /// <summary>Pauses, resumes or terminates a query. Returns an error message, or null. After a change, the list of queries is current.</summary>
     public async Task<string?> ControlAsync(QueryAction action, string queryId)

@@ -63,5 +63,6 @@ public sealed record SqlOverview(IReadOnlyList<SqlQuery> Queries, IReadOnlyDicti
 
     internal double? InputRate(SqlQuery query, ClusterSnapshot? cluster) => query.ReadPerSecond(cluster, TopicsOf(query.Sources));
 
-    internal double? OutputRate(SqlQuery query, ClusterSnapshot? cluster) => TopicsOf(query.Sinks) is [var topic] ? cluster?.Topic(topic)?.MessagesPerSecond : null;
+    internal double? OutputRate(SqlQuery query, ClusterSnapshot? cluster) =>
+        TopicsOf(query.Sinks) is [var topic] ? cluster?.Topic(topic)?.MessagesPerSecond : null;
 }

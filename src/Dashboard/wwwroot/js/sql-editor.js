@@ -28,6 +28,10 @@ customElements.define("sql-editor", class extends HTMLElement {
       this.#number(parseInt(this.getAttribute("error"), 10));
   }
 
+  get name() {
+    return this.getAttribute("name");
+  }
+
   // The text to run. Blanks replace the text before a selection, so that the positions of errors refer to the editor.
   get value() {
     const { value, selectionStart, selectionEnd } = this.#area;
