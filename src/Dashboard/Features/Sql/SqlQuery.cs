@@ -11,7 +11,7 @@ public sealed record SqlServerStatus(string State, SqlCounters? Metrics = null);
 /// <summary>An error that has stopped a query.</summary>
 public sealed record SqlQueryError(string ErrorMessage);
 
-/// <summary>A query, as EXPLAIN returns it. Push queries have only the constructor's fields.</summary>
+/// <summary>A query, as EXPLAIN returns it. SHOW QUERIES returns only the constructor's fields.</summary>
 public sealed record SqlQuery(string Id, string QueryType, string State, string? StatementText = null, string? QueryString = null)
 {
     /// <summary>The names of the streams and tables that it reads.</summary>
@@ -57,6 +57,8 @@ public sealed record SqlQuery(string Id, string QueryType, string State, string?
 /// <summary>All queries, and the streams and tables that they refer to.</summary>
 public sealed record SqlOverview(IReadOnlyList<SqlQuery> Queries, IReadOnlyDictionary<string, SqlSource> Sources)
 {
+    internal SinkRates SinkRates { get; init; } = new();
+
     internal IReadOnlyList<SqlSource> Named(IEnumerable<string> names) => [.. names.Distinct().Select(Sources.GetValueOrDefault).OfType<SqlSource>()];
 
     internal IReadOnlyList<string> TopicsOf(IEnumerable<string> names) => [.. Named(names).Select(static source => source.Topic)];
@@ -64,5 +66,5 @@ public sealed record SqlOverview(IReadOnlyList<SqlQuery> Queries, IReadOnlyDicti
     internal double? InputRate(SqlQuery query, ClusterSnapshot? cluster) => query.ReadPerSecond(cluster, TopicsOf(query.Sources));
 
     internal double? OutputRate(SqlQuery query, ClusterSnapshot? cluster) =>
-        TopicsOf(query.Sinks) is [var topic] ? cluster?.Topic(topic)?.MessagesPerSecond : null;
+        TopicsOf(query.Sinks) is [var topic] ? SinkRates.Of(topic, cluster) : null;
 }

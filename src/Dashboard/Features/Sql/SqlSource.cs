@@ -31,7 +31,6 @@ public sealed record SqlSource(string Name, string Type, string Topic, string Ke
 
     internal bool IsTable => Type == "TABLE";
 
-    /// <summary>Only a table that a query writes has a state store for a pull query.</summary>
     internal string PullQuery => $"SELECT * FROM {SqlName};";
 
     internal string PushQuery => $"SELECT * FROM {SqlName} EMIT CHANGES;";

@@ -11,6 +11,7 @@ internal sealed class SqlWatch
     private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(15);
 
     private readonly SqlConnection _connection;
+    private readonly SinkRates _sinkRates = new();
 
     public SqlWatch(SqlConnection connection, DashboardOptions options)
     {
@@ -43,6 +44,6 @@ internal sealed class SqlWatch
         var entities = await _connection.Client.ExecuteAsync("SHOW QUERIES EXTENDED; SHOW QUERIES; SHOW STREAMS; SHOW TABLES;", new(), cancellation);
         var queries = entities.ListOf<SqlQuery>("queryDescriptions").Concat(entities.ListOf<SqlQuery>("queries")).DistinctBy(static query => query.Id);
         var sources = entities.ListOf<SqlSource>("streams").Concat(entities.ListOf<SqlSource>("tables")).DistinctBy(static source => source.Name);
-        return new([.. queries], sources.ToDictionary(static source => source.Name));
+        return new([.. queries], sources.ToDictionary(static source => source.Name)) { SinkRates = _sinkRates };
     }
 }
