@@ -26,20 +26,9 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
             await PullAsync(pull, sink, remote, cancellation);
             return;
         }
-        using var entry = engine.ClientQueries.Add(query?.Plan.Sources[0].Name ?? "PRINT", statement.Text, session.Caller, cancellation);
-        _queryId = entry.Id;
-        var closing = entry.Closing.Token;
-        try
-        {
-            if (query is StreamingQuery streaming)
-                await sink.EndAsync(await StreamAsync(streaming, sink, closing), cancellation);
-            else
-                await new TopicPrinter(engine.Services.Registry, session.Caller).RunAsync((PrintTopic)statement, sink, closing);
-        }
-        catch (OperationCanceledException) when (closing.IsCancellationRequested && !cancellation.IsCancellationRequested)
-        {
-            await sink.EndAsync("Query Terminated", cancellation);
-        }
+        // The query ends before its last message is sent, because a client that has stopped reading would keep it counted against the limit.
+        var finalMessage = await RunUntilClosedAsync(statement, query as StreamingQuery, sink, cancellation);
+        await sink.EndAsync(finalMessage, cancellation);
     }
 
     /// <summary>Runs a pull query on this server's partitions only, for another server.</summary>
@@ -47,6 +36,25 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
         await ParseAsync(sql, cancellation) is SelectStatement select && await CompileAsync(select, cancellation) is TablePullQuery pull
             ? new TablePull(engine, pull).ReadLocal(partitions)
             : throw new SqlException("Only a pull query over a table can be limited to partitions.");
+
+    // Returns the final message. A PRINT has no query.
+    private async Task<string?> RunUntilClosedAsync(Statement statement, StreamingQuery? query, IResultSink sink, CancellationToken cancellation)
+    {
+        using var entry = engine.ClientQueries.Add(query?.Plan.Sources[0].Name ?? "PRINT", statement.Text, session.Caller, cancellation);
+        _queryId = entry.Id;
+        var closing = entry.Closing.Token;
+        try
+        {
+            if (query is not null)
+                return await StreamAsync(query, sink, closing);
+            await new TopicPrinter(engine.Services.Registry, session.Caller).RunAsync((PrintTopic)statement, sink, closing);
+            return null;
+        }
+        catch (OperationCanceledException) when (closing.IsCancellationRequested && !cancellation.IsCancellationRequested)
+        {
+            return "Query Terminated";
+        }
+    }
 
     private async Task<Statement> ParseAsync(string sql, CancellationToken cancellation)
     {

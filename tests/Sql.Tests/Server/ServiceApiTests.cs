@@ -108,7 +108,8 @@ public sealed class ServiceApiTests(DevFixture dev) : IClassFixture<DevFixture>,
     {
         var request = JsonSerializer.Serialize(new { ksql = query, streamsProperties = _api.Properties });
         var socket = new ClientWebSocket();
-        socket.Options.SetRequestHeader("Origin", origin);
+        if (origin is not null)
+            socket.Options.SetRequestHeader("Origin", origin);
         await socket.ConnectAsync(new Uri($"ws{dev.Url["http".Length..]}/ws/query?request={Uri.EscapeDataString(request)}"), default);
         return socket;
     }
