@@ -103,7 +103,7 @@ internal sealed class RegistryRows(FormatSpec format, RowShape shape, bool isKey
         catch (RegistryException error) when (error.Status == (int)HttpStatusCode.Conflict)
         {
             throw new DataMismatchException(
-                $"the latest schema of the subject {subject} lacks some of the columns, and a schema with all of them is incompatible with it. "
+                $"the latest schema of the subject {subject} lacks some of the columns or has other types, and a new version would be incompatible. "
                 + "Register a version with these columns, or declare only those of the schema");
         }
     }

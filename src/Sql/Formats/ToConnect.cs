@@ -8,13 +8,13 @@ namespace Platform.Sql.Formats;
 /// <summary>Compiles the conversion of a row to the Connect data of the schema that it is written with.</summary>
 internal sealed class ToConnect(bool isProtobuf)
 {
-    /// <summary>Whether the schema has a field for each column and nested field of the type.</summary>
+    /// <summary>Whether the schema has a field of a suitable type for each column and nested field.</summary>
     public static bool HasAllFields(SqlType type, Schema schema)
     {
         if (type.Kind is SqlKind.Array or SqlKind.Map)
             return schema.ValueSchema is { } items && HasAllFields(type.Item!, items);
         if (type.Kind != SqlKind.Struct || schema.Type != SchemaType.Struct)
-            return type.Kind != SqlKind.Struct && schema.Type != SchemaType.Struct;
+            return HoldsScalar(type.Kind, schema);
         var matches = schema.Fields.Zip(SourcesOf(type, schema))
             .Where(match => match.Second >= 0 && HasAllFields(type.Fields[match.Second].Type, match.First.Schema));
         return matches.DistinctBy(match => match.Second).Count() == type.Fields.Count;
@@ -31,6 +31,18 @@ internal sealed class ToConnect(bool isProtobuf)
         };
         return value => value.IsNull ? NullOf(schema) : convert(value);
     }
+
+    private static bool HoldsScalar(SqlKind kind, Schema schema) => kind switch
+    {
+        SqlKind.Boolean => schema.Type == SchemaType.Boolean,
+        SqlKind.String => schema.Type == SchemaType.String,
+        SqlKind.Bytes => schema.Type == SchemaType.Bytes,
+        SqlKind.Double => schema.Type is SchemaType.Float32 or SchemaType.Float64,
+        SqlKind.Decimal => schema.Logical == LogicalKind.Decimal,
+        SqlKind.BigInt or SqlKind.Timestamp => schema.Type == SchemaType.Int64,
+        SqlKind.Integer or SqlKind.Date or SqlKind.Time => schema.Type is SchemaType.Int8 or SchemaType.Int16 or SchemaType.Int32 or SchemaType.Int64,
+        _ => false,
+    };
 
     private Value NullOf(Schema schema)
     {

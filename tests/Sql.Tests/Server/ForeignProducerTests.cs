@@ -29,7 +29,7 @@ public sealed class ForeignProducerTests(DevFixture dev) : IClassFixture<DevFixt
 
         var joined = await StartAsync("CREATE STREAM joined AS SELECT c.k, u.n FROM clicks c JOIN users u ON c.k = u.k;");
         var copy = await StartAsync("CREATE STREAM copied AS SELECT * FROM clicks;");
-        var repaired = await StartAsync("CREATE STREAM repaired AS SELECT c.k, u.n FROM copied c JOIN users u ON c.k = u.k;");
+        var repaired = await StartAsync("CREATE STREAM repaired AS SELECT c.k, u.n AS n FROM copied c JOIN users u ON c.k = u.k;");
 
         await Eventually.EqualAsync(MisplacedKeys.Length, async () => (int?)(await ExplainAsync(joined))["metrics"]?["misplacedKeys"] ?? 0);
         var warning = (string)(await ExplainAsync(joined))["warning"]!;

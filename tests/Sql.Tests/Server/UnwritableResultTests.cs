@@ -67,17 +67,17 @@ public sealed class UnwritableResultTests(DevFixture dev) : IClassFixture<DevFix
 
     [Theory]
     [InlineData("k", "changelog")]
-    [InlineData("g", "repartition")]
+    [InlineData("RPAD(g, size, 'x')", "repartition")]
     public async Task A_row_that_is_too_large_for_an_internal_topic_is_skipped(string group, string name)
     {
         await _api.RunAsync($"""
             CREATE STREAM {name} (k STRING KEY, g STRING, size INT) WITH (KAFKA_TOPIC='{name}', VALUE_FORMAT='JSON', PARTITIONS=1);
-            INSERT INTO {name} VALUES ('large', 'large', 2000000); INSERT INTO {name} VALUES ('small', 'small', 3);
+            INSERT INTO {name} VALUES ('large', 'large', 2000000); INSERT INTO {name} VALUES ('small', 'small', 5);
             """);
 
-        var id = await StartAsync($"CREATE TABLE {name}_out AS SELECT {group}, LEN(MAX(LPAD('', size, 'x'))) AS n FROM {name} GROUP BY {group};");
+        var id = await StartAsync($"CREATE TABLE {name}_out AS SELECT {group} AS id, LEN(MAX(LPAD('', size, 'x'))) AS n FROM {name} GROUP BY {group};");
 
-        await Eventually.EqualAsync("""["small",3]""", () => _api.RowsAsync($"SELECT * FROM {name}_out;"));
+        await Eventually.EqualAsync("""["small",5]""", () => _api.RowsAsync($"SELECT * FROM {name}_out;"));
         Assert.Contains($"-{name} is 1048588", (string)(await ExplainAsync(id))["lastRecordError"]!);
     }
 
