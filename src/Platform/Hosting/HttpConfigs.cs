@@ -2,7 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Platform.Api;
 using Platform.Cluster.Configuration;
+using Platform.Connect.Rest;
 using Platform.Dashboard;
+using Platform.Sql.Remote;
 
 namespace Platform.Hosting;
 
@@ -27,7 +29,7 @@ internal static partial class HttpConfigs
             text => (text, "Not an IP address")), Api.BindAddress, "IP address to listen on. Use 0.0.0.0 for all interfaces, for example in a container.");
 
     public static readonly ConfigKey<string?> AdvertisedHost = Group.OptionalString("advertised.host",
-        "Host name that other schema registry instances use to reach this one. For platform dev, it is also the brokers' advertised host, "
+        "Host name that other schema registries or SQL servers use to reach this one. For platform dev, it is also the brokers' advertised host, "
         + "which defaults to localhost if host is 0.0.0.0.");
 
     public static readonly ConfigKey<int> RegistryPort = Port("registry.port", Api.RegistryPort, "schema registry");
@@ -54,7 +56,7 @@ internal static partial class HttpConfigs
 
     public static readonly ConfigKey<string?> SchemaRegistry = Group.Custom("schema.registry.url", ConfigValueTypes.Text<string?>(
             "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
-        "Schema registry that the dashboard uses to show schemas and decode messages. The URL may contain a user and password. platform "
+        "Schema registry that the dashboard and the SQL server use for schemas and records. The URL may contain a user and password. platform "
         + "dev uses its own registry.");
 
     public static readonly ConfigKey<IReadOnlyList<string>> Masking = Group.List("masking", "",
@@ -148,7 +150,11 @@ internal static partial class HttpConfigs
     /// <summary>Those about callers of the HTTP APIs.</summary>
     public static readonly CallerConfigs Callers = new(Group);
 
-    public static readonly ConnectConfigs Connect = new(Group);
+    public static readonly ServiceConfigs Connect = new(Group, ConnectHttp.Prefix, "Kafka Connect",
+        "Kafka Connect worker for the dashboard and for SQL statements about connectors. platform dev uses its own worker.");
+
+    public static readonly ServiceConfigs SqlClient = new(Group, SqlHttpClient.Prefix, "the SQL server",
+        "SQL server on which the dashboard runs statements. platform dev uses its own server.");
 
     public static readonly SqlConfigs Sql = new(Group);
 
@@ -156,7 +162,7 @@ internal static partial class HttpConfigs
     public static readonly ConfigParts OfCluster = new(Clusters,
         [BootstrapServers, CommandConfig, ClusterColor, ReadOnly, SchemaRegistry, Masking, ConsoleTopic, AlertWebhook,
         AlertLagSeconds, AlertStuckSeconds, AlertDiskPercent, AlertDiskFullPercent, AlertErrorsPerSecond, AlertForSeconds, AlertResolveSeconds,
-        Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All])
+        Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All, .. SqlClient.All])
     {
         Passed = ["security.", "ssl.", "sasl."],
     };

@@ -4,10 +4,18 @@ using Platform.Sql.Types;
 namespace Platform.Sql.Parsing;
 
 /// <summary>One statement of a script, from its first token to its semicolon.</summary>
-internal sealed record ScriptPart(string Text, TextPosition Position);
+internal sealed record ScriptPart(string Text, TextPosition Position)
+{
+    /// <summary>The text after as much white space as makes a server's line and column numbers refer to the whole script.</summary>
+    public string PaddedText => new string('\n', Position.Line - 1) + new string(' ', Position.Column - 1) + Text;
+}
 
 internal static class Script
 {
+    /// <summary>Whether no statement is left open. A semicolon in a string or a comment ends none.</summary>
+    public static bool IsComplete(string text) =>
+        Tokens.Of(text, Tokens.Start).LastOrDefault(static token => token.Type != TokenConstants.EOF) is null or { Type: SqlLexer.SEMICOLON };
+
     /// <summary>
     /// Splits a script at the semicolons outside strings, names and comments, and leaves out empty statements.
     /// Text after the last semicolon is a part too, so that parsing it reports what is missing.

@@ -28,7 +28,8 @@ public enum StreamAppState
 /// <param name="LateRecords">Records that arrived after one of their windows had closed.</param>
 /// <param name="ActiveTasks">The tasks that the instance runs or restores.</param>
 /// <param name="Lag">The input records of the running tasks that are not processed yet.</param>
-public sealed record StreamAppMetrics(long ProcessedRecords, long SkippedRecords, long LateRecords, int ActiveTasks, long Lag);
+/// <param name="StateBytes">The estimated size of the local state. It includes overwritten values until RocksDB compacts them.</param>
+public sealed record StreamAppMetrics(long ProcessedRecords, long SkippedRecords, long LateRecords, int ActiveTasks, long Lag, long StateBytes);
 
 /// <summary>Runs one instance of a topology. All instances with the same application id share the work.</summary>
 public sealed class StreamApp
@@ -76,12 +77,13 @@ public sealed class StreamApp
         get
         {
             var tasks = _runtime?.ActiveTasks.Values ?? [];
-            return new(_counters.Processed, _counters.Skipped, _counters.Late, tasks.Count, tasks.Sum(static task => task.Lag));
+            var stateBytes = _runtime?.Directory.SizeOf(_topology.Plan.ApplicationId) ?? 0;
+            return new(_counters.Processed, _counters.Skipped, _counters.Late, tasks.Count, tasks.Sum(static task => task.Lag), stateBytes);
         }
     }
 
     /// <summary>Processes records until <paramref name="stop"/> is cancelled. It then commits, leaves the group and returns.</summary>
-    /// <exception cref="StreamsException">A function of the topology threw, a source topic is missing, or state cannot be restored.</exception>
+    /// <exception cref="StreamsException">A function threw, a topic is missing or rejects a result, or state cannot be restored.</exception>
     /// <exception cref="KafkaException">A broker rejected a request permanently, for example for lack of an ACL.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -141,8 +143,14 @@ public sealed class StreamApp
         var loops = _workers.Select(worker => Background.Run(runtime.Time, () => worker.RunAsync(stopping.Token, abort.Token))).ToList();
         if (_topology.Plan.GlobalTopics.Count > 0)
             loops.Add(Background.Run(runtime.Time, () => new Recovery(runtime).RunAsync(() => runtime.Globals.FollowAsync(stopping.Token), stopping.Token)));
+        var watching = Background.Run(
+            runtime.Time, () => new Recovery(runtime).RunAsync(() => runtime.WrittenTopics.WatchAsync(stopping.Token), stopping.Token));
+        loops.Add(watching);
         var first = await Task.WhenAny(loops);
         await stopping.CancelAsync();
+        // A last commit would only wait for the deleted topic.
+        if (watching.IsFaulted)
+            await abort.CancelAsync();
         await Task.WhenAll(loops.OrderBy(loop => loop != first));
     }
 }

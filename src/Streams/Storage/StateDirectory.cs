@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Platform.Streams.State;
 using RocksDbSharp;
 
 namespace Platform.Streams.Storage;
@@ -15,6 +16,9 @@ internal sealed class StateDirectory : IDisposable
     private const ulong BlockCacheBytes = 32 << 20;
     private const ulong WriteBufferBytes = 16 << 20;
     private const int MaxOpenFiles = 256;
+
+    /// <summary>The keys of all transient stores start with this. No application id has a space.</summary>
+    private static readonly byte[] TransientPrefix = PrefixOf("transient stores");
 
     private readonly string _path;
     private readonly FileStream _lock;
@@ -66,6 +70,42 @@ internal sealed class StateDirectory : IDisposable
     {
         if (Directory.Exists(DatabasePath))
             new RocksStore(this, PrefixOf(applicationId)).Clear();
+    }
+
+    /// <summary>Estimates the bytes of all stores of an application, in files and in write buffers.</summary>
+    public long SizeOf(string applicationId)
+    {
+        var prefix = PrefixOf(applicationId);
+        _use.EnterReadLock();
+        try
+        {
+            return _isDisposed || !_database.IsValueCreated ? 0 : RocksSizes.Estimate(_database.Value, prefix, ByteKeys.EndOf(prefix));
+        }
+        finally
+        {
+            _use.ExitReadLock();
+        }
+    }
+
+    /// <summary>Opens a store that is of no use after this process has ended.</summary>
+    public RocksStore OpenTransientStore(string runId, string name) => new(this, [.. TransientPrefix, .. PrefixOf(runId), .. PrefixOf(name)]);
+
+    public void DeleteTransientStores(string runId) => new RocksStore(this, [.. TransientPrefix, .. PrefixOf(runId)]).Clear();
+
+    /// <summary>Deletes the transient stores that a crash has left, and frees their disk space. No transient store may be in use.</summary>
+    public void DeleteAllTransientStores()
+    {
+        if (!Directory.Exists(DatabasePath))
+            return;
+        using (var lease = Use())
+        using (var iterator = lease.Database.NewIterator())
+        {
+            if (!iterator.Seek(TransientPrefix).Valid() || !iterator.GetKeySpan().StartsWith(TransientPrefix))
+                return;
+        }
+        new RocksStore(this, TransientPrefix).Clear();
+        using var compacting = Use();
+        compacting.Database.CompactRange(TransientPrefix, State.ByteKeys.EndOf(TransientPrefix));
     }
 
     /// <summary>Runs an operation, during which the database cannot be closed.</summary>

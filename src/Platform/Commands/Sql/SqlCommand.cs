@@ -3,14 +3,15 @@ using Platform.Client.Configuration;
 using Platform.Commands.Producing;
 using Platform.Connect.Rest;
 using Platform.Hosting;
+using Platform.Sql.Remote;
 
 namespace Platform.Commands.Sql;
 
 /// <summary>`platform sql`: a prompt for a SQL server, which also runs files.</summary>
 internal static class SqlCommand
 {
-    private const string Prefix = "sql.";
-    private const string DefaultUrl = "http://localhost:8088";
+    private const string Prefix = SqlHttpClient.Prefix;
+    private const string DefaultUrl = SqlHttpClient.DefaultUrl;
 
     private static readonly Argument<string?> Url = new("url")
     {
@@ -31,6 +32,10 @@ internal static class SqlCommand
         ClientCommand.Local(
             "sql", "Run SQL statements at a prompt, from a file, or from standard input.", RunAsync, Url, Execute, ScriptFile, Define, ConfigFile);
 
+    /// <summary>Whether the command line opens the prompt.</summary>
+    public static bool IsInteractive(ParseResult parsed) =>
+        parsed.GetResult(Execute) is null && parsed.GetResult(ScriptFile) is null && !Console.IsInputRedirected && !Console.IsOutputRedirected;
+
     private static async Task RunAsync(ParseResult parsed, Output output, CancellationToken cancellation)
     {
         if (parsed.GetValue(Execute) is not null && parsed.GetValue(ScriptFile) is not null)
@@ -44,7 +49,7 @@ internal static class SqlCommand
             await shell.RunAsync(statements, cancellation);
         else if (parsed.GetValue(ScriptFile) is { } path)
             await shell.RunAsync(await ReadAsync(File.OpenRead(path), cancellation), cancellation);
-        else if (Console.IsInputRedirected || Console.IsOutputRedirected)
+        else if (!IsInteractive(parsed))
             await shell.RunAsync(await ReadAsync(Console.OpenStandardInput(), cancellation), cancellation);
         else
             await new SqlPrompt(shell).RunAsync(connection.Url);
