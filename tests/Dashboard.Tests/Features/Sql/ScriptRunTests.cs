@@ -110,7 +110,7 @@ public sealed class ScriptRunTests(ScriptRunTests.Server server) : IClassFixture
         options = (options ?? new()) with { Sql = () => server.Sql.ClientProperties };
         var sessions = new SessionTable(new SignInOptions(), users: null, TimeProvider.System, NullLogger.Instance);
         var visitor = new Visitor(sessions);
-        visitor.Enter(SessionClaims.Write(sessions.Begin("somebody", role, address: null), "test"));
+        visitor.Enter(SessionClaims.Write(sessions.Begin("alice", role, address: null), "test"));
         var viewer = new Viewer(options, visitor);
         var access = new SqlAccess(options, viewer);
         using var connection = new SqlConnection(options);
