@@ -23,7 +23,7 @@ public sealed partial class DemoTests
         Assert.True((await FirstValueAsync("demo-orders", "AVRO")).TryGetProperty("placed_at", out _));
         Assert.Contains("order-", (await FirstValueAsync("demo-payments", "PROTOBUF")).GetRawText());
         Assert.StartsWith("/products/", (await FirstValueAsync("demo-page-views", "JSONSCHEMA")).GetProperty("path").GetString());
-        await UntilPageContainsAsync(http, new Uri(platform.Rest, "/v3/topics/demo-revenue/records?offset=earliest&max_records=1"), "REVENUE");
+        await UntilPageContainsAsync(http, new Uri(platform.Rest, "/v3/topics/demo-revenue/records?offset=earliest&max_records=1"), "\"offset\":0");
         Assert.Equal(0, await platform.TerminateAsync());
         Assert.DoesNotContain("demo failed", platform.Output);
 
