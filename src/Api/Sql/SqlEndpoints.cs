@@ -31,6 +31,7 @@ internal static class SqlEndpoints
         // With HTTP/2, a browser opens a WebSocket with CONNECT.
         api.MapMethods("/ws/query", [HttpMethods.Get, HttpMethods.Connect], QuerySocket.ServeAsync).ExcludeFromDescription();
         api.MapPost(PeerPulls.Path, PeerPulls.ServeAsync).ExcludeFromDescription();
+        api.MapGet(PeerStatuses.Path, PeerStatuses.ServeAsync).ExcludeFromDescription();
         api.MapGet("/", () => TypedResults.Redirect("info", permanent: false, preserveMethod: true)).ExcludeFromDescription();
         api.MapGet("/info", GetInfoAsync).WithName("serverInfo").WithSummary("Get the version, the service id and the Kafka cluster id");
         api.MapGet("/healthcheck", CheckHealthAsync).WithName("healthCheck").WithSummary("Check the command topic and the connection to Kafka");
