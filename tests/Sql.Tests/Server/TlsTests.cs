@@ -29,8 +29,7 @@ public sealed class TlsTests(SecureDevFixture dev) : IClassFixture<SecureDevFixt
         await SucceedsAsync("sql", "--command-config", dev.PathOf("sql.properties"), "-e", $"""
             {SqlApi.Stream("clicks")} CREATE TABLE counts AS SELECT k, COUNT(*) FROM clicks GROUP BY k; {inserts}
             """);
-        await RunsOneTaskAsync(first);
-        await RunsOneTaskAsync(second);
+        await EachRunsOneTaskAsync(first);
 
         Assert.Contains("40301", await PullAsync(first, "ann:ann-secret"));
         await SucceedsAsync(
@@ -57,8 +56,8 @@ public sealed class TlsTests(SecureDevFixture dev) : IClassFixture<SecureDevFixt
     }
 
     // The table has two partitions, so each of two servers lacks one.
-    private Task RunsOneTaskAsync(PlatformProcess server) => Eventually.AssertAsync(async () =>
-        Assert.Contains("\"activeTasks\":1,", await CurlAsync(server, "/ksql", """{"ksql":"EXPLAIN CTAS_COUNTS_1;"}""", AdminLogin)));
+    private Task EachRunsOneTaskAsync(PlatformProcess server) => Eventually.EqualAsync(2, async () =>
+        Regex.Count(await CurlAsync(server, "/ksql", """{"ksql":"EXPLAIN CTAS_COUNTS_1;"}""", AdminLogin), "\"activeTasks\":1,"));
 
     private Task<string> PullAsync(PlatformProcess server, string login, params string[] options) =>
         CurlAsync(server, "/query-stream", """{"sql":"SELECT * FROM counts;"}""", login, options);
