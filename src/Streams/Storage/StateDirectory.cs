@@ -72,24 +72,6 @@ internal sealed class StateDirectory : IDisposable
             new RocksStore(this, PrefixOf(applicationId)).Clear();
     }
 
-<<<<<<< HEAD
-    /// <summary>Estimates the bytes of all stores of an application, in files and in write buffers.</summary>
-    public long SizeOf(string applicationId)
-    {
-        var prefix = PrefixOf(applicationId);
-        _use.EnterReadLock();
-        try
-        {
-            return _isDisposed || !_database.IsValueCreated ? 0 : RocksSizes.Estimate(_database.Value, prefix, ByteKeys.EndOf(prefix));
-        }
-        finally
-        {
-            _use.ExitReadLock();
-        }
-    }
-
-=======
->>>>>>> sql-rest
     /// <summary>Opens a store that is of no use after this process has ended.</summary>
     public RocksStore OpenTransientStore(string runId, string name) => new(this, [.. TransientPrefix, .. PrefixOf(runId), .. PrefixOf(name)]);
 
@@ -108,9 +90,6 @@ internal sealed class StateDirectory : IDisposable
         }
         new RocksStore(this, TransientPrefix).Clear();
         using var compacting = Use();
-<<<<<<< HEAD
-        compacting.Database.CompactRange(TransientPrefix, State.ByteKeys.EndOf(TransientPrefix));
-=======
         compacting.Database.CompactRange(TransientPrefix, ByteKeys.EndOf(TransientPrefix));
     }
 
@@ -127,7 +106,6 @@ internal sealed class StateDirectory : IDisposable
         {
             _use.ExitReadLock();
         }
->>>>>>> sql-rest
     }
 
     /// <summary>Runs an operation, during which the database cannot be closed.</summary>
