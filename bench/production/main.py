@@ -1,5 +1,6 @@
 """The measurements of bench/production.sh."""
 import argparse
+import signal
 import statistics
 import sys
 import time
@@ -80,6 +81,7 @@ def main():
     parser.add_argument("--kafka", type=str.splitlines, required=True)
     parser.add_argument("--document", type=Path)
     options = parser.parse_args()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     with Cluster(options, "kafka") as kafka, Cluster(options, "platform") as platform:
         clusters = [kafka.start(), platform.start()]
         rows, curves = measure_load(options, clusters) if "load" in options.only else ([], {})
