@@ -12,10 +12,30 @@ public sealed class InSyncReplicaTests
     private const short AcksLeader = 1;
     private static readonly string[] Nodes = ["controller", "broker", "broker"];
 
+    private static Dictionary<string, string> NeverFenced => new()
+    {
+        ["broker.session.timeout.ms"] = "600000",
+        ["platform.broker.crash.detection.enable"] = "false",
+    };
+
+    [Fact]
+    public async Task A_crashed_leader_is_replaced_long_before_its_session_expires()
+    {
+        await using var cluster = await StartAsync(new() { ["broker.session.timeout.ms"] = "600000" });
+        var (topic, leader) = await CreateAsync(cluster, minIsr: 1);
+        await using var producer = cluster.Producer();
+        await topic.SendAsync(producer, first: 0, count: 10);
+
+        await cluster.KillAsync(leader);
+
+        var after = await topic.WhenAsync(partition => partition.LeaderId == Other(leader));
+        Assert.Equal([Other(leader)], after.InSyncReplicas);
+    }
+
     [Fact]
     public async Task Acks_all_is_not_answered_before_every_member_of_the_isr_has_the_record()
     {
-        await using var cluster = await StartAsync(new() { ["broker.session.timeout.ms"] = "600000" });
+        await using var cluster = await StartAsync(NeverFenced);
         var (topic, leader) = await CreateAsync(cluster, minIsr: 1);
         using var connection = await ConnectToSurvivorAsync(cluster, leader);
 
@@ -45,7 +65,7 @@ public sealed class InSyncReplicaTests
     [Fact]
     public async Task Records_are_deleted_once_every_replica_that_is_there_has()
     {
-        await using var cluster = await StartAsync(new() { ["broker.session.timeout.ms"] = "600000" });
+        await using var cluster = await StartAsync(NeverFenced);
         var (topic, leader) = await CreateAsync(cluster, minIsr: 1);
         await using (var producer = cluster.Producer())
             await topic.SendAsync(producer, first: 0, count: 10);
@@ -70,7 +90,7 @@ public sealed class InSyncReplicaTests
     [Fact]
     public async Task A_broker_that_ends_does_not_wait_for_writes_that_wait_for_followers()
     {
-        await using var cluster = await StartAsync(new() { ["broker.session.timeout.ms"] = "600000" });
+        await using var cluster = await StartAsync(NeverFenced);
         var (topic, leader) = await CreateAsync(cluster, minIsr: 1);
         using var connection = await ConnectToSurvivorAsync(cluster, leader);
         var waiting = ProduceAsync(connection, topic, AcksAll, timeoutMs: 600_000);
@@ -129,6 +149,7 @@ public sealed class InSyncReplicaTests
         await using var cluster = await StartAsync(new()
         {
             ["broker.session.timeout.ms"] = "600000",
+            ["platform.broker.crash.detection.enable"] = "false",
             ["replica.lag.time.max.ms"] = "1000",
         });
         var (topic, leader) = await CreateAsync(cluster, minIsr: 1);

@@ -40,6 +40,7 @@ public sealed class TroubledCopies : IAsyncLifetime
             ["replica.fetch.max.bytes"] = "4096",
             // Who is killed stays in the list.
             ["broker.session.timeout.ms"] = "900000",
+            ["platform.broker.crash.detection.enable"] = "false",
         }, files: id => _disks[id]);
         _admin = _nodes.Admin();
         await _admin.CreateTopicsAsync(

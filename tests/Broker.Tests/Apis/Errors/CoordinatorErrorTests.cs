@@ -73,6 +73,7 @@ public sealed class CoordinatorErrorTests
         ["offsets.topic.replication.factor"] = "2",
         ["offsets.commit.timeout.ms"] = "200",
         ["broker.session.timeout.ms"] = "60000",
+        ["platform.broker.crash.detection.enable"] = "false",
     }, files: id => _disks[id]);
 
     private static int Other(int broker) => broker == 2 ? 3 : 2;
