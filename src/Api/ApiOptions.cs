@@ -146,4 +146,7 @@ public sealed record ApiOptions
 
     /// <summary>Least severe log entry that is written.</summary>
     public LogLevel LogLevel { get; init; } = LogLevel.Warning;
+
+    /// <summary>Changes the logging after the defaults have been applied.</summary>
+    public Action<ILoggingBuilder>? ConfigureLogging { get; init; }
 }

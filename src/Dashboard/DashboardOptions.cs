@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Logging;
 using Platform.Client.Observability;
 
 namespace Platform.Dashboard;
@@ -97,6 +98,9 @@ public sealed record DashboardOptions
     /// The process-wide metrics, when something in the process has them already; null to keep own ones.
     /// </summary>
     public PrometheusExporter? Metrics { get; init; }
+
+    /// <summary>Changes the logging after the defaults have been applied.</summary>
+    public Action<ILoggingBuilder>? ConfigureLogging { get; init; }
 
     /// <summary>How long people wait for an answer of the cluster.</summary>
     internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);

@@ -34,6 +34,7 @@ public sealed class BorderTests
     [InlineData("Api", "Client", "Serialization", "Connect", "Sql")]
     [InlineData("Dashboard", "Client", "Cluster", "Serialization", "Connect", "Sql")]
     [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors", "Sql")]
+    [InlineData("Testing.Host", "Broker", "Api", "Client", "Serialization")]
     public void A_project_references_only_what_the_design_allows(string project, params string[] allowed)
     {
         var file = XDocument.Load(Path.Combine(SourceTree.Root, "src", project, project + ".csproj"));

@@ -73,6 +73,29 @@ public sealed class InstallTests : IDisposable
     }
 
     [Fact]
+    public async Task An_xunit_project_with_the_test_host_package_passes_the_example_of_the_manual()
+    {
+        var packages = await PackAsync("Testing.Host", "Serialization", "Client", "Protocol");
+        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "testing.md"));
+        await File.WriteAllTextAsync(Path.Combine(_folder, "OrderTests.cs"), page.Split("```csharp\n")[1].Split("```")[0]);
+        await File.WriteAllTextAsync(Path.Combine(_folder, "sample.csproj"), page.Split("```xml\n")[1].Split("```")[0]);
+        await File.WriteAllTextAsync(Path.Combine(_folder, "Directory.Build.props"), $"""
+            <Project>
+              <PropertyGroup>
+                <RestoreSources>{packages};{Restored}</RestoreSources>
+                <RestorePackagesPath>{_folder}/.restored</RestorePackagesPath>
+              </PropertyGroup>
+            </Project>
+            """);
+
+        var output = await Shell.RunAsync("dotnet", "test", Path.Combine(_folder, "sample.csproj"));
+
+        Assert.Matches(@"Failed:\s+0, Passed:\s+2,", output);
+        Assert.DoesNotContain(Directory.GetDirectories(Path.Combine(_folder, ".restored")).Select(Path.GetFileName),
+            package => package is "rocksdb" or "npgsql" or "awssdk.core" or "azure.core");
+    }
+
+    [Fact]
     public async Task What_cannot_be_installed_is_told_in_a_sentence()
     {
         var foreign = Directory.CreateDirectory(Path.Combine(_folder, "bin", "platform")).Parent!.Parent!.FullName;

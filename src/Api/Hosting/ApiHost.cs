@@ -103,6 +103,7 @@ public static class ApiHost
         // Otherwise the host creates an activity and a scope for each request, which nobody reads: ErrorMiddleware logs errors,
         // and the web server those that come too late for it.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
+        options.ConfigureLogging?.Invoke(builder.Logging);
         // What is single may use what is scoped: see ApiServices.
         builder.Host.UseDefaultServiceProvider(provider => provider.ValidateScopes = false);
         builder.WebHost.ConfigureKestrel(kestrel => SetLimits(kestrel, options));

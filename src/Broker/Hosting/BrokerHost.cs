@@ -114,7 +114,7 @@ public sealed class BrokerHost : IAsyncDisposable
 
     private static async Task<IAsyncDisposable?> StartHttpAsync(
         string listener, BrokerHostOptions options, Func<string?> whyNotReady) =>
-        listener.Length > 0 ? await HttpEndpoint.StartAsync(listener, options.Metrics, options.Events, whyNotReady) : null;
+        listener.Length > 0 ? await HttpEndpoint.StartAsync(listener, options.Metrics, options.Events, whyNotReady, options.ConfigureHttpLogging) : null;
 
     private static string? WhyNotReady(BrokerNode? node, LoadProgress loading)
     {

@@ -15,6 +15,9 @@ public sealed record BrokerHostOptions
     /// <summary>Where log lines go.</summary>
     public ILoggerFactory LoggerFactory { get; init; } = NullLoggerFactory.Instance;
 
+    /// <summary>Changes the logging of the web server on <c>platform.http.listener</c>.</summary>
+    public Action<ILoggingBuilder>? ConfigureHttpLogging { get; init; }
+
     /// <summary>The clock and its timers.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

@@ -16,8 +16,9 @@ internal static class HttpEndpoint
     /// <param name="metrics">What /metrics shows; <c>?name[]=N</c> leaves out all series but those of that name.</param>
     /// <param name="events">What /events shows; <c>?after=N</c> leaves out what the reader has.</param>
     /// <param name="whyNotReady">What /health/ready says: null once the node serves.</param>
+    /// <param name="configureLogging">Changes the logging of the web server.</param>
     public static async Task<IAsyncDisposable> StartAsync(
-        string listener, PrometheusExporter? metrics, ClusterEventRing events, Func<string?> whyNotReady)
+        string listener, PrometheusExporter? metrics, ClusterEventRing events, Func<string?> whyNotReady, Action<ILoggingBuilder>? configureLogging = null)
     {
         // By default the host watches its content root, and that is the working directory with all that lies below it:
         // with the log directories there, every append would be told to a thread of the watcher.
@@ -30,6 +31,7 @@ internal static class HttpEndpoint
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
         // A failed start is reported below, without a stack trace.
         builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
+        configureLogging?.Invoke(builder.Logging);
         var addresses = await AddressesAsync(listener);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {

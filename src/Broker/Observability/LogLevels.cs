@@ -12,6 +12,17 @@ public sealed class LogLevels(ILoggerFactory inner, LogLevel level) : ILoggerFac
 
     private readonly ConcurrentDictionary<string, Logger> _loggers = new(StringComparer.Ordinal);
 
+    /// <summary>The levels by their names in Kafka.</summary>
+    public static IReadOnlyDictionary<string, LogLevel> ByName { get; } = new SortedDictionary<string, LogLevel>(StringComparer.Ordinal)
+    {
+        ["TRACE"] = LogLevel.Trace,
+        ["DEBUG"] = LogLevel.Debug,
+        ["INFO"] = LogLevel.Information,
+        ["WARN"] = LogLevel.Warning,
+        ["ERROR"] = LogLevel.Error,
+        ["FATAL"] = LogLevel.Critical,
+    };
+
     /// <summary>Level of loggers that have none of their own.</summary>
     public LogLevel Common { get; private set; } = level;
 

@@ -105,6 +105,7 @@ public static class DashboardHost
         // Refused sign-ins are counted, and told with the reason.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Authentication", LogLevel.None);
         builder.Logging.AddFilter(typeof(BasicCredentials).FullName, LogLevel.None);
+        options.ConfigureLogging?.Invoke(builder.Logging);
         AddServices(builder.Services, options);
         builder.Services.AddSingleton(clusters);
         return builder;

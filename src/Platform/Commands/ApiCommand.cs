@@ -22,7 +22,7 @@ internal static class ApiCommand
             ConsumerInstanceTimeoutMs, IncompatibleSchemaErrorCode, MaxBodyBytes,
             .. Callers.Options,
         ]);
-        command.SetAction((parsed, cancellation) => RoleCommand.RunAsync(token => ServeAsync(settings(parsed), token), cancellation));
+        command.SetServer((parsed, token) => ServeAsync(settings(parsed), token));
         return command;
     }
 

@@ -23,7 +23,7 @@ internal static class BrokerCommand
     public static Command Create()
     {
         var command = new Command(Name, "Run one node of a cluster.") { Properties, Override };
-        command.SetAction((parsed, cancellation) => RoleCommand.RunAsync(token => ServeAsync(parsed, token), cancellation));
+        command.SetServer(ServeAsync);
         return command;
     }
 
@@ -32,8 +32,8 @@ internal static class BrokerCommand
         var config = ServerProperties.Read(parsed.GetValue(Properties), parsed.GetValue(Override));
         using var logging = ConsoleLogging.Create(LogLevel.Information);
         using var metrics = new PrometheusExporter();
-        await using var broker = await BrokerHost.StartAsync(
-            config, new BrokerHostOptions { LoggerFactory = logging, Metrics = metrics }, cancellation);
+        var options = new BrokerHostOptions { LoggerFactory = logging, ConfigureHttpLogging = ConsoleLogging.ForWebServers, Metrics = metrics };
+        await using var broker = await BrokerHost.StartAsync(config, options, cancellation);
         await Console.Out.WriteLineAsync($"ready: node {config.Node.Id} of cluster {broker.ClusterId} on {string.Join(", ", broker.EndPoints)}");
         await Task.WhenAny(RoleCommand.UntilStopped(cancellation), broker.Failed);
         if (broker.Failed.IsFaulted)

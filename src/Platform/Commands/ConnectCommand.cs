@@ -32,7 +32,7 @@ internal static class ConnectCommand
     public static Command Create()
     {
         var command = new Command(Name, "Run a Kafka Connect worker, distributed or standalone.") { WorkerFile, ConnectorFiles, Override };
-        command.SetAction((parsed, cancellation) => RoleCommand.RunAsync(token => ServeAsync(parsed, token), cancellation));
+        command.SetServer(ServeAsync);
         return command;
     }
 
@@ -41,9 +41,9 @@ internal static class ConnectCommand
         var settings = ReadSettings(parsed);
         var connectors = (parsed.GetValue(ConnectorFiles) ?? []).Select(path => (Path: path, Definition: ConnectorFile.Read(path))).ToList();
         if (settings.IsOpenToNetwork)
-            await Console.Error.WriteLineAsync("warning: anyone who can reach this machine can create connectors; set authentication.method or listeners");
+            ConsoleLogging.Warn("anyone who can reach this machine can create connectors; set authentication.method or listeners");
 
-        using var logging = ConsoleLogging.Create(LogLevel.Trace);
+        using var logging = ConsoleLogging.CreateUnfiltered();
         try
         {
             await using var server = await settings.StartAsync(logging, isEmbedded: false, cancellation);

@@ -19,14 +19,14 @@ internal static class DashboardCommand
             HttpConfigs.SqlClient.Url,
             HttpConfigs.Masking, HttpConfigs.AlertWebhook, HttpConfigs.AlertLagSeconds, HttpConfigs.AlertDiskPercent, HttpConfigs.ConsoleTopic,
             HttpConfigs.SignIn.UsersFile, HttpConfigs.SignIn.KeysDirectory, HttpConfigs.PathPrefix);
-        command.SetAction((parsed, cancellation) => RoleCommand.RunAsync(token => ServeAsync(settings(parsed), token), cancellation));
+        command.SetServer((parsed, token) => ServeAsync(settings(parsed), token));
         return command;
     }
 
     private static async Task ServeAsync(ProcessConfig settings, CancellationToken cancellation)
     {
         foreach (var warning in settings.DashboardWarnings())
-            await Console.Error.WriteLineAsync($"warning: {warning}");
+            ConsoleLogging.Warn(warning);
         await using var dashboard = DashboardHost.Build(settings.ForDashboard() with { Admission = HttpAdmission.Limit });
         await dashboard.StartAsync(cancellation);
         await Console.Out.WriteLineAsync($"ready: dashboard {dashboard.Urls.First()}");

@@ -21,6 +21,11 @@ internal static class DevCommand
         DefaultValueFactory = _ => 9092,
     };
 
+    private static readonly Option<int?> AdvertisedPort = new("--advertised-port")
+    {
+        Description = "Port that clients are told for the first broker, such as the published port of a container. The default is --kafka-port.",
+    };
+
     private static readonly Option<ushort?> ConnectPort = new("--connect-port")
     {
         Description = "Port of Kafka Connect. 0 selects a free port. The default is 8083, or a free port if that is in use.",
@@ -46,12 +51,12 @@ internal static class DevCommand
     {
         var command = new Command("dev", "Run a broker, the HTTP APIs, Kafka Connect, SQL and the dashboard in one process.")
         {
-            DataDir, Brokers, KafkaPort, ConnectPort, SqlPort, Secure, Demo,
+            DataDir, Brokers, KafkaPort, AdvertisedPort, ConnectPort, SqlPort, Secure, Demo,
         };
         var settings = command.AddSettings(HttpConfigs.RegistryPort, HttpConfigs.RestPort, HttpConfigs.DashboardPort, HttpConfigs.Host,
             HttpConfigs.AdvertisedHost, HttpConfigs.AllowHost, HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes,
             HttpConfigs.ClusterName, HttpConfigs.Masking, HttpConfigs.AlertWebhook, HttpConfigs.ConsoleTopic);
-        command.SetAction((parsed, cancellation) => RoleCommand.RunAsync(token => ServeAsync(parsed, settings(parsed), token), cancellation));
+        command.SetServer((parsed, token) => ServeAsync(parsed, settings(parsed), token));
         return command;
     }
 
@@ -60,11 +65,15 @@ internal static class DevCommand
         var options = new DevOptions(
             Path.GetFullPath(parsed.GetValue(DataDir)!), parsed.GetValue(Brokers), parsed.GetValue(KafkaPort), settings)
         {
+            AdvertisedPort = parsed.GetValue(AdvertisedPort),
             ConnectPort = parsed.GetValue(ConnectPort),
             SqlPort = parsed.GetValue(SqlPort),
         };
         if (options.Brokers is < 1 or > MaxBrokers)
             throw new CommandException($"--brokers {options.Brokers}: 1 to {MaxBrokers} brokers run in one process");
+        var highestPort = ushort.MaxValue - (options.Brokers - 1);
+        if (options.AdvertisedPort < 1 || options.AdvertisedPort > highestPort)
+            throw new CommandException($"{AdvertisedPort.Name} {options.AdvertisedPort}: the port must be between 1 and {highestPort}");
         if (parsed.GetValue(Secure))
             options = options with { Security = DevSecurity.Open(options.DataDir, DevConfig.Advertised(options)) };
         await using var host = await DevHost.StartAsync(options, cancellation);

@@ -30,7 +30,7 @@ internal static class ServerProperties
         {
             // Also when it does not start: what is missing may be there under a wrong name.
             foreach (var warning in warnings)
-                Console.Error.WriteLine($"warning: {warning}");
+                ConsoleLogging.Warn(warning);
         }
     }
 }

@@ -45,7 +45,7 @@ internal static class ClientProperties
     private static ClientSecurity Warned(string where, ClientSecurity security)
     {
         foreach (var warning in security.Warnings)
-            Console.Error.WriteLine($"warning: {where}: {warning}");
+            ConsoleLogging.Warn($"{where}: {warning}");
         return security;
     }
 }

@@ -71,7 +71,7 @@ internal sealed record ConnectSettings(WorkerConfig Worker, ConnectConfig Rest, 
         var options = new WorkerOptions(Worker, BuiltInPlugins)
         {
             Loggers = loggers,
-            LogLevel = isEmbedded ? LogLevel.Warning : LogLevel.Information,
+            LogLevel = ConsoleLogging.Settings.Level ?? (isEmbedded ? LogLevel.Warning : LogLevel.Information),
             IsEmbedded = isEmbedded,
         };
         return ConnectServer.StartAsync(options, Rest, Http, cancellation);

@@ -23,6 +23,9 @@ internal sealed record DevOptions(string DataDir, int Brokers, int KafkaPort, Pr
     /// <summary>Host by which Kafka clients find the brokers.</summary>
     public string? AdvertisedHost => Http.Get(HttpConfigs.AdvertisedHost);
 
+    /// <summary>The port that clients are told for the first broker; null for the port that it listens on.</summary>
+    public int? AdvertisedPort { get; init; }
+
     /// <summary>The port of Kafka Connect; null if the user has not named one.</summary>
     public int? ConnectPort { get; init; }
 
@@ -41,7 +44,7 @@ internal sealed class DevHost : IAsyncDisposable
     private readonly LogLevels _logging = ConsoleLogging.Create(LogLevel.Warning);
 
     // The worker applies its own levels, which its REST API can change.
-    private readonly LogLevels _connectLogging = ConsoleLogging.Create(LogLevel.Trace);
+    private readonly LogLevels _connectLogging = ConsoleLogging.CreateUnfiltered();
     private readonly PrometheusExporter _metrics = new();
     private readonly ClusterEventRing _events = new();
     private readonly PosixFileSystem _files = new();
@@ -171,6 +174,7 @@ internal sealed class DevHost : IAsyncDisposable
         {
             Files = _files,
             LoggerFactory = _logging,
+            ConfigureHttpLogging = ConsoleLogging.ForWebServers,
             Metrics = _metrics,
             Events = _events,
             BoundControllers = _controllers,
@@ -249,7 +253,7 @@ internal sealed class DevHost : IAsyncDisposable
 internal static class DevConfig
 {
     /// <summary>The node that is controller as well.</summary>
-    public const int Controller = 1;
+    public const int Controller = LocalCluster.Controller;
 
     private const int MaxReplicationFactor = 3;
 
@@ -264,26 +268,24 @@ internal static class DevConfig
     {
         var isController = nodeId == Controller;
         var port = options.KafkaPort == 0 ? 0 : options.KafkaPort + nodeId - Controller;
+        var advertisedPort = options.AdvertisedPort is { } first ? first + nodeId - Controller : port;
+        var isForwarded = options.AdvertisedHost is not null || options.AdvertisedPort is not null;
         var isSecured = options.Security is not null;
         var clients = isSecured ? "CLIENT" : "PLAINTEXT";
-        return BrokerConfig.Parse(overrides: new Dictionary<string, string>(options.Security?.BrokerSettings ?? [])
+        var configs = new Dictionary<string, string>(LocalCluster.NodeConfigs(nodeId, options.DataDir))
         {
-            ["process.roles"] = isController ? "broker,controller" : "broker",
-            ["node.id"] = $"{nodeId}",
-            ["log.dirs"] = Path.Combine(options.DataDir, $"broker-{nodeId}"),
             ["listeners"] = $"{clients}://{new HostAndPort(options.Host.ToString(), port)}" + (isSecured ? ",NODES://127.0.0.1:0" : "")
-                + (isSecured || options.AdvertisedHost is not null ? $",{Inner}://127.0.0.1:0" : "") + (isController ? ",CONTROLLER://127.0.0.1:0" : ""),
-            ["advertised.listeners"] = $"{clients}://{new HostAndPort(Advertised(options), port)}",
+                + (isSecured || isForwarded ? $",{Inner}://127.0.0.1:0" : "") + (isController ? ",CONTROLLER://127.0.0.1:0" : ""),
+            ["advertised.listeners"] = $"{clients}://{new HostAndPort(Advertised(options), advertisedPort)}",
             ["listener.security.protocol.map"] = isSecured ? $"CLIENT:SASL_SSL,NODES:SSL,{Inner}:SASL_SSL,CONTROLLER:SSL"
                 : $"PLAINTEXT:PLAINTEXT,{Inner}:PLAINTEXT,CONTROLLER:PLAINTEXT",
-            ["inter.broker.listener.name"] = isSecured ? "NODES" : options.AdvertisedHost is null ? "PLAINTEXT" : Inner,
-            ["controller.listener.names"] = "CONTROLLER",
-            ["controller.quorum.voters"] = $"{Controller}@127.0.0.1:9093",
+            ["inter.broker.listener.name"] = isSecured ? "NODES" : isForwarded ? Inner : "PLAINTEXT",
             ["default.replication.factor"] = $"{Math.Min(options.Brokers, MaxReplicationFactor)}",
             ["platform.http.listener"] = $"127.0.0.1:{FreePort()}",
-            // People try groups by hand: three seconds of waiting for members that will not come are three too many.
-            ["group.initial.rebalance.delay.ms"] = "0",
-        });
+        };
+        foreach (var (name, value) in options.Security?.BrokerSettings ?? [])
+            configs.TryAdd(name, value);
+        return BrokerConfig.Parse(overrides: configs);
     }
 
     /// <summary>Host by which clients find the brokers.</summary>

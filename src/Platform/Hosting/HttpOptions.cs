@@ -18,6 +18,7 @@ internal static class HttpOptions
         };
         return standard with
         {
+            ConfigureLogging = ConsoleLogging.ForWebServers,
             Authentication = HttpConfigs.Callers.Methods(config),
             UserOfCertificate = HttpConfigs.Callers.UserOfCertificate(config),
             AuthenticationRealm = config[HttpConfigs.Callers.Realm],
@@ -108,6 +109,7 @@ internal static class HttpOptions
         Alerts = config.ForAlerts(),
         IsReadOnly = config[HttpConfigs.ReadOnly],
         SignIn = config.ForSignIn(),
+        ConfigureLogging = ConsoleLogging.ForWebServers,
         Manual = EmbeddedManual.Read,
     };
 

@@ -40,7 +40,8 @@ internal static class TypedRecordEndpoints
             if (record.Key?.Pending is { Type: null, Choice.IsEmpty: true, Data: { } text } && !HasKeySchema(registry, serializer, topic.Name))
                 record = record with { Key = PlainData.Encode("key", "STRING", text) };
             record = await RecordStream.ResolveAsync(serializer, topic.Name, record, cancellation, isTyped: true);
-            var sent = producer.SendAsync(await RecordStream.ToRecordAsync(producer, topic, record, cancellation), out var accepted, cancellation);
+            var whole = await RecordStream.ToRecordAsync(producer, topic, record, TraceHeaders.Of(context), cancellation);
+            var sent = producer.SendAsync(whole, out var accepted, cancellation);
             await accepted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var result = new ArrayBufferWriter<byte>();
             using var writer = new ProduceResultWriter(clusterId, topic.Name);

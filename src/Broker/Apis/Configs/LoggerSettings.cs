@@ -15,23 +15,13 @@ internal sealed class LoggerSettings(int nodeId, ILoggerFactory logging)
     private const sbyte Set = 0;
     private const sbyte Delete = 1;
 
-    private static readonly SortedDictionary<string, LogLevel> Levels = new(StringComparer.Ordinal)
-    {
-        ["TRACE"] = LogLevel.Trace,
-        ["DEBUG"] = LogLevel.Debug,
-        ["INFO"] = LogLevel.Information,
-        ["WARN"] = LogLevel.Warning,
-        ["ERROR"] = LogLevel.Error,
-        ["FATAL"] = LogLevel.Critical,
-    };
-
     private readonly LogLevels? _levels = logging as LogLevels;
 
     /// <summary>Every logger and its level.</summary>
     public IEnumerable<Entry> Describe() => (_levels?.All ?? []).Select(logger => new Entry
     {
         Name = logger.Key,
-        Value = Levels.FirstOrDefault(level => level.Value == logger.Value).Key,
+        Value = LogLevels.ByName.FirstOrDefault(level => level.Value == logger.Value).Key,
         ConfigSource = (sbyte)ConfigSource.DynamicBrokerLogger,
     });
 
@@ -42,7 +32,7 @@ internal sealed class LoggerSettings(int nodeId, ILoggerFactory logging)
             Check(config.Name, config.Value, config.ConfigOperation)).FirstOrDefault(error => error is not null)) is { } problem)
             return problem;
         foreach (var config in validateOnly ? [] : resource.Configs)
-            _levels!.Set(config.Name, config.ConfigOperation == Set ? Levels[config.Value!] : null);
+            _levels!.Set(config.Name, config.ConfigOperation == Set ? LogLevels.ByName[config.Value!] : null);
         return null;
     }
 
@@ -62,8 +52,8 @@ internal sealed class LoggerSettings(int nodeId, ILoggerFactory logging)
             return new ApiError(ErrorCode.InvalidConfig, $"Logger {name} does not exist!");
         if (operation == Delete)
             return name == LogLevels.Root ? Refused("Removing the log level of the root logger is not allowed") : null;
-        return Levels.ContainsKey(level!) ? null : new ApiError(ErrorCode.InvalidConfig, $"Cannot set the log level of {name} to "
-            + $"{level} as it is not a supported log level. Valid log levels are {string.Join(", ", Levels.Keys)}");
+        return LogLevels.ByName.ContainsKey(level!) ? null : new ApiError(ErrorCode.InvalidConfig, $"Cannot set the log level of {name} to "
+            + $"{level} as it is not a supported log level. Valid log levels are {string.Join(", ", LogLevels.ByName.Keys)}");
     }
 
     private static string Name(sbyte operation) => operation switch

@@ -24,7 +24,7 @@ internal static class SqlServerCommand
             HttpConfigs.BootstrapServers, HttpConfigs.CommandConfig, HttpConfigs.Host, HttpConfigs.AdvertisedHost, .. HttpConfigs.Sql.All,
             HttpConfigs.SchemaRegistry, HttpConfigs.Connect.Url, HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes, .. HttpConfigs.Callers.Options,
         ]);
-        command.SetAction((parsed, cancellation) => RoleCommand.RunAsync(token => ServeAsync(settings(parsed), token), cancellation));
+        command.SetServer((parsed, token) => ServeAsync(settings(parsed), token));
         return command;
     }
 

@@ -50,7 +50,8 @@ internal static class ProduceEndpoints
             throw V2Problems.PartitionNotFound();
         // Everything is decoded before anything is sent, so that a bad record does not leave half a request behind.
         var schemas = await RecordSchemas.ForAsync(format, serializer, topic.Name, request, context.RequestAborted);
-        var records = request.Records!.Select((item, i) => ToRecord(topic, schemas, item!, i, partition)).ToArray();
+        var trace = TraceHeaders.Of(context);
+        var records = request.Records!.Select((item, i) => trace.AddTo(ToRecord(topic, schemas, item!, i, partition))).ToArray();
         var sent = Array.ConvertAll(records, record => SendAsync(producer, topic, record, context.RequestAborted));
         var offsets = new List<ProducedOffset>(sent.Length);
         foreach (var record in sent)

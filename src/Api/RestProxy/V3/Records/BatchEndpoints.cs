@@ -48,9 +48,10 @@ internal static class BatchEndpoints
             using var body = await reader.ReadAsync(context.RequestAborted)
                 ?? throw new ProblemException(BatchError, "The body is empty; an object with \"entries\" is expected.");
             BodyText.RequireUtf8(JsonMarshal.GetRawUtf8Value(body.RootElement));
+            var trace = TraceHeaders.Of(context);
             var sent = new List<SentEntry>();
             foreach (var entry in Entries(body.RootElement, options.ProduceBatchMaximumEntries))
-                sent.Add(await SendAsync(producer, serializer, topic, entry, context.RequestAborted));
+                sent.Add(await SendAsync(producer, serializer, topic, entry, trace, context.RequestAborted));
             await AnswerAsync(context, links.ClusterId, topic.Name, sent);
         }
         finally
@@ -80,7 +81,7 @@ internal static class BatchEndpoints
     }
 
     private static async ValueTask<SentEntry> SendAsync(RecordProducer producer, SchemaSerializer serializer,
-        TopicMetadata topic, (string Id, JsonElement Record) entry, CancellationToken cancellation)
+        TopicMetadata topic, (string Id, JsonElement Record) entry, TraceHeaders trace, CancellationToken cancellation)
     {
         ParsedRecord record = default;
         try
@@ -89,7 +90,7 @@ internal static class BatchEndpoints
             if (record.IsPending)
                 record = await RecordStream.ResolveAsync(serializer, topic.Name, record, cancellation);
             var (key, value) = (PartSummary.Of(record.Key), PartSummary.Of(record.Value));
-            var whole = await RecordStream.ToRecordAsync(producer, topic, record, cancellation);
+            var whole = await RecordStream.ToRecordAsync(producer, topic, record, trace, cancellation);
             var sent = producer.SendAsync(whole, out var accepted, cancellation);
             await accepted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return new SentEntry(entry.Id, key, value, sent, null);

@@ -31,6 +31,7 @@ internal sealed class RecordStream(
     private readonly InFlightBytes _inFlight = new(MaxInFlightBytes);
     private readonly StreamLifetime _lifetime = new(limits);
     private readonly RecordOutcomes? _outcomes = RecordOutcomes.Of(context);
+    private readonly TraceHeaders _trace = TraceHeaders.Of(context);
 
     private CancellationToken Aborted => context.RequestAborted;
 
@@ -131,7 +132,7 @@ internal sealed class RecordStream(
             record = ProduceRecordParser.Parse(json.RootElement);
             if (record.IsPending)
                 record = await ResolveAsync(serializer, topic.Name, record, Aborted);
-            var whole = await ToRecordAsync(producer, topic, record, Aborted);
+            var whole = await ToRecordAsync(producer, topic, record, _trace, Aborted);
             var (key, value) = (PartSummary.Of(record.Key), PartSummary.Of(record.Value));
             // Nothing behind this line refuses the record, so that what is taken here is given back with its answer.
             await _inFlight.TakeAsync(Unanswered.BytesOf(key, value), Aborted);
@@ -166,17 +167,17 @@ internal sealed class RecordStream(
 
     /// <summary>A record for its topic. Throws 40402 when it names a partition that is not there.</summary>
     internal static async ValueTask<ProducerRecord> ToRecordAsync(
-        RecordProducer producer, TopicMetadata topic, ParsedRecord record, CancellationToken cancellation)
+        RecordProducer producer, TopicMetadata topic, ParsedRecord record, TraceHeaders trace, CancellationToken cancellation)
     {
         if (record.Partition is { } partition && topic.Partition(partition) is null
             && (await RecordEndpoints.TopicAsync(producer, topic.Name, partition, cancellation)).Partition(partition) is null)
             throw new ProblemException(40402, $"Partition {partition} of topic {topic.Name} not found.");
-        return new ProducerRecord(topic.Name, record.Value?.Bytes, record.Key?.Bytes)
+        return trace.AddTo(new ProducerRecord(topic.Name, record.Value?.Bytes, record.Key?.Bytes)
         {
             Partition = record.Partition,
             Timestamp = record.TimestampMs,
             Headers = record.Headers,
-        };
+        });
     }
 
     private async ValueTask AnswerAsync(Unanswered one)

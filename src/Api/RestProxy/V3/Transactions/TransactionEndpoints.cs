@@ -30,7 +30,7 @@ internal static class TransactionEndpoints
         var links = await ResourceLinks.ForAsync(context, gateway, clusterId);
         using var body = await ReadAsync(context);
         JsonBody.RequireDistinctFields(body.RootElement);
-        var records = await RecordsAsync(body.RootElement, metadata, serializer, context.RequestAborted);
+        var records = await RecordsAsync(body.RootElement, metadata, serializer, TraceHeaders.Of(context), context.RequestAborted);
         var offsets = Offsets(body.RootElement);
         if (records.Count + offsets.Count == 0)
             throw ProblemException.Invalid("The transaction is empty: specify \"records\", \"offsets\", or both.");
@@ -97,7 +97,7 @@ internal static class TransactionEndpoints
     }
 
     private static async Task<List<ProducerRecord>> RecordsAsync(
-        JsonElement body, RecordProducer metadata, SchemaSerializer serializer, CancellationToken cancellation)
+        JsonElement body, RecordProducer metadata, SchemaSerializer serializer, TraceHeaders trace, CancellationToken cancellation)
     {
         var records = new List<ProducerRecord>();
         foreach (var item in Items(body, "records"))
@@ -107,7 +107,7 @@ internal static class TransactionEndpoints
             var record = ProduceRecordParser.Parse(item, besides: "topic_name");
             if (record.IsPending)
                 record = await RecordStream.ResolveAsync(serializer, name, record, cancellation);
-            records.Add(await RecordStream.ToRecordAsync(metadata, topic, record, cancellation));
+            records.Add(await RecordStream.ToRecordAsync(metadata, topic, record, trace, cancellation));
         }
         return records;
     }

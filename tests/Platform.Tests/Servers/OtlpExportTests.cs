@@ -1,0 +1,112 @@
+using OpenTelemetry;
+using OpenTelemetry.Resources;
+using OpenTelemetry.Trace;
+using Platform.Client.Admin;
+using Platform.Client.Diagnostics;
+using Platform.Testing;
+
+namespace Platform.Tests.Servers;
+
+/// <summary>Runs alone, because a listener on the client's spans makes all producers of this process add headers.</summary>
+[CollectionDefinition(nameof(TracedProcess), DisableParallelization = true)]
+public sealed class TracedProcess;
+
+[Collection(nameof(TracedProcess))]
+[Trait("Suite", "Slow")]
+public sealed class OtlpExportTests
+{
+    [Fact]
+    public async Task A_receiver_sees_one_trace_from_an_http_produce_to_the_consumer()
+    {
+        await using var receiver = await OtlpReceiver.StartAsync();
+        await using var server = new ServerProcess(ServerProcess.Dev(), $"OTEL_EXPORTER_OTLP_ENDPOINT={receiver.GrpcUrl}");
+        await server.ReadyAsync();
+        var (kafka, rest) = (server.AddressOf("kafka"), server.AddressOf("rest"));
+        await Records.CreateTopicsAsync(kafka, new NewTopic("orders"), new NewTopic("untraced"));
+        using var http = new HttpClient();
+        await http.GetStringAsync($"{rest}/health/live");
+        await http.GetStringAsync($"{server.AddressOf("dashboard")}/c/local");
+
+        await Records.PostAsync(new Uri($"{rest}/topics/orders"), Records.V2Body, Records.TraceParent);
+        await Records.PostAsync(new Uri($"{rest}/topics/untraced"), Records.V2Body, traceParent: null);
+        await ConsumeTracedAsync(kafka, "orders", receiver);
+        var newTrace = Assert.Single(await Records.HeadersAsync(kafka, "untraced"));
+        Assert.Equal(0, await server.StopAsync());
+
+        var request = Assert.Single(receiver.Spans, span => span is { Service: "platform-dev", TraceId: Records.TraceId });
+        var process = Assert.Single(receiver.Spans, span => span.Service == "billing");
+        Assert.Equal(Records.CallerSpanId, request.ParentId);
+        Assert.Equal(("process orders", Records.TraceId, request.SpanId), (process.Name, process.TraceId, process.ParentId));
+        Assert.Contains(receiver.Spans, span => newTrace.StartsWith($"traceparent=00-{span.TraceId}-{span.SpanId}-", StringComparison.Ordinal));
+        Assert.All(receiver.Spans.Where(span => span.Service == "platform-dev"), span => Assert.StartsWith("POST /topics/{", span.Name));
+        Assert.DoesNotContain(server.Errors, line => line.Contains("OTLP"));
+    }
+
+    [Fact]
+    public async Task The_export_of_metrics_is_bounded_with_many_topics_and_partitions()
+    {
+        const int SeriesWithOverflow = 2_001;
+        await using var receiver = await OtlpReceiver.StartAsync();
+        var port = Ports.Free();
+        await using var server = new ServerProcess(ServerProcess.Broker(port), $"OTEL_EXPORTER_OTLP_METRICS_ENDPOINT={receiver.HttpUrl}/v1/metrics",
+            "OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_SERVICE_NAME=east");
+        await server.ReadyAsync();
+
+        await Records.CreateTopicsAsync($"127.0.0.1:{port}", [.. Enumerable.Range(0, 2_100).Select(number => new NewTopic($"topic-{number}"))]);
+        await ServerProcess.UntilAsync(() => receiver.Metrics.Any(metric => metric.Series >= SeriesWithOverflow));
+
+        Assert.Contains(new ReceivedMetric("east", "kafka_server_replicamanager_underreplicatedpartitions", 1), receiver.Metrics);
+        Assert.Equal(SeriesWithOverflow, receiver.Metrics.Max(metric => metric.Series));
+        Assert.DoesNotContain(receiver.Metrics, metric => metric.Name == "kafka_log_log_size");
+        Assert.Contains("OpenTelemetry", server.MappedFiles);
+    }
+
+    [Theory]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=")]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=unused", "OTEL_SDK_DISABLED=true")]
+    public async Task OpenTelemetry_is_not_loaded_while_the_export_is_off(params string[] variables)
+    {
+        await using var server = new ServerProcess(ServerProcess.Broker(Ports.Free()), variables);
+
+        await server.ReadyAsync();
+
+        Assert.Contains("Platform.Broker.dll", server.MappedFiles);
+        Assert.DoesNotContain("OpenTelemetry", server.MappedFiles);
+    }
+
+    [Fact]
+    public async Task A_failed_export_is_reported_and_the_server_keeps_running()
+    {
+        await using var server = new ServerProcess(
+            ServerProcess.Broker(Ports.Free()), $"OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:{Ports.Free()}", "OTEL_METRIC_EXPORT_INTERVAL=200");
+        await server.ReadyAsync();
+
+        await ServerProcess.UntilAsync(() => server.Errors.Any(line => line.StartsWith("warning: OTLP export failed", StringComparison.Ordinal)));
+
+        Assert.Equal(0, await server.StopAsync());
+    }
+
+    [Theory]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT is not an http or https URL", "OTEL_EXPORTER_OTLP_ENDPOINT=localhost:4317")]
+    [InlineData("Use grpc or http/protobuf", "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4318", "OTEL_EXPORTER_OTLP_PROTOCOL=http/json")]
+    public async Task An_invalid_variable_stops_the_start(string message, params string[] variables)
+    {
+        await using var server = new ServerProcess("broker", variables);
+
+        Assert.Equal(2, await server.ExitCodeAsync());
+        Assert.Contains(message, Assert.Single(server.Errors));
+    }
+
+    // As an application does it, with its own SDK.
+    private static async Task ConsumeTracedAsync(string servers, string topic, OtlpReceiver receiver)
+    {
+        using var tracing = Sdk.CreateTracerProviderBuilder().ConfigureResource(resource => resource.AddService("billing"))
+            .AddSource(KafkaTelemetry.Name).AddOtlpExporter(exporter => exporter.Endpoint = new Uri(receiver.GrpcUrl)).Build();
+        await Records.ReadFirstAsync(servers, topic, (consumer, record) =>
+        {
+            using var activity = consumer.StartActivity(record);
+            return activity;
+        });
+        Assert.True(await Task.Run(() => tracing.ForceFlush()));
+    }
+}
