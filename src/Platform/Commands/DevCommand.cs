@@ -23,7 +23,7 @@ internal static class DevCommand
 
     private static readonly Option<int?> AdvertisedPort = new("--advertised-port")
     {
-        Description = "Port that clients are told for the first broker, such as the published port of a container. The default is --kafka-port.",
+        Description = "Port that the first broker advertises to clients, such as the published port of a container. The default is --kafka-port.",
     };
 
     private static readonly Option<ushort?> ConnectPort = new("--connect-port")

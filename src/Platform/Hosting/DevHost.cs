@@ -23,7 +23,7 @@ internal sealed record DevOptions(string DataDir, int Brokers, int KafkaPort, Pr
     /// <summary>Host by which Kafka clients find the brokers.</summary>
     public string? AdvertisedHost => Http.Get(HttpConfigs.AdvertisedHost);
 
-    /// <summary>The port that clients are told for the first broker; null for the port that it listens on.</summary>
+    /// <summary>The port that the first broker advertises; null for the port that it listens on.</summary>
     public int? AdvertisedPort { get; init; }
 
     /// <summary>The port of Kafka Connect; null if the user has not named one.</summary>
