@@ -67,6 +67,9 @@ public sealed class BrokerHost : IAsyncDisposable
     /// <summary>Metadata as the node has it, for tests of what clients are not told.</summary>
     internal MetadataImage Image => _node.Image;
 
+    /// <summary>The other brokers whose crash this node could detect.</summary>
+    internal int ReachableBrokers => _node.ReachableBrokers;
+
     /// <summary>Ends as if the process were killed, for tests of crashes within one process.</summary>
     internal async Task KillAsync()
     {

@@ -85,6 +85,9 @@ internal sealed class BrokerNode : IAsyncDisposable
     /// <summary>True while this node is the active controller.</summary>
     public bool IsActiveController => _quorum.IsActive;
 
+    /// <summary>The other brokers whose crash this node could detect.</summary>
+    public int ReachableBrokers => _quorum.ReachableBrokers;
+
     /// <summary>Partitions of the node; null when it is no broker.</summary>
     public ReplicaManager? Replicas => _broker?.Replicas;
 

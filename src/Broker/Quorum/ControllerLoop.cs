@@ -80,6 +80,9 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
     /// <summary>True while this node is the active controller. From any thread.</summary>
     public bool IsActive => Volatile.Read(ref _active) is not null;
 
+    /// <summary>The other brokers whose crash this controller could detect. From any thread.</summary>
+    public int ReachableBrokers => _crashes.ReachableBrokers;
+
     /// <summary>What clients have created and deleted. Only on the quorum's thread.</summary>
     internal MutationQuotas MutationQuotas { get; }
 

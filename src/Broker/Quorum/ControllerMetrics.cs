@@ -15,6 +15,8 @@ internal sealed class ControllerMetrics : NodeMetrics
             () => quorum.Image.Cluster.UnfencedBrokers.Count());
         Gauge("kafka_controller_kafkacontroller_fencedbrokercount", "Registered brokers that are fenced.",
             () => quorum.Image.Cluster.Brokers.Values.Count(broker => broker.Fenced));
+        Gauge("platform_controller_reachable_brokers",
+            "Other unfenced brokers whose port this controller has reached. It can detect a crash only of these.", () => quorum.ReachableBrokers);
         Gauge("kafka_controller_kafkacontroller_globaltopiccount", "Topics in the cluster.",
             () => quorum.Image.Topics.ByName.Count);
         Gauge("kafka_controller_kafkacontroller_globalpartitioncount", "Partitions in the cluster.",

@@ -17,6 +17,9 @@ internal sealed class CrashWatch(ControllerLoopOptions options, Func<long> nowMs
 
     public long NextProbeMs => _detector.NextProbeMs;
 
+    /// <summary>From any thread.</summary>
+    public int ReachableBrokers => _detector.ReachableBrokers;
+
     /// <summary>Notes a fetch of the metadata log, and watches its connection until the fetch is answered.</summary>
     public void OnFetch(int brokerId, Task response, CancellationToken connectionClosed)
     {

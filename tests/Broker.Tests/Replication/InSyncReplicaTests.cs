@@ -23,8 +23,7 @@ public sealed class InSyncReplicaTests
     {
         await using var cluster = await StartAsync(new() { ["broker.session.timeout.ms"] = "600000" });
         var (topic, leader) = await CreateAsync(cluster, minIsr: 1);
-        await using var producer = cluster.Producer();
-        await topic.SendAsync(producer, first: 0, count: 10);
+        await Eventually.EqualAsync(2, () => Task.FromResult(cluster.Running[1].ReachableBrokers));
 
         await cluster.KillAsync(leader);
 

@@ -48,8 +48,7 @@ internal sealed class NodeNemesis(NodeCluster cluster)
                 Isolate(Any().Id);
                 break;
             case 7:
-                (cluster.Wire.Loss, cluster.Wire.MaxDelayMs) = (Random.NextDouble() * 0.1, 1 + Random.Next(100));
-                cluster.Count(NodeHarm.SlowNetwork);
+                SlowNetwork();
                 break;
             case 8:
                 Pause(Any());
@@ -58,8 +57,7 @@ internal sealed class NodeNemesis(NodeCluster cluster)
                 Any().BreakDisk();
                 break;
             case 10:
-                (Random.Chance(0.25) ? cluster.ClientClock : Any().Clock).Jump();
-                cluster.Count(NodeHarm.ClockJump);
+                JumpClock();
                 break;
             case 11 or 12:
                 LoseOne(SpareDisk.Has, static machine => machine.Replace());
@@ -89,6 +87,19 @@ internal sealed class NodeNemesis(NodeCluster cluster)
                 Heal();
                 break;
         }
+    }
+
+    private void SlowNetwork()
+    {
+        cluster.Wire.Loss = Random.NextDouble() * 0.1;
+        cluster.Wire.MaxDelayMs = 1 + Random.Next(100);
+        cluster.Count(NodeHarm.SlowNetwork);
+    }
+
+    private void JumpClock()
+    {
+        (Random.Chance(0.25) ? cluster.ClientClock : Any().Clock).Jump();
+        cluster.Count(NodeHarm.ClockJump);
     }
 
     private void Heal()

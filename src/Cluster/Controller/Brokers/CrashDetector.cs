@@ -26,9 +26,13 @@ public sealed class CrashDetector(int localId, string listenerName)
 
     private readonly SortedDictionary<int, Watch> _watches = [];
     private ClusterImage? _cluster;
+    private int _reachableBrokers;
 
     /// <summary>When <see cref="TakeDueProbes"/> will have a probe, unless another input comes first.</summary>
     public long NextProbeMs { get; private set; } = long.MaxValue;
+
+    /// <summary>The other unfenced brokers whose port has accepted a connection. Any thread may read it.</summary>
+    public int ReachableBrokers => Volatile.Read(ref _reachableBrokers);
 
     /// <summary>A broker has sent a fetch of the metadata log.</summary>
     public void OnFetch(int brokerId, long nowMs)
@@ -55,6 +59,7 @@ public sealed class CrashDetector(int localId, string listenerName)
     public List<BrokerProbe> TakeDueProbes(ClusterImage cluster, bool isActive, long nowMs)
     {
         Track(cluster);
+        Volatile.Write(ref _reachableBrokers, _watches.Values.Count(static watch => watch.HasAccepted && !watch.IsFenced));
         var probes = new List<BrokerProbe>();
         NextProbeMs = long.MaxValue;
         foreach (var (id, watch) in _watches)
