@@ -23,7 +23,7 @@ public sealed class InSyncReplicaTests
     {
         await using var cluster = await StartAsync(new() { ["broker.session.timeout.ms"] = "600000" });
         var (topic, leader) = await CreateAsync(cluster, minIsr: 1);
-        await Eventually.EqualAsync(2, () => Task.FromResult(cluster.Running[1].ReachableBrokers));
+        await topic.WhenAsync(_ => cluster.Running[1].ReachableBrokers == 2);
 
         await cluster.KillAsync(leader);
 
