@@ -38,8 +38,8 @@ public sealed class BrokerHost : IAsyncDisposable
         var loading = new LoadProgress();
         BrokerNode? node = null;
         // First of all: recovery may take long, and who waits for the node shall see how far it is.
-        var http = await StartHttpAsync(
-            config[BrokerConfigs.HttpListener], options, () => WhyNotReady(Volatile.Read(ref node), loading));
+        var http = await StartHttpAsync(config[BrokerConfigs.HttpListener], options,
+            () => WhyNotReady(Volatile.Read(ref node), loading), () => Volatile.Read(ref node)!.RestartChecks);
         try
         {
             Volatile.Write(ref node, BrokerNode.Create(config, options, loading));
@@ -113,8 +113,8 @@ public sealed class BrokerHost : IAsyncDisposable
             && own.Host == server.Host && own.Port == server.Port);
 
     private static async Task<IAsyncDisposable?> StartHttpAsync(
-        string listener, BrokerHostOptions options, Func<string?> whyNotReady) =>
-        listener.Length > 0 ? await HttpEndpoint.StartAsync(listener, options.Metrics, options.Events, whyNotReady) : null;
+        string listener, BrokerHostOptions options, Func<string?> whyNotReady, Func<RestartChecks> checks) =>
+        listener.Length > 0 ? await HttpEndpoint.StartAsync(listener, options.Metrics, options.Events, whyNotReady, checks) : null;
 
     private static string? WhyNotReady(BrokerNode? node, LoadProgress loading)
     {

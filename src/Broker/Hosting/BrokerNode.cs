@@ -59,6 +59,7 @@ internal sealed class BrokerNode : IAsyncDisposable
             OnFatal = Fail,
         };
         Access = parts.Access;
+        RestartChecks = new RestartChecks(parts);
         if (Access.IsOn && config.Node.IsController)
             Access.Begin(MetadataOnDisk.Read(quorum.Raft.Log).Acls);
         _securityMetrics = new SecurityMetrics(config.Node.Id, parts.Access, () => _metadata.Image.Acls.ById.Count, parts.Logins);
@@ -90,6 +91,9 @@ internal sealed class BrokerNode : IAsyncDisposable
 
     /// <summary>Who may do what.</summary>
     public Authorizer Access { get; }
+
+    /// <summary>The checks of a rolling restart.</summary>
+    public RestartChecks RestartChecks { get; }
 
     /// <summary>The metadata that handlers see.</summary>
     public MetadataImage Image => _metadata.Image;
@@ -154,6 +158,7 @@ internal sealed class BrokerNode : IAsyncDisposable
             await _broker.DisposeAsync();
         _maintenance?.Dispose();
         _securityMetrics.Dispose();
+        RestartChecks.Dispose();
         _quorum.Dispose();
         await _transport.DisposeAsync();
         if (_controller is not null)
@@ -169,6 +174,7 @@ internal sealed class BrokerNode : IAsyncDisposable
         _stopped = true;
         _maintenance?.Dispose();
         _securityMetrics.Dispose();
+        RestartChecks.Dispose();
         await _transport.DisposeAsync();
         if (_broker is not null)
             await _broker.KillAsync();

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -16,8 +17,9 @@ internal static class HttpEndpoint
     /// <param name="metrics">What /metrics shows; <c>?name[]=N</c> leaves out all series but those of that name.</param>
     /// <param name="events">What /events shows; <c>?after=N</c> leaves out what the reader has.</param>
     /// <param name="whyNotReady">What /health/ready says: null once the node serves.</param>
+    /// <param name="checks">The source of /health/in-sync and /health/can-stop. It is called only while the node is ready.</param>
     public static async Task<IAsyncDisposable> StartAsync(
-        string listener, PrometheusExporter? metrics, ClusterEventRing events, Func<string?> whyNotReady)
+        string listener, PrometheusExporter? metrics, ClusterEventRing events, Func<string?> whyNotReady, Func<RestartChecks> checks)
     {
         // By default the host watches its content root, and that is the working directory with all that lies below it:
         // with the log directories there, every append would be told to a thread of the watcher.
@@ -38,9 +40,9 @@ internal static class HttpEndpoint
         });
         var app = builder.Build();
         app.MapGet("/health/live", () => Results.Text("alive"));
-        app.MapGet("/health/ready", () => whyNotReady() is { } reason
-            ? Results.Text($"not ready: {reason}", statusCode: StatusCodes.Status503ServiceUnavailable)
-            : Results.Text("ready"));
+        app.MapGet("/health/ready", () => Readiness(whyNotReady()));
+        app.MapGet("/health/in-sync", () => IfReadyAsync(whyNotReady(), async () => Readiness(await checks().WhyNotInSyncAsync())));
+        app.MapGet("/health/can-stop", () => IfReadyAsync(whyNotReady(), () => CanStopAsync(checks())));
         if (metrics is not null)
             app.MapGet("/metrics", context => TellAsync(context, metrics));
         app.MapGet("/events", (long? after) => Results.Bytes(events.ToJson(after ?? -1), "application/json"));
@@ -55,6 +57,30 @@ internal static class HttpEndpoint
             throw new BrokerStartException($"cannot listen on {BrokerConfigs.HttpListener.Name}={listener}: {error.GetBaseException().Message}. "
                 + "Choose a free port and an address of this machine", error);
         }
+    }
+
+    private static IResult Readiness(string? whyNotReady) => whyNotReady is null
+        ? Results.Text("ready")
+        : Results.Text($"not ready: {whyNotReady}", statusCode: StatusCodes.Status503ServiceUnavailable);
+
+    private static async Task<IResult> IfReadyAsync(string? whyNotReady, Func<Task<IResult>> check)
+    {
+        if (whyNotReady is not null)
+            return Readiness(whyNotReady);
+        try
+        {
+            return await check();
+        }
+        catch (KafkaException error)
+        {
+            return Readiness(error.Message);
+        }
+    }
+
+    private static async Task<IResult> CanStopAsync(RestartChecks checks)
+    {
+        var check = await checks.CanStopAsync();
+        return Results.Json(check, JsonSerializerOptions.Web, statusCode: check.CanStop ? StatusCodes.Status200OK : StatusCodes.Status409Conflict);
     }
 
     private static Task TellAsync(HttpContext context, PrometheusExporter metrics)

@@ -20,6 +20,7 @@ internal static class BrokersCommand
     public static Command Create() => new("brokers", "List, drain and unregister brokers.")
     {
         ClientCommand.ForAdmin("list", "List the brokers with their replicas, leaders and disk usage.", ListAsync),
+        CanStopCommand.Create(),
         ClientCommand.ForAdmin("drain", "Cordon a broker and reassign its replicas to other brokers.",
             DrainAsync, Id, NoMoves),
         ClientCommand.ForAdmin("undrain", "Uncordon a broker, so that it gets new partitions again.", UndrainAsync, Id),

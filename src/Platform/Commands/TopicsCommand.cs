@@ -21,6 +21,11 @@ internal static class TopicsCommand
     private static readonly Option<bool> IncludeInternal = new("--internal") { Description = "Include internal topics." };
     private static readonly Option<bool> IfNotExists = new("--if-not-exists") { Description = "Do nothing if the topic already exists." };
 
+    private static readonly Option<bool> UnderReplicated = new("--under-replicated")
+    {
+        Description = "List the under-replicated partitions instead, including those of internal topics.",
+    };
+
     private static readonly Option<int[]> Only = new("--partition") { Description = "Partition number; may be repeated. Default: all partitions." };
     private static readonly Option<bool> Unclean = new("--unclean")
     {
@@ -30,7 +35,7 @@ internal static class TopicsCommand
     /// <summary>The noun with its verbs.</summary>
     public static Command Create() => new("topics", "List, create, describe, alter and delete topics.")
     {
-        ClientCommand.ForAdmin("list", "List the topics.", ListAsync, IncludeInternal),
+        ClientCommand.ForAdmin("list", "List the topics.", ListAsync, IncludeInternal, UnderReplicated),
         ClientCommand.ForAdmin("create", "Create a topic.", CreateAsync, Topic, Partitions, ReplicationFactor, Config, IfNotExists),
         ClientCommand.ForAdmin("describe", "Show the leader, replicas, ISR and offsets of each partition.", DescribeAsync, Topic),
         ClientCommand.ForAdmin("alter", "Add partitions or change configs.", AlterAsync, Topic, Partitions, Config),
@@ -40,6 +45,11 @@ internal static class TopicsCommand
 
     private static async Task ListAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
+        if (parsed.GetValue(UnderReplicated))
+        {
+            await ListUnderReplicatedAsync(admin, output, cancellation);
+            return;
+        }
         var topics = await admin.ListTopicsAsync(parsed.GetValue(IncludeInternal), cancellation);
         var rows = topics.Select(t => new
         {
@@ -49,6 +59,18 @@ internal static class TopicsCommand
             Id = t.Id.ToString(),
         }).ToList();
         output.Rows(rows, ("TOPIC", r => r.Name), ("PARTITIONS", r => r.Partitions), ("REPLICAS", r => r.ReplicationFactor), ("ID", r => r.Id));
+    }
+
+    private static async Task ListUnderReplicatedAsync(AdminClient admin, Output output, CancellationToken cancellation)
+    {
+        var rows = (
+            from topic in await admin.ListTopicsAsync(includeInternal: true, cancellation)
+            from partition in topic.Partitions.OrderBy(partition => partition.Index)
+            where partition.InSyncReplicas.Count < partition.Replicas.Count
+            select new { Topic = topic.Name, Partition = partition.Index, Leader = partition.LeaderId, partition.Replicas, Isr = partition.InSyncReplicas })
+            .ToList();
+        output.Rows(rows, ("TOPIC", r => r.Topic), ("PARTITION", r => r.Partition), ("LEADER", r => r.Leader),
+            ("REPLICAS", r => r.Replicas), ("ISR", r => r.Isr));
     }
 
     private static async Task CreateAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
