@@ -1,15 +1,22 @@
 # One image, one binary; the command of each container names its role.
 # The SDK runs on the builder's architecture and compiles for the target: docker buildx build --platform linux/amd64,linux/arm64 .
-FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
+# A replacement must have the ASP.NET Core runtime and apt-get.
+ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
+
+FROM --platform=$BUILDPLATFORM $SDK_IMAGE AS build
 ARG TARGETARCH
 WORKDIR /source
 COPY . .
 RUN dotnet publish src/Platform -c Release -r "linux-$(echo "${TARGETARCH:-$(dpkg --print-architecture)}" | sed s/amd64/x64/)" -o /app
 
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM $RUNTIME_IMAGE
 RUN apt-get update && apt-get install -y --no-install-recommends curl libgssapi-krb5-2 libzstd1 && rm -rf /var/lib/apt/lists/*
 COPY --from=build /app /opt/platform
-RUN ln -s /opt/platform/platform /usr/local/bin/platform && mkdir -p /var/lib/platform
+# A new named volume takes the owner of its mount point. The compose files use the first two, and `platform dev` uses /data.
+RUN ln -s /opt/platform/platform /usr/local/bin/platform && install -d -o 1654 -g 1654 /var/lib/platform /certificates /data
+# The user "app" of the .NET images. Kubernetes can verify runAsNonRoot only for a number.
+USER 1654:1654
 EXPOSE 9092 9093 8080 8081 8082 8083 8088
 ENTRYPOINT ["platform"]
 # A published port arrives at the address of the container, not at its loopback.

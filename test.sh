@@ -7,6 +7,7 @@
 # Set TEST_CONNECT_CONTRACT to a directory with recordings of Kafka Connect and Debezium to include the tests that compare with them.
 # Set TEST_SQL_CONTRACT to a directory with ksqlDB's published cases to include them.
 # --all installs OpenSearch from conda-forge if micromamba is there. Otherwise its tests are skipped, unless TEST_OPENSEARCH names such an environment.
+# --all and --long install Helm and the Kubernetes control plane in the same way; TEST_KUBERNETES names an existing environment.
 # The last line is "N passed, N failed, N skipped".
 set -uo pipefail
 cd "$(dirname "$0")"
@@ -31,7 +32,7 @@ esac
 # real thing.
 packages=(kcat tmux nftables iproute2 python3-confluent-kafka python3-kafka python3-snappy python3-lz4 python3-yaml python3-protobuf python3-avro
   python3-jsonschema python3-requests python3-swift chromium-headless-shell prometheus docker-compose curl libzstd1 gcc libc6-dev e2fsprogs
-  socat nginx krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit python3-gssapi postgresql mariadb-server)
+  socat buildah nginx krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit python3-gssapi postgresql mariadb-server)
 [ -z "${KAFKA_HOME:-}" ] || command -v javac >/dev/null || packages+=(default-jdk-headless)
 missing=()
 for package in "${packages[@]}"; do
@@ -64,6 +65,14 @@ if [ "$mode" = --all ] && [ -z "${TEST_OPENSEARCH:-}" ] && command -v micromamba
   micromamba create -y -q -p "$programs/opensearch" -c conda-forge --override-channels 'opensearch=3' >/dev/null &
   opensearch=$!
 fi
+if [ -n "$mode" ] && [ -z "${TEST_KUBERNETES:-}" ] && command -v micromamba >/dev/null; then
+  export TEST_KUBERNETES=$programs/kubernetes
+  # After OpenSearch, because both write to one package cache.
+  { [ -z "${opensearch:-}" ] || tail --pid="$opensearch" -f /dev/null
+    micromamba create -y -q -p "$TEST_KUBERNETES" -c conda-forge --override-channels 'kubernetes-helm=4' 'kubernetes-server=1.34' \
+      'kubernetes-client=1.34' etcd >/dev/null; } &
+  kubernetes=$!
+fi
 dotnet build Platform.sln -c Release --nologo -v q || fail "the build failed"
 # The slow suites start the product hundreds of times. A published build is compiled ahead of time, so each start needs less JIT compilation.
 if [ -n "$mode" ]; then
@@ -72,6 +81,7 @@ if [ -n "$mode" ]; then
   dotnet publish src/Platform -c Release -r "$runtime" -o "$TEST_PUBLISHED" --nologo -v q || fail "publishing failed"
 fi
 wait "$npm" || fail "npm ci failed"
+[ -z "${kubernetes:-}" ] || wait "$kubernetes" || fail "cannot install Helm and Kubernetes from conda-forge"
 if [ -n "${opensearch:-}" ] && wait "$opensearch"; then
   export TEST_OPENSEARCH=$programs/opensearch
 fi

@@ -10,13 +10,15 @@ public sealed class ContainerNetwork : IAsyncDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("platform-containers-").FullName;
     private readonly List<Container> _containers = [];
+    private readonly List<(string Name, Container Container)> _names = [];
+    private int _created;
 
-    private ContainerNetwork() => File.WriteAllText(HostsFile, "127.0.0.1 localhost\n::1 localhost\n");
+    private ContainerNetwork() => WriteHostsFile();
 
     /// <summary>Stands for the machine that runs Docker: published ports are open on its loopback address.</summary>
     public Container Host => _containers[0];
 
-    private string HostsFile => Path.Combine(_folder, "hosts");
+    private string HostsFile => Path.Combine(_folder, "dns", "hosts");
 
     /// <summary>Creates the network with its <see cref="Host"/>.</summary>
     public static async Task<ContainerNetwork> CreateAsync()
@@ -33,14 +35,29 @@ public sealed class ContainerNetwork : IAsyncDisposable
     public async Task<Container> AddAsync(string hostName, params string[] volumes)
     {
         var container = await StartContainerAsync(hostName, volumes);
-        var link = $"veth{_containers.Count}";
+        var link = $"veth{_created}";
         await Host.ShellAsync($"ip link add {link} type veth peer name eth0 netns {container.ProcessId} && ip link set {link} master br0 up");
         await container.ShellAsync($"ip address add {container.Address}/24 dev eth0 && ip link set eth0 up");
         return container;
     }
 
     /// <summary>Makes a name resolve to a container, in every container.</summary>
-    public void AddName(string name, Container container) => File.AppendAllText(HostsFile, $"{container.Address} {name}\n");
+    public void AddName(string name, Container container) => SetNames([.. _names, (name, container)]);
+
+    /// <summary>Replaces all names.</summary>
+    public void SetNames(IReadOnlyList<(string Name, Container Container)> names)
+    {
+        _names.Clear();
+        _names.AddRange(names);
+        WriteHostsFile();
+    }
+
+    /// <summary>Kills the processes of a container and removes it. No later container gets its address.</summary>
+    public async Task RemoveAsync(Container container)
+    {
+        _containers.Remove(container);
+        await container.DisposeAsync();
+    }
 
     /// <summary>Forwards a port of the host to a container; the mapping is <c>address:hostPort:containerPort</c>.</summary>
     public void Publish(Container container, string mapping)
@@ -60,11 +77,19 @@ public sealed class ContainerNetwork : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
+    // Replaced in one step, because containers read the file at any time.
+    private void WriteHostsFile()
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(HostsFile)!);
+        File.WriteAllLines($"{HostsFile}.new", ["127.0.0.1 localhost", "::1 localhost", .. _names.Select(entry => $"{entry.Container.Address} {entry.Name}")]);
+        File.Move($"{HostsFile}.new", HostsFile, overwrite: true);
+    }
+
     private async Task<Container> StartContainerAsync(string hostName, string[] volumes)
     {
         var root = Directory.CreateDirectory(Path.Combine(_folder, "roots", hostName)).FullName;
         var mounts = volumes.Select(volume => volume.Split(':', 2)).Select(parts => $"{VolumePath(parts[0])}:{parts[1]}");
-        var container = await Container.CreateAsync(hostName, $"{Subnet}.{_containers.Count + 1}", root, HostsFile, mounts);
+        var container = await Container.CreateAsync(hostName, $"{Subnet}.{++_created}", root, HostsFile, mounts);
         _containers.Add(container);
         AddName(hostName, container);
         return container;

@@ -23,6 +23,12 @@ public sealed class ContainerProcess : IAsyncDisposable
     /// <summary>Standard output and standard error so far.</summary>
     public string Log => string.Join('\n', _log);
 
+    /// <summary>The exit code; null while the command runs.</summary>
+    public int? ExitCode => _process.HasExited ? _process.ExitCode : null;
+
+    /// <summary>Sends SIGTERM to the command.</summary>
+    public Task TerminateAsync() => ClientScript.RunAsync("kill", ["-TERM", $"{_process.Id}"], input: null);
+
     /// <summary>Waits until the command has exited.</summary>
     public async Task<int> ExitCodeAsync()
     {

@@ -18,18 +18,21 @@ for entry in /*; do
   esac
 done
 mkdir -p "$root/var/lib" "$root/var/tmp" "$root/workdir" "$root/product"
-bind "$repository" "$repository"
-bind "$(dirname "$hosts")" "$(dirname "$hosts")"
-printf '#!/bin/sh\nexec dotnet "%s" "$@"\n' "$binary" >"$root/product/platform"
-chmod +x "$root/product/platform"
-
-ln -sf "$hosts" "$root/etc/hosts"
-echo 'hosts: files' >"$root/etc/nsswitch.conf"
+# Volumes come first: one at /tmp must not hide the directories that follow.
 for volume in "$@"; do
   IFS=: read -r source target mode <<<"$volume"
   bind "$source" "$target"
   [ "$mode" != ro ] || mount -o remount,bind,ro "$root$target"
 done
+bind "$repository" "$repository"
+# A user other than root may have no access to the directories above the binary.
+bind "$(dirname "$binary")" /product/bin
+bind "$(dirname "$hosts")" "$(dirname "$hosts")"
+printf '#!/bin/sh\nexec dotnet "%s" "$@"\n' "/product/bin/$(basename "$binary")" >"$root/product/platform"
+chmod +x "$root/product/platform"
+
+ln -sf "$hosts" "$root/etc/hosts"
+echo 'hosts: files' >"$root/etc/nsswitch.conf"
 
 hostname "$hostname"
 ip link set lo up

@@ -1,0 +1,115 @@
+{{/* The selector of all pods of the release. */}}
+{{- define "platform.selector" -}}
+app.kubernetes.io/name: {{ .Chart.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "platform.labels" -}}
+{{ include "platform.selector" . }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- end }}
+
+{{/* The domain of the release's Services, and that of its pods. */}}
+{{- define "platform.domain" -}}
+{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "platform.podDomain" -}}
+{{ .Release.Name }}-pods.{{ include "platform.domain" . }}
+{{- end }}
+
+{{- define "platform.bootstrapHost" -}}
+{{ .Release.Name }}-bootstrap.{{ include "platform.domain" . }}
+{{- end }}
+
+{{/* Not random, so that `helm template` is repeatable and a new installation accepts the volumes of the previous one. */}}
+{{- define "platform.clusterId" -}}
+{{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 21 | printf "%sA") }}
+{{- end }}
+
+{{- define "platform.replicationFactor" -}}
+{{ min 3 .Values.brokers.replicas }}
+{{- end }}
+
+{{- define "platform.keystore" -}}
+/etc/platform/tls/{{ .Values.tls.keystoreKey }}
+{{- end }}
+
+{{- define "platform.truststore" -}}
+/etc/platform/tls/{{ .Values.tls.caKey }}
+{{- end }}
+
+{{- define "platform.clientProtocol" -}}
+{{ if .Values.auth.enabled }}SASL_SSL{{ else if .Values.tls.enabled }}SSL{{ else }}PLAINTEXT{{ end }}
+{{- end }}
+
+{{/* Writes a map as a properties file. toJson keeps large numbers out of scientific notation. */}}
+{{- define "platform.properties" -}}
+{{- range $key, $value := . }}
+{{ $key }}={{ if kindIs "string" $value }}{{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}{{ else }}{{ toJson $value }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Fails if a user's config sets a key that the chart derives. Takes path, config and managed. */}}
+{{- define "platform.rejectManaged" -}}
+{{- range $key, $_ := .config }}
+{{- if hasKey $.managed $key }}
+{{- fail (printf "%s must not set %s, because the chart derives it from other values. Remove it" $.path $key) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that all pods share. Takes root, and the component's values as component. */}}
+{{- define "platform.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+terminationGracePeriodSeconds: {{ int .root.Values.terminationGracePeriodSeconds }}
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 1654
+  runAsGroup: 1654
+  fsGroup: 1654
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- with .root.Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ quote . }}
+  {{- end }}
+{{- end }}
+{{- range $field := list "nodeSelector" "tolerations" "affinity" }}
+{{- with get $.component $field }}
+{{ $field }}: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "platform.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{- define "platform.mounts" -}}
+- {name: config, mountPath: /etc/platform/config, readOnly: true}
+- {name: tmp, mountPath: /tmp}
+{{- if .Values.tls.enabled }}
+- {name: tls, mountPath: /etc/platform/tls, readOnly: true}
+{{- end }}
+{{- end }}
+
+{{/* The volumes of platform.mounts. Takes root and configMap. */}}
+{{- define "platform.volumes" -}}
+- name: config
+  configMap: {name: {{ .configMap }}}
+- name: tmp
+  emptyDir: {}
+{{- if .root.Values.tls.enabled }}
+- name: tls
+  secret: {secretName: {{ quote .root.Values.tls.secretName }}, defaultMode: 288}
+{{- end }}
+{{- end }}

@@ -1,0 +1,85 @@
+{{/* The id of the first dedicated controller. Broker ids start at 0. */}}
+{{- define "platform.firstControllerId" -}}
+9000
+{{- end }}
+
+{{- define "platform.voters" -}}
+{{- $role := ternary "controller" "broker" .Values.controllers.dedicated }}
+{{- $firstId := ternary (include "platform.firstControllerId" .) 0 .Values.controllers.dedicated }}
+{{- $voters := list }}
+{{- range $index := until (int .Values.controllers.replicas) }}
+{{- $voters = append $voters (printf "%d@%s-%s-%d.%s:9093" (add $firstId $index) $.Release.Name $role $index (include "platform.podDomain" $)) }}
+{{- end }}
+{{- join "," $voters }}
+{{- end }}
+
+{{/* The server.properties of one pod. Takes root, role and index. */}}
+{{- define "platform.nodeProperties" -}}
+{{- $root := .root }}
+{{- $values := .root.Values }}
+{{- $isBroker := eq .role "broker" }}
+{{- $isController := or (not $isBroker) (and (not $values.controllers.dedicated) (lt .index (int $values.controllers.replicas))) }}
+{{- $host := printf "%s-%s-%d.%s" $root.Release.Name .role .index (include "platform.podDomain" $root) }}
+
+{{- $roles := list }}
+{{- $listeners := list }}
+{{- $advertised := list }}
+{{- if $isBroker }}
+  {{- $roles = list "broker" }}
+  {{- $listeners = list "CLIENT://:9092" "INTERNAL://:9091" }}
+  {{- $advertised = list (printf "CLIENT://%s:9092" $host) (printf "INTERNAL://%s:9091" $host) }}
+{{- end }}
+{{- if and $isBroker $values.external.enabled }}
+  {{- $port := ternary (add $values.external.firstNodePort .index) 9094 (eq $values.external.type "NodePort") }}
+  {{- $listeners = append $listeners "EXTERNAL://:9094" }}
+  {{- $advertised = append $advertised (printf "EXTERNAL://%s:%d" (replace "{id}" (toString .index) $values.external.host) $port) }}
+{{- end }}
+{{- if $isController }}
+  {{- $roles = append $roles "controller" }}
+  {{- $listeners = append $listeners "CONTROLLER://:9093" }}
+  {{- $advertised = append $advertised (printf "CONTROLLER://%s:9093" $host) }}
+{{- end }}
+
+{{- $client := include "platform.clientProtocol" $root }}
+{{- $internal := ternary "SSL" "PLAINTEXT" $values.tls.enabled }}
+{{- $managed := dict
+  "platform.cluster.id" (include "platform.clusterId" $root)
+  "node.id" (ternary .index (add (include "platform.firstControllerId" $root) .index) $isBroker)
+  "process.roles" (join "," $roles)
+  "listeners" (join "," $listeners)
+  "advertised.listeners" (join "," $advertised)
+  "listener.security.protocol.map" (printf "CLIENT:%s,EXTERNAL:%s,INTERNAL:%s,CONTROLLER:%s" $client $client $internal $internal)
+  "inter.broker.listener.name" "INTERNAL"
+  "controller.listener.names" "CONTROLLER"
+  "controller.quorum.voters" (include "platform.voters" $root)
+  "log.dirs" "/var/lib/platform/data"
+  "platform.http.listener" "0.0.0.0:9404" }}
+{{- if $values.tls.enabled }}
+  {{- $managed = merge $managed (dict
+    "ssl.keystore.location" (include "platform.keystore" $root)
+    "ssl.truststore.location" (include "platform.truststore" $root)
+    "listener.name.internal.ssl.client.auth" "required"
+    "listener.name.controller.ssl.client.auth" "required") }}
+{{- end }}
+{{- if $values.auth.enabled }}
+  {{- $managed = merge $managed (dict
+    "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+    "super.users" (printf "User:%s;User:%s" $values.auth.nodePrincipal $values.auth.adminUser)) }}
+{{- end }}
+{{- include "platform.rejectManaged" (dict "path" "config" "config" $values.config "managed" $managed) }}
+
+{{- $replicas := int (include "platform.replicationFactor" $root) }}
+{{- $minIsr := max 1 (sub $replicas 1) }}
+{{- $defaults := dict
+  "default.replication.factor" $replicas
+  "min.insync.replicas" $minIsr
+  "offsets.topic.replication.factor" $replicas
+  "transaction.state.log.replication.factor" $replicas
+  "transaction.state.log.min.isr" $minIsr
+  "share.coordinator.state.topic.replication.factor" $replicas
+  "share.coordinator.state.topic.min.isr" $minIsr }}
+{{- if $values.auth.enabled }}
+  {{- $_ := set $defaults "sasl.enabled.mechanisms" "SCRAM-SHA-512" }}
+{{- end }}
+{{- include "platform.properties" (mergeOverwrite $defaults $values.config $managed) | trim }}
+{{- end }}

@@ -1,0 +1,53 @@
+{{- /* The rules that involve several values. values.schema.json checks each value alone. */}}
+{{- $values := .Values }}
+{{- if or (gt (len .Release.Name) 40) (not (regexMatch "^[a-z][-a-z0-9]*$" .Release.Name)) }}
+  {{- fail "The release name becomes part of host names. Use at most 40 lowercase letters, digits and hyphens, and start with a letter" }}
+{{- end }}
+{{- if and (not $values.controllers.dedicated) (gt (int $values.controllers.replicas) (int $values.brokers.replicas)) }}
+  {{- fail "controllers.replicas exceeds brokers.replicas, but the controllers run in the brokers' pods. Lower it, or set controllers.dedicated=true" }}
+{{- end }}
+{{- range $key := list "default.replication.factor" "min.insync.replicas" }}
+  {{- if gt (int (get $values.config $key)) (int $values.brokers.replicas) }}
+    {{- fail (printf "config sets %s higher than brokers.replicas. Lower it, or add brokers" $key) }}
+  {{- end }}
+{{- end }}
+{{- if and $values.tls.enabled (not $values.tls.secretName) }}
+  {{- fail "tls.enabled requires tls.secretName, the Secret with the certificate" }}
+{{- end }}
+
+{{- if $values.auth.enabled }}
+  {{- if not $values.tls.enabled }}
+    {{- fail "auth.enabled requires tls.enabled, because the nodes authenticate to each other with the certificate" }}
+  {{- end }}
+  {{- if not $values.auth.secretName }}
+    {{- fail "auth.enabled requires auth.secretName, the Secret with the passwords" }}
+  {{- end }}
+  {{- if not $values.auth.nodePrincipal }}
+    {{- fail "auth.enabled requires auth.nodePrincipal, the subject of the certificate, such as CN=platform" }}
+  {{- end }}
+  {{- if and $values.dashboard.enabled (not $values.dashboard.usersSecretName) (not (get $values.dashboard.config "dashboard.oidc.issuer")) }}
+    {{- fail "With auth.enabled, the dashboard needs sign-in. Set dashboard.usersSecretName, configure OpenID Connect, or set dashboard.enabled=false" }}
+  {{- end }}
+{{- end }}
+
+{{- if $values.external.enabled }}
+  {{- if not $values.external.host }}
+    {{- fail "external.enabled requires external.host, the name that clients use, such as kafka-{id}.example.com" }}
+  {{- end }}
+  {{- if and (eq $values.external.type "LoadBalancer") (not (contains "{id}" $values.external.host)) }}
+    {{- fail "external.host must contain {id}, because each broker has its own load balancer" }}
+  {{- end }}
+{{- end }}
+{{- if and $values.serviceMonitor.enabled (not (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1")) }}
+  {{- fail "serviceMonitor.enabled requires the API monitoring.coreos.com/v1. Install the Prometheus Operator first" }}
+{{- end }}
+
+{{- /* Nodes with different voters could elect two leaders. */}}
+{{- with lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-broker" .Release.Name) }}
+  {{- if ne (dig "data" "voters" "" .) (include "platform.voters" $) }}
+    {{- fail "controllers.replicas, controllers.dedicated and clusterDomain cannot change after the installation. Restore their values" }}
+  {{- end }}
+  {{- if ne (dig "data" "cluster-id" "" .) (include "platform.clusterId" $) }}
+    {{- fail "clusterId cannot change after the installation. Restore its value" }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,81 @@
+namespace Platform.Compatibility.Kubernetes;
+
+/// <summary>The Helm chart against a real API server. No pod runs.</summary>
+[Trait("Suite", "Slow")]
+public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlane>
+{
+    private const string Tls = "tls.enabled=true,tls.secretName=tls";
+    private const string Auth = $"{Tls},auth.enabled=true,auth.secretName=users,auth.nodePrincipal=CN=platform";
+
+    [KubernetesFact]
+    public Task The_chart_passes_the_linter() => cluster.Host.RunAsync(["helm", "lint", "--strict", ControlPlane.Chart]);
+
+    [KubernetesTheory]
+    [InlineData("broker.replicas=4", "'broker' not allowed")]
+    [InlineData("brokers.replicas=0", "/brokers/replicas")]
+    [InlineData("brokers.storage.size=big", "/brokers/storage/size")]
+    [InlineData("controllers.replicas=2", "/controllers/replicas")]
+    [InlineData("clusterId=short", "/clusterId")]
+    [InlineData("brokers.replicas=2", "controllers.replicas exceeds brokers.replicas")]
+    [InlineData(@"config.node\.id=7", "config must not set node.id")]
+    [InlineData(@"config.min\.insync\.replicas=4", "min.insync.replicas higher than brokers.replicas")]
+    [InlineData("api.config.host=localhost", "api.config must not set host")]
+    [InlineData("tls.enabled=true", "tls.enabled requires tls.secretName")]
+    [InlineData("auth.enabled=true", "auth.enabled requires tls.enabled")]
+    [InlineData(Auth, "the dashboard needs sign-in")]
+    [InlineData("external.enabled=true", "external.enabled requires external.host")]
+    [InlineData("external.enabled=true,external.host=kafka.example", "external.host must contain {id}")]
+    public async Task Invalid_values_are_rejected_with_their_name(string values, string message) =>
+        Assert.Contains(message, await cluster.Host.ShellAsync($"! helm install invalid {ControlPlane.Chart} --set '{values}' 2>&1"));
+
+    [KubernetesFact]
+    public async Task Adding_a_broker_changes_no_pod_and_the_quorum_cannot_change()
+    {
+        const string Template = "kubectl get statefulset small-broker -o jsonpath={.spec.template}";
+        await cluster.Host.ShellAsync($"helm install small {ControlPlane.Chart}");
+        var before = await cluster.Host.ShellAsync(Template);
+
+        await cluster.Host.ShellAsync($"helm upgrade small {ControlPlane.Chart} --set brokers.replicas=5");
+        var error = await cluster.Host.ShellAsync($"! helm upgrade small {ControlPlane.Chart} --set brokers.replicas=5,controllers.replicas=5 2>&1");
+
+        Assert.Equal(before, await cluster.Host.ShellAsync(Template));
+        Assert.Contains("cannot change after the installation", error);
+    }
+
+    [KubernetesFact]
+    public async Task With_every_feature_enabled_all_pods_pass_the_restricted_security_profile()
+    {
+        await cluster.Host.WriteFileAsync("full.yaml", """
+            controllers: {dedicated: true}
+            config: {log.retention.ms: 604800000}
+            rack: {enabled: true}
+            external: {enabled: true, host: "kafka-{id}.example", annotations: {dns: "kafka-{id}.example"}}
+            dashboard: {usersSecretName: dashboard}
+            connect: {enabled: true}
+            sql: {enabled: true}
+            serviceMonitor: {enabled: true}
+            """);
+        var install = $"helm install full {ControlPlane.Chart} -f full.yaml --set {Auth}";
+        Assert.Contains("Install the Prometheus Operator first", await cluster.Host.ShellAsync($"! {install} 2>&1"));
+        await cluster.Host.ShellAsync("kubectl apply -f - && kubectl wait --for condition=established crd --all", """
+            apiVersion: apiextensions.k8s.io/v1
+            kind: CustomResourceDefinition
+            metadata: {name: servicemonitors.monitoring.coreos.com}
+            spec:
+              group: monitoring.coreos.com
+              names: {kind: ServiceMonitor, plural: servicemonitors}
+              scope: Namespaced
+              versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+            """);
+
+        await cluster.Host.ShellAsync(install);
+
+        // Three brokers, three controllers, four services and the Job that creates the users.
+        await cluster.Host.ShellAsync("until [ $(kubectl get pods -o name | grep -c ^pod/full-) = 11 ]; do sleep 1; done");
+        var config = await cluster.Host.ShellAsync(@"kubectl get configmap full-broker -o 'jsonpath={.data.full-broker-2\.properties}'");
+        Assert.Contains("EXTERNAL://kafka-2.example:9094", config);
+        Assert.Contains("log.retention.ms=604800000\n", config);
+        Assert.Equal("kafka-2.example", await cluster.Host.ShellAsync("kubectl get service full-external-2 -o jsonpath={.metadata.annotations.dns}"));
+        Assert.Equal("metrics", await cluster.Host.ShellAsync("kubectl get servicemonitor full -o jsonpath={.spec.endpoints[0].port}"));
+    }
+}

@@ -1,0 +1,96 @@
+using System.Text.Json.Nodes;
+using Platform.Compatibility.Containers;
+
+namespace Platform.Compatibility.Kubernetes;
+
+/// <summary>A real etcd, kube-apiserver and kube-controller-manager, on the loopback address of a private network namespace.</summary>
+public sealed class ControlPlane : IAsyncLifetime
+{
+    private const string Server = "https://127.0.0.1:6443";
+    private const string Token = "test-token";
+    private const string ServingCertificate = "/workdir/pki/apiserver.crt";
+
+    /// <summary>A conda environment with Helm, kubectl and the control plane.</summary>
+    public static string? Tools { get; } = Environment.GetEnvironmentVariable("TEST_KUBERNETES");
+
+    /// <summary>Why the tests cannot run; null when they can.</summary>
+    public static string? WhyUnavailable => Tools is null ? "needs TEST_KUBERNETES, which test.sh --all sets" : Container.WhyUnavailable;
+
+    /// <summary>The chart's directory.</summary>
+    public static string Chart { get; } = Path.GetFullPath(Path.Combine(ClientScript.Folder, "..", "..", "deploy", "helm", "platform"));
+
+    /// <summary>The network of the control plane and the pods.</summary>
+    public ContainerNetwork Network { get; private set; } = null!;
+
+    /// <summary>The machine of the control plane. <c>helm</c> and <c>kubectl</c> in it reach the API server.</summary>
+    public Container Host => Network.Host;
+
+    /// <inheritdoc/>
+    public async Task InitializeAsync()
+    {
+        if (WhyUnavailable is not null)
+            return;
+        Network = await ContainerNetwork.CreateAsync();
+        Host.Variables["PATH"] = $"/product:{Environment.GetEnvironmentVariable("PATH")}:{Tools}/bin";
+        Host.Variables["KUBECONFIG"] = "/workdir/kubeconfig";
+        Host.Variables["HOME"] = "/workdir";
+        await Host.ShellAsync($"""
+            openssl genrsa -out accounts.key 2048
+            echo '{Token},admin,1,system:masters' >tokens.csv
+            kubectl config set-cluster test --server={Server}
+            kubectl config set clusters.test.certificate-authority {ServingCertificate}
+            kubectl config set-credentials admin --token={Token}
+            kubectl config set-context test --cluster=test --user=admin
+            kubectl config use-context test
+            """);
+        Host.Start(["etcd", "--data-dir=etcd", "--log-level=error"]);
+        var server = Host.Start([
+            "kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--bind-address=127.0.0.1", $"--advertise-address={Host.Address}",
+            $"--cert-dir={Path.GetDirectoryName(ServingCertificate)}", "--token-auth-file=tokens.csv", "--authorization-mode=RBAC",
+            "--service-account-key-file=accounts.key", "--service-account-signing-key-file=accounts.key", $"--service-account-issuer={Server}",
+            "--service-cluster-ip-range=10.96.0.0/16", "--feature-gates=PodTopologyLabelsAdmission=true"]);
+        await Host.UntilSucceedsAsync(Curl("GET", "/readyz"), server);
+        // Kubernetes' strictest profile. The API server rejects a pod that violates it.
+        await Host.UntilSucceedsAsync(["kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted"], server);
+        Host.Start([
+            "kube-controller-manager", "--kubeconfig=/workdir/kubeconfig", "--leader-elect=false", "--secure-port=0",
+            "--controllers=statefulset,job,serviceaccount,disruption"]);
+    }
+
+    /// <summary>Sends a request to the API server. This takes less CPU time than kubectl.</summary>
+    public async Task<JsonNode> RequestAsync(string method, string path, object? body = null)
+    {
+        if (body is null)
+            return JsonNode.Parse(await Host.RunAsync(Curl(method, path)))!;
+        var type = method == "PATCH" ? "merge-patch+json" : "json";
+        string[] command = [.. Curl(method, path), "-H", $"Content-Type: application/{type}", "-d", "@-"];
+        return JsonNode.Parse(await Host.RunAsync(command, JsonSerializer.Serialize(body)))!;
+    }
+
+    /// <summary>The path of a core resource in the default namespace.</summary>
+    public static string PathOf(string resource) => $"/api/v1/namespaces/default/{resource}";
+
+    /// <inheritdoc/>
+    public async Task DisposeAsync()
+    {
+        if (Network is not null)
+            await Network.DisposeAsync();
+    }
+
+    private static string[] Curl(string method, string path) =>
+        ["curl", "-sS", "--fail-with-body", "--cacert", ServingCertificate, "-H", $"Authorization: Bearer {Token}", "-X", method, Server + path];
+}
+
+/// <summary>A test that needs a <see cref="ControlPlane"/>.</summary>
+public sealed class KubernetesFactAttribute : FactAttribute
+{
+    /// <summary>Skips the test without the tools.</summary>
+    public KubernetesFactAttribute() => Skip = ControlPlane.WhyUnavailable;
+}
+
+/// <summary>As <see cref="KubernetesFactAttribute"/>, for a test with parameters.</summary>
+public sealed class KubernetesTheoryAttribute : TheoryAttribute
+{
+    /// <summary>Skips the test without the tools.</summary>
+    public KubernetesTheoryAttribute() => Skip = ControlPlane.WhyUnavailable;
+}
