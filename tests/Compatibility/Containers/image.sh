@@ -54,6 +54,8 @@ config() { buildah inspect --type image --format "{{with .OCIv1.Config}}$1{{end}
 user=$(config '{{.User}}')
 read -ra command <<<"$(config '{{range .Entrypoint}}{{.}} {{end}}{{range .Cmd}}{{.}} {{end}}')"
 
+# A container runtime provides this file.
+echo '127.0.0.1 localhost' >"$root/etc/hosts"
 mount --bind "$root" "$root"
 for directory in "${borrowed[@]}" /dev /proc; do mount --rbind "$directory" "$root$directory"; done
 # Like a named volume, this starts with the owner of its mount point.
@@ -61,10 +63,12 @@ mount --bind "$root/data" "$root/data"
 mount -o remount,bind,ro "$root"
 run() { env -i PATH=/usr/local/bin:/usr/bin DOTNET_ROOT="$dotnet_root" "$(command -v chroot)" --userspec="$user" "$root" "$@"; }
 
+: >"$work/log"
 run "${command[@]}" >"$work/log" 2>&1 &
+deadline=$((SECONDS + 120))
 until grep -q '^ready' "$work/log"; do
-  kill -0 $! || { cat "$work/log" >&2; exit 1; }
-  sleep 0.2
+  kill -0 $! && [ $SECONDS -lt $deadline ] || { cat "$work/log" >&2; exit 1; }
+  sleep 0.5
 done
 echo "user: $(run id -u)"
 echo "root file system: $(run touch /var/lib/platform/file 2>&1)"

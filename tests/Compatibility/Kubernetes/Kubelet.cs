@@ -95,7 +95,7 @@ public sealed class Kubelet : IAsyncDisposable
         if (spec["spec"]!["nodeName"] is null)
         {
             var index = int.Parse((string?)metadata["labels"]!["apps.kubernetes.io/pod-index"] ?? "0");
-            var binding = new { metadata = new { name = $"{metadata["name"]}" }, target = new { name = $"node-{index % Zones}" } };
+            var binding = new { metadata = new { name = $"{metadata["name"]}" }, target = new { kind = "Node", name = $"node-{index % Zones}" } };
             await _cluster.RequestAsync("POST", $"{path}/binding", binding);
             return;
         }
