@@ -5,7 +5,7 @@ using Platform.Compatibility.Containers;
 namespace Platform.Compatibility.Kubernetes;
 
 /// <summary>
-/// Stands in for the scheduler, the kubelet, cluster DNS and node ports. Kubernetes' own controllers decide which pods exist,
+/// Replaces the scheduler, the kubelet, cluster DNS and node ports. Kubernetes' own controllers decide which pods exist,
 /// and in which order they are replaced.
 /// </summary>
 public sealed class Kubelet : IAsyncDisposable
