@@ -93,7 +93,7 @@ public sealed class FailoverTests
     }
 
     [Fact]
-    public void A_port_that_the_controller_could_never_reach_is_no_evidence()
+    public void Refusals_of_a_port_that_the_controller_never_reached_are_ignored()
     {
         using var cluster = Start(seed: 1);
         var broker = Follower(cluster);
