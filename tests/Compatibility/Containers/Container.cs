@@ -33,10 +33,11 @@ public sealed class Container : IAsyncDisposable
     }
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
-    public Task<string> RunAsync(IEnumerable<string> command, string? input = null) => ClientScript.RunAsync("nsenter", Enter(command), input);
+    public Task<string> RunAsync(IEnumerable<string> command, string? input = null, TimeSpan? limit = null) =>
+        ClientScript.RunAsync("nsenter", Enter(command), input, limit);
 
     /// <summary>Runs a shell script that must succeed, and returns its output.</summary>
-    public Task<string> ShellAsync(string script, string? input = null) => RunAsync(["bash", "-ec", script], input);
+    public Task<string> ShellAsync(string script, string? input = null, TimeSpan? limit = null) => RunAsync(["bash", "-ec", script], input, limit);
 
     /// <summary>Creates a file in the container.</summary>
     public Task WriteFileAsync(string path, string content) => ShellAsync($"mkdir -p \"$(dirname '{path}')\" && cat >'{path}'", content);

@@ -8,6 +8,9 @@ public sealed partial class TutorialTests
 {
     private const string StepMarker = "=== step ===\n";
 
+    /// <summary>The script starts about 25 processes, and takes a minute on an idle machine.</summary>
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
+
     [ContainerFact]
     public async Task Every_step_succeeds_and_prints_what_the_page_shows()
     {
@@ -17,7 +20,7 @@ public sealed partial class TutorialTests
         var host = await network.AddAsync("laptop");
         var script = string.Concat(steps.Select(step => $"printf '{StepMarker}'\n{step.Groups["commands"].Value}"));
 
-        var outputs = (await host.ShellAsync(script)).Split(StepMarker)[1..];
+        var outputs = (await host.ShellAsync(script, limit: TimeLimit)).Split(StepMarker)[1..];
 
         Assert.Equal(page.Split("```sh").Length - 1, outputs.Length);
         foreach (var (step, output) in steps.Zip(outputs).Where(pair => pair.First.Groups["output"].Success))
