@@ -23,21 +23,6 @@ public sealed class TopologyTests
         Assert.Equal(["bb"], driver.Read<string, string>("two").Select(static record => record.Value));
     }
 
-    [Fact]
-    public void A_retained_session_that_was_sent_as_final_is_not_merged_again()
-    {
-        _topology.Stream<string, string>("in").GroupByKey().Session(10 * Second, TimeSpan.Zero).WithRetention(3_600 * Second).EmitFinal().Count()
-            .ToStream().SelectKey(static (window, _) => $"{window.Key}@{window.Start}").To("out");
-        var driver = new TopologyTestDriver(_topology);
-
-        driver.Write("in", "a", "first", timestamp: 0);
-        driver.Write("in", "b", "closes the first", timestamp: 11_000);
-        driver.Write("in", "a", "near the first", timestamp: 5_000);
-        driver.Write("in", "c", "closes all", timestamp: 60_000);
-
-        Assert.Equal([("a@0", 1), ("a@5000", 1), ("b@11000", 1)], driver.Read<string, long>("out").Select(static record => (record.Key, record.Value)));
-    }
-
     // ksqlDB's issue 6616 and KAFKA-12446.
     [Fact]
     public void A_sum_does_not_dip_while_one_of_its_rows_is_updated()

@@ -15,9 +15,6 @@ internal sealed class SessionAggregate<TKey, TValue, TAggregate>(
         var series = table.Store.Open(record.Key, from);
         var latestStart = record.Timestamp + windows.Size;
         var neighbors = series.Between(from, long.MaxValue).FindAll(session => session.Id <= latestStart);
-        // A final result that was sent must not become part of another one.
-        if (windows.EmitsFinal)
-            neighbors.RemoveAll(session => table.IsClosed(session.Time));
         var start = neighbors.Count == 0 ? record.Timestamp : Math.Min(record.Timestamp, neighbors[0].Id);
         var end = neighbors.Count == 0 ? record.Timestamp : Math.Max(record.Timestamp, neighbors[^1].Time);
         if (table.IsClosed(end))

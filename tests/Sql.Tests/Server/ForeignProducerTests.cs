@@ -84,7 +84,7 @@ public sealed class ForeignProducerTests(DevFixture dev) : IClassFixture<DevFixt
     {
         await _api.RunAsync($"""
             CREATE STREAM visits (k STRING KEY, n INT) {With("visits")}
-            CREATE TABLE sessions AS SELECT k, COUNT(*) FROM visits WINDOW SESSION (10 SECONDS, RETENTION 10 SECONDS) GROUP BY k EMIT FINAL;
+            CREATE TABLE sessions AS SELECT k, COUNT(*) FROM visits WINDOW SESSION (10 SECONDS) GROUP BY k EMIT FINAL;
             """);
 
         Assert.Contains("RETENTION", (await _api.ErrorOfAsync("SELECT * FROM sessions;", "/query")).Message);

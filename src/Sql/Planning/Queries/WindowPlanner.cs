@@ -35,7 +35,10 @@ internal static class WindowPlanner
         };
     }
 
-    /// <summary>A final result exists only after its window has closed, so pull queries need it kept beyond that.</summary>
+    /// <summary>
+    /// A final result exists only after its window has closed, so pull queries need it kept beyond that. A session is not kept, because a late record
+    /// would merge with it and send it again.
+    /// </summary>
     private static long DefaultRetention(WindowClause window, EmitMode emit) =>
-        emit == EmitMode.Final ? window.Size + (window.Grace ?? 0) + TimeSpan.MillisecondsPerDay : 0;
+        emit == EmitMode.Final && window.Type != WindowType.Session ? window.Size + (window.Grace ?? 0) + TimeSpan.MillisecondsPerDay : 0;
 }
