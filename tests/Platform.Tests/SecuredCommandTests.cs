@@ -39,7 +39,7 @@ public sealed class SecuredCommandTests : IAsyncLifetime
         ("quotas alter --user alice --add producer_byte_rate=1048576", 0), ("quotas list", 0),
         ("tokens create --hours 1", 0), ("tokens list", 0), ("tokens renew none", 2), ("tokens delete none", 2),
         ("users set alice --password-file {folder}/password", 0), ("users list", 0), ("users delete alice", 0),
-        ("brokers list", 0), ("brokers drain 7 --no-moves", 0), ("brokers undrain 7", 0), ("brokers unregister 9", 1),
+        ("brokers list", 0), ("brokers can-stop 7", 1), ("brokers drain 7 --no-moves", 0), ("brokers undrain 7", 0), ("brokers unregister 9", 1),
         ("log-dirs describe", 0), ("log-dirs move orders-0 --broker 7 --to {folder}/second", 0),
         ("rebalance plan", 0), ("rebalance run", 0), ("rebalance status", 0), ("rebalance stop", 0),
         ("topics delete orders", 0),
