@@ -1,5 +1,6 @@
 using Platform.Connectors.ChangeCapture.Postgres;
 using Platform.Connectors.Tests.Databases;
+using Platform.Testing.S3;
 
 namespace Platform.Connectors.Tests.ChangeCapture;
 
@@ -141,6 +142,33 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
         await database.RunAsync("insert into items values (3)");
 
         Assert.Equal(["c 3"], await driver.ReadChangesAsync(1));
+    }
+
+    [Fact]
+    public async Task A_task_stops_when_its_cancel_request_overtakes_the_start_of_the_stream()
+    {
+        const int CancelRequestBytes = 16;
+        var database = await servers.PostgresAsync(Items);
+        var starting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var cancelled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var wire = new TroubledWire(database.Server.Port);
+        wire.OnUp = bytes => _ = bytes.Span.IndexOf("START_REPLICATION"u8) >= 0 && starting.TrySetResult();
+        wire.Up = async (total, stop) =>
+        {
+            // An idle server ignores a cancel request, so dropping it has the same effect.
+            if (total == CancelRequestBytes && cancelled.TrySetResult())
+                return false;
+            if (starting.Task.IsCompleted)
+                await cancelled.Task.WaitAsync(stop);
+            return true;
+        };
+        var driver = Driver(database, ("database.port", $"{wire.Endpoint.Port}"), ("database.sslmode", "disable"), ("slot.drop.on.stop", "true"));
+        await driver.StartAsync();
+        await starting.Task.WaitAsync(TimeSpan.FromMinutes(1));
+
+        await driver.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Empty(await database.RunAsync("select 1 from pg_replication_slots where database = current_database()"));
     }
 
     private static SourceTaskDriver Driver(TestDatabase database, params (string, string)[] configs) =>

@@ -11,6 +11,7 @@ namespace Platform.Connectors.ChangeCapture.Postgres;
 internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTask(context)
 {
     private static readonly TimeSpan DropTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CancelTimeout = TimeSpan.FromSeconds(3);
 
     private readonly CaptureSettings _settings = ReadSettings(context.Plugin);
     private readonly string _connectionString = PostgresKeys.ConnectionString(context.Plugin);
@@ -20,6 +21,7 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
     // The slot may release everything before this position, because the worker has stored it.
     private long _committedLsn;
     private volatile LogicalReplicationConnection? _streaming;
+    private volatile int _senderProcessId;
 
     public static SourceInfo Source { get; } = new("postgresql", new("schema", Schema.String), new("table", Schema.String),
         new("txId", SourceInfo.OptionalInt64),
@@ -80,7 +82,28 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
             await new PostgresSnapshot(connection, _settings, events, overlap).ReadAsync(start.Lsn, start.Mark, start.IsViaRoot, cancellation);
         else if (start.Offset is null)
             events.Checkpoint(new OffsetMap((PostgresOffset.Lsn, start.Lsn)));
-        await StreamAsync(connection, events, overlap, new WalPosition(_settings, overlap, start.Lsn, start.Offset), cancellation);
+        var streaming = StreamAsync(connection, events, overlap, new WalPosition(_settings, overlap, start.Lsn, start.Offset), cancellation);
+        await Background.WhenEnded(streaming.WaitAsync(cancellation));
+        await Background.WhenEnded(streaming.WaitAsync(CancelTimeout, Context.Plugin.Time, CancellationToken.None));
+        if (!streaming.IsCompleted)
+            await TerminateSenderAsync();
+        await streaming;
+    }
+
+    // Npgsql cancels a stream with a single request, which the server ignores if it arrives before START_REPLICATION. The stream then never ends.
+    private async Task TerminateSenderAsync()
+    {
+        try
+        {
+            using var timeout = new CancellationTokenSource(DropTimeout, Context.Plugin.Time);
+            await using var connection = await ConnectAsync(Context.Plugin, timeout.Token);
+            await connection.ExecuteAsync("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = $1 AND active_pid = $2",
+                timeout.Token, _slot, _senderProcessId);
+        }
+        catch (Exception error) when (DatabaseErrors.IsFromDatabase(error) || error is OperationCanceledException)
+        {
+            Context.Plugin.Logger.LogWarning("The stream of the replication slot {Slot} was not terminated: {Reason}", _slot, error.Message);
+        }
     }
 
     private static NpgsqlLogSequenceNumber Lsn(long position) => new((ulong)position);
@@ -105,6 +128,7 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
         await using var replication = new LogicalReplicationConnection(_connectionString) { WalReceiverStatusInterval = statusInterval };
         await replication.Open(cancellation);
         _streaming = replication;
+        _senderProcessId = replication.ProcessID;
         replication.SetReplicationStatus(Lsn(Volatile.Read(ref _committedLsn)));
         var options = new PgOutputReplicationOptions(Context.Config.Get(PostgresKeys.Publication), PgOutputProtocolVersion.V1,
             messages: replication.PostgreSqlVersion.Major >= 14 ? true : null);
