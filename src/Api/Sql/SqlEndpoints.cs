@@ -85,8 +85,8 @@ internal static class SqlEndpoints
 
     private static async Task SelectAsync(HttpContext context, KsqlRequest request, ResultFormat format)
     {
-        if (SqlMediaTypes.Accepts(context, "+protobuf") && !SqlMediaTypes.Accepts(context, "json"))
-            throw new ProblemException(StatusCodes.Status406NotAcceptable, $"Rows in Protobuf are not supported. Accept {SqlMediaTypes.Ksql}.");
+        if (SqlMediaTypes.Accepts(context, SqlMediaTypes.Protobuf))
+            format = ResultFormat.Protobuf;
         var (engine, session) = await SqlRequests.OpenAsync(context, request);
         var sink = new ResultSink(context.Response, format);
         var remote = context.RequestServices.GetRequiredService<PeerPulls>().For(context, request);

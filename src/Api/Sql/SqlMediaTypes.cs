@@ -3,6 +3,7 @@ namespace Platform.Api.Sql;
 internal static class SqlMediaTypes
 {
     public const string Ksql = "application/vnd.ksql.v1+json";
+    public const string Protobuf = "application/vnd.ksql.v1+protobuf";
     public const string Delimited = "application/vnd.ksqlapi.delimited.v1";
 
     public static bool Accepts(HttpContext context, string type) =>

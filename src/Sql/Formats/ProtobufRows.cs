@@ -1,3 +1,5 @@
+using Platform.Sql.Types;
+
 namespace Platform.Sql.Formats;
 
 /// <summary>Protobuf without a registry. The columns are the fields with the numbers 1, 2, 3 and so on.</summary>
@@ -13,10 +15,23 @@ internal sealed class ProtobufRows : LocalRows
     public ProtobufRows(FormatSpec format, RowShape shape)
         : base(format.Name)
     {
-        var schema = MappedSchema.Parse(DerivedSchema.Of(format, shape.Type), format);
+        var draft = DerivedSchema.Of(format, shape.Type);
+        var schema = MappedSchema.Parse(draft, format);
+        SchemaText = draft.Schema;
         _shape = shape;
         _read = schema.CreateReader(shape.Type);
         _write = schema.CreateWriter(shape.Type);
+    }
+
+    public string SchemaText { get; }
+
+    /// <summary>The encoding of a query's result. Key columns are fields like all others.</summary>
+    /// <exception cref="SqlException">Protobuf cannot hold the columns.</exception>
+    public static ProtobufRows ForResult(IReadOnlyList<Column> columns)
+    {
+        var format = new FormatSpec("PROTOBUF_NOSR");
+        FormatRules.Check(format, columns, isKey: false);
+        return new ProtobufRows(format, new RowShape(format, columns));
     }
 
     public override byte[] Write(Value[] row) => _write(_shape.Pack(row))[1..];

@@ -23,6 +23,24 @@ public sealed class HttpApiTests(DevFixture dev) : IClassFixture<DevFixture>, ID
         await Eventually.AssertAsync(async () => Assert.EndsWith("[\"ann\",10.5]\n", (await PlatformProcess.RunAsync("bash", "-c", curl)).Output));
     }
 
+    [Theory]
+    [InlineData("/query", "proto1")]
+    [InlineData("/query-stream", "proto2")]
+    public async Task Rows_come_in_Protobuf_with_their_schema(string path, string stream)
+    {
+        await _api.RunAsync($"{Stream(stream)} INSERT INTO {stream} VALUES ('a', 300);");
+        _api.Http.DefaultRequestHeaders.Accept.ParseAdd("application/vnd.ksql.v1+protobuf");
+
+        var lines = await _api.RunAsync($"SELECT k, n, ARRAY['x'] AS tags FROM {stream} EMIT CHANGES LIMIT 1;", path);
+        var nested = await _api.ErrorOfAsync($"SELECT ARRAY[ARRAY[n]] AS grid FROM {stream} EMIT CHANGES;", path);
+
+        Assert.Matches(@"^syntax = ""proto3"";\s+message ConnectDefault1 {\s+string K = 1;\s+int32 N = 2;\s+repeated string TAGS = 3;\s+}",
+            (string?)lines[0]!["header"]!["protoSchema"]);
+        Assert.Equal("0A016110AC021A0178", Convert.ToHexString(Convert.FromBase64String((string)lines[1]!["row"]!["protobufBytes"]!)));
+        Assert.Equal("Limit Reached", (string?)lines[2]!["finalMessage"]);
+        Assert.Contains("cannot hold these columns", nested.Message);
+    }
+
     [Fact]
     public async Task An_error_in_a_file_has_its_line_and_column()
     {

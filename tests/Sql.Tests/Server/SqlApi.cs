@@ -25,7 +25,8 @@ internal sealed class SqlApi(string url, string? login = null) : IDisposable
 
     public async Task<(int Status, JsonNode Body)> PostAsync(string path, string sql)
     {
-        using var response = await Http.PostAsJsonAsync(path, new { Ksql = sql, StreamsProperties = Properties });
+        object request = path == "/query-stream" ? new { Sql = sql, Properties } : new { Ksql = sql, StreamsProperties = Properties };
+        using var response = await Http.PostAsJsonAsync(path, request);
         return ((int)response.StatusCode, JsonNode.Parse(await response.Content.ReadAsStringAsync())!);
     }
 
