@@ -2,8 +2,6 @@ using System.Buffers;
 using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json.Nodes;
-using Platform.Api.Http;
-using Platform.Api.Http.Middleware;
 using Platform.Api.RestProxy.V3.Consume;
 using Platform.Sql.Engine;
 using Platform.Sql.Formats;
@@ -24,9 +22,6 @@ internal sealed class QuerySocket(WebSocket socket) : IResultSink
 
     public static async Task ServeAsync(HttpContext context)
     {
-        // Browsers let any page open a WebSocket and read from it, regardless of CORS.
-        if (!CrossOriginMiddleware.MayRead(context.Request, context.RequestServices.GetRequiredService<ApiOptions>()))
-            throw new ProblemException(40301, $"WebSocket connections from {context.Request.Headers.Origin} are not allowed. Add the origin to allow.origin.");
         if (!context.WebSockets.IsWebSocketRequest || context.Request.Query["request"] is not [{ } json])
             throw new SqlServiceException(SqlErrorCodes.BadRequest, "Open a WebSocket, and pass the JSON body of /query in the parameter 'request'.");
         var request = SqlRequests.Parse<KsqlRequest>(Encoding.UTF8.GetBytes(json));

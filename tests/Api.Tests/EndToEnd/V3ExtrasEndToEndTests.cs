@@ -171,6 +171,19 @@ public sealed class V3ExtrasEndToEndTests(ClusterFixture cluster) : IClassFixtur
     }
 
     [Fact]
+    public async Task A_page_of_another_origin_cannot_read_records_over_a_web_socket()
+    {
+        await cluster.CreateTopicAsync("private", 1);
+        using var socket = new System.Net.WebSockets.ClientWebSocket { Options = { CollectHttpResponseDetails = true } };
+        socket.Options.SetRequestHeader("Origin", "https://elsewhere.example");
+        var address = new UriBuilder(new Uri(cluster.Rest.BaseAddress!, $"{Cluster}/topics/private/records")) { Scheme = "ws" }.Uri;
+
+        await Assert.ThrowsAsync<System.Net.WebSockets.WebSocketException>(() => socket.ConnectAsync(address, CancellationToken.None));
+
+        Assert.Equal(403, (int)socket.HttpStatusCode);
+    }
+
+    [Fact]
     public async Task A_stream_with_a_group_goes_on_where_the_group_has_committed()
     {
         await cluster.CreateTopicAsync("grouped", 1);

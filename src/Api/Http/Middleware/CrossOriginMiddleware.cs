@@ -22,6 +22,9 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
             return next(context);
         if ((options.Authentication & SentUnasked) != 0 && ChangesSomething(context.Request) && !MayLogIn(origin, context.Request))
             throw new ProblemException(40301, $"Cross-origin requests from {origin} are not allowed. Add the origin to allow.origin.");
+        // Browsers let any page open a WebSocket and read from it, regardless of CORS.
+        if (IsWebSocket(context.Request) && !options.AllowedOrigins.Contains(Any) && !MayLogIn(origin, context.Request))
+            throw new ProblemException(40301, $"WebSocket connections from {origin} are not allowed. Add the origin to allow.origin.");
         if (options.AllowedOrigins.Count == 0)
             return next(context);
         var headers = context.Response.Headers;
@@ -43,9 +46,8 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
         return Task.CompletedTask;
     }
 
-    /// <summary>Whether the request comes from no web page, from one of this server, or from one of an allowed origin.</summary>
-    public static bool MayRead(HttpRequest request, ApiOptions options) => (string?)request.Headers.Origin is not { } origin
-        || IsSameOrigin(origin, request) || options.AllowedOrigins.Intersect([Any, origin], StringComparer.OrdinalIgnoreCase).Any();
+    // With HTTP/2, a browser opens a WebSocket with CONNECT.
+    private static bool IsWebSocket(HttpRequest request) => request.Headers.Upgrade.Count > 0 || HttpMethods.IsConnect(request.Method);
 
     private bool IsNamed(string origin) => options.AllowedOrigins.Contains(origin, StringComparer.OrdinalIgnoreCase);
 
