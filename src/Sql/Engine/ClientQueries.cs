@@ -7,6 +7,8 @@ internal sealed class ClientQueries(int limit, CancellationToken shutdown)
 {
     private readonly ConcurrentDictionary<string, Entry> _entries = new();
 
+    public bool IsShuttingDown => shutdown.IsCancellationRequested;
+
     public IEnumerable<Entry> VisibleTo(SqlCaller caller) => _entries.Values.Where(entry => entry.Owner == caller.Name);
 
     public Entry Add(string name, string text, SqlCaller caller, CancellationToken aborted)

@@ -71,12 +71,13 @@ internal sealed class RunningQuery : IAsyncDisposable
     private static ErrorAdvice AdviceOf(QueryDefinition query)
     {
         var kind = query.Sink.Kind.ToString().ToUpperInvariant();
+        const string FromBeginning = "SET 'auto.offset.reset'='earliest'";
         var restart = query.Kind == QueryKind.InsertInto
-            ? $"run TERMINATE {query.Id}, and then the INSERT INTO statement again"
-            : $"run DROP {kind} {Identifiers.Quote(query.Sink.Name)}, and then its CREATE statement again";
+            ? $"run TERMINATE {query.Id}, {FromBeginning}, and then the INSERT INTO statement again"
+            : $"run DROP {kind} {Identifiers.Quote(query.Sink.Name)}, {FromBeginning}, and then its CREATE statement again";
         var policy = query.Sink.Kind == Syntax.SourceKind.Table ? " and cleanup.policy" : "";
         return new(
-            $"To rebuild the state from the input, {restart}.",
+            $"To rebuild the state from the records that the input still has, {restart}.",
             $"To continue without the earlier results, create the topic with its former partition count{policy}. To start over, {restart}.");
     }
 

@@ -43,6 +43,8 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
         using var entry = engine.ClientQueries.Add(query?.Plan.Sources[0].Name ?? "PRINT", statement.Text, session.Caller, cancellation);
         _queryId = entry.Id;
         var closing = entry.Closing.Token;
+        string[] topics = query is null ? [((PrintTopic)statement).Topic] : [.. query.Plan.Topics.Distinct()];
+        await using var watch = new DeletedTopicWatch(session.Caller.Admin, topics, engine.Services.Options.Time, entry.Closing);
         try
         {
             if (query is not null)
@@ -52,6 +54,10 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
         }
         catch (OperationCanceledException) when (closing.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
+            if (watch.Deleted is { } topic)
+                throw new SqlException($"The topic '{topic}' was deleted while the query was reading it.");
+            if (engine.ClientQueries.IsShuttingDown)
+                throw new SqlServiceException(SqlErrorCodes.Unavailable, "The SQL server is shutting down. Run the query again later, or on another server.");
             return "Query Terminated";
         }
     }

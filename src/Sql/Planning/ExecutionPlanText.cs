@@ -34,8 +34,11 @@ internal static class ExecutionPlanText
         yield return $"Select {ColumnText.Of(plan.Columns)}";
     }
 
-    private static string Read(QuerySource source) =>
-        $"Read the {source.Definition} from the topic '{source.Definition.Topic}', and keep the columns [{string.Join(", ", source.UsedColumns)}]";
+    private static string Read(QuerySource source)
+    {
+        var read = $"Read the {source.Definition} from the topic '{source.Definition.Topic}'";
+        return source.UsedColumns.Any() ? $"{read}, and keep the columns [{string.Join(", ", source.UsedColumns)}]" : read;
+    }
 
     private static string Join(JoinStep join)
     {

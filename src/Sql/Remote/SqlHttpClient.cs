@@ -78,7 +78,7 @@ internal sealed class SqlHttpClient
     /// <summary>Runs a SELECT. Each item has a header, a row, which may be a tombstone, or a finalMessage.</summary>
     public async IAsyncEnumerable<JsonObject> QueryAsync(string text, ClientSession session, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        using var response = await SendAsync("query", text, session, cancellation);
+        using var response = await SendAsync("query?warnings=true", text, session, cancellation);
         var body = await response.Content.ReadAsStreamAsync(cancellation);
         await foreach (var item in JsonSerializer.DeserializeAsyncEnumerable<JsonObject>(body, EntityText.Json, cancellation))
             yield return item?["errorMessage"] is JsonObject error ? throw ErrorOf(error) : item ?? [];

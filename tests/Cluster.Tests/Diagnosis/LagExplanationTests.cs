@@ -26,6 +26,14 @@ public sealed class LagExplanationTests
     }
 
     [Fact]
+    public void The_group_of_a_SQL_query_points_to_the_query_instead_of_a_deletion()
+    {
+        var facts = Group([], Partition(0, lag: 500, owner: null)) with { GroupId = "_confluent-ksql-default_query_CTAS_COUNTS_1" };
+
+        Assert.Contains("SHOW QUERIES", Assert.Single(LagExplanation.Of(facts).Causes).ToString());
+    }
+
+    [Fact]
     public void One_hot_key_makes_one_partition_lag_and_more_consumers_do_not_help()
     {
         var facts = Group([Ann, Bob],

@@ -81,6 +81,19 @@ public sealed class SqlPageTests(Chromium chromium) : PlatformPage(chromium)
     }
 
     [Fact]
+    public async Task A_push_query_says_that_it_skips_records()
+    {
+        await _sql.RunAsync(Clicks);
+        await ProduceAsync("\"", Noon);
+        await Page.OpenAsync("/c/local/sql?beginning=1");
+
+        await RunAsync("SELECT * FROM clicks EMIT CHANGES;");
+
+        await Expect(Page.Locator("[data-result] [role=alert]")).ToContainTextAsync("Skipped offset 0 of clicks-0");
+        await Expect(Page.Locator(".sql-waiting")).ToHaveTextAsync("Waiting for rows.");
+    }
+
+    [Fact]
     public async Task A_query_page_shows_late_records_and_errors_and_controls_the_query()
     {
         await _sql.RunAsync(Clicks + """

@@ -131,6 +131,18 @@ public sealed class HttpApiTests(DevFixture dev) : IClassFixture<DevFixture>, ID
     }
 
     [Fact]
+    public async Task A_push_query_ends_with_an_error_when_its_topic_is_deleted()
+    {
+        await _api.RunAsync($"{Stream("doomed")} INSERT INTO doomed VALUES ('a', 1);");
+        var (_, rows) = await _api.SubscribeAsync("SELECT * FROM doomed EMIT CHANGES;");
+        Assert.Equal("""["a",1]""", await rows.ReadLineAsync());
+
+        await _api.RunAsync("DROP STREAM doomed DELETE TOPIC;");
+
+        Assert.Contains("The topic 'doomed' was deleted", await rows.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
     public async Task A_connector_is_created_without_repeating_its_configs()
     {
         var created = await _api.RunAsync("""

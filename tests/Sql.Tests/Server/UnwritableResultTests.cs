@@ -113,7 +113,7 @@ public sealed class UnwritableResultTests(DevFixture dev) : IClassFixture<DevFix
 
         await _admin.DeleteTopicsAsync([$"_confluent-ksql-default_query_{id}-aggregate-kept-changelog"]).ThrowIfAnyFailed();
 
-        Assert.EndsWith("run DROP TABLE `COUNTS`, and then its CREATE statement again.", await FailureAsync(id));
+        Assert.EndsWith("run DROP TABLE `COUNTS`, SET 'auto.offset.reset'='earliest', and then its CREATE statement again.", await FailureAsync(id));
     }
 
     private async Task CreateTopicAsync(string name, Dictionary<string, string?> configs)

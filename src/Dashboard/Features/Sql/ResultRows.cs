@@ -33,6 +33,9 @@ public sealed class ResultRows
     internal const int MaxColumns = 100;
     internal const int MaxCellLength = 1_000;
 
+    /// <summary>A browser takes seconds to lay out a much larger table.</summary>
+    internal const int MaxCells = 10_000;
+
     private readonly Lock _lock = new();
     private readonly LinkedList<ResultRow> _rows = [];
     private readonly Dictionary<string, LinkedListNode<ResultRow>> _rowsByKey = [];
@@ -50,12 +53,14 @@ public sealed class ResultRows
 
     internal bool HasMoreColumns { get; }
 
+    internal int RowLimit => Math.Min(MaxRows, MaxCells / Math.Max(1, Columns.Count));
+
     internal ResultMode Mode { get; }
 
     /// <summary>The number of rows and changes so far.</summary>
     internal long Received { get; private set; }
 
-    /// <summary>Whether rows were left out because of <see cref="MaxRows"/>.</summary>
+    /// <summary>Whether rows were left out because of <see cref="RowLimit"/>.</summary>
     internal bool IsTruncated { get; private set; }
 
     internal static ResultRows Of(IEnumerable<string> headings, IEnumerable<JsonNode?[]> rows)
@@ -112,7 +117,7 @@ public sealed class ResultRows
         var node = Mode == ResultMode.List ? _rows.AddLast(row) : _rows.AddFirst(row);
         if (row.Key is not null)
             _rowsByKey[row.Key] = node;
-        if (_rows.Count <= MaxRows)
+        if (_rows.Count <= RowLimit)
             return;
         Remove(_rows.Last!);
         IsTruncated = true;

@@ -4,7 +4,7 @@ using Platform.Sql.Syntax;
 
 namespace Platform.Dashboard.Features.Sql;
 
-/// <summary>Reads the rows of a SELECT or PRINT into a result. <paramref name="onStart"/> is called for the columns and for the first row.</summary>
+/// <summary>Reads a SELECT or PRINT into a result. <paramref name="onStart"/> is called for the columns, a warning and the first row.</summary>
 internal sealed class RowReader(SqlHttpClient client, ClientSession session, StatementResult result, Action onStart)
 {
     public async Task SelectAsync(SelectStatement select, string text, CancellationToken cancellation)
@@ -22,6 +22,11 @@ internal sealed class RowReader(SqlHttpClient client, ClientSession session, Sta
                 // The remaining rows of a pull query would only be discarded.
                 if (rows is { Mode: ResultMode.List, IsTruncated: true })
                     return;
+            }
+            else if (item["warning"] is { } warning)
+            {
+                result.Warning = (string?)warning;
+                onStart();
             }
             else
             {

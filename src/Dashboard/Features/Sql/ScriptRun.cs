@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Platform.Dashboard.Actions;
 using Platform.Sql.Remote;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
@@ -32,8 +33,8 @@ internal sealed record ScriptError(string Message, int Line = 0, int Column = 0,
 /// <param name="commands">Authorizes and sends the statements.</param>
 /// <param name="access">Decides which errors the user may see.</param>
 /// <param name="onProgress">Asks for a rendering. It is called on any thread, but not for each row.</param>
-/// <param name="confirm">Asks the user to confirm the deletion of a topic.</param>
-internal sealed class ScriptRun(SqlCommands commands, SqlAccess access, Action onProgress, Func<string, Task<bool>> confirm) : IDisposable
+/// <param name="confirm">Asks the user to confirm an irreversible statement.</param>
+internal sealed class ScriptRun(SqlCommands commands, SqlAccess access, Action onProgress, Func<Confirmation, Task<bool>> confirm) : IDisposable
 {
     internal const int MaxResults = 20;
 
@@ -122,7 +123,7 @@ internal sealed class ScriptRun(SqlCommands commands, SqlAccess access, Action o
     private async Task RunAsync(ParsedStatement parsed, bool isFromBeginning)
     {
         _current = parsed.Statement;
-        if (_current is DropSource { DeletesTopic: true } drop && await commands.TopicOfAsync(drop.Name, _stop.Token) is { } topic && !await confirm(topic))
+        if (await SqlConfirmations.ForStatementAsync(_current, commands, _stop.Token) is { } confirmation && !await confirm(confirmation))
             Stop("Stopped, because the deletion was not confirmed.");
         _stop.Token.ThrowIfCancellationRequested();
         // The text of a connector has its secrets.
@@ -145,6 +146,7 @@ internal sealed class ScriptRun(SqlCommands commands, SqlAccess access, Action o
     {
         var reader = new RowReader(await commands.OpenReadAsync(parsed, _stop.Token), _session, result, onProgress);
         result.IsLive = true;
+        result.IsFromBeginning = isFromBeginning;
         Add(result);
         try
         {

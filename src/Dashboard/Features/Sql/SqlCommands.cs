@@ -101,6 +101,12 @@ internal sealed class SqlCommands(
         return entities.ListOf<SqlSource>("streams").Concat(entities.ListOf<SqlSource>("tables")).FirstOrDefault(one => one.Name == source)?.Topic;
     }
 
+    public async Task<IReadOnlyList<SqlQuery>> PersistentQueriesAsync(CancellationToken cancellation)
+    {
+        var entities = await connection.Client.ExecuteAsync("SHOW QUERIES;", new ClientSession(), cancellation);
+        return [.. entities.ListOf<SqlQuery>("queries").Where(static query => query.IsPersistent)];
+    }
+
     // The role may have changed since the script was parsed, and an earlier statement may have defined a source.
     private async Task AuthorizeAsync(ParsedStatement parsed, CancellationToken cancellation)
     {

@@ -11,7 +11,6 @@ internal sealed class SqlWatch
     private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(15);
 
     private readonly SqlConnection _connection;
-    private readonly SinkRates _sinkRates = new();
 
     public SqlWatch(SqlConnection connection, DashboardOptions options)
     {
@@ -25,6 +24,8 @@ internal sealed class SqlWatch
     public SharedAnswer<IReadOnlyList<SqlSource>> Sources { get; }
 
     public SharedAnswer<SqlOverview> Overview { get; }
+
+    public SinkRates SinkRates { get; } = new();
 
     /// <summary>Makes the next look send a request.</summary>
     public void Forget()
@@ -44,6 +45,6 @@ internal sealed class SqlWatch
         var entities = await _connection.Client.ExecuteAsync("SHOW QUERIES EXTENDED; SHOW QUERIES; SHOW STREAMS; SHOW TABLES;", new(), cancellation);
         var queries = entities.ListOf<SqlQuery>("queryDescriptions").Concat(entities.ListOf<SqlQuery>("queries")).DistinctBy(static query => query.Id);
         var sources = entities.ListOf<SqlSource>("streams").Concat(entities.ListOf<SqlSource>("tables")).DistinctBy(static source => source.Name);
-        return new([.. queries], sources.ToDictionary(static source => source.Name)) { SinkRates = _sinkRates };
+        return new([.. queries], sources.ToDictionary(static source => source.Name)) { SinkRates = SinkRates };
     }
 }

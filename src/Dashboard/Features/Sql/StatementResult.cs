@@ -28,6 +28,11 @@ public sealed class StatementResult
     /// <summary>Whether rows can still arrive.</summary>
     internal bool IsLive { get; set; }
 
+    internal bool IsFromBeginning { get; set; }
+
+    /// <summary>Why rows may be missing, such as records that could not be decoded.</summary>
+    internal string? Warning { get; set; }
+
     /// <summary>The persistent query that the statement has created or explained.</summary>
     internal string? QueryId { get; private set; }
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Broker.Tests.Hosting;
 using Platform.Dashboard.Accounts;
@@ -101,6 +102,27 @@ public sealed class ScriptRunTests(ScriptRunTests.Server server) : IClassFixture
 
         Assert.Equal("Stopped, because the deletion was not confirmed.", run.Status);
         Assert.Contains("CARDS", await server.Sql.RunAsync("SHOW STREAMS;"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_persistent_query_is_not_terminated_without_a_confirmation()
+    {
+        await server.Sql.RunAsync("CREATE TABLE uses WITH (KAFKA_TOPIC='uses') AS SELECT number, COUNT(*) FROM cards GROUP BY number;");
+        try
+        {
+            var id = Regex.Match(await server.Sql.RunAsync("SHOW QUERIES;"), @"CTAS_USES_\d+").Value;
+            foreach (var script in (string[])[$"TERMINATE {id};", "TERMINATE ALL;", "DROP TABLE uses;"])
+            {
+                using var run = await RunAsync(script);
+
+                Assert.Equal("Stopped, because the deletion was not confirmed.", run.Status);
+            }
+            Assert.Contains(id, await server.Sql.RunAsync("SHOW QUERIES;"), StringComparison.Ordinal);
+        }
+        finally
+        {
+            await server.Sql.RunAsync("DROP TABLE uses DELETE TOPIC;");
+        }
     }
 
     private IEnumerable<(string, string, string?)> Audited() => _audit.Entries.Select(entry => (entry.Action, entry.Name, entry.Failure));
