@@ -12,7 +12,7 @@ internal sealed record ConnectionLimits
     public int MaxRequestBytes { get; init; } = 100 * 1024 * 1024;
 
     /// <summary>Requests of one connection in the making at once (platform.connection.max.in.flight); 1 is Kafka's own order.</summary>
-    public int MaxInFlightPerConnection { get; init; } = 16;
+    public int MaxInFlightPerConnection { get; init; } = 512;
 
     /// <summary>Connections of the whole node (max.connections); asked for each, as it changes while the node runs.</summary>
     public Func<int> MaxConnections { get; init; } = static () => int.MaxValue;

@@ -21,6 +21,9 @@ internal sealed class KafkaConnection : IDisposable
     /// <summary>A response is held for later requests of at most so many bytes in all, which take about 0.1 ms.</summary>
     private const int MaxHeldForBytes = 64 * 1024;
 
+    /// <summary>librdkafka sends a request for each partition, so hundreds of small ones must be able to wait for one round of replication.</summary>
+    private const int SmallProduceBytes = 4 * 1024;
+
     private readonly ClientSocket _socket;
     private readonly RequestDispatcher _dispatcher;
     private readonly RequestMemoryBudget _memory;
@@ -211,7 +214,7 @@ internal sealed class KafkaConnection : IDisposable
         {
             await SendHeldAsync();
             _queue ??= new ResponseQueue(_limits.MaxInFlightPerConnection, _transport.SendAsync, Abort);
-            await _queue.EnqueueAsync(ReturnFrameAfterAsync(pending, frame, length));
+            await _queue.EnqueueAsync(ReturnFrameAfterAsync(pending, frame, length), isProduce && length <= SmallProduceBytes);
             return;
         }
         ReturnFrame(frame, length);

@@ -6,11 +6,22 @@ namespace Platform.Broker.Network;
 /// Bounded: a client that pipelines more requests is read more slowly.</summary>
 internal sealed class ResponseQueue
 {
-    private readonly Channel<ValueTask<ProtocolWriter?>> _pending;
+    /// <summary>The most responses that may wait, unless they belong to small produce requests. Any other can be large.</summary>
+    private const int MaxLargeInFlight = 16;
+
+    /// <summary>Responses that are ready together leave in one send, up to about this size.</summary>
+    private const int MaxJoinedBytes = 8 * 1024;
+
+    // An idle sender usually only begins to wait for the new response, which is not worth waking a thread.
+    private readonly Channel<Task<ProtocolWriter?>> _pending = Channel.CreateUnbounded<Task<ProtocolWriter?>>(
+        new UnboundedChannelOptions { SingleReader = true, SingleWriter = true, AllowSynchronousContinuations = true });
+
+    private readonly int _maxInFlight;
     private readonly Func<ProtocolWriter, ValueTask> _send;
     private readonly Action _close;
     private readonly Task _sending;
     private volatile Exception? _failure;
+    private TaskCompletionSource? _sent;
     private int _unsent;
 
     /// <param name="maxInFlight">The most responses that may wait.</param>
@@ -19,8 +30,7 @@ internal sealed class ResponseQueue
     /// rest of the failed one, or wait forever.</param>
     public ResponseQueue(int maxInFlight, Func<ProtocolWriter, ValueTask> send, Action close)
     {
-        _pending = Channel.CreateBounded<ValueTask<ProtocolWriter?>>(
-            new BoundedChannelOptions(maxInFlight) { SingleReader = true, SingleWriter = true });
+        _maxInFlight = maxInFlight;
         _send = send;
         _close = close;
         _sending = SendAllAsync();
@@ -36,22 +46,40 @@ internal sealed class ResponseQueue
     public Task Completion => _sending;
 
     /// <summary>Adds a response that may still be in the making; waits while the queue is full.</summary>
-    public ValueTask EnqueueAsync(ValueTask<ProtocolWriter?> response)
+    public async ValueTask EnqueueAsync(ValueTask<ProtocolWriter?> response, bool isSmallProduce = false)
     {
         Interlocked.Increment(ref _unsent);
-        return _pending.Writer.WriteAsync(response);
+        _pending.Writer.TryWrite(response.AsTask());
+        var limit = isSmallProduce ? _maxInFlight : Math.Min(_maxInFlight, MaxLargeInFlight);
+        while (Volatile.Read(ref _unsent) > limit)
+        {
+            var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Interlocked.Exchange(ref _sent, sent);
+            // A response may have left before the sender could see that this waits.
+            if (Volatile.Read(ref _unsent) > limit)
+                await sent.Task;
+        }
     }
 
     /// <summary>No more responses will come; those in the queue are still awaited, so that their buffers return.</summary>
     public void Complete() => _pending.Writer.TryComplete();
 
+    private static bool IsSmall(ProtocolWriter response) => response is { Slices.Count: 0, Position: < MaxJoinedBytes };
+
     private async Task SendAllAsync()
     {
         while (await _pending.Reader.WaitToReadAsync() && _pending.Reader.TryRead(out var pending))
         {
+            var count = 1;
             try
             {
                 using var response = await pending;
+                if (response is not null && IsSmall(response) && Volatile.Read(ref _unsent) > 1)
+                {
+                    // One fetch of a follower usually completes many produce requests.
+                    await TurnQueue.AfterQueuedAsync();
+                    count += AppendReady(response);
+                }
                 if (response is not null && _failure is null)
                     await _send(response);
             }
@@ -61,9 +89,24 @@ internal sealed class ResponseQueue
                 _failure ??= error;
                 _close();
             }
-            Interlocked.Decrement(ref _unsent);
+            Interlocked.Add(ref _unsent, -count);
+            Interlocked.Exchange(ref _sent, null)?.SetResult();
         }
         if (_failure is { } failure)
             throw failure;
+    }
+
+    // Returns how many responses it has taken from the queue.
+    private int AppendReady(ProtocolWriter first)
+    {
+        var count = 0;
+        while (IsSmall(first) && _pending.Reader.TryPeek(out var next) && next is { IsCompletedSuccessfully: true, Result: { } ready } && IsSmall(ready))
+        {
+            _pending.Reader.TryRead(out _);
+            first.WriteRaw(ready.Written.Span);
+            ready.Dispose();
+            count++;
+        }
+        return count;
     }
 }

@@ -1,14 +1,16 @@
+using Platform.Broker.Network;
 using Platform.Cluster.FetchSessions;
 using Platform.Storage.Segments;
 
 namespace Platform.Broker.Replication;
 
-/// <summary>A fetch that has found too little and waits for fetch.min.bytes or its deadline. When a partition changes, only that one is
+/// <summary>A fetch that has found too little and waits for fetch.min.bytes or its deadline. Only the partitions that have changed are
 /// read again: followers fetch thousands.</summary>
 internal sealed class DelayedFetch : DelayedOperation
 {
     private readonly ReplicaManager _replicas;
     private readonly FetchParams _request;
+    private readonly TimeProvider _time;
     // Let go at the end: a partition that does not change remembers a fetch until the next one.
     private Question? _question;
     private News? _news;
@@ -25,7 +27,8 @@ internal sealed class DelayedFetch : DelayedOperation
         out Task<List<FetchedPartition>> result)
     {
         (_replicas, _request) = (replicas, request);
-        _question = new Question(targets, found, Client.Background.NewCompletion<List<FetchedPartition>>(time));
+        _time = time;
+        _question = new Question(targets, found, new TaskCompletionSource<List<FetchedPartition>>());
         result = _question.Answer.Task;
     }
 
@@ -55,16 +58,16 @@ internal sealed class DelayedFetch : DelayedOperation
     {
         if (Volatile.Read(ref _question) is not { } question)
             return false;
-        // Bytes of several partitions count together.
-        if (_request.MinBytes > 1)
-            return IsEnough(question);
-        var read = _replicas.Read(question.Targets[place], _request);
-        if (read.Data.Records.SizeInBytes == 0 && !IsNews(read))
-            return false;
-        if (Interlocked.CompareExchange(ref _news, new News(place, read), null) is null)
+        try
+        {
+            // Bytes of several partitions count together.
+            return _request.MinBytes > 1 ? IsEnough(question) : TryKeepNews(question, place);
+        }
+        catch (Exception)
+        {
+            // The response reads again, so the failure reaches this fetch and not the thread that changed the partition.
             return true;
-        read.Data.Records.Slice?.Dispose();
-        return false;
+        }
     }
 
     /// <inheritdoc/>
@@ -73,12 +76,24 @@ internal sealed class DelayedFetch : DelayedOperation
         var question = Interlocked.Exchange(ref _question, null)!;
         try
         {
-            question.Answer.TrySetResult(Answer(question));
+            var answer = Answer(question);
+            TurnQueue.Resume(_time, () => question.Answer.SetResult(answer));
         }
         catch (Exception error)
         {
-            question.Answer.TrySetException(error);
+            TurnQueue.Resume(_time, () => question.Answer.SetException(error));
         }
+    }
+
+    private bool TryKeepNews(Question question, int place)
+    {
+        var read = _replicas.Read(question.Targets[place], _request);
+        if (read.Data.Records.SizeInBytes == 0 && !IsNews(read))
+            return false;
+        if (Interlocked.CompareExchange(ref _news, new News(place, read), null) is null)
+            return true;
+        read.Data.Records.Slice?.Dispose();
+        return false;
     }
 
     private static bool IsNews(in FetchedPartition read) => read.Data.ErrorCode != ErrorCode.None
@@ -99,8 +114,18 @@ internal sealed class DelayedFetch : DelayedOperation
     {
         if (Interlocked.Exchange(ref _news, News.Late) is not { } news)
             return _replicas.Read(question.Targets, _request);
-        question.Found[news.Place] = news.Read;
-        return question.Found;
+        var found = question.Found;
+        found[news.Place] = news.Read;
+        // One produce request often changes several partitions, and each would otherwise cost another fetch.
+        var left = _request.MaxBytes - news.Read.Data.Records.SizeInBytes;
+        for (var place = 0; place < found.Count && left > 0; place++)
+        {
+            if (place == news.Place || _replicas.Find(found[place].Target)?.HasChanged(found[place], _request) != true)
+                continue;
+            found[place] = _replicas.Read(found[place].Target, _request, left, minOneMessage: false);
+            left -= found[place].Data.Records.SizeInBytes;
+        }
+        return found;
     }
 
     private sealed record Question(

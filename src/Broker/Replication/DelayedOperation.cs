@@ -1,3 +1,5 @@
+using Platform.Broker.Network;
+
 namespace Platform.Broker.Replication;
 
 /// <summary>A request that waits for a condition or its deadline, whichever comes first. Completes exactly once.</summary>
@@ -58,12 +60,16 @@ internal sealed class OperationWatchers
         }
     }
 
-    /// <summary>Tests all operations and forgets those that are complete.</summary>
+    /// <summary>Tests all operations and forgets those that are complete. A request thread does so after its turn.</summary>
     public void Check()
     {
         // Most appends find nobody waiting: one volatile read.
-        if (!_any)
-            return;
+        if (_any)
+            TurnQueue.Defer(CheckNow);
+    }
+
+    private void CheckNow()
+    {
         (DelayedOperation Operation, int Place)[] operations;
         lock (_lock!)
             operations = [.. _operations!];

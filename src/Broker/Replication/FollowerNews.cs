@@ -24,4 +24,11 @@ internal sealed class FollowerNews
         foreach (var follower in Volatile.Read(ref _followers))
             follower.OnNews();
     }
+
+    /// <summary>Only the high watermark has moved, which the followers need not learn at once.</summary>
+    public void TellWatermark(long nowMs)
+    {
+        foreach (var follower in Volatile.Read(ref _followers))
+            follower.OnWatermarkMoved(nowMs);
+    }
 }

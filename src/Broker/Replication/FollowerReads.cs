@@ -1,3 +1,4 @@
+using Platform.Broker.Network;
 using Platform.Cluster.FetchSessions;
 
 namespace Platform.Broker.Replication;
@@ -14,9 +15,9 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     /// <param name="isFull">True when the follower must be told of every partition.</param>
     public ValueTask<List<FetchedPartition>> ReadAsync(ReplicaSession session, FetchParams request, bool isFull)
     {
-        var fetched = Read(session, request);
-        return isFull || request.MaxWaitMs <= 0 || DelayedFetch.IsEnough(fetched, request.MinBytes)
-            ? new(fetched) : new(WaitAsync(session, fetched, request));
+        var cannotWait = isFull || request.MaxWaitMs <= 0;
+        var fetched = Read(session, request, mayPostpone: !cannotWait);
+        return cannotWait || DelayedFetch.IsEnough(fetched, request.MinBytes) ? new(fetched) : new(WaitAsync(session, fetched, request));
     }
 
     private async Task<List<FetchedPartition>> WaitAsync(ReplicaSession session, List<FetchedPartition> fetched, FetchParams request)
@@ -25,9 +26,9 @@ internal sealed class FollowerReads(ReplicaManager replicas)
         while (!DelayedFetch.IsEnough(fetched, request.MinBytes) && _timers.NowMs < deadlineMs)
         {
             DelayedFetch.Release(fetched);
-            await WhenNewsAsync(session, deadlineMs - _timers.NowMs);
+            await WhenNewsAsync(session, Math.Min(deadlineMs - _timers.NowMs, session.TimeUntilWatermarkMs(replicas.NowMs)));
             // What the follower holds has been counted. What was read before is read again as long as the follower has to be told of it.
-            fetched = Read(session, request.Waiting());
+            fetched = Read(session, request.Waiting(), mayPostpone: true);
         }
         return fetched;
     }
@@ -36,14 +37,16 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     {
         var wait = new NewsWait(replicas.Time);
         _timers.Schedule(wait, timeoutMs);
-        session.WakeOnNews(() => wait.Complete());
+        session.WakeOnNews(() => TurnQueue.Defer(() => wait.Complete()));
         await wait.Ended;
         _timers.Cancel(wait);
     }
 
     // In order until the request's bytes are used up. Who had to stand back goes first the next time.
-    private List<FetchedPartition> Read(ReplicaSession session, in FetchParams request)
+    private List<FetchedPartition> Read(ReplicaSession session, in FetchParams request, bool mayPostpone)
     {
+        var nowMs = replicas.NowMs;
+        session.ListDueWatermarks(mayPostpone ? nowMs : long.MaxValue);
         var taken = session.Take();
         var fetched = new List<FetchedPartition>(taken.Count);
         List<SessionPartition>? served = null;
@@ -57,12 +60,22 @@ internal sealed class FollowerReads(ReplicaManager replicas)
                 session.Keep(partition);
                 continue;
             }
+            var hosted = replicas.Find(partition.Target);
+            hosted?.Followers.Watch(partition);
             var read = Read(partition, request, left, minOneMessage: left == request.MaxBytes);
+            var hasRecords = read.Data.Records.SizeInBytes > 0;
+            var isCaughtUp = !hasRecords && hosted is not null && IsCaughtUp(hosted, partition, read.Data);
+            var knowsWatermark = partition.Knows(read.Data.HighWatermark);
+            if (isCaughtUp && !knowsWatermark && mayPostpone && hosted is { PostponesWatermarks: true } && !partition.IsWatermarkDue)
+            {
+                partition.OnWatermarkMoved(nowMs);
+                continue;
+            }
             fetched.Add(read);
             left = Math.Max(0, left - read.Data.Records.SizeInBytes);
-            if (read.Data.Records.SizeInBytes > 0)
+            if (hasRecords)
                 (served ??= []).Add(partition);
-            else if (!IsSettled(partition, read.Data))
+            else if (!isCaughtUp || !knowsWatermark)
                 session.Keep(partition);
         }
         served?.ForEach(session.Keep);
@@ -71,26 +84,24 @@ internal sealed class FollowerReads(ReplicaManager replicas)
 
     private FetchedPartition Read(SessionPartition partition, in FetchParams request, int left, bool minOneMessage)
     {
-        replicas.Find(partition.Target)?.Followers.Watch(partition);
         var asks = request.CountsFor is { } replica ? request with { CountsFor = replica with { Contact = partition.Contact } } : request;
         return replicas.Read(partition.Target, asks, left, minOneMessage);
     }
 
-    // Only then need nobody look at the partition again before something happens to it.
-    private bool IsSettled(SessionPartition partition, FetchResponse.PartitionData read) => read.ErrorCode == ErrorCode.None
+    // Whether the follower has everything, except perhaps the high watermark.
+    private static bool IsCaughtUp(Partition hosted, SessionPartition partition, FetchResponse.PartitionData read) => read.ErrorCode == ErrorCode.None
         && read.DivergingEpoch.Epoch < 0
-        && read.HighWatermark <= partition.Target.HighWatermark
         && read.LogStartOffset <= Math.Max(0, partition.Target.LogStartOffset)
-        && replicas.Find(partition.Target) is { } hosted && hosted.IsSettled(partition.BrokerId, partition.Target.FetchOffset);
+        && hosted.IsSettled(partition.BrokerId, partition.Target.FetchOffset);
 
     private sealed class NewsWait(TimeProvider time) : DelayedOperation
     {
-        private readonly TaskCompletionSource _ended = Client.Background.NewCompletion(time);
+        private readonly TaskCompletionSource _ended = new();
 
         public Task Ended => _ended.Task;
 
         protected override bool IsSatisfied(int place) => true;
 
-        protected override void OnComplete() => _ended.TrySetResult();
+        protected override void OnComplete() => TurnQueue.Resume(time, _ended.SetResult);
     }
 }

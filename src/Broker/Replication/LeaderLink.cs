@@ -19,7 +19,7 @@ internal sealed class LeaderLink(int brokerId, ReplicaFetcherOptions options) : 
     public async ValueTask<PooledResponse<FetchResponse>> FetchAsync(FetchRequest request, CancellationToken cancellation)
     {
         var connection = await ConnectAsync(cancellation);
-        return await connection.SendPooledAsync(request, default, cancellation);
+        return await connection.SendPooledAsync(request, new RequestSettings { ContinuesInline = true }, cancellation);
     }
 
     /// <summary>Begin and end of the leader's log.</summary>

@@ -144,7 +144,7 @@ internal sealed partial class Partition
             change = leader.ProposeExpansion(fetch.BrokerId);
         }
         if (moved)
-            NotifyWatchers();
+            NotifyWatchers(hasOnlyWatermarkMoved: true);
         else
             LowWatermarkWatchers.Check();
         Submit(change);

@@ -46,6 +46,12 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     /// <summary>True when this broker leads and just enough replicas are in sync for acks=all.</summary>
     public bool IsAtMinIsr => Volatile.Read(ref _leader) is { IsAtMinIsr: true };
 
+    /// <summary>
+    /// Whether followers may learn a high watermark late. They must not if consumers are sent to them (KIP-392). The coordinators' topics have few
+    /// partitions, so they gain little.
+    /// </summary>
+    public bool PostponesWatermarks { get; } = !context.Rules.PrefersSameRack && !InternalTopics.IsInternal(id.Topic);
+
     /// <summary>Fetches of consumers, which wait for the high watermark.</summary>
     public OperationWatchers FetchWatchers { get; } = new();
 
@@ -218,12 +224,18 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     }
 
     /// <summary>Completes whoever waited for what has changed. Call it without the lock.</summary>
-    public void NotifyWatchers()
+    public void NotifyWatchers() => NotifyWatchers(hasOnlyWatermarkMoved: false);
+
+    private void NotifyWatchers(bool hasOnlyWatermarkMoved)
     {
         WatermarkListener?.Invoke(this);
         WatermarkWatchers.Check();
         FetchWatchers.Check();
-        TellFollowers();
+        if (hasOnlyWatermarkMoved && PostponesWatermarks)
+            Followers.TellWatermark(context.NowMs);
+        else
+            Followers.Tell();
+        FollowerWatchers.Check();
         LowWatermarkWatchers.Check();
     }
 

@@ -1,9 +1,11 @@
+using Platform.Broker.Network;
+
 namespace Platform.Broker.Replication;
 
 /// <summary>Waits until the high watermark of a partition has reached an offset: acks=all, and coordinators.</summary>
 internal sealed class WatermarkWait(Partition partition, long offset, int leaderEpoch, TimeProvider time) : DelayedOperation
 {
-    private readonly TaskCompletionSource<ErrorCode> _result = Client.Background.NewCompletion<ErrorCode>(time);
+    private readonly TaskCompletionSource<ErrorCode> _result = new();
 
     /// <summary>None when the offset is committed, or NotEnoughReplicasAfterAppend when too few replicas are in sync by
     /// then; NotLeaderOrFollower when the lead was lost; KafkaStorageError when the disk failed; else
@@ -18,11 +20,11 @@ internal sealed class WatermarkWait(Partition partition, long offset, int leader
     protected override void OnComplete()
     {
         var isReplicated = partition.Log.HighWatermark >= offset;
-        _result.TrySetResult(
-            !partition.HasLedSince(leaderEpoch) ? ErrorCode.NotLeaderOrFollower
+        var result = !partition.HasLedSince(leaderEpoch) ? ErrorCode.NotLeaderOrFollower
             : isReplicated ? partition.CheckCommitted(leaderEpoch)
             : IsOffline ? ErrorCode.KafkaStorageError
-            : ErrorCode.RequestTimedOut);
+            : ErrorCode.RequestTimedOut;
+        TurnQueue.Resume(time, () => _result.SetResult(result));
         partition.WatermarkWatchers.Forget();
     }
 

@@ -194,7 +194,7 @@ public sealed partial class BrokerConnection : IDisposable
         where TResponse : IResponse, new()
     {
         var deadline = _options.NowMs + (settings.TimeoutMs ?? _options.RequestTimeoutMs);
-        var pending = new PendingRequest<TResponse>(api, version, owner, deadline, _options.TimeProvider);
+        var pending = new PendingRequest<TResponse>(api, version, owner, deadline, _options.TimeProvider, settings.ContinuesInline);
         Enqueue(RequestEncoder.Encode(request, api, version, _options.ClientId, settings.SizeHint), pending, null);
         return pending.Task;
     }

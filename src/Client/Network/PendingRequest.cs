@@ -39,12 +39,12 @@ internal abstract class PendingRequest(ApiKeyInfo api, short version, FrameOwner
 
 /// <summary>A request that waits for a <typeparamref name="TResponse"/>.</summary>
 internal sealed class PendingRequest<TResponse>(
-    ApiKeyInfo api, short version, FrameOwner frameOwner, long deadlineMs, TimeProvider time)
+    ApiKeyInfo api, short version, FrameOwner frameOwner, long deadlineMs, TimeProvider time, bool continuesInline)
     : PendingRequest(api, version, frameOwner, deadlineMs)
     where TResponse : IResponse, new()
 {
     private readonly TaskCompletionSource<(TResponse Response, byte[]? Frame)> _completion =
-        Background.NewCompletion<(TResponse, byte[]?)>(time);
+        continuesInline ? new() : Background.NewCompletion<(TResponse, byte[]?)>(time);
 
     public Task<(TResponse Response, byte[]? Frame)> Task => _completion.Task;
 

@@ -9,4 +9,7 @@ public readonly record struct RequestSettings(int? TimeoutMs = null, short? MaxV
     /// <summary>Oldest version that may be used, because the body has what earlier ones lack. Only for its sake is one used
     /// that may still change.</summary>
     internal short MinVersion { get; init; }
+
+    /// <summary>Whether the caller continues on the thread that received the response. Only for a connection with one request at a time.</summary>
+    internal bool ContinuesInline { get; init; }
 }

@@ -68,8 +68,9 @@ public static partial class BrokerConfigs
 
     /// <summary>Requests in progress on a connection.</summary>
     public static readonly ConfigKey<int> ConnectionMaxInFlightRequests = Group.Int(
-        "platform.connection.max.in.flight.requests", 16, min: 1,
-        doc: "Number of requests per connection that are processed concurrently. Responses stay in order. Kafka processes one at a time.");
+        "platform.connection.max.in.flight.requests", 512, min: 1,
+        doc: "Number of requests per connection that are processed concurrently. Only produce requests of up to 4 KB go beyond 16. "
+            + "Responses stay in order. Kafka processes one at a time.");
 
     /// <summary>Time that a request may stand still on its way.</summary>
     public static readonly ConfigKey<long> RequestReceiveTimeoutMs = Group.Long(

@@ -44,8 +44,9 @@ public sealed class FollowerFetchSession
         else
         {
             Name(request, _changed.Select(key => _asked[key]));
-            request.ForgottenTopicsData.AddRange(_forgotten.GroupBy(static key => key.TopicId, static key => key.Partition)
-                .Select(static topic => new FetchRequest.ForgottenTopic { TopicId = topic.Key, Partitions = [.. topic] }));
+            if (_forgotten.Count > 0)
+                request.ForgottenTopicsData.AddRange(_forgotten.GroupBy(static key => key.TopicId, static key => key.Partition)
+                    .Select(static topic => new FetchRequest.ForgottenTopic { TopicId = topic.Key, Partitions = [.. topic] }));
         }
         _changed.Clear();
         _forgotten.Clear();
@@ -75,13 +76,16 @@ public sealed class FollowerFetchSession
 
     private static void Name(FetchRequest request, IEnumerable<FetchTarget> targets)
     {
-        foreach (var topic in targets.GroupBy(static target => target.TopicId))
-            request.Topics.Add(new FetchRequest.FetchTopic
+        var topics = new Dictionary<Uuid, FetchRequest.FetchTopic>();
+        foreach (var target in targets)
+        {
+            if (!topics.TryGetValue(target.TopicId, out var topic))
             {
-                Topic = topic.First().Topic,
-                TopicId = topic.Key,
-                Partitions = [.. topic.Select(InRequest)],
-            });
+                topics[target.TopicId] = topic = new FetchRequest.FetchTopic { Topic = target.Topic, TopicId = target.TopicId };
+                request.Topics.Add(topic);
+            }
+            topic.Partitions.Add(InRequest(target));
+        }
     }
 
     private static FetchRequest.FetchPartition InRequest(FetchTarget target) => new()

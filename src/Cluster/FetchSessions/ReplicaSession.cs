@@ -10,6 +10,17 @@ namespace Platform.Cluster.FetchSessions;
 /// <param name="brokerId">The follower.</param>
 public sealed class ReplicaSession(int id, int brokerId)
 {
+    /// <summary>
+    /// The longest time for which a new high watermark waits for the partition's next records. A response of its own doubles the work for a
+    /// record. Kafka's followers can wait as long (<c>replica.fetch.wait.max.ms</c>).
+    /// </summary>
+    public const int WatermarkDelayMs = 500;
+
+    /// <summary>Due times are multiples of this, so that one response has the high watermarks of many partitions.</summary>
+    private const int WatermarkStepMs = 100;
+
+    // In the order of the due times. An entry is stale if the partition has another due time by now.
+    private readonly Queue<(SessionPartition Partition, long DueMs)> _postponed = new();
     private readonly Dictionary<(Uuid TopicId, int Partition), SessionPartition> _partitions = [];
     private readonly Lock _lock = new();
     private List<SessionPartition> _listed = [];
@@ -67,6 +78,30 @@ public sealed class ReplicaSession(int id, int brokerId)
         }
     }
 
+    /// <summary>Makes the next read include the partitions whose postponed high watermark is due.</summary>
+    public void ListDueWatermarks(long nowMs)
+    {
+        lock (_lock)
+        {
+            while (_postponed.TryPeek(out var entry) && entry.DueMs <= nowMs)
+            {
+                _postponed.Dequeue();
+                if (entry.Partition.WatermarkDueMs != entry.DueMs)
+                    continue;
+                entry.Partition.WatermarkDueMs = null;
+                entry.Partition.IsWatermarkDue = true;
+                List(entry.Partition);
+            }
+        }
+    }
+
+    /// <summary>The time until the next postponed high watermark is due; the largest number if there is none.</summary>
+    public long TimeUntilWatermarkMs(long nowMs)
+    {
+        lock (_lock)
+            return _postponed.TryPeek(out var entry) ? Math.Max(1, entry.DueMs - nowMs) : long.MaxValue;
+    }
+
     /// <summary>The next fetch looks at this partition, too, whether something happens to it or not.</summary>
     public void Keep(SessionPartition partition)
     {
@@ -120,6 +155,25 @@ public sealed class ReplicaSession(int id, int brokerId)
         lock (_lock)
         {
             List(partition);
+            _hasNews = true;
+            (wake, _wake) = (_wake, null);
+        }
+        wake?.Invoke();
+    }
+
+    internal void Postpone(SessionPartition partition, long nowMs)
+    {
+        Action? wake;
+        lock (_lock)
+        {
+            if (partition.WatermarkDueMs is not null)
+                return;
+            var dueMs = (nowMs + WatermarkDelayMs) / WatermarkStepMs * WatermarkStepMs;
+            partition.WatermarkDueMs = dueMs;
+            _postponed.Enqueue((partition, dueMs));
+            if (_postponed.Count > 1)
+                return;
+            // A waiting fetch must shorten its timer.
             _hasNews = true;
             (wake, _wake) = (_wake, null);
         }

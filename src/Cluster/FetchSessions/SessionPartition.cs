@@ -31,6 +31,15 @@ public sealed class SessionPartition
 
     internal bool IsNamed { get; set; }
 
+    /// <summary>When a postponed high watermark must be sent. Guarded by the session's lock.</summary>
+    internal long? WatermarkDueMs { get; set; }
+
+    /// <summary>Whether the next response must have the high watermark, even without records.</summary>
+    public bool IsWatermarkDue { get; internal set; }
+
+    /// <summary>Whether a response has had this high watermark, and the follower has not reported a lower one. Apache Kafka's followers report none.</summary>
+    public bool Knows(long highWatermark) => highWatermark == _highWatermark && highWatermark <= Target.HighWatermark;
+
     /// <summary>True when the follower has said something of it since the last call.</summary>
     public bool TakeNamed()
     {
@@ -42,6 +51,9 @@ public sealed class SessionPartition
     /// <summary>Something has happened to the partition that its follower may want to know. Not to be called under a lock that reading
     /// takes.</summary>
     public void OnNews() => _session.OnNews(this);
+
+    /// <summary>The follower learns the high watermark with the partition's next records, or within <see cref="ReplicaSession.WatermarkDelayMs"/>.</summary>
+    public void OnWatermarkMoved(long nowMs) => _session.Postpone(this, nowMs);
 
     internal void Leave()
     {
@@ -61,6 +73,10 @@ public sealed class SessionPartition
         // After an error everything is told again.
         _highWatermark = data.ErrorCode == ErrorCode.None ? data.HighWatermark : -1;
         _logStartOffset = data.LogStartOffset;
+        IsWatermarkDue = false;
+        // A partition with records is read again by the next fetch, which postpones a later high watermark anew.
+        if (data.Records.SizeInBytes > 0)
+            WatermarkDueMs = null;
         return differs;
     }
 

@@ -11,6 +11,8 @@ internal static partial class LinuxCalls
     internal const int FallocateKeepSize = 1;
     internal const uint SyncFileRangeWrite = 2;
     internal const int SetOpenFileLock = 37;
+    internal const int SetStatusFlags = 4;
+    internal const int NoAccessTime = 0x40000;
     internal const short WriteLock = 1;
     internal const short NoLock = 2;
     internal const int NoAccess = 0;
@@ -31,6 +33,9 @@ internal static partial class LinuxCalls
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     internal static partial int Control(SafeFileHandle file, int command, in RangeLock range);
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    internal static partial int Control(SafeFileHandle file, int command, int flags);
 
     [LibraryImport("libc", EntryPoint = "mmap")]
     internal static partial nint Map(nint address, nuint length, int protection, int flags, SafeFileHandle file, long position);

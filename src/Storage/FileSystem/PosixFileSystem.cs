@@ -29,7 +29,11 @@ public sealed class PosixFileSystem : IFileSystem
         };
         const FileShare share = FileShare.ReadWrite | FileShare.Delete;
         var access = opening == FileOpening.ReadOnly ? FileAccess.Read : FileAccess.ReadWrite;
-        return new PosixFile(path, Call(path, () => File.OpenHandle(path, mode, access, share, FileOptions.Asynchronous)));
+        var handle = Call(path, () => File.OpenHandle(path, mode, access, share, FileOptions.Asynchronous));
+        // Even with relatime, each read after an append would write the inode. The call fails for another user's file, which is harmless.
+        if (PortableIo.UsesLinuxCalls)
+            _ = LinuxCalls.Control(handle, LinuxCalls.SetStatusFlags, LinuxCalls.NoAccessTime);
+        return new PosixFile(path, handle);
     }
 
     /// <inheritdoc/>

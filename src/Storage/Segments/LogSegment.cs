@@ -27,6 +27,7 @@ internal sealed partial class LogSegment
     private bool _flushed;
     private bool _changed;
     private bool _sealed;
+    private RecentAppends _recent;
 
     private LogSegment(
         IFileSystem files, string directory, long baseOffset, in SegmentFiles found, int maxIndexBytes, long createdMs,
@@ -136,8 +137,14 @@ internal sealed partial class LogSegment
             throw;
         }
         ModifiedMs = Math.Max(ModifiedMs, nowMs);
+        // Consumers must skip the batch that starts an epoch, which only its header tells.
+        if (!records.IsEmpty && RecordBatchHeader.Read(records) is var first && !EpochStartBatch.Is(first))
+            _recent.Add(first.BaseOffset - BaseOffset, _size);
         Volatile.Write(ref _size, _size + records.Length);
     }
+
+    /// <summary>The position of a recently appended batch that begins exactly at the offset, or null. It reads no file.</summary>
+    internal int? FindRecent(long offset) => _recent.Find(offset - BaseOffset);
 
     private void UndoAppend(long firstOffset)
     {
@@ -261,6 +268,7 @@ internal sealed partial class LogSegment
     /// <summary>Cuts the file at a position where a batch ends, without touching the indexes.</summary>
     internal void CutAt(int position)
     {
+        _recent.Clear();
         Volatile.Write(ref _size, position);
         IsCleaned = false;
         _file.SetLength(position);

@@ -26,4 +26,53 @@ public sealed class ResponseQueueTests
             throw new EndOfStreamException("the file was truncated");
         }
     }
+
+    [Theory]
+    [InlineData(true, 100)]
+    [InlineData(false, 16)]
+    public async Task Only_small_produce_requests_wait_by_the_hundred(bool isSmallProduce, int expected)
+    {
+        var replicated = new TaskCompletionSource<ProtocolWriter?>();
+        var queue = new ResponseQueue(maxInFlight: 100, static _ => ValueTask.CompletedTask, static () => { });
+
+        var accepted = 0;
+        Task enqueued;
+        while ((enqueued = queue.EnqueueAsync(new(replicated.Task), isSmallProduce).AsTask()).IsCompleted)
+            accepted++;
+        replicated.SetResult(null);
+
+        await enqueued;
+        Assert.Equal(expected, accepted);
+    }
+
+    [Fact]
+    public async Task Small_responses_that_are_ready_together_leave_in_one_send_and_in_order()
+    {
+        var sends = new List<string>();
+        var first = new TaskCompletionSource<ProtocolWriter?>();
+        var queue = new ResponseQueue(maxInFlight: 4, Send, static () => { });
+        await queue.EnqueueAsync(new(first.Task));
+        await queue.EnqueueAsync(new(ResponseOf(2)));
+        await queue.EnqueueAsync(new(ResponseOf(3)));
+
+        first.SetResult(ResponseOf(1));
+        queue.Complete();
+        await queue.Completion;
+
+        Assert.Equal(["010203"], sends);
+        Assert.True(queue.IsIdle);
+
+        ValueTask Send(ProtocolWriter response)
+        {
+            sends.Add(Convert.ToHexString(response.Written.Span));
+            return ValueTask.CompletedTask;
+        }
+    }
+
+    private static ProtocolWriter ResponseOf(byte content)
+    {
+        var response = new ProtocolWriter();
+        response.WriteRaw([content]);
+        return response;
+    }
 }

@@ -194,20 +194,20 @@ public sealed partial class PartitionReplicationTests : IDisposable
         Assert.Equal(ErrorCode.UnknownLeaderEpoch, refused[0].Data.ErrorCode);
     }
 
-    private ReplicaManager Broker(int id)
+    private ReplicaManager Broker(int id, bool prefersSameRack = true)
     {
         var files = new MemoryFileSystem();
         files.CreateDirectory("/data");
         new MetaProperties("cluster", id, new Uuid(7, id)).Write(files, "/data");
         var logs = new LogManager(files, new LogManagerOptions { LogDirectories = ["/data"], NodeId = id });
         logs.LoadLogs(nowMs: 0);
-        return new ReplicaManager(logs, _timers, Context(id));
+        return new ReplicaManager(logs, _timers, Context(id, prefersSameRack));
     }
 
-    private PartitionContext Context(int id) => new(
+    private PartitionContext Context(int id, bool prefersSameRack = true) => new(
         id, new ReplicationRules(MaxLagMs: 30_000, static broker => new BrokerStanding(IsActive: true, broker, $"rack-{broker}"))
         {
-            PrefersSameRack = true,
+            PrefersSameRack = prefersSameRack,
         },
         new Changes(_changes), new ReplicaCounters(), TimeProvider.System)
     {

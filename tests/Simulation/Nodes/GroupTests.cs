@@ -26,8 +26,7 @@ public sealed class GroupTests(ITestOutputHelper output)
     [InlineData(NodeBug.GroupStateIsNotFlushed)]
     [InlineData(NodeBug.CoordinatorIsElectedUncleanly)]
     [InlineData(NodeBug.OffsetsAreDeleted)]
-    [Trait("Suite", "Slow")]
-    [Trait("Suite", "Slow")]
+    [Trait("Suite", "Long")]
     public void A_mistake_with_the_state_of_groups_made_on_purpose_is_noticed(NodeBug bug) =>
         MadeOnPurpose.Notice(bug, MaxSeedsPerBug, seed => Run(seed, bug), output);
 

@@ -52,7 +52,7 @@ public sealed class NodeTests(ITestOutputHelper output)
     [InlineData(NodeBug.DirectoryIsNotFlushed)]
     [InlineData(NodeBug.PageCacheIsTrusted)]
     [InlineData(NodeBug.ElectionIsUnclean)]
-    [Trait("Suite", "Slow")]
+    [Trait("Suite", "Long")]
     public void A_mistake_with_disks_made_on_purpose_is_noticed(NodeBug bug) =>
         MadeOnPurpose.Notice(bug, MaxSeedsPerBug, seed => Run(seed, bug), output);
 

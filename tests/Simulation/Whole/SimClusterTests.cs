@@ -43,8 +43,7 @@ public sealed class SimClusterTests
     }
 
     [Theory, MemberData(nameof(Bugs))]
-    [Trait("Suite", "Slow")]
-    [Trait("Suite", "Slow")]
+    [Trait("Suite", "Long")]
     public void A_bug_made_on_purpose_is_noticed(ProtocolBug bug)
     {
         var caught = Enumerable.Range(1, MaxSeedsPerBug).Select(seed => (Seed: seed, Breach: Breach((ulong)seed, bug)))

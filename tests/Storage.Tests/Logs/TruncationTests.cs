@@ -32,6 +32,23 @@ public sealed class TruncationTests
     }
 
     [Fact]
+    public void A_read_does_not_start_where_a_truncated_batch_once_began()
+    {
+        var harness = new LogHarness();
+        harness.Append("a");
+        harness.Append("b");
+        harness.Append("c");
+        harness.Log.TruncateTo(1);
+        var sizeBefore = harness.Log.SizeInBytes;
+        harness.Append("x", "y", "z");
+
+        var read = harness.Log.Read(2, 1 << 20, FetchIsolation.LogEnd, minOneMessage: true);
+
+        using var slice = read.Records.Slice!;
+        Assert.Equal(harness.Log.SizeInBytes - sizeBefore, slice.SizeInBytes);
+    }
+
+    [Fact]
     public void Leader_epochs_and_recovery_point_go_back_with_the_log()
     {
         var harness = new LogHarness();

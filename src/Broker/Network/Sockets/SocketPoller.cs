@@ -53,6 +53,7 @@ internal sealed class SocketPoller(int usualThreads)
 
     private int? Serve()
     {
+        TurnQueue.Attach();
         Interlocked.Increment(ref _freeThreads);
         while (true)
         {
@@ -72,6 +73,7 @@ internal sealed class SocketPoller(int usualThreads)
     {
         if (_watches.TryGetValue(id, out var watch))
             watch.OnReady(ready);
+        TurnQueue.Run();
     }
 
     private void OnAllBusy()
