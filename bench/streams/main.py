@@ -121,13 +121,15 @@ class Benchmark:
             queries = [servers[0].create(JOBS[job].format(name), **{"processing.guarantee": "exactly_once_v2", "commit.interval.ms": 200})
                        for job, name in jobs.items()]
             groups = [servers[0].explain(query)["consumerGroupId"] for query in queries]
-            # The quota makes the input last for about three seconds for each kill.
-            self.set_quota(groups, "--add", f"consumer_byte_rate={options.bids * BID_BYTES // (3 * options.kills)}")
+            # The quota makes the input last for about eight seconds for each kill, which is longer than a restart takes on a busy machine.
+            self.set_quota(groups, "--add", f"consumer_byte_rate={options.bids * BID_BYTES // (8 * options.kills)}")
             for kill in range(options.kills):
                 time.sleep(chance.uniform(0.2, 2))
                 servers[kill % 3].__exit__()
                 servers[kill % 3] = started.enter_context(SqlServer(options, "kills_", servers[kill % 3].port))
             progress = ", ".join(f"{self.committed(group) / options.bids:.0%}" for group in groups)
+            if any(self.committed(group) >= options.bids for group in groups):
+                raise RuntimeError(f"a query had finished before the last kill ({progress}), so some kills tested nothing")
             self.set_quota(groups, "--remove", "consumer_byte_rate")
             while any(self.committed(group) < options.bids for group in groups):
                 time.sleep(1)
