@@ -50,7 +50,7 @@ failover() {
 if wants failover; then
     failover fast "longest gap in acknowledgements at 2,000 messages/s, acks=all, session of 2 s" "3000 ms" \
         broker.session.timeout.ms=2000 broker.heartbeat.interval.ms=500
-    failover slow "the same with Kafka's default timeouts" "11000 ms"
+    failover slow "the same with Kafka's default timeouts" "1500 ms"
 fi
 
 # controller WHAT AIM PROPERTY...: controllers of their own, so that only the controller goes.

@@ -1,12 +1,12 @@
 #!/bin/bash
 # Measures three nodes of Apache Kafka and three of Platform in turns, with TLS, SCRAM, replication factor 3 and Apache Kafka's Java clients.
-#   KAFKA_HOME=/opt/kafka_2.13-4.4.0 bench/production.sh [--rounds 3] [--seconds 15] [--warmup 60] [--only load,failover] [--data-dir DIR] [--write]
+#   KAFKA_HOME=/opt/kafka_2.13-4.4.0 bench/production.sh [--rounds 3] [--seconds 15] [--warmup 120] [--only load,failover] [--data-dir DIR] [--write]
 # It prints a Markdown table. --write also puts the table and the chart into docs/performance.md. Keep the machine otherwise idle.
 # PUBLISHED names a folder with a platform that was built before. It needs a JDK.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-source bench/shared/broker.sh rounds=3 seconds=15 warmup=60 only=load,failover data-dir= write -- "$@"
+source bench/shared/broker.sh rounds=3 seconds=15 warmup=120 only=load,failover data-dir= write -- "$@"
 source bench/shared/kafka.sh
 published=${PUBLISHED:-$published}
 enter_reno_namespace "$@"

@@ -74,7 +74,7 @@ public sealed class SessionPartition
         _highWatermark = data.ErrorCode == ErrorCode.None ? data.HighWatermark : -1;
         _logStartOffset = data.LogStartOffset;
         IsWatermarkDue = false;
-        // A partition with records is read again by the next fetch, which postpones a later high watermark anew.
+        // A partition with records is read again by the next fetch, which postpones a later high watermark again.
         if (data.Records.SizeInBytes > 0)
             WatermarkDueMs = null;
         return differs;
