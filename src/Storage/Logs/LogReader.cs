@@ -148,13 +148,6 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
         var taken = false;
         try
         {
-            // If all the rest fits into the response, the size of its first batch does not matter.
-            if (segment.FindRecent(found.FetchOffset) is { } position && position < limit && limit - position <= request.MaxBytes)
-            {
-                found = found with { Records = new RecordsData(new FileRecordsSlice(segment.File, position, limit - position) { IsOfOlderSegment = isOlder }) };
-                taken = true;
-                return true;
-            }
             var isDense = !compaction.MayHaveGaps;
             if (segment.FindBatch(found.FetchOffset, limit, isDense) is not { } first)
                 return isDense && limit == segment.Size ? throw Missing(segment, found.FetchOffset) : false;

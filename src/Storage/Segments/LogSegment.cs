@@ -137,14 +137,10 @@ internal sealed partial class LogSegment
             throw;
         }
         ModifiedMs = Math.Max(ModifiedMs, nowMs);
-        // Consumers must skip the batch that starts an epoch, which only its header tells.
-        if (!records.IsEmpty && RecordBatchHeader.Read(records) is var first && !EpochStartBatch.Is(first))
-            _recent.Add(first.BaseOffset - BaseOffset, _size);
+        if (!records.IsEmpty)
+            _recent.Add(BinaryPrimitives.ReadInt64BigEndian(records) - BaseOffset, _size);
         Volatile.Write(ref _size, _size + records.Length);
     }
-
-    /// <summary>The position of a recently appended batch that begins exactly at the offset, or null. It reads no file.</summary>
-    internal int? FindRecent(long offset) => _recent.Find(offset - BaseOffset);
 
     private void UndoAppend(long firstOffset)
     {
@@ -198,6 +194,8 @@ internal sealed partial class LogSegment
     /// missing.</exception>
     internal BatchPosition? FindBatch(long offset, int limit, bool isDense = false)
     {
+        if (FindRecent(offset, limit) is { } recent)
+            return recent;
         Span<byte> window = stackalloc byte[HeaderScanner.WindowBytes];
         var scanner = ScanFrom(_offsetIndex.Lookup(offset), limit, window);
         var previous = scanner.NextPosition == 0 ? BaseOffset - 1 : -1;
@@ -293,6 +291,16 @@ internal sealed partial class LogSegment
     /// <summary>Adds the index entries of a batch that is in the file already, for recovery.</summary>
     internal void Reindex(ReadOnlySpan<byte> batch, int position, int indexIntervalBytes) =>
         Index(batch, position, batch.Length, indexIntervalBytes);
+
+    // The header is still read, so that a corrupt batch or a failing disk is noticed before the response is built.
+    private BatchPosition? FindRecent(long offset, int limit)
+    {
+        if (_recent.Find(offset - BaseOffset) is not { } position || position >= limit)
+            return null;
+        Span<byte> window = stackalloc byte[RecordBatchHeader.Size];
+        var scanner = new HeaderScanner(_file, window, position, limit);
+        return scanner.MoveNext() && scanner.Current.BaseOffset == offset ? new BatchPosition(position, scanner.Current) : null;
+    }
 
     // An index may be damaged without looking it: what it points to must be the batch that the entry was made for.
     // Otherwise the segment is read from its begin, which is slow but right.

@@ -4,7 +4,7 @@ namespace Platform.Storage.Segments;
 
 /// <summary>
 /// Where a segment's latest appends begin. Followers and consumers that keep up fetch from exactly these offsets, so their reads need neither the
-/// index nor the file. One thread writes at a time, and any thread may read.
+/// index nor a scan. One thread writes at a time, and any thread may read.
 /// </summary>
 internal struct RecentAppends
 {
