@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -15,6 +17,7 @@ public sealed class PlatformTestHost : IAsyncDisposable
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("platform-test-host-");
+    private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private BrokerHost? _broker;
     private WebApplication? _api;
     private ApiAddresses? _addresses;
@@ -57,23 +60,41 @@ public sealed class PlatformTestHost : IAsyncDisposable
     private async Task StartServersAsync(PlatformTestHostOptions options, CancellationToken cancellation)
     {
         var loggers = options.LoggerFactory ?? NullLoggerFactory.Instance;
-        var config = TestBrokerConfig.Create(_data.FullName, options.BrokerConfigs);
-        _broker = await BrokerHost.StartAsync(config, new BrokerHostOptions { LoggerFactory = loggers }, cancellation);
+        // The servers start at the same time. The API's connections wait in the backlog until the broker accepts them, without a retry backoff.
+        _listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        _listener.Listen();
+        var bootstrapServers = _listener.LocalEndPoint!.ToString()!;
+        await Task.WhenAll(
+            Task.Run(() => StartBrokerAsync(options.BrokerConfigs, loggers, cancellation), cancellation),
+            Task.Run(() => StartApiAsync(bootstrapServers, loggers, cancellation), cancellation));
+        await ApiHost.WhenReadyAsync(_api!, cancellation);
+        _addresses = _api!.Addresses();
+    }
+
+    private async Task StartBrokerAsync(IReadOnlyDictionary<string, string> configs, ILoggerFactory loggers, CancellationToken cancellation)
+    {
+        var config = TestBrokerConfig.Create(_data.FullName, configs);
+        _broker = await BrokerHost.StartAsync(config, new BrokerHostOptions { LoggerFactory = loggers, ClientSocket = _listener }, cancellation);
+    }
+
+    private async Task StartApiAsync(string bootstrapServers, ILoggerFactory loggers, CancellationToken cancellation)
+    {
         var http = new ApiOptions
         {
-            BootstrapServers = _broker.BootstrapServers,
+            BootstrapServers = bootstrapServers,
             RegistryPort = 0,
             RestPort = 0,
             ConfigureLogging = logging => logging.ClearProviders().AddProvider(new ForwardingProvider(loggers)),
         };
         _api = ApiHost.Build(http, services => services.AddSingleton<IHostLifetime, EmbeddedLifetime>());
         await _api.StartAsync(cancellation);
-        await ApiHost.WhenReadyAsync(_api, cancellation);
-        _addresses = _api.Addresses();
     }
 
     private async Task StopAsync()
     {
+        // A running broker closes the socket itself. Without one, the API must not wait for responses.
+        if (_broker is null)
+            _listener.Dispose();
         if (_api is not null)
         {
             using var limit = new CancellationTokenSource(StopTimeout);

@@ -43,6 +43,9 @@ public sealed record BrokerHostOptions
     /// <summary>Makes what clients and other nodes connect to; null for sockets.</summary>
     internal Func<RequestDispatcher, ConnectionLimits, IRequestServer>? Server { get; init; }
 
+    /// <summary>A socket that already listens, for a broker with one client listener; null to bind the configured port.</summary>
+    internal System.Net.Sockets.Socket? ClientSocket { get; init; }
+
     /// <summary>Chance: timeouts of elections, where partitions are placed.</summary>
     internal Random Random { get; init; } = Random.Shared;
 

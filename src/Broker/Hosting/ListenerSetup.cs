@@ -27,6 +27,7 @@ internal static class ListenerSetup
             IsForNodes = isController || (endPoints.Count > 1 && e.ListenerName == listeners.InterBrokerName),
             Limits = new ListenerLimits(() => new ListenerSettings(node.EffectiveConfig(), e.ListenerName), node.Options.Time),
             Security = Protection(node, e),
+            Socket = isController ? null : node.Options.ClientSocket,
         }))];
     }
 

@@ -51,4 +51,7 @@ internal sealed record ListenerOptions(string Name, string Host, int Port, bool 
 
     /// <summary>What protects its connections; null when they are open to everybody.</summary>
     public IListenerSecurity? Security { get; init; }
+
+    /// <summary>A bound socket to use instead of <see cref="Port"/>; null to create one.</summary>
+    public System.Net.Sockets.Socket? Socket { get; init; }
 }

@@ -43,14 +43,15 @@ internal sealed class SocketServer(
         if (options.Security is { } security)
             _securities.Add(security);
         var address = Resolve(options.Host);
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        var socket = options.Socket ?? new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
             if (address.Equals(IPAddress.IPv6Any))
                 socket.DualMode = true;
             LoopbackPacing.TurnOff(socket, address);
             limits.Sockets.ApplyTo(socket);
-            socket.Bind(new IPEndPoint(address, options.Port));
+            if (!socket.IsBound)
+                socket.Bind(new IPEndPoint(address, options.Port));
         }
         catch (SocketException error)
         {
