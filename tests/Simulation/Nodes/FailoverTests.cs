@@ -60,7 +60,7 @@ public sealed class FailoverTests
         Assert.Empty(FencedWithin(cluster, WithinSessionMs));
     }
 
-    [Theory, Seeds(Fixed = 1, Random = 1, RunsFailed = false)]
+    [Theory, Seeds(Fixed = 1, Random = 1, RunsFailed = false, Failed = [9140660259537645612, 4175663195038200742, 4524016321156167209])]
     public void A_proxy_in_front_of_all_nodes_restarts_without_a_fence(ulong seed)
     {
         using var cluster = Start(seed);

@@ -68,13 +68,16 @@ public sealed class CrashDetector(int localId, string listenerName)
                 watch.Refusals = 0;
             if (watch.IsProbing || watch.IsFenced || (watch.HasAccepted && !isActive))
                 continue;
-            var dueMs = watch.HasAccepted ? Math.Max(watch.NotBeforeMs, Math.Max(watch.SuspectFromMs, watch.TrustedFromMs)) : watch.NotBeforeMs;
+            var dueMs = watch.NotBeforeMs;
+            if (watch.HasAccepted && !watch.IsWitness)
+                dueMs = Math.Max(dueMs, watch.EvidenceFromMs);
             if (dueMs > nowMs)
             {
                 NextProbeMs = Math.Min(NextProbeMs, dueMs);
                 continue;
             }
             watch.IsProbing = true;
+            watch.IsWitness = false;
             probes.Add(new BrokerProbe(id, watch.Epoch, watch.EndPoint.Host, watch.EndPoint.Port, nowMs));
         }
         return probes;
@@ -86,7 +89,9 @@ public sealed class CrashDetector(int localId, string listenerName)
         if (!_watches.TryGetValue(probe.BrokerId, out var watch) || watch.Epoch != probe.BrokerEpoch)
             return false;
         watch.IsProbing = false;
-        var isEvidence = result == ProbeResult.Refused && watch.HasAccepted && probe.StartedMs >= watch.SuspectFromMs;
+        var isRefusing = result == ProbeResult.Refused && watch.HasAccepted;
+        var isEvidence = isRefusing && probe.StartedMs >= watch.EvidenceFromMs;
+        watch.RefusedMs = isRefusing ? nowMs : null;
         watch.HasAccepted |= result == ProbeResult.Accepted;
         if (!isEvidence)
         {
@@ -97,17 +102,28 @@ public sealed class CrashDetector(int localId, string listenerName)
         }
         watch.Refusals++;
         watch.NotBeforeMs = nowMs + ProbeIntervalMs;
-        if (watch.Refusals < RefusalsToFence || AreMostRefusing())
+        if (watch.Refusals == 1)
+            CallWitnesses(watch);
+        if (watch.Refusals < RefusalsToFence)
+            return false;
+        watch.Refusals = 0;
+        if (AreMostRefusing(nowMs))
             return false;
         watch.TrustedFromMs = nowMs + DistrustMs;
-        watch.Refusals = 0;
         return true;
     }
 
-    // A proxy or a firewall in front of all brokers is then more likely than crashes.
-    private bool AreMostRefusing()
+    // After a common failure, brokers become suspect up to SilenceMs apart. Without these probes, the first one would look like a single crash.
+    private void CallWitnesses(Watch suspect)
     {
-        var refusing = _watches.Values.Count(static watch => watch.Refusals > 0);
+        foreach (var watch in _watches.Values)
+            watch.IsWitness |= !ReferenceEquals(watch, suspect) && !watch.IsFenced;
+    }
+
+    // A proxy or a firewall in front of all brokers is then more likely than crashes.
+    private bool AreMostRefusing(long nowMs)
+    {
+        var refusing = _watches.Values.Count(watch => !watch.IsFenced && watch.RefusedMs >= nowMs - SilenceMs);
         return 2 * refusing > _cluster!.UnfencedBrokers.Count();
     }
 
@@ -143,6 +159,15 @@ public sealed class CrashDetector(int localId, string listenerName)
 
         /// <summary>The end of the distrust that follows an early fence.</summary>
         public long TrustedFromMs { get; set; }
+
+        /// <summary>A refusal counts against the broker if its probe started at this time or later.</summary>
+        public long EvidenceFromMs => Math.Max(SuspectFromMs, TrustedFromMs);
+
+        /// <summary>True if the broker needs a probe although it is not suspect, because another broker refuses connections.</summary>
+        public bool IsWitness { get; set; }
+
+        /// <summary>When the latest probe was refused; null if it had another result.</summary>
+        public long? RefusedMs { get; set; }
 
         /// <summary>The earliest time of the next probe.</summary>
         public long NotBeforeMs { get; set; }
