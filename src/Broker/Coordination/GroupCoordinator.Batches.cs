@@ -22,7 +22,9 @@ internal sealed partial class GroupCoordinator
     {
         var partition = PartitionFor(group.GroupId);
         OffsetFetchResponse Refuse(ErrorCode error) => GroupErrors.OffsetFetch(group.GroupId, error);
-        return resumedMs == long.MinValue || _log.IsFollowedSince(new TopicPartition(Topic, partition), resumedMs)
+        if (_runtime.LeaderEpochOf(partition) is null)
+            return Task.FromResult(Refuse(ErrorCode.NotCoordinator));
+        return _log.IsFollowedSince(new TopicPartition(Topic, partition), resumedMs)
             ? _runtime.HandleAsync(partition, request, client, Refuse)
             : Task.FromResult(Refuse(ErrorCode.CoordinatorLoadInProgress));
     }

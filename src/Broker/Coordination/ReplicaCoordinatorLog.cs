@@ -32,9 +32,9 @@ internal sealed class ReplicaCoordinatorLog(ReplicaManager replicas, TimeProvide
         return hosted.HasLedSince(leaderEpoch) ? watermark : -1;
     }
 
-    // One that is not led here is refused by who leads it not.
+    // A partition becomes a follower shortly before its coordinator resigns, and the coordinator's state is stale by then.
     public bool IsFollowedSince(TopicPartition partition, long sinceMs) =>
-        replicas.Find(partition)?.IsFollowedSince(sinceMs) ?? true;
+        replicas.Find(partition)?.IsFollowedSince(sinceMs) ?? false;
 
     public CoordinatorLogSlice Read(TopicPartition partition, long offset, int maxBytes)
     {

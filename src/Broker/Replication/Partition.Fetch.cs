@@ -123,11 +123,11 @@ internal sealed partial class Partition
             return _leader?.IsSettled(follower, offset) ?? false;
     }
 
-    /// <summary>True unless this broker leads and some other replica in sync was not seen to follow it after a moment.</summary>
+    /// <summary>True if this broker is the leader, and all in-sync followers have fetched from it since a time.</summary>
     public bool IsFollowedSince(long sinceMs)
     {
         lock (_lock)
-            return _leader?.IsFollowedSince(sinceMs) ?? true;
+            return _leader?.IsFollowedSince(sinceMs) ?? false;
     }
 
     private void OnFollowerFetch(in FollowerFetch fetch, int leaderEpoch)

@@ -109,6 +109,17 @@ public sealed class CoordinatorRuntimeTests
     }
 
     [Fact]
+    public void Offsets_are_not_returned_between_the_loss_of_leadership_and_the_resignation_of_the_coordinator()
+    {
+        var host = new GroupCoordinatorHost();
+        host.CommitOffsetAsync(7);
+
+        host.Log.IsFollowed = false;
+
+        Assert.Equal(ErrorCode.CoordinatorLoadInProgress, Answer(host.FetchOffsetAsync()).Groups[0].ErrorCode);
+    }
+
+    [Fact]
     public void A_read_waits_for_the_last_write_before_it()
     {
         var host = new GroupCoordinatorHost(new FakeCoordinatorLog { CommitsAtOnce = false });

@@ -187,6 +187,16 @@ public sealed partial class PartitionReplicationTests : IDisposable
     }
 
     [Fact]
+    public void A_former_leader_does_not_count_as_followed()
+    {
+        Assert.True(Leader.IsFollowedSince(long.MinValue));
+
+        Leader.BecomeFollower(leaderId: 2, leaderEpoch: 6);
+
+        Assert.False(Leader.IsFollowedSince(long.MinValue));
+    }
+
+    [Fact]
     public void A_fetch_of_a_broker_that_is_no_replica_is_refused()
     {
         var refused = _one.Read([Target(0) with { CurrentLeaderEpoch = 5 }], FollowerParams(broker: 9));
