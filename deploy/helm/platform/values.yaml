@@ -12,7 +12,7 @@ image:
 clusterId: ""
 clusterDomain: cluster.local
 
-# Configs of all brokers and controllers, such as `num.partitions: 6`.
+# Configs of all brokers and controllers, such as `num.partitions: 6`. On the command line: --set 'config.num\.partitions=6'.
 config: {}
 
 brokers:
@@ -25,12 +25,19 @@ brokers:
   resources:
     requests: {cpu: 500m, memory: 2Gi}
     limits: {memory: 2Gi}
-  # Every component accepts these five values.
+  # Every component accepts the following values.
   env: []
   podAnnotations: {}
+  podLabels: {}
   nodeSelector: {}
   tolerations: []
   affinity: {}
+  priorityClassName: ""
+  # An existing ServiceAccount, for example with a cloud identity for S3.
+  serviceAccountName: ""
+  # Additional files, such as Connect plugins or a keytab.
+  volumes: []
+  volumeMounts: []
 
 # `dedicated` and `replicas` cannot change after the installation.
 controllers:

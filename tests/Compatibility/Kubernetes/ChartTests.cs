@@ -10,6 +10,14 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
     [KubernetesFact]
     public Task The_chart_passes_the_linter() => cluster.Host.RunAsync(["helm", "lint", "--strict", ControlPlane.Chart]);
 
+    [KubernetesFact]
+    public async Task The_chart_has_the_version_of_the_product()
+    {
+        var version = typeof(ChartTests).Assembly.GetName().Version!.ToString(3);
+
+        Assert.Contains($"appVersion: {version}\n", await cluster.Host.ShellAsync($"helm show chart {ControlPlane.Chart}"));
+    }
+
     [KubernetesTheory]
     [InlineData("broker.replicas=4", "'broker' not allowed")]
     [InlineData("brokers.replicas=0", "/brokers/replicas")]
@@ -19,6 +27,9 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
     [InlineData("brokers.replicas=2", "controllers.replicas exceeds brokers.replicas")]
     [InlineData(@"config.node\.id=7", "config must not set node.id")]
     [InlineData(@"config.min\.insync\.replicas=4", "min.insync.replicas higher than brokers.replicas")]
+    [InlineData(@"config.metadata\.log\.dir=/metadata", "config must not set metadata.log.dir")]
+    [InlineData("brokers.env[0].name=PORT,brokers.env[0].value=5000", "/brokers/env/0/value")]
+    [InlineData("external.enabled=true,external.host=node,external.type=NodePort,external.firstNodePort=32767", "Lower external.firstNodePort")]
     [InlineData("api.config.host=localhost", "api.config must not set host")]
     [InlineData("tls.enabled=true", "tls.enabled requires tls.secretName")]
     [InlineData("auth.enabled=true", "auth.enabled requires tls.enabled")]
@@ -43,6 +54,33 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
     }
 
     [KubernetesFact]
+    public async Task A_number_that_helm_would_round_must_be_quoted()
+    {
+        var render = $"helm template large {ControlPlane.Chart} -f - 2>&1";
+
+        var rounded = await cluster.Host.ShellAsync($"! {render}", $"config: {{log.flush.interval.messages: {long.MaxValue}}}");
+        var quoted = await cluster.Host.ShellAsync(render, $"config: {{log.flush.interval.messages: '{long.MaxValue}'}}");
+
+        Assert.Contains("log.flush.interval.messages exactly. Put it in quotes", rounded);
+        Assert.Contains($"log.flush.interval.messages={long.MaxValue}\n", quoted);
+    }
+
+    [KubernetesFact]
+    public async Task An_upgrade_that_cannot_work_changes_nothing_and_volumes_grow_as_the_manual_says()
+    {
+        await cluster.Host.ShellAsync($"helm install grown {ControlPlane.Chart}");
+        var grow = $@"helm upgrade grown {ControlPlane.Chart} --set 'brokers.storage.size=50Gi,config.num\.partitions=6'";
+        var secure = $"helm upgrade grown {ControlPlane.Chart} --set {Tls}";
+
+        Assert.Contains("tls.enabled and auth.enabled cannot change", await cluster.Host.ShellAsync($"! {secure} 2>&1"));
+        Assert.Contains("brokers.storage cannot change", await cluster.Host.ShellAsync($"! {grow} 2>&1"));
+        Assert.DoesNotContain("num.partitions", await cluster.Host.ShellAsync("kubectl get configmap grown-broker -o yaml"));
+
+        await cluster.Host.ShellAsync($"kubectl delete statefulset grown-broker --cascade=orphan && {grow}");
+        Assert.Contains("storage: 50Gi", await cluster.Host.ShellAsync("kubectl get statefulset grown-broker -o yaml"));
+    }
+
+    [KubernetesFact]
     public async Task With_every_feature_enabled_all_pods_pass_the_restricted_security_profile()
     {
         await cluster.Host.WriteFileAsync("full.yaml", """
@@ -51,7 +89,12 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
             rack: {enabled: true}
             external: {enabled: true, host: "kafka-{id}.example", annotations: {dns: "kafka-{id}.example"}}
             dashboard: {usersSecretName: dashboard}
-            connect: {enabled: true}
+            brokers: {podLabels: {team: payments}, podAnnotations: {mesh: "off"}, priorityClassName: system-cluster-critical}
+            connect:
+              enabled: true
+              serviceAccountName: default
+              volumes: [{name: plugins, persistentVolumeClaim: {claimName: plugins}}]
+              volumeMounts: [{name: plugins, mountPath: /plugins}]
             sql: {enabled: true}
             serviceMonitor: {enabled: true}
             """);
@@ -72,6 +115,9 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
 
         // Three brokers, three controllers, four services and the Job that creates the users.
         await cluster.Host.ShellAsync("until [ $(kubectl get pods -o name | grep -c ^pod/full-) = 11 ]; do sleep 1; done");
+        const string Labeled = "kubectl get pods -l app.kubernetes.io/instance=full,team=payments -o 'jsonpath={.items[*].metadata.annotations.mesh}'";
+        Assert.Equal("off off off off", await cluster.Host.ShellAsync(Labeled));
+        Assert.Contains("mountPath: /plugins", await cluster.Host.ShellAsync("kubectl get pod full-connect-0 -o yaml"));
         var config = await cluster.Host.ShellAsync(@"kubectl get configmap full-broker -o 'jsonpath={.data.full-broker-2\.properties}'");
         Assert.Contains("EXTERNAL://kafka-2.example:9094", config);
         Assert.Contains("log.retention.ms=604800000\n", config);

@@ -54,7 +54,7 @@ public sealed class ControlPlane : IAsyncLifetime
         await Host.UntilSucceedsAsync(["kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted"], server);
         Host.Start([
             "kube-controller-manager", "--kubeconfig=/workdir/kubeconfig", "--leader-elect=false", "--secure-port=0",
-            "--controllers=statefulset,job,serviceaccount,disruption"]);
+            "--controllers=statefulset,job,serviceaccount,disruption,garbagecollector"]);
     }
 
     /// <summary>Sends a request to the API server. This takes less CPU time than kubectl.</summary>

@@ -17,7 +17,7 @@ public sealed class Kubelet : IAsyncDisposable
     private readonly ControlPlane _cluster;
     private readonly ConcurrentDictionary<string, Pod> _pods = [];
     private readonly Dictionary<string, (bool IsReady, bool HasSucceeded)> _reported = [];
-    private readonly HashSet<int> _nodePorts = [];
+    private string _nodePortRules = "";
     private readonly PeriodicTimer _timer = new(SyncInterval);
     private readonly Task _loop;
 
@@ -135,6 +135,7 @@ public sealed class Kubelet : IAsyncDisposable
     private async Task PublishServicesAsync()
     {
         var names = new List<(string, Container)> { ("node.example", _cluster.Host) };
+        var rules = "";
         foreach (var service in await ListAsync(ControlPlane.PathOf("services")))
         {
             var (spec, name) = (service["spec"]!, $"{service["metadata"]!["name"]}.default.svc.cluster.local");
@@ -143,10 +144,24 @@ public sealed class Kubelet : IAsyncDisposable
             names.AddRange(pods.Select(pod => (isHeadless ? pod.HostName : name, pod.Container)));
             foreach (var port in Pod.Items(spec["ports"]))
             {
-                if ((int?)port["nodePort"] is { } nodePort && _nodePorts.Add(nodePort))
-                    _cluster.Host.Start(["socat", $"TCP-LISTEN:{nodePort},fork,reuseaddr,nodelay", $"TCP:{name}:{port["targetPort"]},nodelay"]);
+                if ((int?)port["nodePort"] is { } nodePort && pods.FirstOrDefault() is { } target)
+                    rules += $"ip daddr {_cluster.Host.Address} tcp dport {nodePort} dnat to {target.Container.Address}:{port["targetPort"]};";
             }
         }
         _cluster.Network.SetNames(names);
+        await ForwardNodePortsAsync(rules);
+    }
+
+    // Address translation, as in kube-proxy: a port without a running broker refuses connections, which a forwarding process would accept.
+    private async Task ForwardNodePortsAsync(string rules)
+    {
+        if (rules == _nodePortRules)
+            return;
+        _nodePortRules = rules;
+        await _cluster.Host.ShellAsync("nft -f -", $$"""
+            add table ip nodeports
+            delete table ip nodeports
+            table ip nodeports { chain output { type nat hook output priority -100; {{rules}} }; }
+            """);
     }
 }

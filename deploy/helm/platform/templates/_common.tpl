@@ -47,6 +47,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{/* Writes a map as a properties file. toJson keeps large numbers out of scientific notation. */}}
 {{- define "platform.properties" -}}
 {{- range $key, $value := . }}
+{{- if and (kindIs "float64" $value) (ge (maxf $value (mulf $value -1)) 9007199254740992.0) }}
+{{- fail (printf "Helm cannot read the number of the config %s exactly. Put it in quotes" $key) }}
+{{- end }}
 {{ $key }}={{ if kindIs "string" $value }}{{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}{{ else }}{{ toJson $value }}{{ end }}
 {{- end }}
 {{- end }}
@@ -58,6 +61,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- fail (printf "%s must not set %s, because the chart derives it from other values. Remove it" $.path $key) }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The metadata of a pod. Takes root, role, component, and the chart's own annotations. */}}
+{{- define "platform.podMetadata" -}}
+{{- $own := include "platform.selector" .root | fromYaml }}
+{{- $_ := set $own "app.kubernetes.io/component" .role -}}
+labels: {{- merge $own (.component.podLabels | default dict) | toYaml | nindent 2 }}
+annotations: {{- merge .annotations (.component.podAnnotations | default dict) | toYaml | nindent 2 }}
 {{- end }}
 
 {{/* The fields that all pods share. Takes root, and the component's values as component. */}}
@@ -78,7 +89,7 @@ imagePullSecrets:
   - name: {{ quote . }}
   {{- end }}
 {{- end }}
-{{- range $field := list "nodeSelector" "tolerations" "affinity" }}
+{{- range $field := list "nodeSelector" "tolerations" "affinity" "priorityClassName" "serviceAccountName" }}
 {{- with get $.component $field }}
 {{ $field }}: {{- toYaml . | nindent 2 }}
 {{- end }}

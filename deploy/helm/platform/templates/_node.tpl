@@ -67,12 +67,14 @@
     "super.users" (printf "User:%s;User:%s" $values.auth.nodePrincipal $values.auth.adminUser)) }}
 {{- end }}
 {{- include "platform.rejectManaged" (dict "path" "config" "config" $values.config "managed" $managed) }}
+{{- include "platform.rejectManaged" (dict "path" "config" "config" $values.config "managed" (dict "broker.id" "" "log.dir" "" "metadata.log.dir" "")) }}
 
 {{- $replicas := int (include "platform.replicationFactor" $root) }}
 {{- $minIsr := max 1 (sub $replicas 1) }}
+{{- $topicReplicas := get $values.config "default.replication.factor" | default $replicas | int }}
 {{- $defaults := dict
   "default.replication.factor" $replicas
-  "min.insync.replicas" $minIsr
+  "min.insync.replicas" (max 1 (min $minIsr (sub $topicReplicas 1)))
   "offsets.topic.replication.factor" $replicas
   "transaction.state.log.replication.factor" $replicas
   "transaction.state.log.min.isr" $minIsr

@@ -15,6 +15,7 @@ metadata:
 data:
   cluster-id: {{ include "platform.clusterId" $ | quote }}
   voters: {{ include "platform.voters" $ | quote }}
+  security-protocol: {{ include "platform.clientProtocol" $ }}
   {{- range $index := until (int $component.replicas) }}
   {{ $name }}-{{ $index }}.properties: |
     {{- include "platform.nodeProperties" (dict "root" $ "role" $role "index" $index) | nindent 4 }}
@@ -34,6 +35,9 @@ kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "platform.labels" $ | nindent 4 }}
+  # validate.yaml compares it with the values of an upgrade. The API server rewrites the size in the claim template.
+  annotations:
+    platform/storage: {{ toJson $component.storage | quote }}
 spec:
   serviceName: {{ $.Release.Name }}-pods
   replicas: {{ int $component.replicas }}
@@ -43,13 +47,9 @@ spec:
     matchLabels: {{- $selector | nindent 6 }}
   template:
     metadata:
-      labels: {{- $selector | nindent 8 }}
-      annotations:
-        # Only the first pod's file counts, so that adding a broker restarts no other.
-        checksum/config: {{ include "platform.nodeProperties" (dict "root" $ "role" $role "index" 0) | sha256sum | quote }}
-        {{- with $component.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      # Only the first pod's file counts, so that adding a broker restarts no other.
+      {{- $annotations := dict "checksum/config" (include "platform.nodeProperties" (dict "root" $ "role" $role "index" 0) | sha256sum) }}
+      {{- include "platform.podMetadata" (dict "root" $ "role" $role "component" $component "annotations" $annotations) | nindent 6 }}
     spec:
       {{- include "platform.pod" (dict "root" $ "component" $component) | nindent 6 }}
       topologySpreadConstraints:
@@ -104,7 +104,14 @@ spec:
           volumeMounts:
             {{- include "platform.mounts" $ | nindent 12 }}
             - {name: data, mountPath: /var/lib/platform}
-      volumes: {{- include "platform.volumes" (dict "root" $ "configMap" $name) | nindent 8 }}
+            {{- with $component.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+      volumes:
+        {{- include "platform.volumes" (dict "root" $ "configMap" $name) | nindent 8 }}
+        {{- with $component.volumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -43,12 +43,8 @@ spec:
     matchLabels: {{- $selector | nindent 6 }}
   template:
     metadata:
-      labels: {{- $selector | nindent 8 }}
-      annotations:
-        checksum/config: {{ sha256sum $files | quote }}
-        {{- with $component.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+      {{- $annotations := dict "checksum/config" (sha256sum $files) }}
+      {{- include "platform.podMetadata" (dict "root" $ "role" $role "component" $component "annotations" $annotations) | nindent 6 }}
     spec:
       {{- include "platform.pod" (dict "root" $ "component" $component) | nindent 6 }}
       containers:
@@ -78,8 +74,14 @@ spec:
             {{- if $component.usersSecretName }}
             - {name: users, mountPath: /etc/platform/dashboard, readOnly: true}
             {{- end }}
+            {{- with $component.volumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         {{- include "platform.volumes" (dict "root" $ "configMap" $name) | nindent 8 }}
+        {{- with $component.volumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         {{- with $component.usersSecretName }}
         - name: users
           secret: {secretName: {{ quote . }}, defaultMode: 288}

@@ -8,6 +8,8 @@ metadata:
 spec:
   backoffLimit: 100
   template:
+    metadata:
+      {{- include "platform.podMetadata" (dict "root" . "role" "users" "component" .Values.brokers "annotations" (dict)) | nindent 6 }}
     spec:
       restartPolicy: OnFailure
       {{- include "platform.pod" (dict "root" . "component" (pick .Values.brokers "nodeSelector" "tolerations")) | nindent 6 }}

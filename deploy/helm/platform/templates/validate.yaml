@@ -34,6 +34,9 @@
   {{- if not $values.external.host }}
     {{- fail "external.enabled requires external.host, the name that clients use, such as kafka-{id}.example.com" }}
   {{- end }}
+  {{- if and (eq $values.external.type "NodePort") (gt (add $values.external.firstNodePort $values.brokers.replicas) 32768) }}
+    {{- fail "The last broker's node port would exceed 32767. Lower external.firstNodePort" }}
+  {{- end }}
   {{- if and (eq $values.external.type "LoadBalancer") (not (contains "{id}" $values.external.host)) }}
     {{- fail "external.host must contain {id}, because each broker has its own load balancer" }}
   {{- end }}
@@ -49,5 +52,19 @@
   {{- end }}
   {{- if ne (dig "data" "cluster-id" "" .) (include "platform.clusterId" $) }}
     {{- fail "clusterId cannot change after the installation. Restore its value" }}
+  {{- end }}
+  {{- $protocol := include "platform.clientProtocol" $ }}
+  {{- if ne (dig "data" "security-protocol" $protocol .) $protocol }}
+    {{- fail "tls.enabled and auth.enabled cannot change after the installation, because updated nodes could not reach the others. Restore their values" }}
+  {{- end }}
+{{- end }}
+
+{{- /* Kubernetes would reject the StatefulSet after Helm has already changed the ConfigMaps. */}}
+{{- range $role := list "broker" "controller" }}
+  {{- $name := printf "%s-%s" $.Release.Name $role }}
+  {{- $storage := toJson (get $values (printf "%ss" $role)).storage }}
+  {{- if ne (dig "metadata" "annotations" "platform/storage" $storage (lookup "apps/v1" "StatefulSet" $.Release.Namespace $name)) $storage }}
+    {{- $steps := printf "enlarge each PersistentVolumeClaim, run 'kubectl delete statefulset %s --cascade=orphan', and upgrade again" $name }}
+    {{- fail (printf "%ss.storage cannot change while the StatefulSet exists. To grow the volumes, %s" $role $steps) }}
   {{- end }}
 {{- end }}
