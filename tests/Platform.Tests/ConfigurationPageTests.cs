@@ -61,6 +61,7 @@ public sealed class ConfigurationPageTests
             A node reads its configs from its properties file, from environment variables and from `--override key=value`, in increasing order of
             precedence. `KAFKA_NUM_PARTITIONS` sets `num.partitions`: `_` stands for a dot, `__` for an underscore and `___` for a dash. Bitnami's
             `KAFKA_CFG_*` variables also work. Files are read as UTF-8, whereas Kafka reads ISO 8859-1; `\u00e4` means the same to both.
+            A dynamic config overrides all three, and the broker then logs a warning when it starts.
             To keep secrets out of config files, use [config providers](config-providers.md).
 
             A topic or group that does not set a config uses the broker config that it inherits. The *Update* column shows whether a config

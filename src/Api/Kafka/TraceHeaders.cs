@@ -22,7 +22,7 @@ internal sealed class TraceHeaders
     public static TraceHeaders Of(HttpContext context)
     {
         if (Activity.Current is { IdFormat: ActivityIdFormat.W3C, Id: { } id } span)
-            return From(id, span.TraceStateString);
+            return From(span.ParentId is null ? WithSampledFlagOnly(id, span.Recorded) : id, span.TraceStateString);
         var request = context.Request.Headers;
         var parent = request.TraceParent.ToString();
         return ActivityContext.TryParse(parent, traceState: null, out _) ? From(parent, request.TraceState) : None;
@@ -41,6 +41,9 @@ internal sealed class TraceHeaders
         RecordHeader[] headers = [.. record.Headers.Span, .. _headers];
         return record with { Headers = headers };
     }
+
+    // The SDK sets the optional "random" flag on a new trace. Older versions of opentelemetry-go discard a header that has it.
+    private static string WithSampledFlagOnly(string parent, bool isSampled) => parent[..^2] + (isSampled ? "01" : "00");
 
     private static TraceHeaders From(string parent, string? state)
     {

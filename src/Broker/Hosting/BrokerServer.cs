@@ -1,5 +1,6 @@
 using Platform.Broker.Apis.Topics;
 using Platform.Broker.Coordination;
+using Platform.Broker.Lifecycle;
 using Platform.Broker.Metadata;
 using Platform.Broker.Network;
 using Platform.Broker.Quorum;
@@ -101,7 +102,21 @@ internal sealed class BrokerServer : IAsyncDisposable
         await _listeners.WhenReadyAsync(cancellation);
         await _membership.JoinAsync(cancellation);
         _roles.SetStrayLogsAside();
+        WarnOfOverriddenConfigs();
         _listeners.Open();
+    }
+
+    // This also happens without any dynamic change by the operator: a new cluster stores its min.insync.replicas (KIP-966).
+    private void WarnOfOverriddenConfigs()
+    {
+        var logger = _node.Options.LoggerFactory.CreateLogger<BrokerServer>();
+        var config = _node.EffectiveConfig();
+        foreach (var (name, value) in config.Properties)
+        {
+            var isPerBroker = config.PerBroker.TryGetValue(name, out var stored);
+            if ((isPerBroker || config.ClusterDefaults.TryGetValue(name, out stored)) && stored != value)
+                logger.ConfigOverridden(name, isPerBroker ? $"{_node.NodeId}" : "default");
+        }
     }
 
     /// <summary>Leads nothing any longer, and says so to whoever asks: without metadata this broker would not learn that others

@@ -10,6 +10,10 @@ internal static partial class LifecycleLog
         + "of which {ForConnections} are for connections and {ForLogs} for logs; {Memory} MB of memory; {Processors} CPU cores")]
     public static partial void Limits(this ILogger logger, int files, int forConnections, int forLogs, long memory, int processors);
 
+    [LoggerMessage(LogLevel.Warning, "The value of {Name} in this node's properties has no effect, because the cluster stores a different one. "
+        + "To change it, run: platform configs alter --broker {Broker} --set {Name}=VALUE")]
+    public static partial void ConfigOverridden(this ILogger logger, string name, string broker);
+
     [LoggerMessage(LogLevel.Information, "Loading logs: {Opened} of {Found} loaded")]
     public static partial void LoadingLogs(this ILogger logger, int opened, int found);
 
@@ -58,8 +62,8 @@ internal static partial class LifecycleLog
     public static partial void CorruptBatch(
         this ILogger logger, TopicPartition partition, long offset, string file, int position, string problem);
 
-    [LoggerMessage(LogLevel.Warning, "Broker {BrokerId}: another live process is registered with this id. "
-        + "Waiting until its session expires. To run two nodes, give each its own node.id and log.dirs")]
+    [LoggerMessage(LogLevel.Warning, "Broker {BrokerId}: another process is registered with this id. Waiting until its session expires, "
+        + "which is normal after a crash. To run two nodes, give each its own node.id and log.dirs")]
     public static partial void DuplicateId(this ILogger logger, int brokerId);
 
     [LoggerMessage(LogLevel.Error, "Controller {NodeId} is not registered: {Reason}")]

@@ -60,7 +60,7 @@ internal sealed class ApiEntry<TRequest, TResponse>(
     {
         if (context.Connection.IsForwarded && error is Client.KafkaException { Code: ErrorCode.NotController })
             ExceptionDispatchInfo.Throw(error);
-        if (error is not Client.KafkaException { IsRetriable: true })
+        if (error is not Client.KafkaException { IsRetriable: true } and not Client.KafkaException { Code: ErrorCode.BrokerNotAvailable })
             onError(context, error);
         var code = error switch
         {

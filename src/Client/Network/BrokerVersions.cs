@@ -42,6 +42,9 @@ public sealed class BrokerVersions
         var version = Common(api, oldest, limit);
         if (version >= 0)
             return version;
+        // Every broker supports Metadata, and a controller does not.
+        if (api.Key == ApiKey.Metadata && !_ranges.ContainsKey((short)api.Key))
+            throw new KafkaException(ErrorCode.UnsupportedVersion, "the address is a controller's listener; use the address of a broker's listener instead");
         var offered = _ranges.TryGetValue((short)api.Key, out var range) ? $"versions {range.Min}-{range.Max}"
             : "nothing";
         throw new KafkaException(ErrorCode.UnsupportedVersion,

@@ -11,15 +11,21 @@ internal static class CanStopCommand
 {
     private static readonly Argument<int> Id = new("id") { Description = "Node id of the broker or controller." };
 
+    private static readonly Option<bool> IgnoreLowReplication = new("--ignore-low-replication")
+    {
+        Description = "Skip partitions whose replication factor does not exceed min.insync.replicas. They are unavailable during any restart.",
+    };
+
     /// <summary>The command.</summary>
     public static Command Create() => ClientCommand.ForAdmin("can-stop",
-        "Check that stopping a node leaves every partition at min.insync.replicas and the quorum with a majority. Exits with 1 if not.", RunAsync, Id);
+        "Check that stopping a node leaves every partition at min.insync.replicas and the quorum with a majority. Exits with 1 if not.",
+        RunAsync, Id, IgnoreLowReplication);
 
     private static async Task RunAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var id = parsed.GetValue(Id);
-        var quorum = await admin.DescribeQuorumAsync(cancellation);
         var topics = await admin.ListTopicsAsync(includeInternal: true, cancellation);
+        var quorum = await admin.DescribeQuorumAsync(cancellation);
         var hosted = topics.Where(topic => topic.Partitions.Any(partition => partition.Replicas.Contains(id))).ToList();
         var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers;
         var isKnown = hosted.Count > 0 || brokers.Any(broker => broker.Id == id) || quorum.Voters.Concat(quorum.Observers).Any(node => node.Id == id);
@@ -32,6 +38,8 @@ internal static class CanStopCommand
             from partition in topic.Partitions
             orderby topic.Name, partition.Index
             select new PartitionIsr(topic.Name, partition.Index, partition.Replicas, partition.InSyncReplicas, minIsr[topic.Name]);
+        if (parsed.GetValue(IgnoreLowReplication))
+            partitions = partitions.Where(partition => !HasLowReplication(partition));
         var check = StopCheck.Of(id, partitions, QuorumHealth.Of([.. quorum.Voters.Select(voter => (voter.Id, voter.LastCaughtUpMs))]));
         if (check.CanStop)
         {
@@ -57,6 +65,8 @@ internal static class CanStopCommand
         return byTopic;
     }
 
+    private static bool HasLowReplication(PartitionIsr partition) => partition.Replicas.Count <= partition.MinInSyncReplicas;
+
     private static IEnumerable<string> Reasons(StopCheck check)
     {
         if (check.Partitions.Count > 0)
@@ -68,6 +78,11 @@ internal static class CanStopCommand
         {
             yield return $"the controller quorum would lose its majority (voters: {string.Join(", ", quorum.Voters)}; "
                 + $"caught up: {string.Join(", ", quorum.CaughtUp)})";
+        }
+        if (check.Partitions.FirstOrDefault(HasLowReplication) is { } low)
+        {
+            yield return $"waiting does not help for topic {low.Topic}, because its replication factor does not exceed min.insync.replicas. "
+                + $"Add a replica, or accept the downtime with {IgnoreLowReplication.Name}";
         }
     }
 }

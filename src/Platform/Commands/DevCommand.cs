@@ -79,19 +79,21 @@ internal static class DevCommand
         await using var host = await DevHost.StartAsync(options, cancellation);
         if (parsed.GetValue(Demo))
             await host.StartDemoAsync(cancellation);
-        await Console.Out.WriteLineAsync(Greeting(host, options.Security));
+        await Console.Out.WriteLineAsync(Greeting(host, options));
         await Task.WhenAny(RoleCommand.UntilStopped(cancellation), host.Failed);
         if (host.Failed.IsFaulted)
             await host.Failed;
     }
 
-    private static string Greeting(DevHost host, DevSecurity? security)
+    private static string Greeting(DevHost host, DevOptions options)
     {
+        var security = options.Security;
+        var inside = options.AdvertisedPort is null ? "" : $"{Environment.NewLine}internal   {host.InnerServers}";
         var (kcat, curl) = security is null ? ("kcat", "curl -s") : ($"kcat -F '{security.Librdkafka}'", $"curl -s -u {security.Login}");
         var rest = host.Api.Rest.ToString().TrimEnd('/');
         var kafka = host.BootstrapServers.Split(',')[0];
         return $$"""
-            kafka      {{host.BootstrapServers}}
+            kafka      {{host.BootstrapServers}}{{inside}}
             registry   {{host.Api.Registry.ToString().TrimEnd('/')}}
             rest       {{rest}}
             connect    {{host.Connect.ToString().TrimEnd('/')}}

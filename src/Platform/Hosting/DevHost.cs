@@ -66,8 +66,8 @@ internal sealed class DevHost : IAsyncDisposable
     /// <summary>host:port of every broker.</summary>
     public string BootstrapServers => string.Join(',', _brokers.Select(broker => broker.BootstrapServers));
 
-    // What clients are told may be a name that only they can reach.
-    private string InnerServers => Servers(static broker => broker.EndPoints[^1]);
+    /// <summary>The loopback addresses of the brokers. The advertised ones may be reachable only from outside a container.</summary>
+    public string InnerServers => Servers(static broker => broker.EndPoints[^1]);
 
     /// <summary>Base addresses of the HTTP APIs.</summary>
     public ApiAddresses Api => new(Reachable(_api!.Addresses().Registry), Reachable(_api!.Addresses().Rest));

@@ -25,6 +25,6 @@ internal sealed class OtlpFailureLog : EventListener
         Volatile.Write(ref _nextWarningAtMs, now + WarningIntervalMs);
         // The lines after the first are a stack trace.
         var reason = string.Format(CultureInfo.InvariantCulture, template, [.. eventData.Payload ?? []]).Split('\n')[0].TrimEnd();
-        ConsoleLogging.Warn($"OTLP export failed; check OTEL_EXPORTER_OTLP_ENDPOINT and OTEL_EXPORTER_OTLP_PROTOCOL. {Printable.Line(reason)}");
+        ConsoleLogging.Warn($"OTLP export failed; check the OTEL_EXPORTER_OTLP_* endpoint, protocol and headers. {Printable.Line(reason)}");
     }
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Platform.Hosting;
 
 /// <summary>The signals that the standard OTEL_* variables ask to export. This type uses no OpenTelemetry assembly.</summary>
@@ -25,7 +27,17 @@ internal sealed record OtlpSignals(bool Metrics, bool Traces)
             throw new FormatException($"{endpoint.Name} is not an http or https URL. Set it to a URL such as http://localhost:4317");
         if (Setting(signal, "PROTOCOL") is { Value: not ("grpc" or "http/protobuf") } protocol)
             throw new FormatException($"{protocol.Name}: '{Printable.Line(protocol.Value)}' is not supported. Use grpc or http/protobuf");
+        if (Setting(signal, "HEADERS") is { } headers && headers.Value.Split(',').Any(header => !header.Contains('=')))
+            throw new FormatException($"{headers.Name} is not a list of name=value pairs. Separate the pairs with commas");
+        RequireMilliseconds(Setting(signal, "TIMEOUT")?.Name ?? "OTEL_EXPORTER_OTLP_TIMEOUT");
+        RequireMilliseconds(signal == "METRICS" ? "OTEL_METRIC_EXPORT_INTERVAL" : "OTEL_BSP_SCHEDULE_DELAY");
         return true;
+    }
+
+    private static void RequireMilliseconds(string name)
+    {
+        if (Variable(name) is { } value && !int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+            throw new FormatException($"{name}: '{Printable.Line(value)}' is not a number of milliseconds. Use a value such as 10000");
     }
 
     // The variable of one signal takes precedence over the common one.

@@ -200,6 +200,7 @@ public sealed class KafkaConnectionTests : IAsyncLifetime
     [Theory]
     [InlineData("throw", ErrorCode.UnknownServerError, 1)]
     [InlineData("elsewhere", ErrorCode.NotController, 0)]       // no fault of this node: it is not logged
+    [InlineData("stopping", ErrorCode.BrokerNotAvailable, 0)]
     public async Task A_handler_that_throws_answers_with_an_error_and_the_connection_lives(string member, ErrorCode error, int logged)
     {
         using var client = await ConnectAsync();
@@ -342,6 +343,8 @@ public sealed class KafkaConnectionTests : IAsyncLifetime
                 throw new InvalidOperationException("as asked");
             if (request.MemberId == "elsewhere")
                 throw new KafkaException(ErrorCode.NotController);
+            if (request.MemberId == "stopping")
+                throw new KafkaException(ErrorCode.BrokerNotAvailable);
             if (request.MemberId is "held" or "unanswerable")
                 await _held.Task;
             if (request.MemberId == "unanswerable")

@@ -68,9 +68,11 @@ public sealed class RollingRestartTests(CliCluster cli) : IAsyncLifetime
         var unknown = await RunAsync($"brokers can-stop 7 {Servers}");
 
         Assert.Equal(1, refused.ExitCode);
-        Assert.Matches(@"node 1 cannot stop: 1 partition would be below min.insync.replicas \(single-\d\) ", refused.Errors);
+        Assert.Matches(@"node 1 cannot stop: 1 partition would be below min.insync.replicas \(single-\d\); waiting does not help ", refused.Errors);
+        Assert.Equal("node 1 can stop\n", await SucceedAsync($"brokers can-stop 1 --ignore-low-replication {Servers}"));
         Assert.Equal(2, unknown.ExitCode);
         Assert.Contains("the cluster has no node 7", unknown.Errors);
+        Assert.Contains("a controller's listener", (await RunAsync($"brokers can-stop 1 -b 127.0.0.1:{_ports[0].Controller}")).Errors);
     }
 
     private Task<BrokerHost> StartAsync(int id, string listener = "INTERNAL")

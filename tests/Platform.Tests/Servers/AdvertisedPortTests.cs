@@ -16,6 +16,7 @@ public sealed class AdvertisedPortTests
         await using var server = new ServerProcess($"{ServerProcess.Dev(port)} --advertised-port {published}");
         await server.ReadyAsync();
         await Records.PostAsync(new Uri($"{server.AddressOf("rest")}/topics/orders"), Records.V2Body, traceParent: null);
+        await Records.CreateTopicsAsync(server.AddressOf("internal"), new NewTopic("created-inside"));
 
         using var forwarder = Process.Start("socat", [$"TCP-LISTEN:{published},bind=127.0.0.1,reuseaddr,fork", $"TCP:127.0.0.1:{port}"]);
         try

@@ -37,7 +37,7 @@ public sealed class OtlpExportTests
         var process = Assert.Single(receiver.Spans, span => span.Service == "billing");
         Assert.Equal(Records.CallerSpanId, request.ParentId);
         Assert.Equal(("process orders", Records.TraceId, request.SpanId), (process.Name, process.TraceId, process.ParentId));
-        Assert.Contains(receiver.Spans, span => newTrace.StartsWith($"traceparent=00-{span.TraceId}-{span.SpanId}-", StringComparison.Ordinal));
+        Assert.Contains(receiver.Spans, span => newTrace == $"traceparent=00-{span.TraceId}-{span.SpanId}-01");
         Assert.All(receiver.Spans.Where(span => span.Service == "platform-dev"), span => Assert.StartsWith("POST /topics/{", span.Name));
         Assert.DoesNotContain(server.Errors, line => line.Contains("OTLP"));
     }
@@ -89,6 +89,8 @@ public sealed class OtlpExportTests
     [Theory]
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT is not an http or https URL", "OTEL_EXPORTER_OTLP_ENDPOINT=localhost:4317")]
     [InlineData("Use grpc or http/protobuf", "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4318", "OTEL_EXPORTER_OTLP_PROTOCOL=http/json")]
+    [InlineData("OTEL_EXPORTER_OTLP_HEADERS is not a list", "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4318", "OTEL_EXPORTER_OTLP_HEADERS=token")]
+    [InlineData("'10s' is not a number of milliseconds", "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4318", "OTEL_METRIC_EXPORT_INTERVAL=10s")]
     public async Task An_invalid_variable_stops_the_start(string message, params string[] variables)
     {
         await using var server = new ServerProcess("broker", variables);
