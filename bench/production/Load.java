@@ -1,8 +1,10 @@
 import java.io.FileReader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.Scanner;
@@ -18,7 +20,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * One producer and one consumer group with default configs. Arguments: CLIENT_PROPERTIES TOPIC PARTITIONS.
- * Each input line "RATE SECONDS" starts a run, which prints one line of JSON. The rate 0 means as fast as the consumer keeps up.
+ * Each input line "RATE SECONDS LINGER" starts a run, which prints one line of JSON. The rate 0 means as fast as the consumer keeps up.
+ * LINGER is the producer's linger.ms, or "default".
  */
 public final class Load {
     private static final int RECORD_BYTES = 1024;
@@ -32,14 +35,16 @@ public final class Load {
     private final AtomicLong longestGap = new AtomicLong();
     private final byte[] value = new byte[RECORD_BYTES];
     private final long[] lastAcknowledged;
-    private final KafkaProducer<byte[], byte[]> producer;
+    private final Map<String, KafkaProducer<byte[], byte[]>> producersByLinger = new HashMap<>();
+    private final Properties configs;
     private final String topic;
+    private KafkaProducer<byte[], byte[]> producer;
     private long sent;
 
     private Load(Properties configs, String topic, int partitions) {
+        this.configs = configs;
         this.topic = topic;
         lastAcknowledged = new long[partitions];
-        producer = new KafkaProducer<>(configs, new ByteArraySerializer(), new ByteArraySerializer());
         random.nextBytes(value);
     }
 
@@ -51,7 +56,7 @@ public final class Load {
         consumer.setDaemon(true);
         consumer.start();
         for (var input = new Scanner(System.in); input.hasNext(); ) {
-            System.out.println(load.run(input.nextInt(), input.nextInt()));
+            System.out.println(load.run(input.nextInt(), input.nextInt(), input.next()));
         }
     }
 
@@ -76,7 +81,23 @@ public final class Load {
         }
     }
 
-    private String run(int rate, int seconds) {
+    private KafkaProducer<byte[], byte[]> createProducer(String linger) {
+        var own = (Properties) configs.clone();
+        if (!linger.equals("default")) {
+            own.put("linger.ms", linger);
+        }
+        return new KafkaProducer<>(own, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    private double requestsSent() {
+        return producer.metrics().entrySet().stream()
+            .filter(metric -> metric.getKey().group().equals("producer-metrics") && metric.getKey().name().equals("request-total"))
+            .mapToDouble(metric -> (double) metric.getValue().metricValue()).sum();
+    }
+
+    private String run(int rate, int seconds, String linger) {
+        producer = producersByLinger.computeIfAbsent(linger, this::createProducer);
+        var requestsBefore = requestsSent();
         var start = System.nanoTime();
         var before = consumed.get();
         java.util.Arrays.fill(lastAcknowledged, start);
@@ -96,9 +117,9 @@ public final class Load {
         producer.flush();
         awaitConsumer();
         var histogram = latencies.getIntervalHistogram();
-        return String.format(Locale.ROOT, "{\"rate\":%.0f,\"bytes\":%d,\"p50\":%.1f,\"p99\":%.1f,\"gap\":%d}", perSecond,
+        return String.format(Locale.ROOT, "{\"rate\":%.0f,\"bytes\":%d,\"p50\":%.1f,\"p99\":%.1f,\"gap\":%d,\"per_request\":%.1f}", perSecond,
             (consumed.get() - before) * RECORD_BYTES, histogram.getValueAtPercentile(50) / 1e6, histogram.getValueAtPercentile(99) / 1e6,
-            longestGap.get() / 1_000_000);
+            longestGap.get() / 1_000_000, (consumed.get() - before) / (requestsSent() - requestsBefore));
     }
 
     private void send(long due) {

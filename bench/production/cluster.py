@@ -44,10 +44,10 @@ class Cluster(contextlib.ExitStack):
         with open(self.folder / f"{node}.log", "a") as log:
             self.nodes[node] = self.enter_context(Process([*command, self.folder / f"{node}.properties"], stdout=log, stderr=log))
 
-    def run(self, rate, seconds, meanwhile=lambda: None):
+    def run(self, rate, seconds, meanwhile=lambda: None, linger="default"):
         """Returns the figures of the clients, with the CPU seconds and the resident memory of the nodes that are alive."""
         before = {process: process.cpu_seconds() for process in self.nodes.values()}
-        print(int(rate), seconds, file=self.load.stdin, flush=True)
+        print(int(rate), seconds, linger, file=self.load.stdin, flush=True)
         meanwhile()
         figures = json.loads(self.load.stdout.readline())
         figures["cpu"] = sum(process.cpu_seconds() - before[process] for process in self.nodes.values())

@@ -11,14 +11,16 @@ from cluster import NODES, Cluster
 
 BEGIN, END = "<!-- written by bench/production.sh -->", "<!-- end of bench/production.sh -->"
 FAILOVER_RATE, FAILOVER_SECONDS = 2_000, 20
+# With this linger.ms, the size of a batch no longer depends on how fast the broker responds.
+LONG_LINGER_MS = 100
 
 
-def in_turns(clusters, rate, seconds, rounds):
+def in_turns(clusters, rate, seconds, rounds, linger="default"):
     """Returns the median of each figure, for each cluster."""
     runs = {cluster: [] for cluster in clusters}
     for _ in range(rounds):
         for cluster in clusters:
-            figures = cluster.run(rate, seconds)
+            figures = cluster.run(rate, seconds, linger=linger)
             print(cluster.name, int(rate), figures, file=sys.stderr)
             runs[cluster].append(figures | {"cpu_per_gb": figures["cpu"] / figures["bytes"] * 1e9})
     return [{name: statistics.median(run[name] for run in runs[cluster]) for name in runs[cluster][0]} for cluster in clusters]
@@ -30,14 +32,18 @@ def measure_load(options, clusters):
     # Small batches take other code paths, which the JIT compilers have not seen yet.
     in_turns(clusters, highest[0] / 4, options.warmup // 2, 1)
     half = in_turns(clusters, highest[0] / 2, options.seconds, options.rounds)
+    in_turns(clusters, highest[0] / 2, options.seconds, 1, LONG_LINGER_MS)
+    lingering = in_turns(clusters, highest[0] / 2, options.seconds, options.rounds, LONG_LINGER_MS)
     curves = {}
     for cluster, top, middle in zip(clusters, highest, half):
         others = [in_turns([cluster], top * share, options.seconds, 1)[0] for share in (0.1, 0.3, 0.7, 0.85)] if options.document else []
         curves["Apache Kafka" if cluster.name == "kafka" else "Platform"] = sorted((run["rate"], run["p99"]) for run in [middle, *others])
     rows = [("Highest sustained throughput, records/s", *highest)]
-    for label, name in [("broker CPU seconds per GB", "cpu_per_gb"), ("end-to-end p50, ms", "p50"), ("end-to-end p99, ms", "p99"),
-                        ("resident memory of the three nodes, MB", "memory")]:
+    cost = [("broker CPU seconds per GB", "cpu_per_gb"), ("records per produce request", "per_request")]
+    for label, name in [*cost, ("end-to-end p50, ms", "p50"), ("end-to-end p99, ms", "p99"), ("resident memory of the three nodes, MB", "memory")]:
         rows.append((f"At half of Kafka's highest rate: {label}", *(figures[name] for figures in half)))
+    for label, name in cost:
+        rows.append((f"At that rate with `linger.ms={LONG_LINGER_MS}`: {label}", *(figures[name] for figures in lingering)))
     return rows, curves
 
 
