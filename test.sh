@@ -122,10 +122,12 @@ for project in "${alone[@]}"; do
   run "$(basename "$project")" "$project" "$filter"
 done
 # Two projects at a time, because the longest mostly wait for brokers and browsers. Those start first.
+export -f run_portable
 { printf '%s\n' tests/{Compatibility,Dashboard.Tests,Broker.Tests,Api.Tests,Confluent,Connect.Tests,Streams.Tests,Sql.Tests,Connectors.Tests}/*.csproj
+  printf '%s\n' tests/{Platform.Tests,Chaos}/*.csproj
+  [ "$mode" != --all ] || echo portable
   grep -l IsTestProject tests/*/*.csproj; } | awk '!seen[$0]++' | grep -vxFf <(printf '%s\n' "${alone[@]}" "$install" "$simulation") \
-  | xargs -P 2 -I '{}' bash -c 'run "$(basename {})" {} "$filter"'
-[ "$mode" != --all ] || run_portable
+  | xargs -P 2 -I '{}' bash -c 'if [ {} = portable ]; then run_portable; else run "$(basename {})" {} "$filter"; fi'
 wait
 failed_projects=$(find "$results" -name '*.failed' | wc -l)
 

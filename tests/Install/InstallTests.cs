@@ -91,6 +91,9 @@ public sealed class InstallTests : IDisposable
         var output = await Shell.RunAsync("dotnet", "test", Path.Combine(_folder, "sample.csproj"));
 
         Assert.Matches(@"Failed:\s+0, Passed:\s+2,", output);
+        var compiled = Directory.GetFiles(Path.Combine(_folder, "bin", "Debug", "net10.0", "runtimes"), "Platform.*.dll", SearchOption.AllDirectories);
+        Assert.Equal(["Api", "Broker", "Client", "Cluster", "Protocol", "Storage", "Testing.Host"],
+            compiled.Select(file => Path.GetFileNameWithoutExtension(file)["Platform.".Length..]).Order(StringComparer.Ordinal));
         Assert.DoesNotContain(Directory.GetDirectories(Path.Combine(_folder, ".restored")).Select(Path.GetFileName),
             package => package is "rocksdb" or "npgsql" or "awssdk.core" or "azure.core");
     }
