@@ -14,6 +14,8 @@ internal static class LogFileNames
     internal const string Cleaned = ".cleaned";
     internal const string Swap = ".swap";
     internal const string DeleteDirectory = "-delete";
+    // It ends like a deleted directory, so that Apache Kafka and older releases delete it.
+    internal const string RetainedDirectory = "-retained" + DeleteDirectory;
     internal const string FutureDirectory = "-future";
     internal const string StrayDirectory = "-stray";
     private const int OffsetDigits = 20;

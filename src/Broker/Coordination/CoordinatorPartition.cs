@@ -26,6 +26,8 @@ internal sealed class CoordinatorPartition(
     private long _alarmAtMs = long.MaxValue;
     // When to look for what the shard still knows of topics that are gone; at first they may have gone before it was loaded.
     private long _forgetDeletedAtMs = long.MinValue;
+    // True while stored offsets belong to deleted or undeleted topics, because the records that move them could not be appended.
+    private bool _areOffsetsMisplaced;
 
     /// <summary>Which partition.</summary>
     public TopicPartition Partition { get; } = partition;
@@ -91,6 +93,7 @@ internal sealed class CoordinatorPartition(
         {
             refusal = _state switch
             {
+                CoordinatorPartitionState.Active when _areOffsetsMisplaced && UsesOffsets(request) => ErrorCode.CoordinatorLoadInProgress,
                 CoordinatorPartitionState.Active => ErrorCode.None,
                 CoordinatorPartitionState.Loading => ErrorCode.CoordinatorLoadInProgress,
                 _ => ErrorCode.NotCoordinator,
@@ -187,14 +190,20 @@ internal sealed class CoordinatorPartition(
         if (steadyMs < _forgetDeletedAtMs || settings.Topics() is not { } topics)
             return;
         _forgetDeletedAtMs = long.MaxValue;
+        var writtenBefore = _lastWrittenOffset;
+        var recordCount = 0;
         TryExecute(() =>
         {
-            var result = Shard.OnTopicsDeleted(name => topics.Find(name)?.Id, nowMs);
-            if (result.Records.Count > 0)
-                _forgetDeletedAtMs = steadyMs + ForgetDeletedAgainMs;
+            var result = Shard.OnTopicsDeleted(topics.Locate, nowMs);
+            recordCount = result.Records.Count;
             return result;
         }, nowMs, final);
+        if (recordCount > 0)
+            _forgetDeletedAtMs = steadyMs + ForgetDeletedAgainMs;
+        _areOffsetsMisplaced = _lastWrittenOffset - writtenBefore < recordCount;
     }
+
+    private static bool UsesOffsets(IRequest request) => request is OffsetFetchRequest or OffsetCommitRequest or TxnOffsetCommitRequest;
 
     // Read under the lock, so that the shard hears that the clock was set before it sees the first new time.
     private long Now()

@@ -29,7 +29,7 @@ internal sealed record CoordinatorSettings
 
     /// <summary>The topics that there are, at least as new as every record of the log; null until they are known, and where shards
     /// keep nothing that ends with a topic.</summary>
-    public Func<TopicsImage?> Topics { get; init; } = static () => null;
+    public Func<TopicLineage?> Topics { get; init; } = static () => null;
 
     /// <summary>A shard lives on when its partition is led on in a newer epoch; otherwise it is loaded anew.</summary>
     public bool OutlivesEpochs { get; init; }

@@ -47,7 +47,7 @@ internal sealed partial class GroupCoordinator
                 NewShard = () => new GroupCoordinatorShard(options, newId, new GroupMetadata(() => _metadata ?? GroupMetadata.Source.Empty)),
                 Logger = logger,
                 RunLater = runLater,
-                Topics = () => _metadata?.Image.Topics,
+                Topics = () => _metadata?.Lineage,
                 OutlivesEpochs = true,
                 CommitTimeoutMs = config[BrokerConfigs.OffsetsCommitTimeoutMs],
                 LoadBufferBytes = config[BrokerConfigs.OffsetsLoadBufferSize],
@@ -77,7 +77,7 @@ internal sealed partial class GroupCoordinator
     /// topics: the offsets of topics that are not in the image go.</summary>
     /// <param name="image">The newest metadata.</param>
     /// <param name="config">This broker's settings by it.</param>
-    /// <param name="areSomeDeleted">Whether topics are gone since the image before.</param>
+    /// <param name="areSomeDeleted">Whether topics were deleted, undeleted or purged since the image before.</param>
     public void OnMetadata(MetadataImage image, BrokerConfig config, bool areSomeDeleted)
     {
         _metadata = new(image, config);

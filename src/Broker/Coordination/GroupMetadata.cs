@@ -69,5 +69,7 @@ internal sealed class GroupMetadata(Func<GroupMetadata.Source> newest) : IGroupM
     internal sealed record Source(MetadataImage Image, BrokerConfig Config)
     {
         public static readonly Source Empty = new(MetadataImage.Empty, BrokerConfig.Default);
+
+        public TopicLineage Lineage { get; } = new(Image);
     }
 }

@@ -9,11 +9,12 @@ namespace Platform.Broker.Coordination;
 /// <param name="brokerId">This broker.</param>
 /// <param name="local">Writes to partitions that are led here.</param>
 /// <param name="peers">The way to other brokers.</param>
+/// <param name="deletedTopics">Stores the result for partitions of deleted topics.</param>
 /// <param name="image">The newest metadata.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Where problems are told.</param>
 internal sealed class MarkerSender(
-    int brokerId, MarkerWriter local, PeerBrokers peers, Func<MetadataImage> image, TimeProvider time, ILogger logger)
+    int brokerId, MarkerWriter local, PeerBrokers peers, DeletedTopicMarkers deletedTopics, Func<MetadataImage> image, TimeProvider time, ILogger logger)
     : IDisposable
 {
     private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(100);
@@ -61,6 +62,9 @@ internal sealed class MarkerSender(
     private async ValueTask<List<TopicPartition>> SendAsync(
         List<TopicPartition> partitions, int coordinatorEpoch, WriteTransactionMarkers markers)
     {
+        var metadata = image();
+        if (!await deletedTopics.TryStoreAsync(metadata.DeletedTopics, markers, _stopped.Token))
+            return partitions;
         // The usual case of a small cluster, and what the producer's next step waits for.
         if (partitions.TrueForAll(partition => LeaderOf(partition) == brokerId))
         {
@@ -68,8 +72,9 @@ internal sealed class MarkerSender(
             return [.. Failed(response, partitions, markers.TransactionalId)];
         }
         var left = new List<TopicPartition>();
-        // Partitions of topics that are gone need no marker.
-        foreach (var leader in partitions.Where(Exists).GroupBy(LeaderOf).OrderBy(leader => leader.Key != brokerId))
+        // Partitions of topics that are gone need no marker. The image is the one for which the result was stored.
+        var existing = partitions.Where(partition => metadata.Topics.Find(partition) is not null);
+        foreach (var leader in existing.GroupBy(LeaderOf).OrderBy(leader => leader.Key != brokerId))
         {
             var request = Request(leader, coordinatorEpoch, markers);
             left.AddRange(leader.Key < 0
@@ -118,8 +123,6 @@ internal sealed class MarkerSender(
 
     private bool IsElectionKnown(int partition, int coordinatorEpoch) =>
         image().Topics.Find(new TopicPartition(TransactionCoordinator.Topic, partition))?.LeaderEpoch >= coordinatorEpoch;
-
-    private bool Exists(TopicPartition partition) => image().Topics.Find(partition) is not null;
 
     private int LeaderOf(TopicPartition partition) => image().Topics.Find(partition)?.Leader ?? -1;
 

@@ -55,6 +55,12 @@ internal sealed record HandlerParts(
     /// <summary>What clients tell of themselves.</summary>
     public required TelemetryPart Telemetry { get; init; }
 
+    /// <summary>Undeletes topics.</summary>
+    public required UndeletePart Undelete { get; init; }
+
+    /// <summary>Waits for the newest metadata.</summary>
+    public required MetadataBarrier Barrier { get; init; }
+
     /// <summary>Moves partitions between log directories.</summary>
     public required ReplicaAlterLogDirsManager Moves { get; init; }
 
@@ -79,6 +85,7 @@ internal static class BrokerHandlers
         AddTransactions(table, parts);
         AddSecurity(table, parts);
         parts.Telemetry.AddTo(table);
+        parts.Undelete.AddTo(table);
         new ForwardedApis(table, parts.Controller).Add(static api => api.OnBroker);
         return table;
     }
@@ -166,7 +173,7 @@ internal static class BrokerHandlers
         .Add(new StreamsGroupDescribeHandler(parts.Groups))
         .Add(new StreamsGroupTopologyDescriptionUpdateHandler(parts.Groups))
         .Add(new OffsetCommitHandler(parts.Groups, () => parts.Metadata.Image))
-        .Add(new OffsetFetchHandler(parts.Groups, () => parts.Metadata.Image))
+        .Add(new OffsetFetchHandler(parts.Groups, () => parts.Metadata.Image, parts.Barrier, parts.Time))
         .Add(new OffsetDeleteHandler(parts.Groups, () => parts.Metadata.Image))
         .Add(new DescribeGroupsHandler(parts.Groups))
         .Add(new ListGroupsHandler(parts.Groups))

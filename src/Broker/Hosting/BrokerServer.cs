@@ -34,7 +34,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         _replication = new BrokerReplication(node, _timers, () => BrokerEpoch, _membership.IsInTouch);
         var groups = new GroupPart(node, Replicas);
         var producerIds = new ProducerIdManager(AllocateProducerIdsAsync, node.Options.Time);
-        var transactions = new TransactionParts(node, Replicas, groups.Coordinator, producerIds);
+        var transactions = new TransactionParts(node, Replicas, groups.Coordinator, producerIds, _controller);
         var creation = new AutoTopicCreation(
             (request, client) => _controller.SendAsync(request, client), () => node.EffectiveConfig()[BrokerConfigs.AutoCreateTopicsEnable])
         {
@@ -47,9 +47,11 @@ internal sealed class BrokerServer : IAsyncDisposable
         Replicas.InternalWatermarkListener = partition => coordinators.OnHighWatermark(partition.Id.Topic, partition.Id.Partition);
         _roles = new PartitionRoles(node, _replication, coordinators, topicMetrics, _controller,
             () => BrokerEpoch, logger);
+        var barrier = new MetadataBarrier(_controller, node.Quorum);
+        var undelete = new UndeletePart(node, _roles.Deleted, _controller, barrier, () => BrokerEpoch);
         var schemas = new SchemaPart(node, () => AdvertisedEndPoints, logger);
         var tier = node.Config[BrokerConfigs.RemoteLogStorageSystemEnable]
-            ? new RemoteTier(node, _replication, _controller, internalTopics, () => AdvertisedEndPoints) : null;
+            ? new RemoteTier(node, _replication, barrier, internalTopics, () => AdvertisedEndPoints) : null;
         var quotas = new ClientQuotaManager(node.Options.Time);
         var rates = new ConnectionRates(node.Config, node.Options.Time);
         var telemetry = new TelemetryPart(node);
@@ -60,6 +62,8 @@ internal sealed class BrokerServer : IAsyncDisposable
             Time = node.Options.Time,
             Shares = shares,
             Telemetry = telemetry,
+            Undelete = undelete,
+            Barrier = barrier,
             RemoteLookup = tier?.Lookup,
             Moves = _roles.Moves,
             IsInTouch = _membership.IsInTouch,
@@ -71,11 +75,9 @@ internal sealed class BrokerServer : IAsyncDisposable
             () => changes.LastOffset);
 
         // They begin in this order, and end in the reverse one: clients of this very broker before its listeners.
-        _parts =
-        [
-            .. new BrokerPart?[] { transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles, _listeners, tier, schemas, telemetry }
-                .OfType<BrokerPart>(),
-        ];
+        BrokerPart?[] parts =
+            [transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles, undelete, _listeners, tier, schemas, telemetry];
+        _parts = [.. parts.OfType<BrokerPart>()];
         Follow(_replication, Registered(_roles.Publisher), schemas.Validation, quotas, rates, changes,
             Registered(tier?.Manager ?? (IMetadataPublisher)new TieredTopicsRefusal(node.Config, logger, node.OnFatal)));
     }

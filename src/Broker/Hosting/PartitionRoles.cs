@@ -27,16 +27,20 @@ internal sealed class PartitionRoles : BrokerPart
         Moves = new ReplicaAlterLogDirsManager(
             node.Logs, _assignments, node.Config, node.Tell, time, logging.CreateLogger<ReplicaAlterLogDirsManager>());
         var known = new KnownDirectories(node.Options.Files, StorageFormatter.MetadataDirectory(node.Options.Files, node.Config.Node));
+        Deleted = new DeletedReplicas(node.NodeId, node.Logs, time);
         _publisher = new ReplicaPublisher(
             node.NodeId, node.Config, replication.Replicas, replication.Fetchers, coordinators, topicMetrics,
             new ReplicaDirectories(node.NodeId, node.Logs, known, _assignments, Moves),
-            new DeferredRoles(node.NodeId, node.Tell, time, logger), time, logger);
+            new DeferredRoles(node.NodeId, node.Tell, time, logger), Deleted, time, logger);
         _metrics = new LogDirectoryMetrics(node.NodeId, node.Logs);
         node.Logs.LogDirectoryFailed += OnLogDirectoryFailed;
     }
 
     /// <summary>Is told of new metadata.</summary>
     public IMetadataPublisher Publisher => _publisher;
+
+    /// <summary>The logs of deleted topics.</summary>
+    public DeletedReplicas Deleted { get; }
 
     /// <summary>Moves partitions between log directories.</summary>
     public ReplicaAlterLogDirsManager Moves { get; }

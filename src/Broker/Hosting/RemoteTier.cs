@@ -9,22 +9,20 @@ namespace Platform.Broker.Hosting;
 /// <summary>Everything that a broker needs for tiered storage (KIP-405), put together and taken apart in order.</summary>
 internal sealed class RemoteTier : BrokerPart
 {
-    private static readonly TimeSpan CatchUpPause = TimeSpan.FromMilliseconds(100);
-
     private readonly IRemoteStorageManager _storage;
     private readonly RemoteLogMetadataManager _metadata;
     private readonly RemoteLogContext _context;
     private readonly RemoteFetches _fetches;
-    private readonly IControllerChannel _controller;
+    private readonly MetadataBarrier _barrier;
     private readonly MetadataCache _image;
     private readonly TimeProvider _time;
 
     /// <summary>Does nothing before metadata comes.</summary>
-    public RemoteTier(NodeParts node, BrokerReplication replication, IControllerChannel controller,
+    public RemoteTier(NodeParts node, BrokerReplication replication, MetadataBarrier barrier,
         IInternalTopics internalTopics, Func<IReadOnlyList<EndPoint>> ownEndPoints)
     {
         var (config, logging) = (node.Config, node.Options.LoggerFactory);
-        (_controller, _image, _time) = (controller, node.Metadata, node.Options.Time);
+        (_barrier, _image, _time) = (barrier, node.Metadata, node.Options.Time);
         _storage = node.Options.RemoteStorage?.Invoke(node.NodeId)
             ?? RemoteStorageFactory.Create(config, node.Options.Files, _time, logging, node.EffectiveConfig);
         _metadata = new RemoteLogMetadataManager(new RemoteLogMetadataOptions
@@ -68,13 +66,9 @@ internal sealed class RemoteTier : BrokerPart
     // A topic that is not in this broker's metadata may be newer than it: the controller says how new it has to be.
     private async ValueTask<bool> IsDeletedAsync(Uuid topicId, CancellationToken cancellation)
     {
-        if (_image.Image.Topics.Find(topicId) is not null)
+        if (new TopicLineage(_image.Image).Find(topicId) is not null)
             return false;
-        var answer = await _controller.SendAsync(QuorumRequests.Describe(), cancellation: cancellation);
-        if (answer.Topics is not [{ Partitions: [{ HighWatermark: > 0 and var committed }] }])
-            throw new RemoteStorageException("the controller did not report its metadata offset");
-        while (_image.Image.Offset < committed - 1)
-            await Task.Delay(CatchUpPause, _time, cancellation);
-        return _image.Image.Topics.Find(topicId) is null;
+        await _barrier.CatchUpAsync(cancellation);
+        return new TopicLineage(_image.Image).Find(topicId) is null;
     }
 }

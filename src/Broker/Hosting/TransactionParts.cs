@@ -1,4 +1,5 @@
 using Platform.Broker.Coordination;
+using Platform.Broker.Quorum;
 using Platform.Broker.Replication;
 
 namespace Platform.Broker.Hosting;
@@ -13,14 +14,14 @@ internal sealed class TransactionParts : BrokerPart
     private ITimer? _ticks;
 
     public TransactionParts(
-        NodeParts node, ReplicaManager replicas, GroupCoordinator groups, ProducerIdManager producerIds)
+        NodeParts node, ReplicaManager replicas, GroupCoordinator groups, ProducerIdManager producerIds, IControllerChannel controller)
     {
         _node = node;
         var (config, time, logging) = (node.Config, node.Options.Time, node.Options.LoggerFactory);
         _peers = Peers.Of(node, "transactions");
         Markers = new MarkerWriter(replicas, groups, node.Metadata, time, config[BrokerConfigs.RequestTimeoutMs]);
         _sender = new MarkerSender(
-            node.NodeId, Markers, _peers, Image, time, logging.CreateLogger<MarkerSender>());
+            node.NodeId, Markers, _peers, new DeletedTopicMarkers(controller), Image, time, logging.CreateLogger<MarkerSender>());
         Coordinator = new TransactionCoordinator(
             config,
             new ReplicaCoordinatorLog(replicas, time),

@@ -90,7 +90,7 @@ internal static class RecordDecoders
 
     private static (string, object?)[] DecodeMetadata(Record record)
     {
-        var message = MetadataRecordSerde.Read(record.Value ?? ReadOnlyMemory<byte>.Empty);
+        var message = HiddenRecords.Unwrap(MetadataRecordSerde.Read(record.Value ?? ReadOnlyMemory<byte>.Empty));
         return [("type", message.GetType().Name), ("payload", message)];
     }
 

@@ -141,11 +141,11 @@ internal sealed class BrokerLifecycleManager(
             Port = (ushort)e.Port,
             SecurityProtocol = (short)e.SecurityProtocol,
         })],
-        Features = [.. metadata.SupportedFeatures.Select(f => new BrokerRegistrationRequest.Feature
+        Features = [.. SupportedFeatures.Registered.Select(f => new BrokerRegistrationRequest.Feature
         {
-            Name = f.Name,
-            MinSupportedVersion = f.MinVersion,
-            MaxSupportedVersion = f.MaxVersion,
+            Name = f.Key,
+            MinSupportedVersion = f.Value.Min,
+            MaxSupportedVersion = f.Value.Max,
         })],
     };
 

@@ -57,7 +57,7 @@ internal sealed class ControllerRegistrar(IControllerChannel active, TimeProvide
             Port = (ushort)endPoint.Port,
             SecurityProtocol = (short)endPoint.SecurityProtocol,
         })],
-        Features = [.. SupportedFeatures.All.Select(feature => new ControllerRegistrationRequest.Feature
+        Features = [.. SupportedFeatures.Registered.Select(feature => new ControllerRegistrationRequest.Feature
         {
             Name = feature.Key,
             MinSupportedVersion = feature.Value.Min,

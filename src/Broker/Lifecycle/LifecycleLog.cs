@@ -66,6 +66,10 @@ internal static partial class LifecycleLog
         + "which is normal after a crash. To run two nodes, give each its own node.id and log.dirs")]
     public static partial void DuplicateId(this ILogger logger, int brokerId);
 
+    [LoggerMessage(LogLevel.Warning, "Deleted topic {Topic} was purged early and cannot be undeleted: {Directory} has only {Bytes} bytes free "
+        + "(platform.topic.undelete.min.free.bytes)")]
+    public static partial void DeletedTopicPurged(this ILogger logger, string topic, string directory, long bytes);
+
     [LoggerMessage(LogLevel.Error, "Controller {NodeId} is not registered: {Reason}")]
     public static partial void ControllerNotRegistered(this ILogger logger, int nodeId, string reason);
 }

@@ -14,7 +14,7 @@ namespace Platform.Broker.Lifecycle;
 internal sealed class ReplicaPublisher(
     int brokerId, BrokerConfig properties, ReplicaManager replicas, ReplicaFetcherManager fetchers,
     Coordinators coordinators, BrokerTopicMetrics metrics,
-    ReplicaDirectories directories, DeferredRoles deferred, TimeProvider time, ILogger logger)
+    ReplicaDirectories directories, DeferredRoles deferred, DeletedReplicas deleted, TimeProvider time, ILogger logger)
     : IMetadataPublisher
 {
     /// <summary>How often what could not be made is tried again.</summary>
@@ -85,19 +85,23 @@ internal sealed class ReplicaPublisher(
         var config = image.Configurations.Effective(properties, brokerId);
         var settings = new TopicSettings(image, config);
         // Before any partition of offsets is led.
-        coordinators.Groups.OnMetadata(image, config, areSomeDeleted: delta.Topics.Deleted.Count > 0);
+        var areSomeDeleted = delta.Topics.Deleted.Count > 0 || delta.DeletedTopics.Removed.Any() || delta.DeletedTopics.Added.Any();
+        coordinators.Groups.OnMetadata(image, config, areSomeDeleted);
         // Before any replica is made.
         directories.Cordon(config[BrokerConfigs.CordonedLogDirs]);
         var changes = delta.Topics.LocalChanges(brokerId);
-        foreach (var removed in changes.Removed)
-            Remove(removed);
+        var lineage = new TopicLineage(image);
+        Remove(changes.Removed, delta, lineage);
+        deleted.TryRestoreAll(image, changes.Leaders.Concat(changes.Followers));
         foreach (var (id, registration) in changes.Leaders)
             TakeRole(id, registration, settings);
         foreach (var (id, registration) in changes.Followers)
             TakeRole(id, registration, settings);
         fetchers.StopIdle();
-        if (delta.Topics.Deleted.Count > 0)
-            coordinators.Shares.OnTopicsDeleted(delta.Topics.Deleted.Keys.ToHashSet());
+        deleted.PurgeUnused(delta, lineage);
+        var gone = delta.PermanentlyDeleted(lineage).Select(static entry => entry.Topic.OriginalId).ToHashSet();
+        if (gone.Count > 0)
+            coordinators.Shares.OnTopicsDeleted(gone);
         if (delta.Configurations.HasChanges)
             Reconfigure(settings, config);
         ForgetDeleted(delta);
@@ -121,6 +125,7 @@ internal sealed class ReplicaPublisher(
     {
         try
         {
+            deleted.Restore(_image, id);
             if (registration.Leader == brokerId)
                 Lead(id, registration, settings.Of(id.Topic));
             else
@@ -149,6 +154,9 @@ internal sealed class ReplicaPublisher(
         };
         replicas.Lead(id, settings.Log, registration.LeaderEpoch, all, directories.Wanted(id, registration));
         var partition = replicas.Find(id.TopicId, id.Partition)!;
+        var topic = _image.Topics.Find(id.TopicId)!;
+        MissedMarkers.Append(partition, topic, time.GetUtcNow().ToUnixTimeMilliseconds());
+        partition.RemoteId = id with { TopicId = topic.OriginalId };
         Throttle(partition, settings);
         directories.Settle(partition, registration);
         TellWhenOfThePast(partition, registration);
@@ -172,6 +180,7 @@ internal sealed class ReplicaPublisher(
     {
         var partition = replicas.Follow(
             id, settings.Log, registration.Leader, registration.LeaderEpoch, directories.Wanted(id, registration));
+        partition.RemoteId = id with { TopicId = _image.Topics.Find(id.TopicId)!.OriginalId };
         Throttle(partition, settings);
         directories.Settle(partition, registration);
         TellWhenOfThePast(partition, registration);
@@ -189,15 +198,31 @@ internal sealed class ReplicaPublisher(
                 partition.Id.TopicPartition, partition.Log.LatestEpoch, registration.Leader, registration.LeaderEpoch);
     }
 
-    private void Remove(TopicIdPartition removed)
+    private void Remove(IEnumerable<TopicIdPartition> removed, MetadataDelta delta, TopicLineage lineage)
+    {
+        var recoverable = new List<(TopicIdPartition, bool)>();
+        foreach (var id in removed)
+        {
+            var wasHosted = StopHosting(id);
+            if (delta.Topics.Deleted.ContainsKey(id.TopicId) && lineage.Find(id.TopicId) is not null)
+                recoverable.Add((id, wasHosted));
+            else if (wasHosted)
+                replicas.DeleteLog(id, delta.DeletedTopics.IsRemovedWithoutDelay(id.TopicId));
+        }
+        deleted.Retain(delta, lineage, recoverable);
+    }
+
+    // Returns false if the replica was not hosted.
+    private bool StopHosting(TopicIdPartition removed)
     {
         fetchers.Unfollow(removed);
         deferred.Remove(removed);
         directories.Forget(removed);
         if (replicas.Find(removed.TopicId, removed.Partition) is { } hosted)
             directories.Leave(hosted);
-        replicas.Delete(removed, time.GetUtcNow().ToUnixTimeMilliseconds());
+        var wasHosted = replicas.StopHosting(removed);
         coordinators.OnResignation(removed.Topic, removed.Partition);
+        return wasHosted;
     }
 
     // Settings of topics and of all brokers take effect without a restart: every partition gets what holds for it now.

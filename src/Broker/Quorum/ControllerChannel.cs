@@ -117,7 +117,7 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
 
     private static bool IsSentByBrokers(ApiKey key) => key is ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat
         or ApiKey.ControllerRegistration or ApiKey.AlterPartition or ApiKey.AssignReplicasToDirs
-        or ApiKey.AllocateProducerIds or ApiKey.DescribeQuorum;
+        or ApiKey.AllocateProducerIds or ApiKey.EndDeletedTopicTxn or ApiKey.DescribeQuorum;
 
     private static TResponse ThrowIfMoved<TResponse>(TResponse response)
         where TResponse : class, IResponse
@@ -130,6 +130,8 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
             AssignReplicasToDirsResponse assignment => assignment.ErrorCode,
             ControllerRegistrationResponse registration => registration.ErrorCode,
             AllocateProducerIdsResponse allocation => allocation.ErrorCode,
+            EndDeletedTopicTxnResponse transaction => transaction.ErrorCode,
+            PurgeDeletedTopicResponse purge => purge.ErrorCode,
             CreateTopicsResponse { Topics: [var first, ..] } => first.ErrorCode,
             DescribeQuorumResponse { Topics: [{ Partitions: [var quorum] }] } => quorum.ErrorCode,
             _ => ErrorCode.None,

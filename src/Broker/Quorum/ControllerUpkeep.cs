@@ -19,6 +19,7 @@ internal sealed class ControllerUpkeep(BrokerHeartbeatTracker heartbeats, Broker
     private long _nextRebalanceMs;
     private long _nextUncleanMs;
     private long _nextTokenSweepMs;
+    private long _nextPurgeMs;
     private ConfigurationsImage? _settings;
     private long _lastOffset;
     private long _lastWriteMs;
@@ -52,6 +53,11 @@ internal sealed class ControllerUpkeep(BrokerHeartbeatTracker heartbeats, Broker
         {
             _nextTokenSweepMs = nowMs + config[BrokerConfigs.DelegationTokenExpiryCheckIntervalMs];
             active.Run(new ControllerOperation<int>(DelegationTokens.Sweep));
+        }
+        if (nowMs >= _nextPurgeMs && !active.Latest.DeletedTopics.IsEmpty)
+        {
+            _nextPurgeMs = nowMs + NextPassMs;
+            active.Run(new ControllerOperation<int>(PurgeDeletedTopics.Expired));
         }
         WriteWhenIdle(active, nowMs);
     }

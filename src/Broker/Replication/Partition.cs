@@ -22,6 +22,9 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     /// <summary>Which partition, of which incarnation of the topic.</summary>
     public TopicIdPartition Id { get; } = id;
 
+    /// <summary>Identifies the partition in remote storage. It has the topic's first id, even after an undelete under another name.</summary>
+    public TopicIdPartition RemoteId { get; set; } = id;
+
     /// <summary>The partition's log; another one once the partition has moved to another log directory.</summary>
     public UnifiedLog Log => Volatile.Read(ref _log);
 

@@ -65,15 +65,18 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
         return partition;
     }
 
-    /// <summary>Stops hosting a partition whose topic was deleted, and deletes its log after file.delete.delay.ms.</summary>
-    public void Delete(TopicIdPartition id, long nowMs)
+    /// <summary>Stops hosting a partition, and leaves its log open. Returns false if the partition is not hosted.</summary>
+    public bool StopHosting(TopicIdPartition id)
     {
         if (!_byId.TryRemove(new Key(id.TopicId, id.Partition), out var partition))
-            return;
+            return false;
         _byName.TryRemove(new KeyValuePair<TopicPartition, Partition>(id.TopicPartition, partition));
         partition.BecomeFollower(leaderId: -1, partition.LeaderEpoch);
-        logs.Delete(id.TopicPartition, nowMs);
+        return true;
     }
+
+    /// <summary>Deletes the log of a partition that is no longer hosted, by default after file.delete.delay.ms.</summary>
+    public void DeleteLog(TopicIdPartition id, bool withoutDelay = false) => logs.Delete(id.TopicPartition, context.WallClockMs, withoutDelay);
 
     /// <summary>Changes how fast throttled replicas may be copied from and to this broker (KIP-73).</summary>
     public void SetThrottle(long leaderBytesPerSecond, long followerBytesPerSecond)

@@ -48,6 +48,7 @@ internal static class ApiAccess
         [ApiKey.WriteShareGroupState] = [static _ => Action],
         [ApiKey.DeleteShareGroupState] = [static _ => Action],
         [ApiKey.ReadShareGroupStateSummary] = [static _ => Action],
+        [ApiKey.DescribeDeletedReplicas] = [static _ => Action],
         [ApiKey.WriteTxnMarkers] = [static _ => [Needed.Cluster(AclOperation.Alter), Needed.Cluster(AclOperation.ClusterAction)]],
 
         // The cluster as a whole.

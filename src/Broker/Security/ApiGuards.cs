@@ -94,6 +94,11 @@ internal sealed class ApiGuards : IHandlerGuards
             static (response, refused) => response.Results.AddRange(refused.Results));
         Add(new ClusterBypassGuard<DeleteTopicsRequest, DeleteTopicsResponse>(
             _authorizer, AclOperation.Delete, new DeleteTopicsGuard(_authorizer, _metadata)));
+        var deleted = new DeletedTopicGuard(_authorizer, _metadata);
+        Add<UndeleteTopicRequest, UndeleteTopicResponse>(deleted);
+        Add<PurgeDeletedTopicRequest, PurgeDeletedTopicResponse>(deleted);
+        Shows<ListDeletedTopicsRequest, ListDeletedTopicsResponse>((_, response, context) => response.Topics.RemoveAll(topic =>
+            !_authorizer.Sees(context, Needed.Cluster(AclOperation.Delete)) && !_authorizer.Sees(context, Needed.Topic(AclOperation.Describe, topic.Name))));
     }
 
     private void AddGroups()

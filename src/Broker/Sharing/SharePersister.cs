@@ -21,6 +21,7 @@ internal sealed class SharePersister(
     /// <summary>Reads what is stored, for a leader that goes on with it.</summary>
     public async Task<(ErrorCode Error, StoredState? State)> ReadAsync(ShareKey key, int leaderEpoch)
     {
+        key = AsStored(key);
         var response = await SendAsync(key, new ReadShareGroupStateRequest
         {
             GroupId = key.GroupId,
@@ -35,6 +36,7 @@ internal sealed class SharePersister(
     /// <summary>Stores the state of a share partition.</summary>
     public async Task<ErrorCode> WriteAsync(ShareKey key, int leaderEpoch, int stateEpoch, long startOffset, int doneAhead, IReadOnlyList<ShareRun> runs)
     {
+        key = AsStored(key);
         var response = await SendAsync(key, new WriteShareGroupStateRequest
         {
             GroupId = key.GroupId,
@@ -64,6 +66,7 @@ internal sealed class SharePersister(
     /// <summary>Sets a share partition to an offset; whoever leads the partition begins anew there.</summary>
     public async Task<ErrorCode> InitializeAsync(ShareKey key, int stateEpoch, long startOffset)
     {
+        key = AsStored(key);
         var response = await SendAsync(key, new InitializeShareGroupStateRequest
         {
             GroupId = key.GroupId,
@@ -75,6 +78,7 @@ internal sealed class SharePersister(
     /// <summary>Forgets a share partition.</summary>
     public async Task<ErrorCode> DeleteAsync(ShareKey key)
     {
+        key = AsStored(key);
         var response = await SendAsync(key, new DeleteShareGroupStateRequest
         {
             GroupId = key.GroupId,
@@ -86,6 +90,7 @@ internal sealed class SharePersister(
     /// <summary>Tells how far a share partition has come.</summary>
     public async Task<ReadShareGroupStateSummaryResponse.PartitionResult> SummarizeAsync(ShareKey key)
     {
+        key = AsStored(key);
         var response = await SendAsync(key, new ReadShareGroupStateSummaryRequest
         {
             GroupId = key.GroupId,
@@ -93,6 +98,9 @@ internal sealed class SharePersister(
         }, static response => response.Results[0].Partitions[0].ErrorCode);
         return response.Results[0].Partitions[0];
     }
+
+    // The state stays under the topic's first id when the topic is undeleted under another name.
+    private ShareKey AsStored(ShareKey key) => image().Topics.Find(key.TopicId) is { } topic ? key with { TopicId = topic.OriginalId } : key;
 
     private async Task<TResponse> SendAsync<TResponse>(ShareKey key, IRequest<TResponse> request, Func<TResponse, ErrorCode> errorOf)
         where TResponse : class, IResponse, new()

@@ -42,7 +42,7 @@ internal sealed class RemoteLogReader(RemoteLogContext context)
         if (read.Offset < log.LogStartOffset)
             return new(ErrorCode.OffsetOutOfRange, default);
         // A broker that has just begun to host the partition still reads what there is; the consumer asks again.
-        if (context.Metadata.CacheOf(partition.Id) is not { } cache)
+        if (context.Metadata.CacheOf(partition.RemoteId) is not { } cache)
             return RemoteReadResult.Nothing;
         if (log.Lineage.At(read.Offset) is not { } epoch || cache.Find(epoch.Epoch, read.Offset) is not { } segment)
             return Missing(partition, read.Offset);

@@ -6,7 +6,7 @@ using Platform.Storage.Tiering;
 namespace Platform.Broker.Tiering;
 
 /// <summary>
-/// Deletes everything remote of topics that were deleted (KIP-405). The leader of the partition of
+/// Deletes everything remote of topics that were permanently deleted (KIP-405). The leader of the partition of
 /// <c>__remote_log_metadata</c> that tells of the copies does it: it exists as long as there is anything to delete. One that
 /// takes the lead looks for what the leader before did not finish.
 /// </summary>
@@ -34,8 +34,8 @@ internal sealed class RemotePartitionRemover(
         for (var number = 0; number < metadata.Partitions.Count; number++)
             if (metadata.Partitions[number] is var registration && registration.Leader == context.BrokerId)
                 Lead(number, registration.LeaderEpoch);
-        foreach (var topic in delta.Topics.Deleted.Values)
-            if (MayHaveCopies(delta.Image, topic.Name))
+        foreach (var (topic, configs) in delta.PermanentlyDeleted(new TopicLineage(image)))
+            if (configs.ContainsKey(TopicConfigs.RemoteStorageEnable.Name))
                 Remove(topic, metadata);
     }
 
@@ -50,14 +50,11 @@ internal sealed class RemotePartitionRemover(
         _stop.Dispose();
     }
 
-    private static bool MayHaveCopies(MetadataImage before, string topic) =>
-        before.Configurations.OfTopic(topic).ContainsKey(TopicConfigs.RemoteStorageEnable.Name);
-
     private void Remove(TopicImage topic, TopicImage metadata)
     {
         for (var number = 0; number < topic.Partitions.Count; number++)
         {
-            var id = new TopicIdPartition(topic.Id, new TopicPartition(topic.Name, number));
+            var id = new TopicIdPartition(topic.OriginalId, new TopicPartition(topic.Name, number));
             var at = RemoteLogMetadataPartitioner.PartitionFor(id, metadata.Partitions.Count);
             if (metadata.Partitions[at].Leader == context.BrokerId)
                 Start(RemoveAsync(id, _stop.Token));

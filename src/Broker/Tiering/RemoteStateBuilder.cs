@@ -18,7 +18,7 @@ internal sealed class RemoteStateBuilder(RemoteLogContext context)
         Interlocked.Increment(ref counters.BuildRequests);
         try
         {
-            var segment = Find(partition.Id, leader);
+            var segment = Find(partition.RemoteId, leader);
             var epochs = await context.Storage.FetchIndexAsync(segment, RemoteIndexType.LeaderEpoch, cancellation);
             var producers = await context.Storage.FetchIndexAsync(
                 segment, RemoteIndexType.ProducerSnapshot, cancellation);

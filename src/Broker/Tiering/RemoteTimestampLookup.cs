@@ -38,7 +38,7 @@ internal sealed class RemoteTimestampLookup(RemoteLogContext context)
         var log = partition.Log;
         if (log.LogStartOffset >= log.LocalLogStartOffset)
             return [];
-        var cache = context.Metadata.CacheOf(partition.Id) ?? throw new RemoteStorageException(
+        var cache = context.Metadata.CacheOf(partition.RemoteId) ?? throw new RemoteStorageException(
             $"{partition.Id.TopicPartition}: the remote log metadata is not loaded yet");
         var lineage = log.Lineage;
         var (start, localStart) = (log.LogStartOffset, log.LocalLogStartOffset);

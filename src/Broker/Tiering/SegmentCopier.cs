@@ -193,7 +193,7 @@ internal sealed class SegmentCopier(Partition partition, RemoteLogMetadataCache 
 
     private RemoteLogSegmentMetadata Begin(TierableSegment segment) => new()
     {
-        RemoteLogSegmentId = new RemoteLogSegmentId(partition.Id, context.NewId()),
+        RemoteLogSegmentId = new RemoteLogSegmentId(partition.RemoteId, context.NewId()),
         StartOffset = segment.StartOffset,
         EndOffset = segment.EndOffset,
         MaxTimestampMs = segment.MaxTimestampMs,

@@ -59,7 +59,7 @@ internal sealed class TieredPartition(Partition partition, RemoteLogContext cont
             context.Metrics.Of(Partition.Id.Topic).Forget(Partition.Id.Partition);
             return;
         }
-        var known = context.Metadata.Track(Partition.Id);
+        var known = context.Metadata.Track(Partition.RemoteId);
         try
         {
             await known.WhenInitialized.WaitAsync(stop.Token);
@@ -71,7 +71,7 @@ internal sealed class TieredPartition(Partition partition, RemoteLogContext cont
         }
         finally
         {
-            context.Metadata.Forget(Partition.Id);
+            context.Metadata.Forget(Partition.RemoteId);
             stop.Dispose();
         }
     }

@@ -101,8 +101,10 @@ public sealed partial class AdminClient
         errors.Contains(ErrorCode.NotController) ? ErrorCode.NotController : ErrorCode.None;
 
     /// <summary>Deletes topics by name.</summary>
-    public async Task<IReadOnlyList<ItemResult<string>>> DeleteTopicsAsync(
-        IEnumerable<string> topics, CancellationToken cancellation = default)
+    public Task<IReadOnlyList<ItemResult<string>>> DeleteTopicsAsync(
+        IEnumerable<string> topics, CancellationToken cancellation = default) => SendDeleteTopicsAsync(topics, isPermanent: false, cancellation);
+
+    private async Task<IReadOnlyList<ItemResult<string>>> SendDeleteTopicsAsync(IEnumerable<string> topics, bool isPermanent, CancellationToken cancellation)
     {
         CallerContext.Leave();
         var names = topics.ToList();
@@ -112,6 +114,7 @@ public sealed partial class AdminClient
             Topics = version < 6 ? []
                 : [.. names.Select(name => new DeleteTopicsRequest.DeleteTopicState { Name = name })],
             TimeoutMs = TimeoutMs,
+            Permanent = isPermanent,
         }, Destination.Controller, cancellation, answer =>
             NotController(answer.Responses.Select(topic => topic.ErrorCode)));
         names.ForEach(_cluster.MetadataCache.Forget);

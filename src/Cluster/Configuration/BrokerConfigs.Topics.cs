@@ -21,6 +21,18 @@ public static partial class BrokerConfigs
     public static readonly ConfigKey<bool> DeleteTopicEnable = Group.Boolean("delete.topic.enable", true,
         "Allow topics to be deleted.", Importance.High);
 
+    /// <summary>How long a deleted topic can be undeleted.</summary>
+    public static readonly ConfigKey<long> TopicUndeleteMs = Group.Long("platform.topic.undelete.ms", Time.Hour, min: 0,
+        importance: Importance.High, update: ConfigUpdateMode.ClusterWide,
+        doc: "How long a deleted topic can be undeleted; 0 makes deletions permanent. The active controller's value applies, also to topics "
+        + "that are already deleted. Kafka has no such config.");
+
+    /// <summary>Free space below which deleted topics are purged early.</summary>
+    public static readonly ConfigKey<long> TopicUndeleteMinFreeBytes = Group.Long("platform.topic.undelete.min.free.bytes", 2048L * Size.MiB, min: 0,
+        update: ConfigUpdateMode.ClusterWide,
+        doc: "When a log directory has less free space, deleted topics with data in it are purged early, the oldest first. It is capped at "
+        + "10 % of the disk. Kafka has no such config.");
+
     /// <summary>Replicas that must hold a record.</summary>
     public static readonly ConfigKey<int> MinInSyncReplicas = Group.Int("min.insync.replicas", 1, min: 1,
         importance: Importance.High, update: ConfigUpdateMode.ClusterWide,

@@ -9,6 +9,9 @@ public static class ControllerLimits
     /// <summary>Most records that one request of a client may make, so that they fit into one batch.</summary>
     public const int MaxRecordsPerUserOperation = 10_000;
 
+    /// <summary>Most deleted topics that can be undeleted. The oldest are purged beyond it, which bounds the metadata.</summary>
+    public const int MaxDeletedTopics = 100_000;
+
     /// <summary>Longest name of a topic; longer ones make directories that file systems refuse.</summary>
     public const int MaxTopicNameLength = 249;
 

@@ -36,7 +36,7 @@ public interface ICoordinatorShard
 
     /// <summary>Topics were deleted, or may have been while nobody coordinated: state about those that are gone, or that others of
     /// the same name have replaced, is to go.</summary>
-    /// <param name="idOf">Id of a topic as things are now; null when there is none. At least as new as all state.</param>
+    /// <param name="locate">Finds a topic as it is now. At least as new as all state.</param>
     /// <param name="nowMs">The time, in ms since 1970.</param>
-    CoordinatorResult OnTopicsDeleted(Func<string, Uuid?> idOf, long nowMs);
+    CoordinatorResult OnTopicsDeleted(LocateTopic locate, long nowMs);
 }

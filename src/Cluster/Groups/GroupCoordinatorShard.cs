@@ -134,10 +134,10 @@ public sealed class GroupCoordinatorShard : ICoordinatorShard
     public void OnClockSet(long byMs, long nowMs) => _state.OnClockSet(byMs, nowMs);
 
     /// <inheritdoc/>
-    public CoordinatorResult OnTopicsDeleted(Func<string, Uuid?> idOf, long nowMs)
+    public CoordinatorResult OnTopicsDeleted(LocateTopic locate, long nowMs)
     {
         var call = new CoordinatorCall(nowMs);
-        TopicDeletion.Handle(_state, idOf, call);
+        TopicDeletion.Handle(_state, locate, call);
         return call.ToResult();
     }
 }

@@ -7,6 +7,9 @@ namespace Platform.Cluster.Metadata;
 /// <summary>Features that this node can work with (KIP-584).</summary>
 public static class SupportedFeatures
 {
+    /// <summary>Marks a node that can undelete topics. It appears only in registrations, and is never finalized.</summary>
+    public const string Undelete = "platform.undelete";
+
     /// <summary>Range of levels by name; a least level of 0 means that the feature may be off.</summary>
     public static readonly ImmutableSortedDictionary<string, FeatureRange> All = ImmutableSortedDictionary
         .Create<string, FeatureRange>(StringComparer.Ordinal)
@@ -17,4 +20,7 @@ public static class SupportedFeatures
         .Add(GroupVersions.Consumer, new FeatureRange(0, GroupVersions.LatestConsumer))
         .Add(GroupVersions.Share, new FeatureRange(0, GroupVersions.LatestShare))
         .Add(GroupVersions.Streams, new FeatureRange(0, GroupVersions.LatestStreams));
+
+    /// <summary>What a node registers with. Controllers of Apache Kafka and older releases store features that they do not know.</summary>
+    public static readonly ImmutableSortedDictionary<string, FeatureRange> Registered = All.Add(Undelete, new FeatureRange(0, 1));
 }

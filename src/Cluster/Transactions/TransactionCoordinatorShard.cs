@@ -97,6 +97,6 @@ public sealed class TransactionCoordinatorShard : ICoordinatorShard
 
     /// <inheritdoc/>
     /// <remarks>Partitions of deleted topics are found out when their markers cannot be written.</remarks>
-    public CoordinatorResult OnTopicsDeleted(Func<string, Uuid?> idOf, long nowMs) =>
+    public CoordinatorResult OnTopicsDeleted(LocateTopic locate, long nowMs) =>
         new CoordinatorCall(nowMs).ToResult();
 }

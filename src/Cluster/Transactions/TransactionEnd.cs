@@ -42,7 +42,8 @@ internal static class TransactionEnd
     public static void WriteMarkers(TransactionMetadata prepared, CoordinatorCall call) =>
         call.Execute(new WriteTransactionMarkers(
             prepared.TransactionalId, prepared.ProducerId, prepared.Epoch,
-            prepared.State == TransactionState.PrepareCommit, prepared.ClientVersion, prepared.Partitions));
+            prepared.State == TransactionState.PrepareCommit, prepared.ClientVersion, prepared.Partitions)
+        { StartMs = prepared.StartMs });
 
     /// <summary>All markers are written: the next transaction may begin.</summary>
     public static void Complete(TransactionShardState shard, WriteTransactionMarkers written, CoordinatorCall call)

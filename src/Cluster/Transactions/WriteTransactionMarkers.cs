@@ -14,4 +14,8 @@ namespace Platform.Cluster.Transactions;
 /// <param name="Partitions">Where to.</param>
 public sealed record WriteTransactionMarkers(
     string TransactionalId, long ProducerId, short ProducerEpoch, bool Commit, short Version,
-    IReadOnlyCollection<TopicPartition> Partitions) : CommittedEffect;
+    IReadOnlyCollection<TopicPartition> Partitions) : CommittedEffect
+{
+    /// <summary>When the transaction began, in ms since 1970.</summary>
+    public long StartMs { get; init; }
+}

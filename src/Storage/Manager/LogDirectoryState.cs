@@ -84,12 +84,14 @@ internal sealed class LogDirectoryState : IDisposable
 
     /// <summary>The partitions that the directory holds, in order, and copies on their way into it. Those on their way out are
     /// handed over for deletion.</summary>
-    internal List<StoredPartition> ListPartitions(DeletionQueue deletions)
+    internal List<StoredPartition> ListPartitions(DeletionQueue deletions, RetainedLogs retained)
     {
         var partitions = new List<StoredPartition>();
         foreach (var entry in _files.List(Directory.Path).Where(entry => entry.IsDirectory))
         {
-            if (entry.Name.EndsWith(LogFileNames.DeleteDirectory, StringComparison.Ordinal))
+            if (entry.Name.EndsWith(LogFileNames.RetainedDirectory, StringComparison.Ordinal))
+                retained.Load(Directory, Path.Combine(Directory.Path, entry.Name));
+            else if (entry.Name.EndsWith(LogFileNames.DeleteDirectory, StringComparison.Ordinal))
                 deletions.Add(Path.Combine(Directory.Path, entry.Name), isDirectory: true, long.MinValue);
             else if (LogFileNames.TryParseFuture(entry.Name, out var future))
                 partitions.Add(new StoredPartition(future, entry.Name));
@@ -113,13 +115,15 @@ internal sealed class LogDirectoryState : IDisposable
     }
 
     /// <summary>Closes logs in order. Many that were written since their last flush are flushed by one call.</summary>
+    /// <param name="logs">The logs.</param>
+    /// <param name="writeFile">Writes one more file for a closed log, and is told whether it must flush that file itself.</param>
     /// <returns>False when a log could not be closed, so that the next start must recover the directory.</returns>
-    internal bool TryClose(List<UnifiedLog> logs)
+    internal bool TryClose(List<UnifiedLog> logs, Action<UnifiedLog, bool>? writeFile = null)
     {
-        var unflushed = logs.Count(static log => log.RecoveryPoint < log.LogEndOffset);
+        var unflushed = logs.Count(log => writeFile is not null || log.RecoveryPoint < log.LogEndOffset);
         if (_volume is null || unflushed < VolumeSyncMin)
-            return logs.Count(log => TryRun(log.Close)) == logs.Count;
-        var closed = logs.FindAll(log => TryRun(log.Shutdown.CloseUnflushed));
+            return logs.Count(log => TryRun(log.Close) && TryRun(() => writeFile?.Invoke(log, true))) == logs.Count;
+        var closed = logs.FindAll(log => TryRun(log.Shutdown.CloseUnflushed) && TryRun(() => writeFile?.Invoke(log, false)));
         try
         {
             _volume.Sync();
@@ -168,8 +172,8 @@ internal sealed class LogDirectoryState : IDisposable
         _lock?.Dispose();
     }
 
-    // The directory's events report an error.
-    private bool TryRun(Action action)
+    /// <summary>Runs file operations, and returns false if they fail. The directory's events report the error.</summary>
+    internal bool TryRun(Action action)
     {
         try
         {

@@ -7,13 +7,16 @@ public sealed partial class LogManager
 {
     /// <summary>Takes a log away: its directory is renamed at once, and deleted by <see cref="DeleteScheduled"/> after
     /// <c>file.delete.delay.ms</c>.</summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="nowMs">The time, in ms since 1970.</param>
+    /// <param name="withoutDelay">Delete the files without waiting for the delay.</param>
     /// <returns>False when there is no such log.</returns>
-    public bool Delete(TopicPartition partition, long nowMs = 0)
+    public bool Delete(TopicPartition partition, long nowMs = 0, bool withoutDelay = false)
     {
         DeleteFuture(partition, nowMs);
         if (Unregister(partition) is not { } log)
             return false;
-        DeleteLog(log, nowMs + log.Config.FileDeleteDelayMs);
+        DeleteLog(log, withoutDelay ? nowMs : nowMs + log.Config.FileDeleteDelayMs);
         return true;
     }
 
@@ -22,7 +25,9 @@ public sealed partial class LogManager
     public int DeleteScheduled(long nowMs, CancellationToken stop = default)
     {
         CloseReplaced(nowMs);
-        return _deletions.DeleteDue(nowMs, stop);
+        var deleted = _deletions.DeleteDue(nowMs, stop);
+        Retained.ForgetDeleted();
+        return deleted;
     }
 
     // A log in an offline directory stays on its disk.

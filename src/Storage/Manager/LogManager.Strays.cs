@@ -19,6 +19,18 @@ public sealed partial class LogManager
     {
         lock (_changes)
         {
+            if (!Detach(log))
+                return false;
+            SetAside(log, LogFileNames.StrayDirectory);
+            return true;
+        }
+    }
+
+    // Stops managing a log. A namesake, which is in another log directory, takes its place. Returns false if the log is not managed.
+    private bool Detach(UnifiedLog log)
+    {
+        lock (_changes)
+        {
             if (!TakeNamesake(log))
             {
                 if (Get(log.TopicPartition) != log)
@@ -26,7 +38,6 @@ public sealed partial class LogManager
                 DeleteFuture(log.TopicPartition);
                 Unregister(log.TopicPartition);
             }
-            SetAside(log, LogFileNames.StrayDirectory);
             if (Array.Find(_namesakes, namesake => namesake.TopicPartition == log.TopicPartition) is { } next
                 && Get(log.TopicPartition) is null && TakeNamesake(next))
                 Register(next);

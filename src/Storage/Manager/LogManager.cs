@@ -38,6 +38,7 @@ public sealed partial class LogManager : IDisposable
         _files = files;
         _options = options;
         _deletions = new DeletionQueue(files, OnDeletionFailed);
+        Retained = new RetainedLogs(files, _deletions);
         Cleaner = new LogCleaner(() => Logs, log => GetFuture(log.TopicPartition) is not null, CheckpointCleanedOffsets);
         Scrubber = new LogScrubber(() => Logs);
         _directories = LogDirectoryState.OpenAll(files, options);
@@ -123,7 +124,7 @@ public sealed partial class LogManager : IDisposable
         LogDirectoryState directory, long nowMs, Func<string, LogConfig?>? configOf, LoadReport report)
     {
         var wasClean = directory.AtStart("Reading the clean shutdown marker", () => directory.CleanShutdown.Exists);
-        var partitions = directory.AtStart("Listing its partitions", () => directory.ListPartitions(_deletions));
+        var partitions = directory.AtStart("Listing its partitions", () => directory.ListPartitions(_deletions, Retained));
         var opened = new UnifiedLog[partitions.Count];
         _options.Progress.OnFound(partitions.Count);
         try

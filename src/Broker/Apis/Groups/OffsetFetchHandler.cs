@@ -1,20 +1,24 @@
 using Platform.Broker.Coordination;
 using Platform.Broker.Network;
+using Platform.Broker.Quorum;
 
 namespace Platform.Broker.Apis.Groups;
 
 /// <summary>OffsetFetch (key 9): how far groups have come. The coordinator speaks version 8, with names; other versions
 /// are translated here.</summary>
 /// <remarks>v2 all topics, error of the group · v7 require stable · v8 several groups · v10 topic ids.</remarks>
-internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image)
+internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataImage> image, MetadataBarrier barrier, TimeProvider time)
     : IApiHandler<OffsetFetchRequest, OffsetFetchResponse>
 {
     private const short GroupErrorVersion = 2;
     private const short GroupsVersion = 8;
     private const short TopicIdVersion = 10;
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
 
     public async ValueTask<OffsetFetchResponse?> HandleAsync(OffsetFetchRequest request, RequestContext context)
     {
+        if (MayNameUndeletedTopic(request) && !await barrier.TryCatchUpAsync(CatchUpTimeout, time))
+            return Fail(request, ErrorCode.CoordinatorLoadInProgress, "the controller is not available");
         var client = GroupClient.Of(context);
         if (context.ApiVersion < GroupsVersion)
             return SingleGroupOffsets.Narrow(
@@ -34,4 +38,15 @@ internal sealed class OffsetFetchHandler(GroupCoordinator groups, Func<MetadataI
         Topics = request.Groups.Count == 0 ? SingleGroupOffsets.Failed(request, error) : [],
         Groups = [.. request.Groups.SelectMany(group => GroupErrors.OffsetFetch(group.GroupId, error).Groups)],
     };
+
+    // The consumer may have learned of an undelete from another broker. Without its offsets, it would reset its position and skip records.
+    private bool MayNameUndeletedTopic(OffsetFetchRequest request)
+    {
+        var metadata = image();
+        if (metadata.DeletedTopics.IsEmpty)
+            return false;
+        var names = request.Groups.SelectMany(static group => group.Topics ?? []).Select(static topic => topic.Name)
+            .Concat((request.Topics ?? []).Select(static topic => topic.Name));
+        return names.Any(name => name.Length > 0 && metadata.Topics.Find(name) is null);
+    }
 }

@@ -47,6 +47,8 @@ public static class RegisterBroker
             return ErrorCode.DuplicateBrokerRegistration;
         if (HasForeignDirectory(controller.Image, request))
             return ErrorCode.InvalidRegistration;
+        if (!request.Features.Exists(static feature => feature.Name == SupportedFeatures.Undelete) && UndeleteSupport.IsRequired(controller.Image))
+            return ErrorCode.UnsupportedVersion;
         return SupportsFinalised(controller.Image.Features, request) ? null : ErrorCode.UnsupportedVersion;
     }
 

@@ -63,8 +63,7 @@ public static class CreateTopics
         var other = TopicNames.Collision(topic.Name, controller.Image.Topics)
             ?? planned.GetValueOrDefault(TopicNames.Plain(topic.Name));
         if (other is not null)
-            return new ApiError(ErrorCode.InvalidTopicException,
-                $"Topic '{topic.Name}' collides with existing topic: {other}; metric names do not distinguish '.' from '_'");
+            return TopicNames.CollisionError(topic.Name, other);
         return CheckConfigs(controller, topic)
             ?? (topic.Assignments.Count > 0 ? CheckAssignments(controller, topic) : CheckCounts(controller, topic));
     }

@@ -16,6 +16,7 @@ public static class DeleteTopics
         // Up to version 5 the names stand in a list of their own.
         var targets = request.Topics.Concat(request.TopicNames.Select(name => new Target { Name = name })).ToList();
         var isEnabled = controller.EffectiveConfig[BrokerConfigs.DeleteTopicEnable];
+        var isRecoverable = !request.Permanent && UndeleteSupport.DisabledReason(controller) is null;
         var found = targets.Select(target => Find(controller.Image.Topics, target)).ToList();
         // By name and by id at once, the same topic may be there twice.
         var times = found.OfType<TopicImage>().CountBy(topic => topic.Id).ToDictionary();
@@ -32,8 +33,10 @@ public static class DeleteTopics
                 ErrorCode = error?.Code ?? ErrorCode.None,
                 ErrorMessage = error?.Message,
             });
-            if (error is null)
-                records.Add(new RemoveTopicRecord { TopicId = topic!.Id });
+            if (error is not null)
+                continue;
+            records.Add(isRecoverable ? UndeleteSupport.RecoverableDeletion(controller, topic!.Id)
+                : new RemoveTopicRecord { TopicId = topic!.Id, WithoutDelay = request.Permanent });
         }
         response.ThrottleTimeMs = controller.Mutations.ThrottleMs;
         return new(records, response);

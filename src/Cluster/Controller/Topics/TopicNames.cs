@@ -22,6 +22,9 @@ public static class TopicNames
     internal static string? Collision(string name, TopicsImage topics) => name.AsSpan().IndexOfAny('.', '_') < 0 ? null
         : topics.ByName.Keys.FirstOrDefault(other => other != name && Collide(name, other));
 
+    internal static ApiError CollisionError(string name, string other) =>
+        new(ErrorCode.InvalidTopicException, $"Topic '{name}' collides with existing topic: {other}; metric names do not distinguish '.' from '_'");
+
     // Called for every topic there is, hence without new strings.
     private static bool Collide(string one, string other)
     {

@@ -37,12 +37,12 @@ internal static class OffsetExpiration
         var kept = shard.PendingOffsets.Has(group.GroupId);
         foreach (var topic in shard.Offsets.OffsetsOf(group.GroupId).GroupBy(static entry => entry.Key.Topic))
         {
-            var isSubscribed = group.IsReading(topic.Key);
+            var isNeeded = group.IsReading(topic.Key) || TopicDeletion.IsParked(topic.Key);
             foreach (var (partition, offset) in topic)
             {
                 if (left == 0)
                     return;
-                if (isSubscribed || shard.PendingOffsets.Has(group.GroupId, partition)
+                if (isNeeded || shard.PendingOffsets.Has(group.GroupId, partition)
                     || !IsExpired(shard, offset, offset.CommitTimestampMs, call.NowMs))
                 {
                     kept = true;
@@ -93,6 +93,8 @@ internal static class OffsetExpiration
     /// <summary>From when on the retention counts, or null while the offset is needed.</summary>
     private static long? BaseTimestamp(ClassicGroup group, string topic, CommittedOffset offset)
     {
+        if (TopicDeletion.IsParked(topic))
+            return null;
         if (group.ProtocolType is null)
             return offset.CommitTimestampMs;
         if (group.State == ClassicGroupState.Empty)

@@ -44,6 +44,7 @@ internal static class OffsetFetch
     private static List<OffsetFetchResponse.OffsetFetchResponseTopics> FetchAll(
         GroupShardState shard, string groupId, bool stable) =>
         [.. shard.Offsets.OffsetsOf(groupId)
+            .Where(static offset => !TopicDeletion.IsParked(offset.Key.Topic))
             .GroupBy(offset => offset.Key.Topic, StringComparer.Ordinal)
             .Select(topic => new OffsetFetchResponse.OffsetFetchResponseTopics
             {

@@ -30,12 +30,14 @@ public sealed class ConfigurationsDelta
         ChangedAt[resource] = offset;
     }
 
-    // The settings of a topic go with it, without records of their own.
-    internal void RemoveTopic(string name)
+    // The settings of a topic go with it, without records of their own. Returns them.
+    internal ImmutableSortedDictionary<string, string> RemoveTopic(string name)
     {
         var resource = ConfigResource.Topic(name);
+        var settings = _changes.TryGetValue(resource, out var changed) ? changed : Image.Of(resource);
         if (Image.Resources.ContainsKey(resource) || _changes.ContainsKey(resource))
             _changes[resource] = Configuration.ConfigOverrides.Empty;
+        return settings;
     }
 
     internal ConfigurationsImage Apply() => !HasChanges ? Image : new(Image.Resources.SetItems(_changes)

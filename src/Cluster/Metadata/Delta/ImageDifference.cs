@@ -44,7 +44,7 @@ internal static class ImageDifference
 
     /// <summary>What is only in the second image, or may differ there, except topics: see <see cref="TopicsDelta.CatchUpWith"/>.</summary>
     internal static IEnumerable<IMetadataRecord> Changes(MetadataImage before, MetadataImage after) =>
-        (after with { Topics = TopicsImage.Empty }).ToRecords()
+        (after with { Topics = TopicsImage.Empty, DeletedTopics = DeletedTopicsImage.Empty }).ToRecords()
             .Where(record => record is not AccessControlEntryRecord rule || !before.Acls.ById.ContainsKey(rule.Id));
 
     private static IEnumerable<(sbyte Type, string Resource, string Name)> Settings(MetadataImage image) =>

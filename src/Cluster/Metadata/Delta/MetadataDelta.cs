@@ -18,6 +18,9 @@ public sealed class MetadataDelta(MetadataImage image)
     /// <summary>What changes about topics.</summary>
     public TopicsDelta Topics { get; } = new(image.Topics);
 
+    /// <summary>What changes about the topics that can be undeleted.</summary>
+    public DeletedTopicsDelta DeletedTopics { get; } = new(image.DeletedTopics);
+
     /// <summary>What changes about stored settings.</summary>
     public ConfigurationsDelta Configurations { get; } = new(image.Configurations);
 
@@ -40,7 +43,7 @@ public sealed class MetadataDelta(MetadataImage image)
     public long BatchOffset { get; set; } = -1;
 
     /// <summary>True before the first record that changes something.</summary>
-    public bool IsEmpty => !Features.HasChanges && !Cluster.HasChanges && !Topics.HasChanges
+    public bool IsEmpty => !Features.HasChanges && !Cluster.HasChanges && !Topics.HasChanges && !DeletedTopics.HasChanges
         && !Configurations.HasChanges && !ClientQuotas.HasChanges && !Acls.HasChanges && !Scram.HasChanges
         && !DelegationTokens.HasChanges && NextProducerId is null;
 
@@ -49,14 +52,31 @@ public sealed class MetadataDelta(MetadataImage image)
     /// keep.</exception>
     public void Replay(IMetadataRecord record)
     {
+        record = HiddenRecords.Unwrap(record);
         switch (record)
         {
-            case RegisterBrokerRecord or UnregisterBrokerRecord or BrokerRegistrationChangeRecord or FenceBrokerRecord
-                or UnfenceBrokerRecord or RegisterControllerRecord or UnregisterControllerRecord:
+            case RegisterBrokerRecord broker:
+                Cluster.Replay(record);
+                DeletedTopics.OnRegistered(broker.Features.Select(static feature => feature.Name));
+                break;
+            case RegisterControllerRecord controller:
+                Cluster.Replay(record);
+                DeletedTopics.OnRegistered(controller.Features.Select(static feature => feature.Name));
+                break;
+            case UnregisterBrokerRecord or BrokerRegistrationChangeRecord or FenceBrokerRecord or UnfenceBrokerRecord or UnregisterControllerRecord:
                 Cluster.Replay(record);
                 break;
-            case TopicRecord or PartitionRecord or PartitionChangeRecord or ClearElrRecord: Topics.Replay(record); break;
-            case RemoveTopicRecord removed: Configurations.RemoveTopic(Topics.Remove(removed.TopicId)); break;
+            case TopicRecord created:
+                Topics.Replay(record);
+                DeletedTopics.OnCreated(created);
+                break;
+            case PartitionRecord or PartitionChangeRecord or ClearElrRecord: Topics.Replay(record); break;
+            case RemoveTopicRecord removed:
+                var topic = Topics.Remove(removed.TopicId);
+                DeletedTopics.OnRemoved(removed, topic, Configurations.RemoveTopic(topic.Name));
+                break;
+            case PurgeDeletedTopicRecord purged: DeletedTopics.Remove(purged.TopicId); break;
+            case DeletedTopicTxnRecord transaction: DeletedTopics.Replay(transaction); break;
             case ConfigRecord config: Configurations.Replay(config, BatchOffset); break;
             case FeatureLevelRecord level: Features.Replay(level); break;
             case ClientQuotaRecord quota: ClientQuotas.Replay(quota); break;
@@ -93,6 +113,7 @@ public sealed class MetadataDelta(MetadataImage image)
         Features = Features.Apply(),
         Cluster = Cluster.Apply(),
         Topics = Topics.Apply(),
+        DeletedTopics = DeletedTopics.Apply(),
         Configurations = Configurations.Apply(),
         ClientQuotas = ClientQuotas.Apply(),
         Acls = Acls.Apply(),
@@ -109,6 +130,17 @@ public sealed class MetadataDelta(MetadataImage image)
         delta.Replay(ImageDifference.Removals(before, after));
         delta.Topics.CatchUpWith(after.Topics);
         delta.Replay(ImageDifference.Changes(before, after));
+        delta.DeletedTopics.CatchUpWith(after.DeletedTopics);
         return delta;
+    }
+
+    /// <summary>The topics that this change removes for good: those that are deleted permanently, and those that are purged.</summary>
+    /// <param name="after">The topics after the change.</param>
+    public IEnumerable<(TopicImage Topic, IReadOnlyDictionary<string, string> Configs)> PermanentlyDeleted(TopicLineage after)
+    {
+        foreach (var topic in Topics.Deleted.Values.Where(topic => after.Find(topic.Id) is null))
+            yield return (topic, Image.Configurations.OfTopic(topic.Name));
+        foreach (var purged in DeletedTopics.Removed.Where(deleted => after.Find(deleted.Topic.Id) is null))
+            yield return (purged.Topic, purged.Configs);
     }
 }

@@ -8,7 +8,14 @@ public sealed class TopicDelta
     private int _highest = -1;
     private bool _isSorted = true;
 
-    internal TopicDelta(TopicImage image) => Image = image;
+    internal TopicDelta(TopicImage image)
+    {
+        Image = image;
+        MissedMarkers = image.MissedMarkers;
+    }
+
+    /// <summary>Changes only when a snapshot skips a deletion and an undelete, which also change every partition.</summary>
+    internal IReadOnlyList<MissedMarker> MissedMarkers { get; set; }
 
     /// <summary>The topic before; without partitions when it is new.</summary>
     public TopicImage Image { get; }
@@ -71,7 +78,7 @@ public sealed class TopicDelta
         foreach (var (number, partition) in _changes)
             partitions[number] = partition;
         var missing = Array.IndexOf(partitions, null);
-        return missing < 0 ? Image with { Partitions = partitions }
+        return missing < 0 ? Image with { Partitions = partitions, MissedMarkers = MissedMarkers }
             : throw new InvalidMetadataException(
                 $"{Name} has {partitions.Length} partitions, but there is no {Name}-{missing}");
     }

@@ -54,32 +54,34 @@ public sealed class TopicsDelta
         {
             var before = Image.Find(topic.Id);
             if (before is null)
-                Create(new TopicRecord { Name = topic.Name, TopicId = topic.Id });
+                Create(topic.ToRecord());
+            else if (!before.MissedMarkers.SequenceEqual(topic.MissedMarkers))
+                Change(topic.Id).MissedMarkers = topic.MissedMarkers;
             foreach (var (number, partition) in topic.Partitions.Index())
                 if (before?.Partition(number)?.PartitionEpoch != partition.PartitionEpoch)
                     Change(topic.Id).Set(number, partition);
         }
     }
 
-    /// <returns>Name of the topic.</returns>
-    internal string Remove(Uuid id)
+    /// <returns>The topic with the changes that precede its removal.</returns>
+    internal TopicImage Remove(Uuid id)
     {
         var changed = _changes.GetValueOrDefault(id);
         var before = Image.Find(id);
-        var name = changed?.Name ?? before?.Name
+        var topic = changed?.Apply() ?? before
             ?? throw new InvalidMetadataException($"cannot remove topic {id}, which does not exist");
         _changes.Remove(id);
-        _names[name] = null;
+        _names[topic.Name] = null;
         if (before is not null)
             _deleted[id] = before;
-        return name;
+        return topic;
     }
 
     private void Create(TopicRecord record)
     {
         if (Exists(record.Name))
             throw new InvalidMetadataException($"cannot create topic {record.Name}, which already exists");
-        var topic = new TopicDelta(new TopicImage(record.Name, record.TopicId, []));
+        var topic = new TopicDelta(TopicImage.From(record));
         _changes[record.TopicId] = topic;
         _names[record.Name] = topic;
     }

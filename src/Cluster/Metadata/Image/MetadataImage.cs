@@ -24,6 +24,9 @@ public sealed record MetadataImage
     /// <summary>Topics and partitions.</summary>
     public TopicsImage Topics { get; init; } = TopicsImage.Empty;
 
+    /// <summary>Deleted topics that can be undeleted.</summary>
+    public DeletedTopicsImage DeletedTopics { get; init; } = DeletedTopicsImage.Empty;
+
     /// <summary>Stored settings.</summary>
     public ConfigurationsImage Configurations { get; init; } = ConfigurationsImage.Empty;
 
@@ -42,9 +45,10 @@ public sealed record MetadataImage
     /// <summary>Producer ids that were handed out.</summary>
     public ProducerIdsImage ProducerIds { get; init; } = ProducerIdsImage.Empty;
 
-    /// <summary>Records that make this image out of an empty one, as a snapshot holds them.</summary>
+    /// <summary>Records that make this image out of an empty one, as a snapshot holds them. Deleted topics precede the live topics,
+    /// which may have their names.</summary>
     public IEnumerable<IMetadataRecord> ToRecords() =>
-        Features.ToRecords().Concat(Cluster.ToRecords()).Concat(Topics.ToRecords()).Concat(Configurations.ToRecords())
+        Features.ToRecords().Concat(Cluster.ToRecords()).Concat(DeletedTopics.ToRecords()).Concat(Topics.ToRecords()).Concat(Configurations.ToRecords())
             .Concat(ClientQuotas.ToRecords()).Concat(Acls.ToRecords()).Concat(Scram.ToRecords()).Concat(DelegationTokens.ToRecords())
             .Concat(ProducerIds.ToRecords());
 }

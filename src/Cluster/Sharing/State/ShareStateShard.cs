@@ -47,7 +47,7 @@ public sealed class ShareStateShard : ICoordinatorShard
     }
 
     /// <inheritdoc/>
-    public CoordinatorResult OnTopicsDeleted(Func<string, Uuid?> idOf, long nowMs) => new CoordinatorCall(nowMs).ToResult();
+    public CoordinatorResult OnTopicsDeleted(LocateTopic locate, long nowMs) => new CoordinatorCall(nowMs).ToResult();
 
     /// <summary>Forgets the partitions of topics that are gone.</summary>
     public CoordinatorResult Forget(IReadOnlySet<Uuid> deleted, long nowMs)

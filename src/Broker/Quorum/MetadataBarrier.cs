@@ -1,0 +1,32 @@
+namespace Platform.Broker.Quorum;
+
+/// <summary>Lets a node wait for the metadata that the quorum has committed, when its own image may be too old for a decision.</summary>
+/// <param name="controller">Reaches the active controller.</param>
+/// <param name="quorum">This node's part of the quorum.</param>
+internal sealed class MetadataBarrier(IControllerChannel controller, ControllerLoop quorum)
+{
+    /// <summary>Returns when this node has applied all metadata that was committed before the call.</summary>
+    /// <exception cref="KafkaException">The active controller is not available.</exception>
+    public async Task CatchUpAsync(CancellationToken cancellation)
+    {
+        var response = await controller.SendAsync(QuorumRequests.Describe(), cancellation: cancellation);
+        if (response.Topics is not [{ Partitions: [{ HighWatermark: > 0 and var committed }] }])
+            throw new KafkaException(ErrorCode.NotController, "the controller did not report its metadata offset");
+        await quorum.WhenAppliedAsync(committed - 1).WaitAsync(cancellation);
+    }
+
+    /// <summary>Like <see cref="CatchUpAsync"/>, but returns false on a failure or after the timeout.</summary>
+    public async Task<bool> TryCatchUpAsync(TimeSpan timeout, TimeProvider time)
+    {
+        using var limit = new CancellationTokenSource(timeout, time);
+        try
+        {
+            await CatchUpAsync(limit.Token);
+            return true;
+        }
+        catch (Exception error) when (error is KafkaException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+}
