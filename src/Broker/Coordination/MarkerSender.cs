@@ -68,7 +68,7 @@ internal sealed class MarkerSender(
         // The usual case of a small cluster, and what the producer's next step waits for.
         if (partitions.TrueForAll(partition => LeaderOf(partition) == brokerId))
         {
-            var response = await local.WriteAsync(Request(partitions, coordinatorEpoch, markers));
+            var response = await local.WriteAsync(Request(metadata.Topics, partitions, coordinatorEpoch, markers));
             return [.. Failed(response, partitions, markers.TransactionalId)];
         }
         var left = new List<TopicPartition>();
@@ -76,7 +76,7 @@ internal sealed class MarkerSender(
         var existing = partitions.Where(partition => metadata.Topics.Find(partition) is not null);
         foreach (var leader in existing.GroupBy(LeaderOf).OrderBy(leader => leader.Key != brokerId))
         {
-            var request = Request(leader, coordinatorEpoch, markers);
+            var request = Request(metadata.Topics, leader, coordinatorEpoch, markers);
             left.AddRange(leader.Key < 0
                 ? leader
                 : Failed(await SendAsync(leader.Key, request), leader, markers.TransactionalId));
@@ -127,7 +127,7 @@ internal sealed class MarkerSender(
     private int LeaderOf(TopicPartition partition) => image().Topics.Find(partition)?.Leader ?? -1;
 
     private static WriteTxnMarkersRequest Request(
-        IEnumerable<TopicPartition> partitions, int coordinatorEpoch, WriteTransactionMarkers markers) => new()
+        TopicsImage known, IEnumerable<TopicPartition> partitions, int coordinatorEpoch, WriteTransactionMarkers markers) => new()
         {
             Markers =
             [
@@ -138,19 +138,19 @@ internal sealed class MarkerSender(
                     TransactionResult = markers.Commit,
                     CoordinatorEpoch = coordinatorEpoch,
                     TransactionVersion = (sbyte)markers.Version,
-                    Topics = ByTopic(partitions),
+                    Topics = ByTopic(known, partitions),
                 },
             ],
         };
 
-    private static List<WriteTxnMarkersRequest.WritableTxnMarkerTopic> ByTopic(IEnumerable<TopicPartition> partitions)
+    private static List<WriteTxnMarkersRequest.WritableTxnMarkerTopic> ByTopic(TopicsImage known, IEnumerable<TopicPartition> partitions)
     {
         var topics = new List<WriteTxnMarkersRequest.WritableTxnMarkerTopic>();
         foreach (var partition in partitions)
         {
             var topic = topics.Find(topic => topic.Name == partition.Topic);
             if (topic is null)
-                topics.Add(topic = new() { Name = partition.Topic });
+                topics.Add(topic = new() { Name = partition.Topic, TopicId = known.Find(partition.Topic)?.Id ?? Uuid.Zero });
             topic.PartitionIndexes.Add(partition.Partition);
         }
         return topics;

@@ -31,7 +31,7 @@ internal sealed class MarkerWriter(
                 {
                     var result = new PartitionResult { PartitionIndex = index };
                     topicResult.Partitions.Add(result);
-                    if (Append(marker, new TopicPartition(topic.Name, index), result) is { } wait)
+                    if (Append(marker, new TopicIdPartition(topic.TopicId, new TopicPartition(topic.Name, index)), result) is { } wait)
                         (waits ??= []).Add((result, wait));
                 }
             }
@@ -44,11 +44,13 @@ internal sealed class MarkerWriter(
     }
 
     private ValueTask<ErrorCode>? Append(
-        WriteTxnMarkersRequest.WritableTxnMarker marker, TopicPartition name, PartitionResult result)
+        WriteTxnMarkersRequest.WritableTxnMarker marker, TopicIdPartition id, PartitionResult result)
     {
-        if (replicas.Find(name) is not { } partition)
+        // A coordinator with the id of a deleted topic must retry: the result belongs to that topic, not to a new one with its name.
+        var partition = id.TopicId == Uuid.Zero ? replicas.Find(id.TopicPartition) : replicas.Find(id.TopicId, id.Partition);
+        if (partition is null)
         {
-            result.ErrorCode = metadata.WhyNotHosted(name.Topic, Uuid.Zero, name.Partition);
+            result.ErrorCode = metadata.WhyNotHosted(id.Topic, id.TopicId, id.Partition);
             return null;
         }
         var (error, offset, leaderEpoch) = Append(marker, partition);

@@ -21,7 +21,7 @@ internal sealed class TransactionParts : BrokerPart
         _peers = Peers.Of(node, "transactions");
         Markers = new MarkerWriter(replicas, groups, node.Metadata, time, config[BrokerConfigs.RequestTimeoutMs]);
         _sender = new MarkerSender(
-            node.NodeId, Markers, _peers, new DeletedTopicMarkers(controller), Image, time, logging.CreateLogger<MarkerSender>());
+            node.NodeId, Markers, _peers, new DeletedTopicMarkers(controller, time), Image, time, logging.CreateLogger<MarkerSender>());
         Coordinator = new TransactionCoordinator(
             config,
             new ReplicaCoordinatorLog(replicas, time),

@@ -71,8 +71,11 @@ public sealed class RetainedLogs
     /// <summary>Free bytes of a log directory once the purged logs are deleted.</summary>
     public long AvailableBytes(LogDirectory directory)
     {
+        long purged;
         lock (_lock)
-            return _purged.Where(log => log.Directory == directory).Sum(static log => log.SizeInBytes) + _files.AvailableBytes(directory.Path);
+            purged = _purged.Where(log => log.Directory == directory).Sum(static log => log.SizeInBytes);
+        // A file system without a limit may report the largest number there is.
+        return Math.Min(_files.AvailableBytes(directory.Path), long.MaxValue - purged) + purged;
     }
 
     /// <summary>Stops counting the purged logs whose files are gone.</summary>

@@ -60,14 +60,14 @@ public sealed class TieredLifecycleTests
     }
 
     [Fact]
-    public async Task Deleting_the_topic_deletes_its_copies()
+    public async Task Deleting_the_topic_permanently_deletes_its_copies()
     {
         var storage = new TestRemoteStorage();
         await using var cluster = await TieredTopic.StartClusterAsync(storage);
         var topic = await TieredTopic.CreateFilledAsync(cluster, Count);
 
         await using (var admin = cluster.Admin())
-            await admin.DeleteTopicsAsync([topic.Partition.Topic]);
+            await admin.DeleteTopicsPermanentlyAsync([topic.Partition.Topic]);
 
         await TieredTopic.WhenAsync(() => Task.FromResult(storage.Segments.Count == 0), "all copies are gone");
     }
@@ -86,7 +86,7 @@ public sealed class TieredLifecycleTests
         };
 
         await using (var admin = cluster.Admin())
-            await admin.DeleteTopicsAsync([topic.Partition.Topic]);
+            await admin.DeleteTopicsPermanentlyAsync([topic.Partition.Topic]);
         await tried.Task.WaitAsync(TimeSpan.FromSeconds(60));
         await cluster.KillAsync(1);
         storage.BeforeDelete = static _ => Task.CompletedTask;

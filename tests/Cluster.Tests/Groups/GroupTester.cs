@@ -21,11 +21,14 @@ internal sealed class GroupTester : CoordinatorTester<GroupCoordinatorShard>
     }
 
     public void DeleteTopics(params string[] topics) =>
-        Run(Shard.OnTopicsDeleted(name => topics.Contains(name) ? null : Uuid.Zero, NowMs));
+        LocateTopics((name, id) => topics.Contains(name) ? null : new TopicLocation(name, id));
+
+    /// <summary>Topics were deleted, undeleted or purged.</summary>
+    public void LocateTopics(LocateTopic locate) => Run(Shard.OnTopicsDeleted(locate, NowMs));
 
     /// <summary>A topic is deleted, and made anew with another id.</summary>
     public void ReplaceTopic(string topic, Uuid newId) =>
-        Run(Shard.OnTopicsDeleted(name => name == topic ? newId : Uuid.Zero, NowMs));
+        LocateTopics((name, id) => name == topic && id != Uuid.Zero && id != newId ? null : new TopicLocation(name, id));
 
     /// <summary>A new coordinator that reads the log of this one.</summary>
     public GroupTester Failover() => new(null, Log, NowMs, Topics) { _nextUuid = _nextUuid };

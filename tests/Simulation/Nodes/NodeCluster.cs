@@ -23,8 +23,10 @@ internal sealed class NodeCluster : IDisposable
     private Exception? _failure;
     private int _clients = 100;
 
-    public NodeCluster(ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0, bool hasDefaultTimeouts = false)
+    public NodeCluster(
+        ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0, bool hasDefaultTimeouts = false, Dictionary<string, string>? moreSettings = null)
     {
+        Settings = Settings.Concat(moreSettings ?? []).ToDictionary();
         if (hasDefaultTimeouts)
             Settings = Settings.Where(static config => !config.Key.StartsWith("controller.") && !config.Key.StartsWith("broker.")).ToDictionary();
         (Seed, Bug, WidePartitions) = (seed, bug, widePartitions);
@@ -61,6 +63,9 @@ internal sealed class NodeCluster : IDisposable
     public SortedDictionary<NodeHarm, int> Harms { get; } = [];
 
     public NodeInvariants Invariants { get; }
+
+    /// <summary>Offset of the metadata when a disk was last lost.</summary>
+    public long LastDiskLossOffset { get; set; } = -1;
 
     public IReadOnlyList<SimMachine> Machines => _machines;
 
@@ -163,7 +168,7 @@ internal sealed class NodeCluster : IDisposable
     public static bool IsKeptWhole(string topic) => topic is Orders or Transfers or Wide;
 
     // Segments are so small that many are closed, merged and deleted in a run.
-    private Dictionary<string, string?> SettingsOf(string topic) => new()
+    public Dictionary<string, string?> SettingsOf(string topic) => new()
     {
         ["min.insync.replicas"] = "2",
         ["platform.flush.on.ack"] = $"{IsFlushedOnAck(topic)}",
@@ -194,8 +199,8 @@ internal sealed class NodeCluster : IDisposable
 
     private bool IsSettled(TopicPartition id, PartitionRegistration registration) =>
         registration is { AddingReplicas.Count: 0, RemovingReplicas.Count: 0 } && registration.Isr.Count == registration.Replicas.Count
-        && _machines.TrueForAll(machine => machine.Node!.Replicas!.Find(id) is { Log: var log }
-            ? registration.Replicas.Contains(machine.Id) && log.LastStableOffset == log.LogEndOffset && log.LogEndOffset == Invariants.Of(id).End
+        && _machines.TrueForAll(machine => machine.Node!.Replicas!.Find(id) is { Log: var log } hosted
+            ? registration.Replicas.Contains(machine.Id) && log.LastStableOffset == log.LogEndOffset && log.LogEndOffset == Invariants.Of(hosted).End
             : !registration.Replicas.Contains(machine.Id));
 
     private string Describe() => string.Join('\n', _machines.Select(machine => $"node {machine.Id}: "
@@ -208,7 +213,7 @@ internal sealed class NodeCluster : IDisposable
         orderby partition.Id.TopicPartition.ToString(), machine.Id
         select $"{partition.Id.TopicPartition} on node {machine.Id}: leader {partition.LeaderId} of epoch {partition.LeaderEpoch}, "
             + $"ISR [{string.Join(' ', partition.Isr)}], stable {log.LastStableOffset}, watermark {log.HighWatermark}, "
-            + $"end {log.LogEndOffset}, committed {Invariants.Of(partition.Id.TopicPartition).End}");
+            + $"end {log.LogEndOffset}, committed {Invariants.Of(partition).End}");
 
     /// <summary>Ends the run at once; the text says how to see it again.</summary>
     internal void Fail(string what) => _failure ??= new InvalidOperationException(

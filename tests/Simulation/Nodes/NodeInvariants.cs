@@ -27,6 +27,13 @@ internal sealed class NodeInvariants(NodeCluster cluster)
     public CommittedLog Of(TopicPartition partition) =>
         _committed.TryGetValue(partition, out var known) ? known : _committed[partition] = new CommittedLog(partition);
 
+    /// <summary>What is committed of a hosted partition.</summary>
+    public CommittedLog Of(Partition partition) => Of(KeyOf(partition));
+
+    // Several topics take turns at the recycled name, and each may get other names.
+    private static TopicPartition KeyOf(Partition partition) => partition.Id.Topic.StartsWith(SimRecycledTopic.Name, StringComparison.Ordinal)
+        ? SimRecycledTopic.KeyOf(partition.RemoteId.TopicId, partition.Id.Partition) : partition.Id.TopicPartition;
+
     internal void Check(SimMachine machine)
     {
         if (machine.Node is not { Replicas: { } replicas } node)
@@ -52,16 +59,16 @@ internal sealed class NodeInvariants(NodeCluster cluster)
         var from = _checked.GetValueOrDefault(log, start);
         if (watermark <= from)
             return;
-        CompareCommitted(machine, log, from, watermark);
+        CompareCommitted(machine, partition, from, watermark);
         _checked[log] = watermark;
     }
 
     private void CheckLeader(SimMachine machine, Partition partition)
     {
-        var key = (partition.Id.TopicPartition, partition.LeaderEpoch);
+        var key = (TopicPartition: KeyOf(partition), partition.LeaderEpoch);
         if (!_leaders.TryAdd(key, machine.Id) && _leaders[key] != machine.Id)
             Fail("one leader per epoch", $"nodes {machine.Id} and {_leaders[key]} lead {key.TopicPartition} in epoch {key.LeaderEpoch}");
-        var committed = Of(partition.Id.TopicPartition);
+        var committed = Of(partition);
         if (partition.LeaderEpoch < committed.LeaderEpoch)
             return;     // It does not know yet that it leads no more.
         committed.LeaderEpoch = partition.LeaderEpoch;
@@ -82,9 +89,10 @@ internal sealed class NodeInvariants(NodeCluster cluster)
         }
     }
 
-    private void CompareCommitted(SimMachine machine, UnifiedLog log, long from, long watermark)
+    private void CompareCommitted(SimMachine machine, Partition partition, long from, long watermark)
     {
-        var (committed, batches) = (Of(log.TopicPartition), new List<RecordBatch>());
+        var log = partition.Log;
+        var (committed, batches) = (Of(partition), new List<RecordBatch>());
         foreach (var batch in Committed(machine, log, from, watermark))
         {
             if (committed.Add(batch) is { } problem)

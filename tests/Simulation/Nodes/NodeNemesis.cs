@@ -170,6 +170,7 @@ internal sealed class NodeNemesis(NodeCluster cluster)
             return;
         var machine = spare[Random.Next(spare.Count)];
         (_lost, _registrationOfLost) = (machine.Id, SpareDisk.RegistrationOf(cluster, machine.Id));
+        cluster.LastDiskLossOffset = cluster.Image.Offset;
         lose(machine);
         StartSoon();
     }

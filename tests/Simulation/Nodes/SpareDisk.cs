@@ -1,4 +1,5 @@
 using Platform.Broker.Quorum;
+using Platform.Cluster.Metadata;
 using Platform.Cluster.Raft;
 
 namespace Platform.Simulation.Nodes;
@@ -20,7 +21,12 @@ internal static class SpareDisk
     public static bool HasRecords(NodeCluster cluster, SimMachine machine) =>
         !machine.IsDoomed && Others(cluster, machine).TrueForAll(static other => other is { IsDoomed: false, Node.IsServing: true })
         && cluster.Image.Topics.AllPartitions().Select(static partition => partition.Registration).All(partition =>
-            partition.Replicas.All(partition.Isr.Contains) && partition.Replicas.Any(replica => replica != machine.Id));
+            partition.Replicas.All(partition.Isr.Contains) && partition.Replicas.Any(replica => replica != machine.Id))
+        && cluster.Image.DeletedTopics.ById.Values.All(deleted => HasAllReplicas(cluster, deleted));
+
+    // The replicas of a deleted topic are not repaired, so it can spare one disk only.
+    private static bool HasAllReplicas(NodeCluster cluster, DeletedTopic deleted) => deleted.DeletionOffset > cluster.LastDiskLossOffset
+        && deleted.Topic.Partitions.All(static partition => partition.Replicas.All(partition.Isr.Contains));
 
     /// <summary>The epoch of a node's registration by which it may be in sync; null when it is fenced.</summary>
     public static long? RegistrationOf(NodeCluster cluster, int id) =>

@@ -132,7 +132,7 @@ public sealed class OffsetHandlersTests
     private static OffsetFetchRequest.OffsetFetchRequestTopics Asked(string name, Uuid id = default) =>
         new() { Name = name, TopicId = id, PartitionIndexes = [0] };
 
-    private OffsetFetchHandler Fetcher() => new(_fixture.Groups, () => _fixture.Controller.Image);
+    private OffsetFetchHandler Fetcher() => new(_fixture.Groups, () => _fixture.Controller.Image, barrier: null!, TimeProvider.System);
 
     private async Task<OffsetCommitResponse> CommitAsync(OffsetCommitRequest request, short version)
     {
