@@ -113,6 +113,16 @@ internal sealed class DeletedReplicas(int brokerId, LogManager logs, TimeProvide
         var deleted = logs.Namesakes.Concat(logs.Logs).Where(log => log.LogDirectory.Failure is null
             && log.TopicId != Uuid.Zero && !delta.Topics.Changes.ContainsKey(log.TopicId) && lineage.Find(log.TopicId) is not null);
         logs.Retain([.. deleted], isComplete: false);
+        foreach (var log in logs.Logs.Where(log => log.TopicId == Uuid.Zero && log.LogDirectory.Failure is null && IsContested(log, lineage)))
+            logs.MarkStray(log);
+    }
+
+    // A power cut can leave a new log without its topic id. If several topics have had its name, its records may be of any of them.
+    private bool IsContested(UnifiedLog log, TopicLineage lineage)
+    {
+        var (name, number) = log.TopicPartition;
+        var live = lineage.Image.Topics.Find(name);
+        return lineage.Image.DeletedTopics.Named(name).Any() || (live is not null && logs.Retained.Find(live.AllIds, number) is not null);
     }
 
     private void Restore(MetadataImage image, IEnumerable<TopicIdPartition> partitions)

@@ -9,6 +9,9 @@ public sealed class TopicLineage(MetadataImage image)
     // Built on the first miss, because it takes a pass over all topics.
     private readonly Lazy<Dictionary<Uuid, Uuid>> _presentIds = new(() => PresentIdsByFormerId(image));
 
+    /// <summary>The metadata.</summary>
+    public MetadataImage Image => image;
+
     /// <summary>Returns the topic, or null if it is permanently deleted.</summary>
     public TopicImage? Find(Uuid id)
     {

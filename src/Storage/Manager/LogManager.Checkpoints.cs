@@ -18,7 +18,7 @@ public sealed partial class LogManager
             var changes = directory.Directory.Changes;
             if (changes == directory.ChangesAtCheckpoint && !isLast)
                 continue;
-            if (Checkpoint(directory, directory.HighWatermarks, static log => log.HighWatermark, static _ => true))
+            if (CheckpointHighWatermarks(directory))
                 directory.ChangesAtCheckpoint = changes;
         }
     }
@@ -58,6 +58,23 @@ public sealed partial class LogManager
         CheckpointLogStartOffsets();
         CheckpointCleanedOffsets();
     }
+
+    // Before a new log is created: after a crash, it would be opened with the offsets of a deleted log with the same name.
+    private void DropCheckpoints(LogDirectoryState directory, TopicPartition partition)
+    {
+        if (directory.RecoveryPoints.OnDisk(partition) is not null)
+            CheckpointRecoveryPoints(directory);
+        if (directory.HighWatermarks.OnDisk(partition) > 0)
+            CheckpointHighWatermarks(directory);
+        if (directory.LogStartOffsets.OnDisk(partition) is not null)
+            CheckpointLogStartOffsets(directory);
+        if (directory.CleanedOffsets.OnDisk(partition) is not null)
+            CheckpointCleanedOffsets(directory);
+        directory.Forget(partition);
+    }
+
+    private bool CheckpointHighWatermarks(LogDirectoryState directory) =>
+        Checkpoint(directory, directory.HighWatermarks, static log => log.HighWatermark, static _ => true);
 
     private bool Checkpoint(LogDirectoryState directory, OffsetTable table, Func<UnifiedLog, long> offset,
         Func<UnifiedLog, bool> isKept)

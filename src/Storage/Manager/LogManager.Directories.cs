@@ -109,8 +109,7 @@ public sealed partial class LogManager
 
     private UnifiedLog CreateIn(LogDirectoryState directory, TopicIdPartition partition, LogConfig config, long nowMs)
     {
-        if (directory.Forget(partition.TopicPartition))
-            CheckpointRecoveryPoints(directory);
+        DropCheckpoints(directory, partition.TopicPartition);
         var log = Open(directory, ContextOf(directory, partition.TopicPartition, config, nowMs));
         AssignTopicIdOrDiscard(log, partition.TopicId);
         return log;

@@ -55,8 +55,7 @@ public sealed partial class LogManager
         {
             var state = Array.Find(_directories, each => each.Directory == directory)!;
             var current = _logs[partition];
-            if (state.Forget(partition))
-                CheckpointRecoveryPoints(state);
+            DropCheckpoints(state, partition);
             var name = LogFileNames.Renamed(partition, _options.NewId(), LogFileNames.FutureDirectory);
             var future = Open(state, ContextOf(state, partition, current.Config, nowMs, name));
             AssignTopicIdOrDiscard(future, current.TopicId);

@@ -135,11 +135,27 @@ internal sealed class SimUndeleter
 
     private string NewName() => $"{Name}-{++_renames}";
 
+    // A broker that went down before it created an empty log cannot tell that from a lost one. The audit shows that forcing lost nothing.
+    private async Task UndeleteAtTheEndAsync(AdminClient admin, Uuid topicId)
+    {
+        try
+        {
+            await admin.UndeleteTopicAsync(topicId, NewName());
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.EligibleLeadersNotAvailable && _cluster.IsSettled() && HasEmptyPartition(topicId))
+        {
+            await admin.UndeleteTopicAsync(topicId, NewName(), new UndeleteOptions { Force = true });
+        }
+    }
+
+    private bool HasEmptyPartition(Uuid topicId) => _cluster.Image.DeletedTopics.Find(topicId)?.Topic is { } topic
+        && Enumerable.Range(0, topic.Partitions.Count).Any(number => _cluster.Invariants.Of(SimRecycledTopic.KeyOf(topic.OriginalId, number)).End == 0);
+
     private async Task FinishAsync(AdminClient admin)
     {
         if ((await admin.ListDeletedTopicsAsync()).Topics is [var deleted, ..])
         {
-            await admin.UndeleteTopicAsync(deleted.Id, NewName());
+            await UndeleteAtTheEndAsync(admin, deleted.Id);
             return;
         }
         // A node that has just been healed may still deliver an earlier request.

@@ -62,6 +62,22 @@ public sealed partial class LogManagerTests
     }
 
     [Fact]
+    public void After_a_crash_a_new_log_does_not_inherit_the_start_offset_or_high_watermark_of_a_deleted_log_with_its_name()
+    {
+        var manager = Start();
+        FilledLog(manager, partition: 0);
+        manager.CheckpointMove();
+        manager.Delete(new TopicPartition("topic", 0));
+        var successor = manager.GetOrCreate(At("topic", 0) with { TopicId = OtherTopicId }, LogConfig.Default);
+        successor.AppendAsLeader(TestBatches.Of("x", "y", "z"), 0, AppendOrigin.Client, 1000);
+        _files.Kill();
+
+        var log = Assert.Single(Start().Logs);
+
+        Assert.Equal((0, 0, 3), (log.LogStartOffset, log.HighWatermark, log.LogEndOffset));
+    }
+
+    [Fact]
     public void A_purge_counts_as_free_space_at_once_and_is_completed_after_a_restart()
     {
         var manager = Start();

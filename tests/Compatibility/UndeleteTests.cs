@@ -1,0 +1,52 @@
+using Platform.Compatibility.Differential;
+
+namespace Platform.Compatibility;
+
+/// <summary>Apache Kafka's TopicCommand deletes a topic that its Java clients are using.</summary>
+[Trait("Suite", "Slow")]
+public sealed class UndeleteTests
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+
+    [JavaFact]
+    public async Task Java_consumer_groups_continue_without_a_gap_after_an_undelete()
+    {
+        // Otherwise the clients would create the topic again at once.
+        await using var platform = await PlatformProcess.StartAsync(3, "--set", "auto.create.topics.enable=false");
+        await RunAsync(platform, "topics", "create", "orders", "--partitions", "3", "--replication-factor", "3");
+        using var program = await JavaProgram.CompileAsync("undelete");
+        using var clients = program.Start("ContinuousGroups", platform.BootstrapServers, "orders");
+        using var timeout = new CancellationTokenSource(Timeout);
+        try
+        {
+            Assert.Equal("running", await clients.StandardOutput.ReadLineAsync(timeout.Token));
+
+            await JavaTool.RunAsync("TopicCommand", null, "--bootstrap-server", platform.BootstrapServers, "--delete", "--topic", "orders");
+            await WhenUnassignedAsync(platform, "classic", timeout.Token);
+            await WhenUnassignedAsync(platform, "consumer", timeout.Token);
+            await RunAsync(platform, "topics", "undelete", "orders");
+            await clients.StandardInput.WriteLineAsync("finish");
+            await clients.StandardInput.FlushAsync(timeout.Token);
+
+            Assert.Equal("classic missed 0\nconsumer missed 0\n", await clients.StandardOutput.ReadToEndAsync(timeout.Token));
+        }
+        finally
+        {
+            clients.Kill();
+        }
+    }
+
+    // Without an assignment, a consumer forgets its positions and depends on the group's committed offsets.
+    private static async Task WhenUnassignedAsync(PlatformProcess platform, string group, CancellationToken timeout)
+    {
+        await using var admin = new Client.Admin.AdminClient(new Client.ClientOptions { BootstrapServers = platform.BootstrapServers });
+        while ((await admin.DescribeGroupsAsync([group], timeout))[0].Members.Any(member => member.Assignment.Count > 0))
+            await Task.Delay(100, timeout);
+    }
+
+    private static async Task RunAsync(PlatformProcess platform, params string[] arguments)
+    {
+        var (exitCode, _, errors) = await ClientScript.PlatformAsync([.. arguments, "--bootstrap-server", platform.BootstrapServers]);
+        Assert.True(exitCode == 0, errors);
+    }
+}
