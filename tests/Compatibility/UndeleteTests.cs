@@ -12,8 +12,9 @@ public sealed class UndeleteTests
     public async Task Java_consumer_groups_continue_without_a_gap_after_an_undelete()
     {
         // Otherwise the clients would create the topic again at once.
-        await using var platform = await PlatformProcess.StartAsync(3, "--set", "auto.create.topics.enable=false");
-        await RunAsync(platform, "topics", "create", "orders", "--partitions", "3", "--replication-factor", "3");
+        await using var platform = new BrokerProcess("auto.create.topics.enable=false");
+        await platform.StartAsync();
+        await RunAsync(platform, "topics", "create", "orders", "--partitions", "3");
         using var program = await JavaProgram.CompileAsync("undelete");
         using var clients = program.Start("ContinuousGroups", platform.BootstrapServers, "orders");
         using var timeout = new CancellationTokenSource(Timeout);
@@ -37,14 +38,14 @@ public sealed class UndeleteTests
     }
 
     // Without an assignment, a consumer forgets its positions and depends on the group's committed offsets.
-    private static async Task WhenUnassignedAsync(PlatformProcess platform, string group, CancellationToken timeout)
+    private static async Task WhenUnassignedAsync(BrokerProcess platform, string group, CancellationToken timeout)
     {
         await using var admin = new Client.Admin.AdminClient(new Client.ClientOptions { BootstrapServers = platform.BootstrapServers });
         while ((await admin.DescribeGroupsAsync([group], timeout))[0].Members.Any(member => member.Assignment.Count > 0))
             await Task.Delay(100, timeout);
     }
 
-    private static async Task RunAsync(PlatformProcess platform, params string[] arguments)
+    private static async Task RunAsync(BrokerProcess platform, params string[] arguments)
     {
         var (exitCode, _, errors) = await ClientScript.PlatformAsync([.. arguments, "--bootstrap-server", platform.BootstrapServers]);
         Assert.True(exitCode == 0, errors);

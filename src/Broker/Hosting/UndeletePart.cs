@@ -41,8 +41,10 @@ internal sealed class UndeletePart(NodeParts node, DeletedReplicas replicas, ICo
     {
         var logger = node.Options.LoggerFactory.CreateLogger<LowDiskPurge>();
         var purge = new LowDiskPurge(node.Logs, node.Options.Files, node.Metadata, controller, node.EffectiveConfig, logger);
-        using var timer = new PeriodicTimer(LowDiskPurge.Interval, node.Options.Time);
-        while (await timer.WaitForNextTickAsync(_stopping.Token))
+        while (true)
+        {
+            await Task.Delay(LowDiskPurge.Interval, node.Options.Time, _stopping.Token);
             await purge.RunAsync(_stopping.Token);
+        }
     }
 }

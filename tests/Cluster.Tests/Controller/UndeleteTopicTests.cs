@@ -149,6 +149,17 @@ public sealed class UndeleteTopicTests
     }
 
     [Fact]
+    public void A_marker_that_only_the_leader_has_is_also_a_missed_marker()
+    {
+        Delete();
+        EndTransaction(isCommitted: true);
+
+        Undelete("orders", (1, Log(11)), (2, LogWithOpenTransaction()));
+
+        Assert.Single(_controller.Image.Topics.Find("orders")!.MissedMarkers);
+    }
+
+    [Fact]
     public void An_ongoing_transaction_stays_open_under_the_old_name_and_blocks_a_new_name()
     {
         Delete();

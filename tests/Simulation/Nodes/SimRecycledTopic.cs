@@ -1,6 +1,6 @@
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Consuming;
+using Platform.Client.Network;
 using Platform.Client.Producing;
 using Platform.Cluster.Metadata;
 
@@ -32,7 +32,7 @@ internal sealed class SimRecycledTopic(NodeCluster cluster, Uuid originalId, int
     public static TopicPartition KeyOf(Uuid originalId, int partition) => new($"{Name}:{originalId}", partition);
 
     /// <summary>Writes until the client is killed or fails.</summary>
-    public async Task WriteAsync(SimClient client)
+    public async Task WriteAsync(SimClient client, Uuid topicId)
     {
         var isTransactional = _random.Chance(0.5);
         try
@@ -45,7 +45,7 @@ internal sealed class SimRecycledTopic(NodeCluster cluster, Uuid originalId, int
             {
                 await (isTransactional ? SendTransactionAsync(client, producer, ++_lastValue) : SendAsync(producer, ++_lastValue));
                 if (_random.Chance(0.2))
-                    await CommitOffsetAsync(admin, _lastValue);
+                    await CommitOffsetAsync(admin, topicId, _lastValue);
                 await Task.Delay(TimeSpan.FromMilliseconds(1 + _random.Next(20)), client.Process);
             }
         }
@@ -99,10 +99,19 @@ internal sealed class SimRecycledTopic(NodeCluster cluster, Uuid originalId, int
         _isCommitted[value] = isCommitted;
     }
 
-    private async Task CommitOffsetAsync(AdminClient admin, long offset)
+    // By id: a coordinator with old metadata would take a commit by name for one of the topic that had the name before.
+    private async Task CommitOffsetAsync(AdminClient admin, Uuid topicId, long offset)
     {
-        var results = await admin.AlterGroupOffsetsAsync(Group, new Dictionary<TopicPartition, OffsetAndMetadata> { [new(Name, 0)] = new(offset) });
-        if (results[0].Error == ErrorCode.None)
+        var request = new OffsetCommitRequest
+        {
+            GroupId = Group,
+            Topics = [new() { TopicId = topicId, Partitions = [new() { PartitionIndex = 0, CommittedOffset = offset }] }],
+        };
+        var coordinator = cluster.Image.Topics.Find(new TopicPartition(InternalTopics.ConsumerOffsets, 0))!.Leader;
+        if (coordinator < 0)
+            return;
+        var response = await admin.Cluster.SendAsync(request, Destination.Node(coordinator), default, CancellationToken.None);
+        if (response.Topics[0].Partitions[0].ErrorCode == ErrorCode.None)
             _committedOffset = offset;
     }
 

@@ -72,7 +72,7 @@ internal sealed class SimUndeleter
         var client = _cluster.NewClient();
         var recycled = Recycled(topic);
         _writer = (topic.OriginalId, Undeletes, client);
-        client.Process.Run(() => _ = recycled.WriteAsync(client));
+        client.Process.Run(() => _ = recycled.WriteAsync(client, topic.Id));
     }
 
     private SimRecycledTopic Recycled(TopicImage topic)

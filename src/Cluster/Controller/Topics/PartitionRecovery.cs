@@ -72,12 +72,12 @@ internal sealed class PartitionRecovery
         var leader = safe.Count > 0
             ? safe.MaxBy(replica => (replica.Broker == before.Leader, replica.Log.LogEndOffset))
             : available.MaxBy(static replica => (replica.Log.HasLog, replica.Log.LastEpoch, replica.Log.LogEndOffset));
-        if (EndOpenTransactions(number, leader.Log) is { } open)
-            return open;
-
         // A reassignment completes when the leader adds the last new replica to the ISR, so new replicas start outside of it.
         var inSync = available.Where(replica => replica == leader
-            || (!before.AddingReplicas.Contains(replica.Broker) && (safe.Contains(replica) || HaveSameRecords(replica.Log, leader.Log))));
+            || (!before.AddingReplicas.Contains(replica.Broker) && (safe.Contains(replica) || HaveSameRecords(replica.Log, leader.Log)))).ToList();
+        if (EndOpenTransactions(number, inSync) is { } open)
+            return open;
+
         _partitions.Add(new PartitionRegistration
         {
             Replicas = before.Replicas,
@@ -131,9 +131,10 @@ internal sealed class PartitionRecovery
         return replica.DirectoryId == Uuid.Zero ? NewPartition.DirectoryOf(_cluster, broker) : replica.DirectoryId;
     }
 
-    private ApiError? EndOpenTransactions(int number, Replica leader)
+    // A follower may lack a marker that the leader has, and may be elected before it has fetched that marker.
+    private ApiError? EndOpenTransactions(int number, List<ReportedReplica> inSync)
     {
-        foreach (var open in leader.OpenTransactions)
+        foreach (var open in inSync.SelectMany(static replica => replica.Log.OpenTransactions).DistinctBy(static open => (open.ProducerId, open.FirstOffset)))
         {
             var isCommitted = ResultOf(number, open) ?? (_isForced ? false : null);
             if (isCommitted is not null)
