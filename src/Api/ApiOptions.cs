@@ -149,4 +149,10 @@ public sealed record ApiOptions
 
     /// <summary>Changes the logging after the defaults have been applied.</summary>
     public Action<ILoggingBuilder>? ConfigureLogging { get; init; }
+
+    /// <summary>True inside another application's process. The web server then ignores its appsettings.json and environment variables.</summary>
+    internal bool IsEmbedded { get; init; }
+
+    /// <summary>Called for each failed attempt to read <see cref="SchemasTopic"/>. The registry retries.</summary>
+    internal Action<Exception>? OnSchemasTopicError { get; init; }
 }

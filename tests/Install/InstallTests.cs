@@ -77,7 +77,8 @@ public sealed class InstallTests : IDisposable
     {
         var packages = await PackAsync("Testing.Host", "Serialization", "Client", "Protocol");
         var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "testing.md"));
-        await File.WriteAllTextAsync(Path.Combine(_folder, "OrderTests.cs"), page.Split("```csharp\n")[1].Split("```")[0]);
+        foreach (var (index, block) in page.Split("```csharp\n").Skip(1).Index())
+            await File.WriteAllTextAsync(Path.Combine(_folder, $"Example{index}.cs"), block.Split("```")[0]);
         await File.WriteAllTextAsync(Path.Combine(_folder, "sample.csproj"), page.Split("```xml\n")[1].Split("```")[0]);
         await File.WriteAllTextAsync(Path.Combine(_folder, "Directory.Build.props"), $"""
             <Project>
@@ -90,7 +91,7 @@ public sealed class InstallTests : IDisposable
 
         var output = await Shell.RunAsync("dotnet", "test", Path.Combine(_folder, "sample.csproj"));
 
-        Assert.Matches(@"Failed:\s+0, Passed:\s+2,", output);
+        Assert.Matches(@"Failed:\s+0, Passed:\s+3,", output);
         var compiled = Directory.GetFiles(Path.Combine(_folder, "bin", "Debug", "net10.0", "runtimes"), "Platform.*.dll", SearchOption.AllDirectories);
         Assert.Equal(["Api", "Broker", "Client", "Cluster", "Protocol", "Storage", "Testing.Host"],
             compiled.Select(file => Path.GetFileNameWithoutExtension(file)["Platform.".Length..]).Order(StringComparer.Ordinal));

@@ -90,9 +90,8 @@ public sealed class ConfigurationPageTests
         page.Append($"## {title}\n\n{introduction}| Config | Default | Valid values | Update | Description |\n|--|--|--|--|--|\n");
         foreach (var key in keys.OrderBy(key => key.Name, StringComparer.Ordinal))
         {
-            var allowed = key.Allowed.Replace("one of , ", "empty or ", StringComparison.Ordinal);
             var text = Text(key).Replace("|", "\\|", StringComparison.Ordinal);
-            page.Append($"| `{key.Name}` | {Default(key)} | {allowed} | {Changed(key)} | {text} |\n");
+            page.Append($"| `{key.Name}` | {Default(key)} | {key.Allowed} | {Changed(key)} | {text} |\n");
         }
         page.Append('\n');
     }

@@ -91,12 +91,13 @@ public static class ApiHost
         AuthenticationSettings.Check(options);
         // Nothing is read from files, so that none is to be watched: least of all the working directory, which is the
         // default and may hold a broker's logs.
-        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions
+        var host = new WebApplicationOptions
         {
             ApplicationName = "Platform.Api",
             ContentRootPath = AppContext.BaseDirectory,
             Args = ["--hostBuilder:reloadConfigOnChange=false"],
-        });
+        };
+        var builder = options.IsEmbedded ? CreateIsolatedBuilder(host) : WebApplication.CreateSlimBuilder(host);
         builder.Logging.SetMinimumLevel(options.LogLevel);
         // Failures at the start are thrown to the caller, who reports them in a sentence.
         builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
@@ -107,6 +108,15 @@ public static class ApiHost
         // What is single may use what is scoped: see ApiServices.
         builder.Host.UseDefaultServiceProvider(provider => provider.ValidateScopes = false);
         builder.WebHost.ConfigureKestrel(kestrel => SetLimits(kestrel, options));
+        return builder;
+    }
+
+    // An empty builder has no configuration sources, and none of the middleware that they control, such as host filtering.
+    private static WebApplicationBuilder CreateIsolatedBuilder(WebApplicationOptions host)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(host);
+        builder.WebHost.UseKestrelCore();
+        builder.Services.AddRoutingCore();
         return builder;
     }
 

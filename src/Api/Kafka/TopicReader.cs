@@ -108,6 +108,8 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
 
     private void Report(Exception error)
     {
+        if (topic == options.SchemasTopic)
+            options.OnSchemasTopicError?.Invoke(error);
         if (error is not KafkaException)
             logger.ReaderFailed(error, topic);
         else if (_lastFailure != error.Message) // The same error recurs several times a second until its cause is fixed.

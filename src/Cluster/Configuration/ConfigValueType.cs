@@ -71,7 +71,7 @@ internal static class ConfigValueTypes
 
     /// <summary>Text; when <paramref name="oneOf"/> is not empty, one of these.</summary>
     public static ConfigValueType<T> Text<T>(ConfigType type, IReadOnlyList<string> oneOf)
-        where T : class? => new(type, oneOf.Count == 0 ? "text" : "one of " + string.Join(", ", oneOf),
+        where T : class? => new(type, AllowedTexts(oneOf),
             (string text, [MaybeNullWhen(false)] out T value) =>
             {
                 value = (T)(object)text.Trim();
@@ -114,6 +114,13 @@ internal static class ConfigValueTypes
     private static bool IsReplica(string text) => text.Split(':') is [var partition, var broker]
         && uint.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out _)
         && uint.TryParse(broker, NumberStyles.None, CultureInfo.InvariantCulture, out _);
+
+    private static string AllowedTexts(IReadOnlyList<string> values) => values switch
+    {
+        [] => "text",
+        ["", ..] => $"empty or {string.Join(", ", values.Skip(1))}",
+        _ => $"one of {string.Join(", ", values)}",
+    };
 
     private static string OneOf(IReadOnlyList<string> values) => $"String must be one of: {string.Join(", ", values)}";
 
