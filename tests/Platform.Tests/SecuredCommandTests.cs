@@ -42,7 +42,7 @@ public sealed class SecuredCommandTests : IAsyncLifetime
         ("brokers list", 0), ("brokers can-stop 7", 1), ("brokers drain 7 --no-moves", 0), ("brokers undrain 7", 0), ("brokers unregister 9", 1),
         ("log-dirs describe", 0), ("log-dirs move orders-0 --broker 7 --to {folder}/second", 0),
         ("rebalance plan", 0), ("rebalance run", 0), ("rebalance status", 0), ("rebalance stop", 0),
-        ("topics delete orders", 0),
+        ("topics delete orders", 0), ("topics undelete orders", 0), ("topics delete orders", 0), ("topics purge orders", 0),
     ];
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("platform-commands-");

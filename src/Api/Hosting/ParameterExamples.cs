@@ -67,6 +67,7 @@ internal static class ParameterExamples
         "resourceId" => "orders-id",
         "resourceNamespace" => "local",
         "resourceName" or "topicName" or "topic" => "orders",
+        "topicId" => "q1Sh-9_ISia_zwGINzRvyQ",
         "partitionId" or "partition" or "offset" => 0,
         "groupId" or "group" => "readers",
         "instance" => "reader",

@@ -57,6 +57,7 @@ internal static class RequestExamples
     {
         ["createKafkaTopic"] = """{"topic_name":"orders","partitions_count":6,"configs":[{"name":"retention.ms","value":"86400000"}]}""",
         ["updatePartitionCountKafkaTopic"] = """{"partitions_count":12}""",
+        ["undeleteKafkaTopic"] = """{"topic_name":"orders-restored"}""",
         ["updateKafkaTopicConfig"] = """{"value":"86400000"}""",
         ["updateKafkaTopicConfigBatch"] = """{"data":[{"name":"retention.ms","value":"86400000"},{"name":"segment.ms","operation":"DELETE"}]}""",
         ["updateKafkaTopicsConfigBatch"] = """{"data":[{"topic_name":"orders","configs":[{"name":"retention.ms","value":"86400000"}]}]}""",

@@ -34,6 +34,7 @@ internal static class RestProxyEndpoints
         v3.MapClusters();
         v3.MapBrokers();
         v3.MapTopics();
+        v3.MapDeletedTopics();
         v3.MapPartitions();
         v3.MapReplicas();
         v3.MapTopicConfigs();

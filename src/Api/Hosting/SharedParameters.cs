@@ -4,6 +4,7 @@ using Platform.Api.Http;
 using Platform.Api.Http.Idempotency;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.RestProxy.V3.Consume;
+using Platform.Api.RestProxy.V3.Topics;
 
 namespace Platform.Api.Hosting;
 
@@ -28,7 +29,7 @@ internal static class SharedParameters
     }
 
     private static bool IsList(Type? type) =>
-        type is { IsGenericType: true } && type.GetGenericTypeDefinition() == typeof(ResourceList<>);
+        type == typeof(KafkaDeletedTopicList) || (type is { IsGenericType: true } && type.GetGenericTypeDefinition() == typeof(ResourceList<>));
 
     private static void Add(
         OpenApiOperation operation, ParameterLocation place, string name, JsonSchemaType type, string description) =>

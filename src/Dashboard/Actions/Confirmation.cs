@@ -2,7 +2,7 @@ using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Actions;
 
-/// <summary>Something that cannot be undone, to be confirmed by typing its name.</summary>
+/// <summary>A destructive action, to be confirmed by typing its name.</summary>
 /// <param name="Title">What will be done, such as "Delete topic". The button says the same.</param>
 /// <param name="Name">What has to be typed.</param>
 /// <param name="Act">Does it. Returns what went wrong, or null.</param>
@@ -16,4 +16,7 @@ public sealed record Confirmation(string Title, string Name, Func<Task<string?>>
 
     /// <summary>What is said when it is done.</summary>
     public string Done { get; init; } = "Done.";
+
+    /// <summary>A variant of the action that a checkbox with this label selects; null if there is none.</summary>
+    public (string Label, Confirmation Variant)? Alternative { get; init; }
 }

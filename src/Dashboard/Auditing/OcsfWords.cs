@@ -17,8 +17,8 @@ internal static class OcsfWords
 
     public static int ActivityOf(string action) => action.Split(' ')[0] switch
     {
-        "create" or "add" or "write" or "save" or "register" => Create,
-        "delete" or "remove" => Delete,
+        "create" or "add" or "write" or "save" or "register" or "undelete" => Create,
+        "delete" or "remove" or "purge" => Delete,
         _ => Update,
     };
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Platform.Dashboard.Features.Access;
 using Platform.Dashboard.Features.Moves;
 using Platform.Dashboard.Features.Quotas;
+using Platform.Dashboard.Features.Topics;
 using Platform.Dashboard.Features.Transactions;
 using Platform.Dashboard.Features.Users;
 
@@ -16,6 +17,7 @@ internal static class AdministrationServices
         services.AddSingleton<QuotaWatch>();
         services.AddSingleton<AccessWatch>();
         services.AddSingleton<UserWatch>();
+        services.AddSingleton<DeletedTopicWatch>();
         services.AddSingleton<MoveWatch>();
         services.AddSingleton<BalanceRun>();
     }

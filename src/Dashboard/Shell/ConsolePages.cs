@@ -25,6 +25,12 @@ internal static class ConsolePages
 {
     public static ConsolePage Alerts { get; } = new("/alerts", "Alerts", Icons.Material.Outlined.NotificationsNone) { Key = 'l', Section = "Monitoring" };
 
+    /// <summary>Pages that the search finds, but that are not in the menu.</summary>
+    public static IReadOnlyList<ConsolePage> Unlisted { get; } =
+    [
+        new("/deleted-topics", "Recently deleted", Icons.Material.Outlined.RestoreFromTrash) { Keywords = "topics undelete undo restore purge trash" },
+    ];
+
     public static IReadOnlyList<ConsolePage> All { get; } =
     [
         new("", "Overview", Icons.Material.Outlined.MonitorHeart) { Key = 'o', Keywords = "health throughput lag ISR" },

@@ -27,7 +27,7 @@ internal static class PaletteSearch
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var found = new PriorityQueue<PaletteEntry, (int Rank, int Length, int Place)>();
-        foreach (var (place, entry) in (words.Length == 0 ? Pages(clusterBase) : All(clusterBase, snapshot, subjects)).Index())
+        foreach (var (place, entry) in (words.Length == 0 ? Pages(clusterBase, ConsolePages.All) : All(clusterBase, snapshot, subjects)).Index())
             if ((RankOf(entry.Name, words) ?? KeywordRankOf(entry, words)) is { } rank)
                 found.Enqueue(entry, (rank, words.Length == 0 ? 0 : entry.Name.Length, place));
         var best = new List<PaletteEntry>();
@@ -36,11 +36,11 @@ internal static class PaletteSearch
         return best;
     }
 
-    private static IEnumerable<PaletteEntry> Pages(string clusterBase) =>
-        ConsolePages.All.Select(page => new PaletteEntry("Page", page.Title, page.Icon, () => clusterBase + page.Path) { Keywords = page.Keywords });
+    private static IEnumerable<PaletteEntry> Pages(string clusterBase, IEnumerable<ConsolePage> pages) =>
+        pages.Select(page => new PaletteEntry("Page", page.Title, page.Icon, () => clusterBase + page.Path) { Keywords = page.Keywords });
 
     private static IEnumerable<PaletteEntry> All(string clusterBase, ClusterSnapshot? snapshot, IReadOnlyList<string> subjects) =>
-        Pages(clusterBase)
+        Pages(clusterBase, ConsolePages.All.Concat(ConsolePages.Unlisted))
             .Concat((snapshot?.Topics ?? []).Select(topic =>
                 new PaletteEntry("Topic", topic.Name, Icons.Material.Outlined.Layers, () => ClusterPath.Topic(clusterBase, topic.Name))))
             .Concat((snapshot?.Groups ?? []).Select(group =>

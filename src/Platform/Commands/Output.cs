@@ -37,6 +37,13 @@ internal sealed class Output(bool json)
             Print(rows, columns);
     }
 
+    /// <summary>Prints a table that belongs to an error message on standard error.</summary>
+    public static void ErrorRows<T>(IEnumerable<T> rows, params (string Title, Func<T, object?> Cell)[] columns)
+    {
+        foreach (var line in TextTable.Lines(Cells(rows, columns), PipeWidth))
+            Console.Error.WriteLine(line);
+    }
+
     /// <summary>Prints a sentence for people, or an object for scripts.</summary>
     public void Done(string sentence, object result)
     {
@@ -60,19 +67,20 @@ internal sealed class Output(bool json)
 
     private static void Print<T>(IEnumerable<T> rows, (string Title, Func<T, object?> Cell)[] columns)
     {
-        string[][] cells =
-        [
-            Array.ConvertAll(columns, column => column.Title),
-            .. rows.Select(row => Array.ConvertAll(columns, column => Printable.Line(Cell(column.Cell(row))))),
-        ];
         // In a pipe or a file there are no colours.
         var isTerminal = !Console.IsOutputRedirected;
         var (bold, plain) = isTerminal && AnsiConsole.Profile.Capabilities.Ansi ? ("\e[1m", "\e[0m") : ("", "");
-        var lines = TextTable.Lines(cells, isTerminal ? AnsiConsole.Profile.Width : PipeWidth).ToList();
+        var lines = TextTable.Lines(Cells(rows, columns), isTerminal ? AnsiConsole.Profile.Width : PipeWidth).ToList();
         Console.WriteLine($"{bold}{lines[0]}{plain}");
         foreach (var line in lines.Skip(1))
             Console.WriteLine(line);
     }
+
+    private static string[][] Cells<T>(IEnumerable<T> rows, (string Title, Func<T, object?> Cell)[] columns) =>
+    [
+        Array.ConvertAll(columns, column => column.Title),
+        .. rows.Select(row => Array.ConvertAll(columns, column => Printable.Line(Cell(column.Cell(row))))),
+    ];
 
     private static string Cell(object? value) => value switch
     {

@@ -26,6 +26,8 @@ internal static class TopicsCommand
         Description = "List the under-replicated partitions instead, including those of internal topics.",
     };
 
+    private static readonly Option<bool> Deleted = new("--deleted") { Description = "List the deleted topics that can be undeleted instead." };
+
     private static readonly Option<int[]> Only = new("--partition") { Description = "Partition number; may be repeated. Default: all partitions." };
     private static readonly Option<bool> Unclean = new("--unclean")
     {
@@ -33,18 +35,26 @@ internal static class TopicsCommand
     };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("topics", "List, create, describe, alter and delete topics.")
+    public static Command Create() => new("topics", "List, create, describe, alter, delete and undelete topics.")
     {
-        ClientCommand.ForAdmin("list", "List the topics.", ListAsync, IncludeInternal, UnderReplicated),
+        ClientCommand.ForAdmin("list", "List the topics.", ListAsync, IncludeInternal, UnderReplicated, Deleted),
         ClientCommand.ForAdmin("create", "Create a topic.", CreateAsync, Topic, Partitions, ReplicationFactor, Config, IfNotExists),
         ClientCommand.ForAdmin("describe", "Show the leader, replicas, ISR and offsets of each partition.", DescribeAsync, Topic),
         ClientCommand.ForAdmin("alter", "Add partitions or change configs.", AlterAsync, Topic, Partitions, Config),
         ClientCommand.ForAdmin("elect", "Elect the preferred replicas as leaders.", ElectAsync, Topic, Only, Unclean),
-        ClientCommand.ForAdmin("delete", "Delete a topic and its data.", DeleteAsync, Topic),
+        DeletedTopicsCommand.Delete(),
+        DeletedTopicsCommand.Undelete(),
+        DeletedTopicsCommand.Purge(),
     };
 
     private static async Task ListAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
+        parsed.AllowOneOf(Deleted, UnderReplicated);
+        if (parsed.GetValue(Deleted))
+        {
+            await DeletedTopicsCommand.ListAsync(admin, output, cancellation);
+            return;
+        }
         if (parsed.GetValue(UnderReplicated))
         {
             await ListUnderReplicatedAsync(admin, output, cancellation);
@@ -140,12 +150,5 @@ internal static class TopicsCommand
         var elected = results.Where(result => result.Error == ErrorCode.None).Select(result => result.Item.Partition).Order().ToList();
         output.Done(elected.Count == 0 ? $"topic {name} needs no election" : $"elected leaders of {name}: partitions {string.Join(", ", elected)}",
             new { Topic = name, Elected = elected });
-    }
-
-    private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
-    {
-        var name = parsed.GetValue(Topic)!;
-        await admin.DeleteTopicsAsync([name], cancellation).ThrowIfAnyFailed();
-        output.Done($"deleted topic {name}", new { Topic = name, Deleted = true });
     }
 }

@@ -87,6 +87,28 @@ public sealed class RestCallerTests(SecuredCluster cluster) : IClassFixture<Secu
         Assert.Equal((403, 40301), (older.Status, older.ErrorCode()));
     }
 
+    [Fact, Against(Attempt.ThingsOfAnotherCaller)]
+    public async Task A_deleted_topic_is_listed_undeleted_and_purged_with_the_callers_ACLs()
+    {
+        using var alice = cluster.Rest(SecuredCluster.Alices);
+        using var bob = cluster.Rest(SecuredCluster.Bobs);
+        var list = cluster.Cluster + "/deleted-topics";
+        await alice.CallAsync(HttpMethod.Post, cluster.Cluster + "/topics", """{"topic_name":"hers-old"}""");
+        await alice.CallAsync(HttpMethod.Delete, cluster.Cluster + "/topics/hers-old");
+        var topic = (await alice.CallAsync(HttpMethod.Get, list)).Body.GetProperty("data")[0];
+        var path = $"{list}/{topic.GetProperty("topic_id")}";
+
+        var listedForBob = await bob.CallAsync(HttpMethod.Get, list);
+        var undeletedByBob = await bob.CallAsync(HttpMethod.Post, path + ":undelete", """{"topic_name":"his-now"}""");
+        var purgedByBob = await bob.CallAsync(HttpMethod.Delete, path);
+        var underBobsName = await alice.CallAsync(HttpMethod.Post, path + ":undelete", """{"topic_name":"his-now"}""");
+        var purged = await alice.CallAsync(HttpMethod.Delete, path);
+
+        Assert.Equal("User:alice", topic.GetProperty("deleted_by").GetString());
+        Assert.Equal(0, listedForBob.Body.GetProperty("data").GetArrayLength());
+        Assert.Equal((404, 404, 403, 204), (undeletedByBob.Status, purgedByBob.Status, underBobsName.Status, purged.Status));
+    }
+
     [Fact]
     public async Task A_transaction_is_the_callers()
     {

@@ -41,11 +41,11 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
         ["produceToPartitionV2"] = ["deleteAssociations", "deleteSubject"],
     };
 
-    // Nothing is moved from a cluster of one broker, members of groups have ids that nobody knows before, and there is no old context.
+    // Nothing is moved from a cluster of one broker, members of groups and deleted topics have random ids, and there is no old context.
     private static readonly string[] NotThere =
     [
         "getKafkaReassignment", "cancelKafkaReassignment", "getKafkaConsumer", "listKafkaConsumerAssignment", "getKafkaConsumerAssignment",
-        "deleteContext",
+        "deleteContext", "getKafkaDeletedTopic", "purgeKafkaDeletedTopic", "undeleteKafkaTopic",
     ];
 
     [Fact]

@@ -64,6 +64,7 @@ public sealed class OpenApiTests(ApiFixture api) : IClassFixture<ApiFixture>
     [Theory]
     [InlineData("listKafkaTopics", "page_size page_token prefix")]
     [InlineData("listKafkaConsumerGroups", "page_size page_token prefix state")]
+    [InlineData("listKafkaDeletedTopics", "page_size page_token topic_name")]
     [InlineData("listKafkaBrokers", "page_size page_token")]
     [InlineData("produceRecord", "Idempotency-Key")]
     [InlineData("produceToTopicV2", "Idempotency-Key")]

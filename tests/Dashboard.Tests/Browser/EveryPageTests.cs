@@ -33,6 +33,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         { "/topics/orders/groups", "orders" },
         { "/topics/orders/settings", "orders" },
         { "/topics/nothing", "nothing" },
+        { "/deleted-topics", "Recently deleted" },
         { "/groups", "Consumer groups" },
         { "/groups/billing", "billing" },
         { "/group?id=..", ".." },

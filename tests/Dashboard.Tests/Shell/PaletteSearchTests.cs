@@ -29,6 +29,7 @@ public sealed class PaletteSearchTests
     [InlineData("ISR", "Overview")]
     [InlineData("lag", "Groups")]
     [InlineData("ACL", "ACLs")]
+    [InlineData("undelete", "Recently deleted")]
     [InlineData("reassign", "Reassignments")]
     [InlineData("balance", "Reassignments")]
     public void Kafka_terms_find_their_pages(string term, string page) =>

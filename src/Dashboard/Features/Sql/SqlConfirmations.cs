@@ -37,6 +37,7 @@ internal static class SqlConfirmations
                         + "will be deleted.",
                     .. losses,
                 ],
+                Warning = "The statement cannot be undone. If undelete is on, you can restore the topic itself on the Recently deleted page.",
             };
         }
         return losses.Length == 0 ? null : new Confirmation($"Drop {drop.Kind.ToString().ToLowerInvariant()}", drop.Name, Later) { Losses = _ => losses };

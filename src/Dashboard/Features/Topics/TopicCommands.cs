@@ -18,6 +18,10 @@ internal static class TopicCommands
         commands.ChangeAsync(Change.Topic, topic, "delete the topic", (admin, cancellation) =>
             admin.DeleteTopicsAsync([topic], cancellation).ThrowIfAnyFailed());
 
+    public static Task<string?> DeleteTopicPermanentlyAsync(this ClusterCommands commands, string topic) =>
+        commands.ChangeAsync(Change.Topic, topic, "delete the topic permanently", (admin, cancellation) =>
+            admin.DeleteTopicsPermanentlyAsync([topic], cancellation).ThrowIfAnyFailed());
+
     public static Task<string?> AddPartitionsAsync(this ClusterCommands commands, string topic, int total) =>
         commands.ChangeAsync(Change.Topic, topic, "add partitions", (admin, cancellation) =>
             admin.CreatePartitionsAsync([new NewPartitions(topic, total)], cancellation: cancellation).ThrowIfAnyFailed());

@@ -21,6 +21,15 @@ internal static class TopicLosses
         return [.. losses, .. Consumers(cluster, names)];
     }
 
+    /// <summary>The contents of a deleted topic, as the start of a sentence.</summary>
+    public static string Of(DeletedTopicListing topic)
+    {
+        var partitions = Words.Count(topic.Partitions, "partition");
+        return topic.Records is { } records
+            ? $"About {Words.Count(records, "record")} ({Fmt.Bytes(topic.SizeBytes)}) in {partitions}"
+            : $"An unknown number of records in {partitions}";
+    }
+
     /// <summary>The consumer groups of the topics and their lag on them.</summary>
     public static IReadOnlyList<string> Consumers(ClusterSnapshot? cluster, IReadOnlyList<string> names)
     {

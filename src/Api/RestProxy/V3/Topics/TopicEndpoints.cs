@@ -19,7 +19,7 @@ internal static class TopicEndpoints
         topics.MapPatch("/{topicName}", UpdateAsync).WithName("updatePartitionCountKafkaTopic")
             .Takes<UpdatePartitionCountRequest>().WithSummary("Add partitions to a topic");
         topics.MapDelete("/{topicName}", DeleteAsync).WithName("deleteKafkaTopic")
-            .WithSummary("Delete a topic and all its records");
+            .WithSummary("Delete a topic. It can be undeleted for a limited time, unless permanent is true");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaTopicResource>>> ListAsync(
@@ -81,11 +81,14 @@ internal static class TopicEndpoints
     }
 
     private static async Task<NoContentAnswer> DeleteAsync(
-        HttpContext context, ClusterGateway gateway, string clusterId, string topicName)
+        HttpContext context, ClusterGateway gateway, string clusterId, string topicName, bool? permanent)
     {
         await ResourceLinks.ForAsync(context, gateway, clusterId);
-        await gateway.Admin.DeleteTopicsAsync([PathSegment.Decode(topicName)], context.RequestAborted)
-            .ThrowIfAnyFailed();
+        string[] names = [PathSegment.Decode(topicName)];
+        if (permanent == true)
+            await gateway.Admin.DeleteTopicsPermanentlyAsync(names, context.RequestAborted).ThrowIfAnyFailed();
+        else
+            await gateway.Admin.DeleteTopicsAsync(names, context.RequestAborted).ThrowIfAnyFailed();
         return NoContentAnswer.Instance;
     }
 
