@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Client.Network;
 using Platform.Dashboard.Accounts;
 using Platform.Dashboard.Auditing;
+using Platform.Dashboard.Features.Topics;
 using Platform.Dashboard.Shared;
 using Platform.Testing;
 
@@ -38,6 +39,23 @@ public sealed class RoleTests
             Assert.Equal((role >= least, role >= least), (done, error is null));
             Assert.Equal(role >= least, As(role).May(change));
         }
+    }
+
+    [Fact]
+    public async Task A_reader_cannot_undelete_purge_or_permanently_delete_a_topic()
+    {
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = "127.0.0.1:1" });
+        var commands = new ClusterCommands(admin, As(Role.Reader), new AuditTrail(new(), new AuditLog(new())), new());
+        var topic = new DeletedTopicListing("orders", Uuid.Random(), default, default, "User:alice", 1, 1, 0, 0);
+
+        string?[] errors =
+        [
+            (await commands.UndeleteTopicAsync(topic, "restored", new(), [])).Error,
+            await commands.PurgeDeletedTopicAsync(topic),
+            await commands.DeleteTopicPermanentlyAsync("orders"),
+        ];
+
+        Assert.All(errors, error => Assert.Equal("You need the operator role to change orders. Your role is reader.", error));
     }
 
     [Fact]
