@@ -34,7 +34,7 @@ load() {
 save() {
     measure "consume --to-end ${*:3}" consume "$1" --to-end --output "${@:2}"
     [ "$(wc -l <"$2")" = "$records" ] || { echo "$2 does not have $records lines" >&2; status=1; }
-    "$published/platform" topics delete "$1" -b "$broker" >/dev/null
+    "$published/platform" topics delete "$1" --permanent -b "$broker" >/dev/null
 }
 
 row_bytes=512

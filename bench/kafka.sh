@@ -66,7 +66,7 @@ real_clients() {
     measure_client java-produce java_produce
     measure_client java-consume java_consume
     measure_client kcat-consume kcat_consume
-    "$published/platform" topics delete "$topic" -b "$at" >/dev/null
+    "$published/platform" topics delete "$topic" --permanent -b "$at" >/dev/null
     measure_client librdkafka-produce /usr/bin/python3 bench/librdkafka_produce.py "$at" bench 1024 $records
 }
 echo "real clients" >&2
