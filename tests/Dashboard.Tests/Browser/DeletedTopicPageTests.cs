@@ -33,6 +33,9 @@ public sealed class DeletedTopicPageTests(Chromium chromium) : PlatformPage(chro
         Assert.Equal(3, (await Admin.ListOffsetsAsync([new("orders", 0)], OffsetSpec.Latest)).Values.Single().Offset);
 
         await Expect(Rows.Locator("td.num").Nth(1)).ToHaveTextAsync("1");
+        // A notification that is fading out would fail the contrast check.
+        await Page.OpenAsync("/c/local/deleted-topics");
+        await Expect(Rows).ToContainTextAsync("orders");
         await Page.AssertUsableAsync();
         await Button("Purge").ClickAsync();
         await Page.FillAsync("#confirm-name", "orders");
