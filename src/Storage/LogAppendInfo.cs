@@ -11,6 +11,8 @@ public enum AppendOrigin
     RaftLeader,
     /// <summary>A copy of what the leader appended.</summary>
     Replication,
+    /// <summary>Batches of a backup, which keep their offsets and timestamps.</summary>
+    Restore,
 }
 
 /// <summary>How far a reader may see.</summary>

@@ -77,6 +77,8 @@ public sealed record LogConfig
     public long FileDeleteDelayMs { get; init; } = 60_000;
     /// <summary><c>preallocate</c>: asks for the disk blocks of a whole segment when its first records come.</summary>
     public bool Preallocate { get; init; }
+    /// <summary><c>platform.restore.id</c> is set: the log accepts batches of a backup.</summary>
+    public bool IsRestoring { get; init; }
     /// <summary>May fill the disk to its last byte: logs that brokers themselves need to go on.</summary>
     public bool MayUseReserve { get; init; }
     /// <summary>Its owner flushes it, and knows by other means how far it is replicated: upkeep need not look at it.</summary>

@@ -30,10 +30,11 @@ public sealed class BorderTests
     [InlineData("Connect", "Connect.Abstractions")]
     [InlineData("Connectors", "Connect.Abstractions")]
     [InlineData("Streams", "Client")]
+    [InlineData("Backup", "Client")]
     [InlineData("Sql", "Streams", "Connectors")]
     [InlineData("Api", "Client", "Serialization", "Connect", "Sql")]
     [InlineData("Dashboard", "Client", "Cluster", "Serialization", "Connect", "Sql")]
-    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors", "Sql")]
+    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors", "Sql", "Backup")]
     [InlineData("Testing.Host", "Broker", "Api", "Client", "Serialization")]
     public void A_project_references_only_what_the_design_allows(string project, params string[] allowed)
     {

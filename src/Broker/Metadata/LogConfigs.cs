@@ -7,7 +7,16 @@ namespace Platform.Broker.Metadata;
 internal static class LogConfigs
 {
     /// <summary>The settings of one topic's logs.</summary>
-    public static LogConfig From(TopicConfig topic) => new()
+    public static LogConfig From(TopicConfig topic)
+    {
+        var config = Configured(topic);
+        if (topic[TopicConfigs.RestoreId].Length == 0)
+            return config;
+        // Retention and compaction wait for the end of a restore. The delete policy lets it set the log start offset.
+        return config with { IsRestoring = true, CleanupPolicy = CleanupPolicies.Delete, RetentionMs = -1, RetentionBytes = -1 };
+    }
+
+    private static LogConfig Configured(TopicConfig topic) => new()
     {
         SegmentBytes = topic[TopicConfigs.SegmentBytes],
         SegmentMs = topic[TopicConfigs.SegmentMs],

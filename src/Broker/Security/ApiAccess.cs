@@ -84,7 +84,11 @@ internal static class ApiAccess
         [ApiKey.ConsumerGroupHeartbeat] = [Group<ConsumerGroupHeartbeatRequest>(AclOperation.Read, static request => request.GroupId)],
 
         // Transactions.
-        [ApiKey.Produce] = [Transaction<ProduceRequest>(static request => request.TransactionalId)],
+        [ApiKey.Produce] =
+        [
+            Transaction<ProduceRequest>(static request => request.TransactionalId),
+            static request => ((ProduceRequest)request).IsRestore ? [Needed.Cluster(AclOperation.Alter)] : Nothing,
+        ],
         [ApiKey.AddPartitionsToTxn] =
         [
             static request => ((AddPartitionsToTxnRequest)request) is { Transactions.Count: 0, V3AndBelowTransactionalId: var id }

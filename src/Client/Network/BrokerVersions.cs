@@ -13,6 +13,7 @@ public sealed class BrokerVersions
         FinalizedFeatures = response.FinalizedFeatures.ToDictionary(feature => feature.Name,
             feature => feature.MaxVersionLevel);
         ChecksExpectedRecords = response.ChecksExpectedRecords;
+        SupportsRestore = response.SupportsRestore;
     }
 
     /// <summary>Features that the cluster has switched on, by name, with their level (KIP-584).</summary>
@@ -21,6 +22,9 @@ public sealed class BrokerVersions
     /// <summary>True when the broker commits a transaction only if it holds the records that EndTxn names, so that they need
     /// not be acknowledged before.</summary>
     internal bool ChecksExpectedRecords { get; }
+
+    /// <summary>True when the broker can append batches of a backup at their original offsets (ADR 33).</summary>
+    internal bool SupportsRestore { get; }
 
     /// <summary>True when the broker speaks a version of <paramref name="key"/> that this client knows.</summary>
     public bool Supports(ApiKey key) => SupportsFrom(key, 0);

@@ -237,6 +237,10 @@ public static class TopicConfigs
             text => $"has {text.Length} characters"), "",
         "Free text about the topic, such as its purpose and owner. The dashboard shows it on the topic's page.");
 
+    /// <summary>Marks a topic whose restore has not finished (ADR 33).</summary>
+    public static readonly ConfigKey<string> RestoreId = Group.String("platform.restore.id", "",
+        doc: "Set by `platform backup restore` until it has finished. Meanwhile, the topic rejects producers, and retention and compaction pause.");
+
     /// <summary>All keys, in the order of declaration.</summary>
     public static IReadOnlyList<ConfigKey> All => Group.Keys;
 

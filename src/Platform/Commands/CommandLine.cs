@@ -50,6 +50,7 @@ internal static class CommandLine
         BrokersCommand.Create(),
         LogDirsCommand.Create(),
         RebalanceCommand.Create(),
+        Backups.BackupCommand.Create(),
         ProduceCommand.Create(),
         ConsumeCommand.Create(),
         SchemasCommand.Create(),

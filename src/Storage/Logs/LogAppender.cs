@@ -17,6 +17,8 @@ internal sealed class LogAppender(
     internal LogAppendInfo AppendAsLeader(
         Memory<byte> records, LogConfig config, int leaderEpoch, AppendOrigin origin, long nowMs, in TransactionAppend transaction)
     {
+        if (origin == AppendOrigin.Restore)
+            return AppendRestored(records.Span, config, leaderEpoch, nowMs);
         var validated = LogValidator.Validate(records.Span, config, origin, nowMs);
         using var rewritten = validated.Rewritten;
         if (validated.Error != ErrorCode.None)
@@ -56,6 +58,36 @@ internal sealed class LogAppender(
                 records[..batches.Bytes], batches.FirstOffset, batches.LastOffset, batches.MaxTimestamp, config, NoTime);
         }
         flusher.FlushWhenDue(config, NoTime);
+        return appended;
+    }
+
+    private LogAppendInfo AppendRestored(Span<byte> records, LogConfig config, int leaderEpoch, long nowMs)
+    {
+        if (!config.IsRestoring)
+            return LogAppendInfo.Failed(ErrorCode.PolicyViolation, $"{log.Partition} is not being restored (platform.restore.id)", offsets.LogStart);
+        var batches = RestoredRecords.Check(records);
+        if (batches.Problem is not null)
+            return LogAppendInfo.Failed(ErrorCode.InvalidRecord, $"{log.Partition}: {batches.Problem}", offsets.LogStart);
+        LogAppendInfo appended;
+        lock (locks.State)
+        {
+            if (log.IsClosed)
+                return Closed();
+            log.ThrowIfUnusable();
+            var end = offsets.End.Offset;
+            // A retry, or a resumed restore, repeats batches that the log already has.
+            var missing = RestoredRecords.From(records, end);
+            if (missing.IsEmpty)
+                return Appended(batches.FirstOffset, batches.LastOffset, -1) with { IsDuplicate = true };
+            var first = RecordBatchHeader.Read(missing).BaseOffset;
+            if (first != end)
+                return LogAppendInfo.Failed(ErrorCode.OffsetOutOfRange,
+                    $"{log.Partition}: the batch at offset {first} does not continue the log, which ends at {end}", offsets.LogStart);
+            AssignOffsets(missing, first, leaderEpoch);
+            appended = Write(missing, first, batches.LastOffset, batches.MaxTimestamp, config, nowMs);
+        }
+        if (appended.Error == ErrorCode.None)
+            flusher.FlushWhenDue(config, nowMs);
         return appended;
     }
 

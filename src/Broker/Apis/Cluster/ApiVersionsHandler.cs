@@ -26,7 +26,9 @@ internal sealed class ApiVersionsHandler(ApiHandlerTable table, MetadataCache me
             connection.ClientSoftwareVersion = request.ClientSoftwareVersion;
         }
         // Others get the bytes that Kafka sends.
-        response.ChecksExpectedRecords = !connection.IsController && request.ClientSoftwareName == BrokerConnection.SoftwareName;
+        var showsExtensions = !connection.IsController && request.ClientSoftwareName == BrokerConnection.SoftwareName;
+        response.ChecksExpectedRecords = showsExtensions;
+        response.SupportsRestore = showsExtensions;
         response.ApiKeys = connection.IsController ? _controllerApis ??= Apis(true) : _brokerApis ??= Apis(false);
         AddFeatures(response, context.ApiVersion);
         return new(response);

@@ -15,6 +15,9 @@ internal sealed class ProduceGate(TransactionalProduce transactional, SchemaVali
     /// <summary>Asks.</summary>
     public ValueTask<ProduceWords> AskAsync(ProduceRequest request, RequestContext context)
     {
+        // Restored batches belong to no transaction, and their schemas may be restored after them.
+        if (request.IsRestore)
+            return default;
         if (!schemas.IsOff)
             return AskAllAsync(request, context);
         if (request.TransactionalId is null)

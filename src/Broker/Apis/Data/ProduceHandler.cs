@@ -23,6 +23,7 @@ internal sealed class ProduceHandler(
     private const string AdminClientId = "__admin_client";
     private const string Doubt = "This broker has had no recent contact with the controller, so another broker may be the leader by now.";
     private const string Early = "This broker has only just become the leader, and earlier batches of this producer may still be in flight.";
+    private const string Restoring = "The topic is being restored from a backup (platform.restore.id), and accepts records when that has finished.";
     private readonly LeaderHints _hints = new(replicas, metadata);
 
     public ValueTask<ProduceResponse?> HandleAsync(ProduceRequest request, RequestContext context)
@@ -128,10 +129,17 @@ internal sealed class ProduceHandler(
             return Failed(data.Index, metadata.WhyNotHosted(topic.Name, topic.TopicId, data.Index), null);
         if (Refuse(partition, request, data.Records, context) is { } refusal)
             return Failed(data.Index, refusal.Error, refusal.Message);
+        // The error is retriable, so an application that starts too early waits for the end of the restore.
+        if (partition.Log.Config.IsRestoring && !request.IsRestore)
+        {
+            partition.Log.OnRefused(data.Records.Memory.Span, ErrorCode.NotEnoughReplicas, context.NowMs);
+            return Failed(data.Index, ErrorCode.NotEnoughReplicas, Restoring);
+        }
 
         // The frame is ours alone until the response is sent: the log patches offsets into it (both lie outside the CRC).
         var records = MemoryMarshal.AsMemory(data.Records.Memory);
-        var appended = partition.AppendAsLeader(records, request.Acks, AppendOrigin.Client, expectedLeaderEpoch: -1, context.NowMs, transaction);
+        var origin = request.IsRestore ? AppendOrigin.Restore : AppendOrigin.Client;
+        var appended = partition.AppendAsLeader(records, request.Acks, origin, expectedLeaderEpoch: -1, context.NowMs, transaction);
         if (appended.Error != ErrorCode.None)
         {
             metrics.ProduceFailed(partition.Id.Topic);

@@ -1,0 +1,36 @@
+using System.IO.Enumeration;
+
+namespace Platform.Backup;
+
+/// <summary>The parts of a cluster besides its topics.</summary>
+internal enum ClusterPart
+{
+    GroupOffsets,
+    Schemas,
+    Acls,
+    Quotas,
+    Users,
+}
+
+/// <summary>What a backup or a restore includes. Topic patterns can contain * and ?.</summary>
+internal sealed record BackupScope(IReadOnlyList<string> Topics, IReadOnlyList<string> ExcludedTopics, IReadOnlyCollection<ClusterPart> ExcludedParts)
+{
+    public bool HasChosenTopics => Topics.Count > 0;
+
+    public bool Includes(ClusterPart part) => !ExcludedParts.Contains(part);
+
+    /// <summary>The schema registry's topic is included with any choice of topics, because their records refer to it.</summary>
+    public bool IncludesTopic(string topic, string schemasTopic)
+    {
+        if (ExcludedTopics.Any(pattern => Matches(pattern, topic)))
+            return false;
+        if (topic == schemasTopic)
+            return Includes(ClusterPart.Schemas);
+        return !HasChosenTopics || Topics.Any(pattern => Matches(pattern, topic));
+    }
+
+    /// <summary>The first of <see cref="Topics"/> that matches none of the names, or null.</summary>
+    public string? FindUnmatched(IEnumerable<string> names) => Topics.FirstOrDefault(pattern => !names.Any(name => Matches(pattern, name)));
+
+    public static bool Matches(string pattern, string topic) => FileSystemName.MatchesSimpleExpression(pattern, topic, ignoreCase: false);
+}

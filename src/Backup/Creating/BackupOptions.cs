@@ -1,0 +1,11 @@
+namespace Platform.Backup.Creating;
+
+/// <summary>The options of <c>platform backup create</c>.</summary>
+internal sealed record BackupOptions(BackupScope Scope, string SchemasTopic)
+{
+    /// <summary>Copies all records again instead of reusing the files of earlier backups.</summary>
+    public bool IsFull { get; init; }
+
+    /// <summary>The number of backups to keep, including the new one; null keeps all.</summary>
+    public int? Keep { get; init; }
+}

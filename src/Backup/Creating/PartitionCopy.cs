@@ -1,0 +1,125 @@
+using Platform.Backup.Format;
+using Platform.Backup.Stores;
+
+namespace Platform.Backup.Creating;
+
+/// <summary>What all partitions of one run share.</summary>
+internal sealed record CopyContext(AdminClient Admin, IBackupStore Store, IBackupProgress Progress, int Number, long StartedMs);
+
+/// <summary>Copies the records of one partition that earlier runs have not copied.</summary>
+internal sealed class PartitionCopy
+{
+    /// <summary>A record file is closed at this size. An interruption loses only the open files.</summary>
+    private const long FileBytes = 64 * 1024 * 1024;
+
+    private const int MaxRestarts = 10;
+
+    private readonly CopyContext _context;
+    private readonly TopicPartition _partition;
+    private readonly BatchFetcher _fetcher;
+    private long _endOffset;
+    private volatile PartitionEntry _entry;
+
+    public PartitionCopy(CopyContext context, SourceTopic topic, TopicPartition partition, PartitionRange range, PartitionEntry? previous)
+    {
+        _context = context;
+        _partition = partition;
+        _fetcher = new BatchFetcher(new PartitionLeader(context.Admin, partition, topic.Id), topic.IsTiered);
+        _endOffset = range.EndOffset;
+        Topic = topic;
+        if (previous?.EndOffset > range.EndOffset)
+            WarnOfTruncation();
+        if (previous is null || previous.EndOffset <= range.StartOffset || previous.EndOffset > range.EndOffset)
+        {
+            _entry = Empty(range.StartOffset, range.CommitOffset);
+            return;
+        }
+        var start = Math.Max(range.StartOffset, previous.StartOffset);
+        _entry = previous with { StartOffset = start, CommitOffset = range.CommitOffset, Files = [.. previous.Files.Where(file => file.EndOffset > start)] };
+    }
+
+    public SourceTopic Topic { get; }
+
+    /// <summary>The part of the log that is durable in the store. Any thread can read it.</summary>
+    public PartitionEntry Entry => _entry;
+
+    public long RemainingOffsets => Math.Max(0, _endOffset - _entry.EndOffset);
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        for (var restarts = 0; await CopyAsync(cancellation) is { } reason; restarts++)
+        {
+            if (restarts == MaxRestarts)
+                throw new BackupException($"the records of {_partition} are deleted faster than they can be copied. Increase its retention, or use --exclude");
+            var start = (await _context.Admin.OffsetsAsync([_partition], OffsetSpec.Earliest, cancellation))[_partition];
+            var end = (await _context.Admin.OffsetsAsync([_partition], OffsetSpec.Latest, cancellation))[_partition];
+            if (reason.IsPositionLost && start <= reason.Offset)
+                WarnOfTruncation();
+            _endOffset = Math.Min(_endOffset, end);
+            _entry = Empty(start, _entry.CommitOffset);
+        }
+        _entry = _entry with { CopiedAtMs = _context.StartedMs };
+    }
+
+    // Returns null at the end offset, or the reason why the copied records cannot be continued.
+    private async Task<Restart?> CopyAsync(CancellationToken cancellation)
+    {
+        var position = new LogPosition(_entry.EndOffset, _entry.LeaderEpoch);
+        if (position.Offset >= _endOffset && _entry.Files.Count == 0)
+            return null;
+        RecordFileWriter? file = null;
+        var nextFetch = _fetcher.FetchAsync(position, _endOffset, cancellation);
+        try
+        {
+            while (nextFetch is not null)
+            {
+                using var fetched = await nextFetch;
+                if (fetched.IsPositionLost || (fetched.IsCompacted && MayHaveMissedTombstones()))
+                    return new Restart(position.Offset, fetched.IsPositionLost);
+                // The broker serves the next fetch while this one is written.
+                nextFetch = fetched.Next.Offset < _endOffset ? _fetcher.FetchAsync(fetched.Next, _endOffset, cancellation) : null;
+                if (!fetched.Bytes.IsEmpty)
+                {
+                    file ??= new RecordFileWriter(_context.Store, BackupLayout.NewRecordFile(_context.Number, _partition, position.Offset));
+                    file.Write(fetched.Bytes.Span);
+                }
+                _context.Progress.Advance(fetched.Next.Offset - position.Offset, fetched.Bytes.Length);
+                position = fetched.Next;
+                if (nextFetch is null || file?.Bytes >= FileBytes)
+                {
+                    await CommitAsync(file, position, cancellation);
+                    file?.Dispose();
+                    file = null;
+                }
+            }
+            return null;
+        }
+        finally
+        {
+            file?.Dispose();
+        }
+    }
+
+    private async Task CommitAsync(RecordFileWriter? file, LogPosition position, CancellationToken cancellation)
+    {
+        var files = _entry.Files;
+        if (file is not null)
+            files = [.. files, await file.CommitAsync(position.Offset, cancellation)];
+        _entry = _entry with { EndOffset = position.Offset, LeaderEpoch = position.LeaderEpoch, Files = files };
+    }
+
+    // If compaction has removed a tombstone that no run saw, the value in an older file would return after a restore.
+    private bool MayHaveMissedTombstones()
+    {
+        var isFromEarlierRun = _entry.CopiedAtMs != _context.StartedMs;
+        var ageMs = _context.Admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds() - _entry.CopiedAtMs;
+        return isFromEarlierRun && ageMs >= Topic.DeleteRetentionMs;
+    }
+
+    private PartitionEntry Empty(long startOffset, long commitOffset) => new(startOffset, commitOffset, startOffset, -1, _context.StartedMs, []);
+
+    private void WarnOfTruncation() =>
+        _context.Progress.Warn($"{_partition} was truncated and is copied again. Earlier backups can contain records that the cluster has lost");
+
+    private sealed record Restart(long Offset, bool IsPositionLost);
+}

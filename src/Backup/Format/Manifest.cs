@@ -1,0 +1,37 @@
+namespace Platform.Backup.Format;
+
+// These records are the stored format that docs/backup.md describes. Renaming or removing a property breaks existing backups.
+
+/// <summary>One complete backup. It refers to record files of earlier backups, but never to their manifests.</summary>
+internal sealed record Manifest(
+    int Number, string ClusterId, DateTimeOffset Time, string SchemasTopic, IReadOnlyList<TopicEntry> Topics, IReadOnlyList<GroupEntry> Groups,
+    IReadOnlyList<AclBinding> Acls, IReadOnlyList<QuotaEntry> Quotas, IReadOnlyList<string> Users)
+{
+    public IEnumerable<RecordFile> Files() => Topics.SelectMany(topic => topic.Files());
+}
+
+/// <summary>A topic with the configs that were set for it. The index of a partition in the list is its number.</summary>
+internal sealed record TopicEntry(
+    string Name, string Id, int ReplicationFactor, IReadOnlyDictionary<string, string> Configs, IReadOnlyList<PartitionEntry> Partitions)
+{
+    public IEnumerable<RecordFile> Files() => Partitions.SelectMany(partition => partition.Files);
+}
+
+/// <summary>The copied part of a partition's log.</summary>
+/// <param name="StartOffset">The log start offset. The first file can start before it.</param>
+/// <param name="CommitOffset">A transaction that has a commit marker below this offset has all its records, in any partition, in the backup.</param>
+/// <param name="EndOffset">The offset after the last copied batch.</param>
+/// <param name="LeaderEpoch">The leader epoch of that batch, or -1. The next run detects truncation with it.</param>
+/// <param name="CopiedAtMs">The files contain every tombstone that a record in them needs, if it was written before this time.</param>
+/// <param name="Files">The record files, in offset order.</param>
+internal sealed record PartitionEntry(long StartOffset, long CommitOffset, long EndOffset, int LeaderEpoch, long CopiedAtMs, IReadOnlyList<RecordFile> Files);
+
+/// <summary>A file of record batches. <c>EndOffset</c> is the offset after its last batch.</summary>
+internal sealed record RecordFile(string Name, long EndOffset, long Bytes, string Checksum);
+
+internal sealed record GroupEntry(string Id, bool IsShareGroup, IReadOnlyList<OffsetEntry> Offsets);
+
+internal sealed record OffsetEntry(string Topic, int Partition, long Offset, string? Metadata);
+
+/// <summary>The quotas of an entity. A null name is the default of its entity type.</summary>
+internal sealed record QuotaEntry(IReadOnlyDictionary<string, string?> Entity, IReadOnlyDictionary<string, double> Values);

@@ -1,0 +1,112 @@
+using Platform.Backup.Format;
+using Platform.Protocol.Compression;
+
+namespace Platform.Backup.Restoring;
+
+/// <summary>Collects the batches of one Produce request. They have consecutive offsets and no producer ids.</summary>
+internal sealed class RestoreBatches : IDisposable
+{
+    // With its headers, the request still fits a pooled buffer of 1 MiB.
+    private const int MaxBytes = (1024 * 1024) - 4096;
+    private const int MaxGapOffsets = 1 << 30;
+
+    private static readonly byte[] CommitKey = ControlRecord.KeyOf(ControlRecordType.Commit);
+
+    // Version 0 and coordinator epoch 0.
+    private static readonly byte[] MarkerValue = new byte[sizeof(short) + sizeof(int)];
+
+    private readonly PooledBuffer _buffer = new(MaxBytes);
+    private long _firstOffset;
+    private long _timestamp = -1;
+
+    public ReadOnlyMemory<byte> Bytes => _buffer.Written;
+
+    /// <summary>The offset after the last added batch.</summary>
+    public long NextOffset { get; private set; }
+
+    /// <summary>Starts an empty request at an offset.</summary>
+    public void Reset(long offset)
+    {
+        _buffer.Truncate(0);
+        _firstOffset = offset;
+        NextOffset = offset;
+    }
+
+    /// <summary>Starts the request that follows another one.</summary>
+    public void Follow(RestoreBatches previous)
+    {
+        Reset(previous.NextOffset);
+        _timestamp = previous._timestamp;
+    }
+
+    /// <summary>Adds the records of a batch that lie before <paramref name="endOffset"/>. Returns false if the request is full.</summary>
+    public bool TryAdd(RecordBatch batch, long endOffset)
+    {
+        var header = batch.Header;
+        if (!TryFillTo(header.BaseOffset) || !Fits(header.SizeInBytes, header.NextOffset))
+            return false;
+        // A new CRC must not hide a change of the file since it was verified.
+        if (header.HasProducerId || header.NextOffset > endOffset)
+            batch.EnsureValidCrc("the file");
+        if (header.NextOffset > endOffset)
+        {
+            AddFirstRecords(batch, endOffset);
+            return true;
+        }
+        var copy = _buffer.Append(header.SizeInBytes);
+        batch.Bytes.Span.CopyTo(copy);
+        if (header.HasProducerId)
+        {
+            var attributes = (short)(header.Attributes & ~RecordBatchHeader.TransactionalFlag);
+            (header with { Attributes = attributes, ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 }).Write(copy);
+            RecordBatchHeader.SealCrc(copy);
+        }
+        OnAdded(header);
+        return true;
+    }
+
+    /// <summary>Covers the offsets up to <paramref name="offset"/> with commit markers of no producer. Every consumer skips a marker, whereas
+    /// some stall at an empty batch. Returns false if the request is full.</summary>
+    public bool TryFillTo(long offset)
+    {
+        while (NextOffset < offset)
+        {
+            var next = Math.Min(offset, NextOffset + MaxGapOffsets);
+            if (!Fits(RecordBatchHeader.Size + RecordBatchBuilder.MaxRecordSize(CommitKey.Length, MarkerValue.Length), next))
+                return false;
+            using var marker = new RecordBatchBuilder { BaseOffset = NextOffset, IsControl = true };
+            // With the timestamp of the previous batch, the marker affects neither retention nor searches by time.
+            marker.AppendAt(next - 1, _timestamp, CommitKey, MarkerValue);
+            OnAdded(marker.Build(_buffer));
+        }
+        return true;
+    }
+
+    public void Dispose() => _buffer.Dispose();
+
+    private void AddFirstRecords(RecordBatch batch, long endOffset)
+    {
+        using var builder = new RecordBatchBuilder
+        {
+            BaseOffset = batch.Header.BaseOffset,
+            Compression = batch.Header.Compression,
+            LogAppendTimeMs = batch.Header.IsLogAppendTime ? batch.Header.MaxTimestamp : null,
+        };
+        foreach (var record in batch.Records(RecordFileReader.MaxDecompressedBytes))
+        {
+            if (record.Offset < endOffset)
+                builder.AppendAt(record);
+        }
+        if (builder.Count > 0)
+            OnAdded(builder.Build(_buffer));
+    }
+
+    private void OnAdded(in RecordBatchHeader header)
+    {
+        NextOffset = header.NextOffset;
+        _timestamp = header.MaxTimestamp;
+    }
+
+    // The broker appends a request to one segment, whose offsets must fit into 32 bits.
+    private bool Fits(int bytes, long nextOffset) => _buffer.Length == 0 || (_buffer.Length + bytes <= MaxBytes && nextOffset - _firstOffset <= int.MaxValue);
+}

@@ -1,0 +1,140 @@
+using Platform.Backup.Format;
+using Platform.Backup.Stores;
+
+namespace Platform.Backup.Restoring;
+
+/// <summary>One run of <c>platform backup restore</c>. It writes only after all checks have passed, and each write can be repeated.</summary>
+internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreOptions options, IBackupProgress progress)
+{
+    private const int ConcurrentScans = 4;
+    private const int ConcurrentGroups = 8;
+    private const int AclsPerRequest = 1_000;
+
+    private readonly BackupScope _scope = options.Scope;
+
+    public async Task<RestoreResult> RunAsync(CancellationToken cancellation)
+    {
+        var manifest = await new BackupCatalog(store).ReadAsync(options.Number, cancellation);
+        var checks = new TargetChecks(admin);
+        var all = TopicPlan.For(manifest, options, await checks.CheckBrokersAsync(cancellation));
+        var existing = await checks.CheckNamesAsync(all, cancellation);
+        var merged = all.Find(plan => plan.IsSchemas && existing.GetValueOrDefault(plan.Name) == "");
+        var plans = all.FindAll(plan => plan != merged);
+        var missing = plans.FindAll(plan => !existing.ContainsKey(plan.Name));
+        var retentions = await checks.CheckCreationAsync(missing, cancellation);
+        var acls = _scope.Includes(ClusterPart.Acls) ? RestoredMetadata.Acls(manifest, plans, _scope.HasChosenTopics) : [];
+        await checks.CheckAuthorizerAsync(acls, cancellation);
+        await checks.CheckGroupsAsync(Groups(manifest, plans), cancellation);
+        var quotas = await MissingQuotasAsync(manifest, cancellation);
+        var users = await MissingUsersAsync(manifest, cancellation);
+
+        var committed = await VerifyAsync(all, cancellation);
+        var groups = Groups(manifest, plans);
+        var schemas = merged is null ? null : new SchemaMerge(admin, merged);
+        if (schemas is not null)
+            await schemas.PrepareAsync(store, committed, cancellation);
+        Warn(manifest, missing, retentions);
+
+        var restored = plans.Select(plan =>
+            new RestoredTopic(plan.Name, plan.Source.Name, plan.Scans.Count, plan.ReplicationFactor, plan.Source.Files().Sum(file => file.Bytes)));
+        var result = new RestoreResult(manifest.Number, [.. restored], groups.Count, all.Exists(plan => plan.IsSchemas), acls.Count, quotas.Count, users);
+        if (options.IsDryRun)
+            return result;
+        try
+        {
+            if (schemas is not null)
+                await schemas.ApplyAsync(cancellation);
+            var topics = new TopicRestore(admin, store, plans, progress);
+            await topics.CreateAsync(missing, cancellation);
+            await topics.LoadAsync(committed, cancellation);
+            await WriteGroupsAsync(groups, cancellation);
+            // After the records, because a quota or an ACL can also restrict this client.
+            await WriteAccessAsync(quotas, acls, cancellation);
+            await topics.FinishAsync(cancellation);
+            return result;
+        }
+        catch (Exception error) when (error is KafkaException or IOException)
+        {
+            throw new BackupException($"{error.Message.TrimEnd('.')}. The restore is unfinished; repeat the command to continue", error);
+        }
+    }
+
+    private List<GroupEntry> Groups(Manifest manifest, List<TopicPlan> plans) =>
+        _scope.Includes(ClusterPart.GroupOffsets) ? RestoredMetadata.Groups(manifest, plans) : [];
+
+    private async Task<List<QuotaEntry>> MissingQuotasAsync(Manifest manifest, CancellationToken cancellation)
+    {
+        if (_scope.HasChosenTopics || !_scope.Includes(ClusterPart.Quotas) || manifest.Quotas.Count == 0)
+            return [];
+        return RestoredMetadata.Quotas(manifest, await admin.DescribeClientQuotasAsync(cancellation: cancellation));
+    }
+
+    private async Task<List<string>> MissingUsersAsync(Manifest manifest, CancellationToken cancellation)
+    {
+        if (_scope.HasChosenTopics || !_scope.Includes(ClusterPart.Users) || manifest.Users.Count == 0)
+            return [];
+        return [.. manifest.Users.Except((await admin.DescribeScramUsersAsync(cancellation)).Select(user => user.Name))];
+    }
+
+    private async Task<CommittedRecords> VerifyAsync(List<TopicPlan> plans, CancellationToken cancellation)
+    {
+        var scans = plans.SelectMany(plan => plan.Scans).ToList();
+        progress.Begin("verifying", plans.SelectMany(plan => plan.Source.Files()).Sum(file => file.Bytes));
+        var concurrency = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentScans, CancellationToken = cancellation };
+        await Parallel.ForEachAsync(scans, concurrency, async (scan, token) =>
+        {
+            foreach (var file in scan.Entry.Files)
+                await RecordFileReader.ReadAsync(store, file, batches => Scan(scan, batches), token);
+        });
+        return new CommittedRecords(scans);
+    }
+
+    private ValueTask Scan(PartitionScan scan, ReadOnlyMemory<byte> batches)
+    {
+        foreach (var batch in RecordBatches.In(batches))
+            scan.Add(batch);
+        progress.Advance(batches.Length, batches.Length);
+        return ValueTask.CompletedTask;
+    }
+
+    private void Warn(Manifest manifest, List<TopicPlan> plans, Dictionary<string, long> retentions)
+    {
+        if (options.UntilMs > manifest.Time.ToUnixTimeMilliseconds())
+            progress.Warn($"backup {manifest.Number} was taken at {manifest.Time:u}, before the time of --until");
+        var reduced = plans.Count(plan => plan.ReplicationFactor < plan.Source.ReplicationFactor);
+        if (reduced > 0 && options.ReplicationFactor is null)
+            progress.Warn($"the cluster has fewer brokers than the replication factor in the backup. Topics that get fewer replicas: {reduced}");
+        var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
+        foreach (var plan in plans)
+        {
+            if (retentions.TryGetValue(plan.Name, out var retentionMs) && plan.Scans.Any(scan => nowMs - scan.OldestTimestamp > retentionMs))
+                progress.Warn($"topic {plan.Name} has records older than its retention.ms of {retentionMs}, which the brokers delete after the restore. "
+                    + "To keep them, restore with --config retention.ms=-1");
+        }
+    }
+
+    private Task WriteGroupsAsync(List<GroupEntry> groups, CancellationToken cancellation)
+    {
+        var concurrency = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentGroups, CancellationToken = cancellation };
+        return Parallel.ForEachAsync(groups, concurrency, async (group, token) =>
+        {
+            // Leader epochs start again in this cluster. A consumer would take an old one as a sign of truncation.
+            var offsets = group.Offsets.ToDictionary(
+                offset => new TopicPartition(offset.Topic, offset.Partition), offset => new OffsetAndMetadata(offset.Offset, -1, offset.Metadata));
+            var results = await (group.IsShareGroup
+                ? admin.AlterShareGroupOffsetsAsync(group.Id, offsets, token)
+                : admin.AlterGroupOffsetsAsync(group.Id, offsets, token));
+            foreach (var result in results)
+                KafkaException.ThrowIfError(result.Error, $"offset of group {group.Id} for {result.Item}", result.ErrorMessage);
+        });
+    }
+
+    private async Task WriteAccessAsync(List<QuotaEntry> quotas, List<AclBinding> acls, CancellationToken cancellation)
+    {
+        foreach (var quota in quotas)
+            await admin.AlterClientQuotasAsync(quota.Entity, quota.Values.ToDictionary(value => value.Key, value => (double?)value.Value), cancellation);
+        // Denials first, so that an interruption never leaves more access than the backup had.
+        foreach (var chunk in acls.OrderBy(acl => acl.Permission == AclPermission.Allow).Chunk(AclsPerRequest))
+            await admin.CreateAclsAsync(chunk, cancellation);
+    }
+}

@@ -1,0 +1,106 @@
+using Platform.Backup.Format;
+using Platform.Client.Network;
+using Platform.Protocol.Messages;
+
+namespace Platform.Backup.Restoring;
+
+/// <summary>Finds the reasons why a restore into a cluster would fail, before anything is written.</summary>
+internal sealed class TargetChecks(AdminClient admin)
+{
+    private const int NamesInMessage = 10;
+
+    public static void RequireRestoreSupport(BrokerConnection connection)
+    {
+        if (!connection.Versions.SupportsRestore)
+            throw new BackupException($"the broker at {connection.Endpoint} cannot restore records at their original offsets, because it runs "
+                + "Apache Kafka or an older release of Platform. Restore into a cluster in which every node runs this release");
+    }
+
+    /// <summary>Returns the number of live brokers.</summary>
+    public async Task<int> CheckBrokersAsync(CancellationToken cancellation)
+    {
+        var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers;
+        foreach (var broker in brokers)
+            RequireRestoreSupport(await admin.Cluster.ConnectAsync(Destination.Node(broker.Id), cancellation: cancellation));
+        return brokers.Count;
+    }
+
+    /// <summary>Returns the restore id of each existing topic, which is empty unless a restore has left the topic unfinished.</summary>
+    public async Task<Dictionary<string, string>> CheckNamesAsync(List<TopicPlan> plans, CancellationToken cancellation)
+    {
+        var names = (await admin.ListTopicsAsync(includeInternal: true, cancellation)).Select(topic => topic.Name);
+        var configs = await admin.TopicConfigsAsync(names.Intersect(plans.Select(plan => plan.Name)), cancellation);
+        var existing = configs.ToDictionary(topic => topic.Key, topic => topic.Value.ValueOf(ClusterQueries.RestoreIdConfig));
+        var taken = new List<string>();
+        foreach (var plan in plans)
+        {
+            if (!existing.TryGetValue(plan.Name, out var restoreId) || restoreId == plan.RestoreId)
+                continue;
+            if (restoreId.Length > 0)
+                throw new BackupException($"topic {plan.Name} belongs to another unfinished restore ({restoreId}). "
+                    + "Repeat that restore with the same --backup, --until and --rename, or delete the topic");
+            if (!plan.IsSchemas)
+                taken.Add(plan.Name);
+        }
+        if (taken.Count > 0)
+            throw new BackupException($"a restore never overwrites a topic, and these already exist: {Join(taken)}. Use --rename OLD=NEW, --topic or --exclude");
+        return existing;
+    }
+
+    /// <summary>Lets the controller validate the new topics.</summary>
+    /// <returns>The retention in ms of each topic that will delete records by age. It can come from this cluster's defaults.</returns>
+    public async Task<Dictionary<string, long>> CheckCreationAsync(IEnumerable<TopicPlan> plans, CancellationToken cancellation)
+    {
+        var retentions = new Dictionary<string, long>();
+        foreach (var chunk in plans.Chunk(ClusterQueries.TopicsPerRequest))
+        {
+            // The admin client does not return the effective configs.
+            var request = new CreateTopicsRequest { ValidateOnly = true, TimeoutMs = admin.Cluster.Options.RequestTimeoutMs, Topics = [.. chunk.Select(Creatable)] };
+            var response = await admin.Cluster.RetryAsync(token => admin.Cluster.SendAsync(request, Destination.Controller, default, token).AsTask(), cancellation);
+            foreach (var topic in response.Topics)
+            {
+                if (topic.ErrorCode != ErrorCode.None)
+                    throw new BackupException($"cannot create topic {topic.Name}: {(topic.ErrorMessage ?? topic.ErrorCode.Describe()).TrimEnd('.')}{Hint(topic.ErrorCode)}");
+                var configs = (topic.Configs ?? []).ToDictionary(config => config.Name, config => config.Value);
+                var deletes = configs.GetValueOrDefault("cleanup.policy")?.Contains("delete", StringComparison.Ordinal) == true;
+                if (deletes && long.TryParse(configs.GetValueOrDefault("retention.ms"), CultureInfo.InvariantCulture, out var retentionMs) && retentionMs >= 0)
+                    retentions[topic.Name] = retentionMs;
+            }
+        }
+        return retentions;
+    }
+
+    public async Task CheckGroupsAsync(List<GroupEntry> groups, CancellationToken cancellation)
+    {
+        if (groups.Count == 0)
+            return;
+        var active = (await admin.ListGroupsAsync(cancellation)).Where(group => group.State is not ("Empty" or "Dead")).Select(group => group.GroupId);
+        var affected = active.Intersect(groups.Select(group => group.Id)).ToList();
+        if (affected.Count > 0)
+            throw new BackupException($"the offsets of a group cannot be set while it has members: {Join(affected)}. Stop them, or use --without group-offsets");
+    }
+
+    public async Task CheckAuthorizerAsync(List<AclBinding> acls, CancellationToken cancellation)
+    {
+        if (acls.Count > 0 && await admin.AclsAsync(cancellation) is null)
+            throw new BackupException("the backup has ACLs, but the cluster has no authorizer. Set authorizer.class.name, or use --without acls");
+    }
+
+    private static CreateTopicsRequest.CreatableTopic Creatable(TopicPlan plan) => new()
+    {
+        Name = plan.Name,
+        NumPartitions = plan.Scans.Count,
+        ReplicationFactor = (short)plan.ReplicationFactor,
+        Configs = [.. plan.Configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
+    };
+
+    private static string Hint(ErrorCode error) => error switch
+    {
+        ErrorCode.InvalidConfig => ". Replace the config with --config NAME=VALUE, or remove it with --config NAME=",
+        ErrorCode.InvalidReplicationFactor => ". Use a lower --replication-factor",
+        _ => "",
+    };
+
+    private static string Join(List<string> names) =>
+        string.Join(", ", names.Take(NamesInMessage)) + (names.Count > NamesInMessage ? $" and {names.Count - NamesInMessage} more" : "");
+}

@@ -1,0 +1,65 @@
+using System.Text;
+using Platform.Backup.Format;
+
+namespace Platform.Backup.Restoring;
+
+/// <summary>A topic of the backup, and the topic that the restore creates from it.</summary>
+internal sealed class TopicPlan
+{
+    // These name brokers of the old cluster.
+    private static readonly string[] BrokerBoundConfigs = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
+
+    private TopicPlan(Manifest manifest, TopicEntry source, RestoreOptions options, int brokers)
+    {
+        Source = source;
+        Name = options.NewNames.GetValueOrDefault(source.Name, source.Name);
+        IsSchemas = source.Name == manifest.SchemasTopic && Name == source.Name;
+        ReplicationFactor = options.ReplicationFactor ?? Math.Min(source.ReplicationFactor, brokers);
+        // Schemas have no point in time: a later schema does no harm, and its id must not be assigned again.
+        var untilMs = IsSchemas ? null : options.UntilMs;
+        Scans = [.. source.Partitions.Select(partition => new PartitionScan(partition, untilMs))];
+        var identity = $"{manifest.ClusterId} {manifest.Time.ToUnixTimeMilliseconds()} {source.Name} {untilMs}";
+        RestoreId = $"backup-{manifest.Number}-{ManifestCodec.Checksum(Encoding.UTF8.GetBytes(identity))}";
+        Configs = source.Configs.Where(config => !BrokerBoundConfigs.Contains(config.Key)).ToDictionary(config => config.Key, string? (config) => config.Value);
+        foreach (var (name, value) in options.Configs.Where(_ => !IsSchemas))
+        {
+            if (value.Length == 0)
+                Configs.Remove(name);
+            else
+                Configs[name] = value;
+        }
+        Configs[ClusterQueries.RestoreIdConfig] = RestoreId;
+    }
+
+    public TopicEntry Source { get; }
+
+    public string Name { get; }
+
+    /// <summary>True for the schema registry's topic.</summary>
+    public bool IsSchemas { get; }
+
+    public int ReplicationFactor { get; }
+
+    public Dictionary<string, string?> Configs { get; }
+
+    /// <summary>Equal for two runs that write the same records, so that one can continue the other.</summary>
+    public string RestoreId { get; }
+
+    /// <summary>By partition number. Their results are valid once the files are verified.</summary>
+    public IReadOnlyList<PartitionScan> Scans { get; }
+
+    public static List<TopicPlan> For(Manifest manifest, RestoreOptions options, int brokers)
+    {
+        if (options.Scope.FindUnmatched(manifest.Topics.Select(topic => topic.Name)) is { } pattern)
+            throw new BackupException($"backup {manifest.Number} has no topic '{pattern}'; 'platform backup list --topic' finds the backups that have it");
+        var plans = manifest.Topics.Where(topic => options.Scope.IncludesTopic(topic.Name, manifest.SchemasTopic))
+            .Select(topic => new TopicPlan(manifest, topic, options, brokers)).ToList();
+        if (options.NewNames.Keys.FirstOrDefault(name => !plans.Exists(plan => plan.Source.Name == name)) is { } unknown)
+            throw new BackupException($"--rename names topic {unknown}, which is not among the topics to restore");
+        if (plans.GroupBy(plan => plan.Name).FirstOrDefault(same => same.Count() > 1) is { } duplicate)
+            throw new BackupException($"two topics would be restored as {duplicate.Key}. Change --rename");
+        return plans;
+    }
+
+    public NewTopic ToNewTopic() => new(Name, Scans.Count, (short)ReplicationFactor) { Configs = Configs };
+}

@@ -1,0 +1,95 @@
+using Platform.Api;
+using Platform.Backup;
+using Platform.Backup.Creating;
+using Platform.Backup.Format;
+using Platform.Backup.Stores;
+using Platform.Client.Balancing;
+using static Platform.Commands.Backups.BackupArguments;
+
+namespace Platform.Commands.Backups;
+
+/// <summary>`platform backup`: create, list and verify. <see cref="RestoreCommand"/> has the fourth verb.</summary>
+internal static class BackupCommand
+{
+    private static readonly Option<bool> Full = new("--full") { Description = "Copy all records again instead of only the new ones." };
+
+    private static readonly Option<int?> Keep = new("--keep")
+    {
+        Description = "Afterwards, delete all but this many backups. Default: keep all.",
+        HelpName = "count",
+    };
+
+    private static readonly Option<string> SchemasTopic = new("--schemas-topic")
+    {
+        Description = "Topic of the schema registry.",
+        DefaultValueFactory = _ => new ApiOptions { BootstrapServers = "" }.SchemasTopic,
+    };
+
+    private static readonly Option<string?> Containing = new("--topic") { Description = "List only the backups that contain this topic." };
+
+    public static Command Create() => new("backup", "Back up a cluster to a directory or S3, and restore it.")
+    {
+        ClientCommand.For("create", "Back up a running cluster. Later runs copy only new records.", CreateAsync,
+            BackupArguments.Destination, Topics, Excluded, Without, Full, Keep, SchemasTopic, S3Endpoint, S3Region),
+        ClientCommand.Local("list", "List the backups at a location.", ListAsync, Source, Containing, S3Endpoint, S3Region),
+        ClientCommand.Local("verify", "Check the checksums of all files of a backup.", VerifyAsync, Source, Number, S3Endpoint, S3Region),
+        RestoreCommand.Create(),
+    };
+
+    private static async Task CreateAsync(ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var options = new BackupOptions(Scope(parsed), parsed.GetRequiredValue(SchemasTopic)) { IsFull = parsed.GetValue(Full), Keep = Positive(parsed, Keep) };
+        await using var admin = new AdminClient(client);
+        var manifest = await RunAsync(parsed, BackupArguments.Destination, (store, progress) => new BackupRun(admin, store, options, progress).RunAsync(cancellation));
+        var row = BackupRow.Of(manifest);
+        output.Done($"created backup {row.Backup}: {Output.Count(row.Topics, "topic")}, {Output.Count(row.Groups, "group")}, "
+            + $"{Sizes.InWords(row.Bytes)}, of which {Sizes.InWords(row.NewBytes)} new", row);
+    }
+
+    private static async Task ListAsync(ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var rows = await RunAsync(parsed, Source, (store, progress) => ReadRowsAsync(store, parsed.GetValue(Containing), progress, cancellation));
+        output.Rows(rows, ("BACKUP", row => row.Backup), ("TIME", row => $"{row.Time:u}"), ("CLUSTER", row => row.ClusterId), ("TOPICS", row => row.Topics),
+            ("GROUPS", row => row.Groups), ("SIZE", row => Sizes.InWords(row.Bytes)), ("NEW", row => Sizes.InWords(row.NewBytes)));
+    }
+
+    private static async Task<List<BackupRow>> ReadRowsAsync(IBackupStore store, string? topic, IBackupProgress progress, CancellationToken cancellation)
+    {
+        var catalog = new BackupCatalog(store);
+        var rows = new List<BackupRow>();
+        foreach (var number in await catalog.NumbersAsync(cancellation))
+        {
+            try
+            {
+                var manifest = await catalog.ReadAsync(number, cancellation);
+                if (topic is null || manifest.Topics.Any(entry => BackupScope.Matches(topic, entry.Name)))
+                    rows.Add(BackupRow.Of(manifest));
+            }
+            catch (BackupException unreadable)
+            {
+                progress.Warn(unreadable.Message);
+            }
+        }
+        return rows;
+    }
+
+    private static async Task VerifyAsync(ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var row = await RunAsync(parsed, Source, async (store, progress) =>
+        {
+            var manifest = await new BackupCatalog(store).ReadAsync(Positive(parsed, Number), cancellation);
+            var problems = await BackupVerifier.VerifyAsync(store, manifest, progress, cancellation);
+            if (problems.Count > 0)
+                throw new BackupException($"backup {manifest.Number} has {Output.Count(problems.Count, "invalid file")}:\n{string.Join('\n', problems)}");
+            return BackupRow.Of(manifest);
+        });
+        output.Done($"backup {row.Backup} is valid: {Output.Count(row.Topics, "topic")}, {Sizes.InWords(row.Bytes)}", row);
+    }
+
+    private sealed record BackupRow(int Backup, DateTimeOffset Time, string ClusterId, int Topics, int Groups, long Bytes, long NewBytes)
+    {
+        public static BackupRow Of(Manifest manifest) => new(
+            manifest.Number, manifest.Time, manifest.ClusterId, manifest.Topics.Count, manifest.Groups.Count, manifest.Files().Sum(file => file.Bytes),
+            manifest.Files().Where(file => BackupLayout.BackupOfRecordFile(file.Name) == manifest.Number).Sum(file => file.Bytes));
+    }
+}

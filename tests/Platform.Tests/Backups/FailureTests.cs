@@ -1,0 +1,196 @@
+using Platform.Backup;
+using Platform.Backup.Creating;
+using Platform.Backup.Restoring;
+using Platform.Backup.Stores;
+using Platform.Client.Admin;
+using Platform.Commands.Backups;
+using Platform.Testing.S3;
+using Platform.Tests.Cli;
+using Platform.Tests.Servers;
+using static Platform.Tests.Cli.CliCluster;
+
+namespace Platform.Tests.Backups;
+
+/// <summary>Corrupt backups, full destinations, interrupted runs, and S3.</summary>
+[Collection(nameof(CliCluster))]
+[Trait("Suite", "Slow")]
+public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+{
+    [Theory]
+    [InlineData("records", "truncate", "is truncated")]
+    [InlineData("records", "change the end", "is corrupt: it does not match its checksum")]
+    [InlineData("records", "change a length", "is corrupt: a batch has an invalid header")]
+    [InlineData("records", "delete", "is missing")]
+    [InlineData("manifest", "truncate", "is corrupt: it is truncated")]
+    [InlineData("manifest", "change an offset", "is corrupt: it does not match its checksum")]
+    [InlineData("manifest", "raise the format", "has format version 2")]
+    public async Task An_invalid_file_is_named_before_anything_is_written(string kind, string damage, string message)
+    {
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("a");
+        await CreateAsync();
+        await SendAsync("b");
+        await CreateAsync();
+        var path = kind == "records" ? RecordFiles[1] : Path.Combine(Folder, "manifests", "000002.json");
+        Damage(path, damage);
+
+        foreach (var result in new[] { await RunAsync($"backup verify {Folder}"), await TryRestoreAsync() })
+        {
+            Assert.Equal(1, result.ExitCode);
+            Assert.Contains($"{path} {message}", result.Errors);
+        }
+
+        Assert.False(await Target.HasTopicAsync(Topic));
+        await SucceedAsync($"backup verify {Folder} --backup 1");
+        await CreateAsync(damage == "delete" ? "" : "--full");
+        await SucceedAsync($"backup verify {Folder}");
+    }
+
+    [Fact]
+    public async Task A_full_destination_leaves_the_previous_backup_valid_and_the_next_run_continues()
+    {
+        await Source.CreateTopicAsync(Topic, 2);
+        await SendAsync("a");
+        await CreateAsync();
+        await Source.SendAsync(TestCluster.Record(Topic, 0, "b"), TestCluster.Record(Topic, 1, "c"));
+        using (var store = new FailingStore(Folder) { FullAt = $"{Topic}/1-", FullAfter = () => RecordFiles.Count(file => file.EndsWith(".batches", StringComparison.Ordinal)) == 2 })
+        {
+            using var progress = new BackupProgress();
+            var run = new BackupRun(Source.Admin, store, new BackupOptions(new BackupScope([Topic], [], []), "_schemas"), progress);
+            var failure = await Assert.ThrowsAsync<BackupException>(() => run.RunAsync(default));
+            Assert.Contains("No space left on device. Earlier backups are unchanged", failure.Message);
+        }
+        var copied = RecordFiles;
+
+        Assert.StartsWith("backup 1 is valid", await SucceedAsync($"backup verify {Folder}"));
+        await CreateAsync();
+        await RestoreAsync();
+
+        Assert.Equal(copied, RecordFiles[..2]);
+        Assert.Equal(3, RecordFiles.Length);
+        Assert.Equal("0:a 1:b 0:c", await Target.ValuesAsync(Topic));
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_continues_and_producers_wait_for_it()
+    {
+        await Source.CreateTopicAsync(Topic);
+        for (var run = 0; run < 2; run++)
+        {
+            await SendAsync([.. Enumerable.Repeat(new string('x', 600_000), 3)]);
+            await CreateAsync();
+        }
+        using (var store = new FailingStore(Folder) { UnreadableTwice = "records/000002" })
+        {
+            using var progress = new BackupProgress();
+            var run = new RestoreRun(Target.Admin, store, new RestoreOptions(new BackupScope([], [], [])), progress);
+            Assert.Contains("repeat the command to continue", (await Assert.ThrowsAsync<BackupException>(() => run.RunAsync(default))).Message);
+        }
+        Assert.Equal([2], await Target.OffsetsAsync(Topic, OffsetSpec.Latest));
+        await using var producer = Target.Producer();
+        await producer.TopicAsync(Topic);
+        var early = producer.SendAsync(TestCluster.Record(Topic, 0, "early")).AsTask();
+
+        Assert.Contains("belongs to another unfinished restore (backup-2-", (await TryRestoreAsync("--backup 1")).Errors);
+        await RestoreAsync();
+
+        Assert.Equal(6, (await early).Offset);
+        Assert.Equal(await Source.ReadAsync(Topic), (await Target.ReadAsync(Topic))[..6]);
+    }
+
+    [Fact]
+    public async Task Backups_in_S3_are_incremental_and_can_be_restored()
+    {
+        await using var s3 = await S3Server.StartAsync();
+        await s3.CreateBucketAsync("backups");
+        await Source.CreateTopicAsync(Topic);
+        foreach (var value in new[] { "a", "b" })
+        {
+            await SendAsync(value);
+            Assert.Equal((0, ""), await RunWithAsync(s3.Secret, $"create s3://backups/shop --topic {Topic} --keep 1 -b {Source.Servers}"));
+        }
+
+        Assert.Equal((0, ""), await RunWithAsync(s3.Secret, $"restore s3://backups/shop -b {Target.Servers}"));
+        var denied = await RunWithAsync("wrong", "verify s3://backups/shop");
+
+        Assert.Equal("0:a 1:b", await Target.ValuesAsync(Topic));
+        Assert.Equal(["shop/manifests/000002.json", "shop/records/000001", "shop/records/000002"],
+            (await s3.KeysAsync("backups")).Select(key => string.Join('/', key.Split('/')[..3])));
+        Assert.Equal(1, denied.ExitCode);
+        Assert.StartsWith("error: cannot list s3://backups/shop/manifests", denied.Errors);
+
+        // A process of its own, because the credentials come from the environment.
+        async Task<(int ExitCode, string Errors)> RunWithAsync(string secret, string command)
+        {
+            await using var process = new ServerProcess($"backup {command} --s3-endpoint {s3.Endpoint}",
+                $"AWS_ACCESS_KEY_ID={s3.AccessKeyId}", $"AWS_SECRET_ACCESS_KEY={secret}", "AWS_EC2_METADATA_DISABLED=true");
+            return (await process.ExitCodeAsync(), string.Join('\n', process.Errors));
+        }
+    }
+
+    private static void Damage(string path, string damage)
+    {
+        var bytes = File.ReadAllBytes(path);
+        var text = File.ReadAllText(path);
+        File.Delete(path);
+        switch (damage)
+        {
+            case "truncate":
+                File.WriteAllBytes(path, bytes[..^10]);
+                break;
+            case "change the end" or "change a length":
+                bytes[damage == "change the end" ? ^2 : 8] ^= 0x40;
+                File.WriteAllBytes(path, bytes);
+                break;
+            case "change an offset":
+                File.WriteAllText(path, text.Replace("\"startOffset\":0", "\"startOffset\":1", StringComparison.Ordinal));
+                break;
+            case "raise the format":
+                File.WriteAllText(path, text.Replace("\"format\":1", "\"format\":2", StringComparison.Ordinal));
+                break;
+        }
+    }
+
+    /// <summary>A directory that fails at chosen files.</summary>
+    private sealed class FailingStore(string folder) : IBackupStore
+    {
+        private readonly DirectoryStore _store = new(folder);
+        private int _reads;
+
+        /// <summary>The commit of a file with this in its name fails, once <see cref="FullAfter"/> holds.</summary>
+        public string? FullAt { get; init; }
+
+        public Func<bool> FullAfter { get; init; } = () => true;
+
+        /// <summary>A file with this in its name can be verified, but not read again.</summary>
+        public string? UnreadableTwice { get; init; }
+
+        public void BeginWriting() => _store.BeginWriting();
+
+        public Task<Dictionary<string, long>> ListAsync(string folder, CancellationToken cancellation) => _store.ListAsync(folder, cancellation);
+
+        public Task<Stream?> OpenAsync(string name, CancellationToken cancellation) =>
+            Matches(name, UnreadableTwice) && ++_reads > 1 ? throw new IOException("Input/output error") : _store.OpenAsync(name, cancellation);
+
+        public IPendingFile Create(string name) => Matches(name, FullAt) ? new FullFile(_store.Create(name), FullAfter) : _store.Create(name);
+
+        public Task DeleteAsync(string name, CancellationToken cancellation) => _store.DeleteAsync(name, cancellation);
+
+        public void Dispose() => _store.Dispose();
+
+        private static bool Matches(string name, string? part) => part is not null && name.Contains(part, StringComparison.Ordinal);
+    }
+
+    private sealed class FullFile(IPendingFile file, Func<bool> isFull) : IPendingFile
+    {
+        public void Write(ReadOnlySpan<byte> bytes) => file.Write(bytes);
+
+        public async Task CommitAsync(CancellationToken cancellation)
+        {
+            await ServerProcess.UntilAsync(isFull);
+            throw new IOException("No space left on device");
+        }
+
+        public void Dispose() => file.Dispose();
+    }
+}
