@@ -28,7 +28,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
             KafkaException.ThrowIfError(topic.Error, $"topic {topic.Name}");
             if (!configs.TryGetValue(topic.Name, out var own))
             {
-                progress.Warn($"topic {topic.Name} is left out, because it was deleted while the backup started");
+                WarnOfDeletion(topic.Name);
                 continue;
             }
             if (own.ValueOf(ClusterQueries.RestoreIdConfig).Length > 0)
@@ -56,16 +56,31 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
     }
 
     /// <summary>The end offsets are read twice: a transaction that is committed in any partition at the first reading has written all its
-    /// records before the second one starts.</summary>
+    /// records before the second one starts. Topics that no longer exist are removed from <paramref name="topics"/>.</summary>
     public async Task<Dictionary<TopicPartition, PartitionRange>> ReadRangesAsync(List<SourceTopic> topics, CancellationToken cancellation)
     {
         await AwaitCommitsAsync(cancellation);
-        var partitions = topics.SelectMany(topic => topic.Partitions).ToList();
-        var starts = await admin.OffsetsAsync(partitions, OffsetSpec.Earliest, cancellation);
-        var commits = await admin.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
-        var ends = await admin.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
-        return partitions.ToDictionary(partition => partition, partition => new PartitionRange(starts[partition], commits[partition], ends[partition]));
+        var starts = await ReadOffsetsAsync(topics, OffsetSpec.Earliest, cancellation);
+        var commits = await ReadOffsetsAsync(topics, OffsetSpec.Latest, cancellation);
+        var ends = await ReadOffsetsAsync(topics, OffsetSpec.Latest, cancellation);
+        return topics.SelectMany(topic => topic.Partitions)
+            .ToDictionary(partition => partition, partition => new PartitionRange(starts[partition], commits[partition], ends[partition]));
     }
+
+    private async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(List<SourceTopic> topics, OffsetSpec spec, CancellationToken cancellation)
+    {
+        var results = await admin.ListOffsetsAsync(topics.SelectMany(topic => topic.Partitions), spec, cancellation);
+        foreach (var (partition, result) in results)
+        {
+            if (result.Error != ErrorCode.UnknownTopicOrPartition)
+                KafkaException.ThrowIfError(result.Error, $"offsets of {partition}");
+            else if (topics.RemoveAll(topic => topic.Name == partition.Topic) > 0)
+                WarnOfDeletion(partition.Topic);
+        }
+        return results.ToDictionary(result => result.Key, result => result.Value.Offset);
+    }
+
+    private void WarnOfDeletion(string topic) => progress.Warn($"topic {topic} is left out, because it was deleted while the backup started");
 
     // A transaction's group offsets can become visible before its other markers are written. Its records must not be missing from the backup.
     private async Task AwaitCommitsAsync(CancellationToken cancellation)
@@ -114,7 +129,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         await Parallel.ForEachAsync(await admin.ListGroupsAsync(cancellation), concurrency, async (group, token) =>
         {
             var isShareGroup = group.ProtocolType == GroupDescription.Share;
-            var offsets = (await ReadOffsetsAsync(group.GroupId, isShareGroup, token))
+            var offsets = (await ReadGroupOffsetsAsync(group.GroupId, isShareGroup, token))
                 .Where(offset => offset.Offset >= 0 && partitions.Contains(new TopicPartition(offset.Topic, offset.Partition))).ToList();
             if (offsets.Count > 0)
                 groups.Add(new GroupEntry(group.GroupId, isShareGroup, offsets));
@@ -122,7 +137,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         return [.. groups.OrderBy(group => group.Id, StringComparer.Ordinal)];
     }
 
-    private async Task<IEnumerable<OffsetEntry>> ReadOffsetsAsync(string groupId, bool isShareGroup, CancellationToken cancellation)
+    private async Task<IEnumerable<OffsetEntry>> ReadGroupOffsetsAsync(string groupId, bool isShareGroup, CancellationToken cancellation)
     {
         try
         {

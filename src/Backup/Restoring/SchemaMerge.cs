@@ -38,7 +38,12 @@ internal sealed class SchemaMerge(AdminClient admin, TopicPlan plan)
 
     public async Task ApplyAsync(CancellationToken cancellation)
     {
-        var options = ProducerOptions.From(admin.Cluster.Options) with { CompressionType = CompressionType.Gzip, MaxRequestSize = MaxRecordBytes, LingerMs = 0 };
+        var options = ProducerOptions.From(admin.Cluster.Options) with
+        {
+            CompressionType = CompressionType.Gzip,
+            MaxRequestSize = MaxRecordBytes,
+            LingerMs = 0,
+        };
         await using var producer = new KafkaProducer(options);
         // One at a time, so that no schema is written after the failure of one that it refers to.
         foreach (var record in _missing)

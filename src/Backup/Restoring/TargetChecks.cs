@@ -43,7 +43,8 @@ internal sealed class TargetChecks(AdminClient admin)
                 taken.Add(plan.Name);
         }
         if (taken.Count > 0)
-            throw new BackupException($"a restore never overwrites a topic, and these already exist: {Join(taken)}. Use --rename OLD=NEW, --topic or --exclude");
+            throw new BackupException($"a restore never overwrites a topic, and these already exist: {Join(taken)}. "
+                + "Use --rename OLD=NEW, --topic or --exclude");
         return existing;
     }
 
@@ -51,16 +52,18 @@ internal sealed class TargetChecks(AdminClient admin)
     /// <returns>The retention in ms of each topic that will delete records by age. It can come from this cluster's defaults.</returns>
     public async Task<Dictionary<string, long>> CheckCreationAsync(IEnumerable<TopicPlan> plans, CancellationToken cancellation)
     {
+        var cluster = admin.Cluster;
         var retentions = new Dictionary<string, long>();
         foreach (var chunk in plans.Chunk(ClusterQueries.TopicsPerRequest))
         {
             // The admin client does not return the effective configs.
-            var request = new CreateTopicsRequest { ValidateOnly = true, TimeoutMs = admin.Cluster.Options.RequestTimeoutMs, Topics = [.. chunk.Select(Creatable)] };
-            var response = await admin.Cluster.RetryAsync(token => admin.Cluster.SendAsync(request, Destination.Controller, default, token).AsTask(), cancellation);
+            var request = new CreateTopicsRequest { ValidateOnly = true, TimeoutMs = cluster.Options.RequestTimeoutMs, Topics = [.. chunk.Select(Creatable)] };
+            var response = await cluster.RetryAsync(token => cluster.SendAsync(request, Destination.Controller, default, token).AsTask(), cancellation);
             foreach (var topic in response.Topics)
             {
                 if (topic.ErrorCode != ErrorCode.None)
-                    throw new BackupException($"cannot create topic {topic.Name}: {(topic.ErrorMessage ?? topic.ErrorCode.Describe()).TrimEnd('.')}{Hint(topic.ErrorCode)}");
+                    throw new BackupException($"cannot create topic {topic.Name}: "
+                        + (topic.ErrorMessage ?? topic.ErrorCode.Describe()).TrimEnd('.') + Hint(topic.ErrorCode));
                 var configs = (topic.Configs ?? []).ToDictionary(config => config.Name, config => config.Value);
                 var deletes = configs.GetValueOrDefault("cleanup.policy")?.Contains("delete", StringComparison.Ordinal) == true;
                 if (deletes && long.TryParse(configs.GetValueOrDefault("retention.ms"), CultureInfo.InvariantCulture, out var retentionMs) && retentionMs >= 0)
@@ -77,7 +80,8 @@ internal sealed class TargetChecks(AdminClient admin)
         var active = (await admin.ListGroupsAsync(cancellation)).Where(group => group.State is not ("Empty" or "Dead")).Select(group => group.GroupId);
         var affected = active.Intersect(groups.Select(group => group.Id)).ToList();
         if (affected.Count > 0)
-            throw new BackupException($"the offsets of a group cannot be set while it has members: {Join(affected)}. Stop them, or use --without group-offsets");
+            throw new BackupException($"the offsets of a group cannot be set while it has members: {Join(affected)}. "
+                + "Stop them, or use --without group-offsets");
     }
 
     public async Task CheckAuthorizerAsync(List<AclBinding> acls, CancellationToken cancellation)

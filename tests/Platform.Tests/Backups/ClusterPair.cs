@@ -35,7 +35,8 @@ public abstract class BackupTestBase(CliCluster cli, ClusterPair clusters) : ICl
 
     protected string[] RecordFiles => [.. Directory.GetFiles(Path.Combine(Folder, "records"), "*", SearchOption.AllDirectories).Order()];
 
-    protected Task<CliResult> TryCreateAsync(string options = "") => CliCluster.RunAsync($"backup create {Folder} --topic {Topic} -b {Source.Servers} {options}");
+    protected Task<CliResult> TryCreateAsync(string options = "") =>
+        CliCluster.RunAsync($"backup create {Folder} --topic {Topic} -b {Source.Servers} {options}");
 
     protected Task<CliResult> TryRestoreAsync(string options = "") => CliCluster.RunAsync($"backup restore {Folder} -b {Target.Servers} {options}");
 

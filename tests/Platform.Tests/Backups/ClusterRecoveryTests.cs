@@ -62,7 +62,8 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
         await CommittedMoreAsync(load);
         await SucceedAsync($"backup create {_folder} -b {source.Servers}");
         await registry.RegisterAsync("orders-key", Schema("long"));
-        await source.Admin.CreateAclsAsync([new(AclResourceType.Group, "team-", AclPatternType.Prefixed, "User:bob", "*", AclOperation.Read, AclPermission.Deny)]);
+        await source.Admin.CreateAclsAsync(
+            [new(AclResourceType.Group, "team-", AclPatternType.Prefixed, "User:bob", "*", AclOperation.Read, AclPermission.Deny)]);
         await SucceedAsync($"quotas alter --user alice --add producer_byte_rate=1048576 -b {source.Servers}");
         await CommittedMoreAsync(load);
         _committedBeforeBackup = [.. _lastCommitted];
@@ -144,6 +145,7 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
         + await SucceedAsync($"quotas list -b {cluster.Servers}");
 
     private static async Task<string> SchemasAsync(SchemaRegistryClient registry) =>
-        string.Join('\n', (await registry.ListLatestSchemasAsync(includeDeleted: true)).Select(schema => $"{schema.Subject} {schema.Id} {schema.Schema}").Order())
+        string.Join('\n', (await registry.ListLatestSchemasAsync(includeDeleted: true))
+            .Select(schema => $"{schema.Subject} {schema.Id} {schema.Schema}").Order())
         + string.Join(' ', (await registry.ListSubjectsAsync()).Order());
 }

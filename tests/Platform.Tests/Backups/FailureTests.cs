@@ -53,7 +53,8 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         await SendAsync("a");
         await CreateAsync();
         await Source.SendAsync(TestCluster.Record(Topic, 0, "b"), TestCluster.Record(Topic, 1, "c"));
-        using (var store = new FailingStore(Folder) { FullAt = $"{Topic}/1-", FullAfter = () => RecordFiles.Count(file => file.EndsWith(".batches", StringComparison.Ordinal)) == 2 })
+        bool HasCopiedPartition0() => RecordFiles.Count(file => Path.GetExtension(file) == ".batches") == 2;
+        using (var store = new FailingStore(Folder) { FullAt = $"{Topic}/1-", FullAfter = HasCopiedPartition0 })
         {
             using var progress = new BackupProgress();
             var run = new BackupRun(Source.Admin, store, new BackupOptions(new BackupScope([Topic], [], []), "_schemas"), progress);

@@ -51,7 +51,8 @@ public sealed class RestoreRequestTests(CliCluster cli)
         Assert.StartsWith($"0 {Start} 1000 ", Assert.Single(await cli.StoredAsync(topic, 1, 1)));
     }
 
-    private async Task<long> EndAsync(string topic) => (await cli.Admin.ListOffsetsAsync([new TopicPartition(topic, 0)], OffsetSpec.Latest)).Single().Value.Offset;
+    private async Task<long> EndAsync(string topic) =>
+        (await cli.Admin.ListOffsetsAsync([new TopicPartition(topic, 0)], OffsetSpec.Latest)).Single().Value.Offset;
 
     private static byte[] Batch(long offset, long producerId = -1)
     {

@@ -19,8 +19,9 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
     public async Task Records_keep_their_timestamps_and_headers_whatever_the_topic_allows_now()
     {
         await Source.CreateTopicAsync(Topic, 1, "max.message.bytes=4000000");
+        RecordHeader[] headers = [new("h", "v"u8.ToArray())];
         await using (var producer = new KafkaProducer(ProducerOptions.From(Source.Client) with { MaxRequestSize = 4_000_000 }))
-            await producer.SendAsync(Record(Topic, 0, new string('x', 3_000_000), timestamp: 1_000) with { Headers = new RecordHeader[] { new("h", "v"u8.ToArray()) } });
+            await producer.SendAsync(Record(Topic, 0, new string('x', 3_000_000), timestamp: 1_000) with { Headers = headers });
         await SucceedAsync($"configs alter --topic {Topic} --set message.timestamp.type=LogAppendTime -b {Source.Servers}");
         await SendAsync("appended");
         await CreateAsync();
@@ -56,7 +57,7 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         Assert.Equal([1], await Target.OffsetsAsync(Topic, OffsetSpec.Earliest));
         Assert.Equal([6], await Target.OffsetsAsync(Topic, OffsetSpec.Latest));
         foreach (var isolation in new[] { "read_committed", "read_uncommitted" })
-            Assert.Equal("3:committed ", await KcatAsync("-C", "-e", "-q", "-b", Target.Servers, "-t", Topic, "-X", $"isolation.level={isolation}", "-f", "%o:%s "));
+            Assert.Equal("3:committed ", await KcatAsync("-Ceq", "-b", Target.Servers, "-t", Topic, "-X", $"isolation.level={isolation}", "-f", "%o:%s "));
     }
 
     [Fact]
@@ -67,7 +68,7 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         await using (var producer = new KafkaProducer(ProducerOptions.From(Source.Client) with { LingerMs = 30_000, CompressionType = CompressionType.Zstd }))
         {
             foreach (var index in Enumerable.Range(0, 4))
-                await producer.PostAsync(Record(Topic, 0, $"v{index}", timestamp: time + index));
+                await producer.PostAsync(Record(Topic, 0, $"v{index}", timestamp: time + index), callback: null);
             await producer.FlushAsync();
         }
         await Source.Admin.AlterGroupOffsetsAsync(Topic, Offset(4)).ThrowIfAnyFailed();

@@ -53,7 +53,8 @@ public sealed class TransactionCutTests
             IsTransactional = true,
             IsControl = word[0] != 'r',
         };
-        builder.Append(word.EndsWith('+') ? UntilMs + 1 : UntilMs, ControlRecord.KeyOf(word[0] == 'a' ? ControlRecordType.Abort : ControlRecordType.Commit), new byte[6]);
+        var key = ControlRecord.KeyOf(word[0] == 'a' ? ControlRecordType.Abort : ControlRecordType.Commit);
+        builder.Append(word.EndsWith('+') ? UntilMs + 1 : UntilMs, key, new byte[6]);
         return RecordBatch.Parse(builder.Build());
     }
 }

@@ -3,6 +3,7 @@ using Platform.Backup;
 using Platform.Backup.Creating;
 using Platform.Backup.Format;
 using Platform.Backup.Stores;
+using Platform.Client;
 using Platform.Client.Balancing;
 using static Platform.Commands.Backups.BackupArguments;
 
@@ -40,7 +41,8 @@ internal static class BackupCommand
     {
         var options = new BackupOptions(Scope(parsed), parsed.GetRequiredValue(SchemasTopic)) { IsFull = parsed.GetValue(Full), Keep = Positive(parsed, Keep) };
         await using var admin = new AdminClient(client);
-        var manifest = await RunAsync(parsed, BackupArguments.Destination, (store, progress) => new BackupRun(admin, store, options, progress).RunAsync(cancellation));
+        var manifest = await RunAsync(parsed, BackupArguments.Destination,
+            (store, progress) => new BackupRun(admin, store, options, progress).RunAsync(cancellation));
         var row = BackupRow.Of(manifest);
         output.Done($"created backup {row.Backup}: {Output.Count(row.Topics, "topic")}, {Output.Count(row.Groups, "group")}, "
             + $"{Sizes.InWords(row.Bytes)}, of which {Sizes.InWords(row.NewBytes)} new", row);

@@ -1,4 +1,5 @@
 using Platform.Backup.Restoring;
+using Platform.Client;
 using Platform.Client.Balancing;
 using static Platform.Commands.Backups.BackupArguments;
 
@@ -7,7 +8,11 @@ namespace Platform.Commands.Backups;
 /// <summary>`platform backup restore`.</summary>
 internal static class RestoreCommand
 {
-    private static readonly Option<string[]> Rename = new("--rename") { Description = "Restore a topic under another name; may be repeated.", HelpName = "old=new" };
+    private static readonly Option<string[]> Rename = new("--rename")
+    {
+        Description = "Restore a topic under another name; may be repeated.",
+        HelpName = "old=new",
+    };
 
     private static readonly Option<string?> Until = new("--until")
     {
