@@ -9,7 +9,7 @@ cd "$(dirname "$0")/.."
 source bench/shared/broker.sh "megabytes=1000 10000" partitions=4 data-dir= -- "$@"
 published=${PUBLISHED:-$published}
 [ -n "${PUBLISHED:-}" ] || publish_broker
-dotnet build bench/load -c Release -v q --nologo >&2
+dotnet build bench/load -c Release -v q --nologo
 load=artifacts/bin/Load/release/Platform.Load
 status=0
 
@@ -46,13 +46,13 @@ discard_broker() {
 produce_rate() {
     start_broker produce
     sync
-    rate=$("$load" produce --server "$broker" --partitions "$partitions" --acks -1 --warmup 0.3 --seconds "$1" | grep -oP '[0-9]+(?= MB/s)')
+    rate=$("$load" produce --server "$broker" --partitions "$partitions" --acks -1 --warmup 1 --seconds "$1" | grep -oP '[0-9]+(?= MB/s)')
     discard_broker produce
 }
 
 measure_backup() {
-    start_broker source
-    "$load" fetch --server "$broker" --partitions "$partitions" --preload-mb "$1" --warmup 0 --seconds 0.1 >/dev/null
+    start_broker source log.retention.ms=-1
+    "$load" fetch --server "$broker" --partitions "$partitions" --preload-mb "$1" --warmup 0 --seconds 1 >/dev/null
     mkdir "$work/copy"
     timed bash -c 'cp --reflink=never -r "$1"/bench-* "$2" && sync -f "$2"' - "$work/source" "$work/copy"
     local copy_seconds=$seconds
@@ -64,11 +64,11 @@ measure_backup() {
     discard_broker source
 }
 
-# The load generator sends the batches that are in the backup. A short run finds the time in which it sends as many of them.
+# The load generator sends the batches that are in the backup. A short run finds the time in which it sends about as many of them.
 measure_restore() {
-    produce_rate 0.5
-    produce_rate "$(calculate "$1 / $rate")"
-    start_broker target
+    produce_rate 1
+    produce_rate "$(calculate "1 + int($1 / $rate)" 0)"
+    start_broker target log.retention.ms=-1
     timed "$published/platform" backup restore "$work/backup" -b "$broker"
     row "restore of $1 MB, next to producing" "$(calculate "$1 / $seconds / $rate")" '>=' 0.5 "$(calculate "$1 / $seconds" 0) and $rate MB/s"
     row "memory of the restore of $1 MB, in MB" "$(calculate "$resident_mb" 0)" '<=' 300

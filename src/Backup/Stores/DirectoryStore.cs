@@ -110,9 +110,10 @@ internal sealed partial class DirectoryStore(string path) : IBackupStore
 
         public void Write(ReadOnlySpan<byte> bytes) => _file.Write(bytes);
 
-        // A flush can block for seconds, which would stall the thread pool and with it the fetches of other partitions.
-        public Task CommitAsync(CancellationToken cancellation) =>
-            Task.Factory.StartNew(Commit, cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        // A flush can block for seconds, which would stall the thread pool and with it the fetches of other partitions. The caller must not
+        // continue on the short-lived thread: a pooled buffer that it returned there would be lost with the thread.
+        public Task CommitAsync(CancellationToken cancellation) => Task.Factory.StartNew(
+            Commit, cancellation, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
 
         public void Dispose()
         {

@@ -1,7 +1,6 @@
 using Platform.Backup;
 using Platform.Backup.Creating;
 using Platform.Backup.Restoring;
-using Platform.Backup.Stores;
 using Platform.Client.Admin;
 using Platform.Commands.Backups;
 using Platform.Testing.S3;
@@ -53,8 +52,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         await SendAsync("a");
         await CreateAsync();
         await Source.SendAsync(TestCluster.Record(Topic, 0, "b"), TestCluster.Record(Topic, 1, "c"));
-        bool HasCopiedPartition0() => RecordFiles.Count(file => Path.GetExtension(file) == ".batches") == 2;
-        using (var store = new FailingStore(Folder) { FullAt = $"{Topic}/1-", FullAfter = HasCopiedPartition0 })
+        using (var store = new InterceptedStore(Folder) { BeforeCommit = FillUpAsync })
         {
             using var progress = new BackupProgress();
             var run = new BackupRun(Source.Admin, store, new BackupOptions(new BackupScope([Topic], [], []), "_schemas"), progress);
@@ -70,6 +68,15 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         Assert.Equal(copied, RecordFiles[..2]);
         Assert.Equal(3, RecordFiles.Length);
         Assert.Equal("0:a 1:b 0:c", await Target.ValuesAsync(Topic));
+
+        // There is room for partition 0, but not for partition 1.
+        async Task FillUpAsync(string name)
+        {
+            if (!name.Contains($"{Topic}/1-", StringComparison.Ordinal))
+                return;
+            await ServerProcess.UntilAsync(() => RecordFiles.Count(file => Path.GetExtension(file) == ".batches") == 2);
+            throw new IOException("No space left on device");
+        }
     }
 
     [Fact]
@@ -81,7 +88,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
             await SendAsync([.. Enumerable.Repeat(new string('x', 600_000), 3)]);
             await CreateAsync();
         }
-        using (var store = new FailingStore(Folder) { UnreadableTwice = "records/000002" })
+        using (var store = new InterceptedStore(Folder) { BeforeSecondRead = FailAtSecondFile })
         {
             using var progress = new BackupProgress();
             var run = new RestoreRun(Target.Admin, store, new RestoreOptions(new BackupScope([], [], [])), progress);
@@ -97,6 +104,50 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
 
         Assert.Equal(6, (await early).Offset);
         Assert.Equal(await Source.ReadAsync(Topic), (await Target.ReadAsync(Topic))[..6]);
+
+        static Task FailAtSecondFile(string name) =>
+            name.StartsWith("records/000002", StringComparison.Ordinal) ? throw new IOException("Input/output error") : Task.CompletedTask;
+    }
+
+    [Fact]
+    public async Task A_backup_and_a_restore_follow_new_leaders()
+    {
+        const int Partitions = 16;
+        await using var cluster = await TestCluster.StartAsync(4, "offsets.topic.replication.factor=1");
+        await cluster.CreateTopicAsync(Topic, Partitions);
+        await cluster.SendAsync([.. Enumerable.Range(0, Partitions).Select(partition => TestCluster.Record(Topic, partition, $"{partition}"))]);
+        var scope = new BackupScope([], [], []);
+        using var progress = new BackupProgress();
+
+        // The leaders are known by then, and most partitions have not started.
+        using (var store = new InterceptedStore(Folder) { BeforeCommit = Once(cluster.StopNodeAsync) })
+            await new BackupRun(cluster.Admin, store, new BackupOptions(scope, "_schemas"), progress).RunAsync(default);
+        await TestCluster.UntilAsync(async () => (await cluster.Admin.DescribeClusterAsync()).Brokers.Count == 3);
+        var options = new RestoreOptions(scope) { NewNames = new Dictionary<string, string> { [Topic] = "copy" } };
+        using (var store = new InterceptedStore(Folder) { BeforeSecondRead = Once(cluster.StopNodeAsync) })
+            await new RestoreRun(cluster.Admin, store, options, progress).RunAsync(default);
+
+        Assert.Equal(2, (await cluster.Admin.DescribeClusterAsync()).Brokers.Count);
+        Assert.Equal(await cluster.ReadAsync(Topic), await cluster.ReadAsync("copy"));
+    }
+
+    [Fact]
+    public async Task A_topic_that_is_created_again_during_a_backup_is_left_out()
+    {
+        await Source.CreateTopicAsync(Topic, 8);
+        await Source.SendAsync([.. Enumerable.Range(0, 8).Select(partition => TestCluster.Record(Topic, partition, "old"))]);
+        using var store = new InterceptedStore(Folder) { BeforeCommit = Once(CreateAgainAsync) };
+        using var progress = new BackupProgress();
+
+        var manifest = await new BackupRun(Source.Admin, store, new BackupOptions(new BackupScope([Topic], [], []), "_schemas"), progress).RunAsync(default);
+
+        Assert.Empty(manifest.Topics);
+
+        async Task CreateAgainAsync()
+        {
+            await Source.Admin.DeleteTopicsAsync([Topic]).ThrowIfAnyFailed();
+            await Source.CreateTopicAsync(Topic, 8);
+        }
     }
 
     [Fact]
@@ -129,6 +180,12 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         }
     }
 
+    private static Func<string, Task> Once(Func<Task> action)
+    {
+        var started = new Lazy<Task>(action);
+        return _ => started.Value;
+    }
+
     private static void Damage(string path, string damage)
     {
         var bytes = File.ReadAllBytes(path);
@@ -150,48 +207,5 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
                 File.WriteAllText(path, text.Replace("\"format\":1", "\"format\":2", StringComparison.Ordinal));
                 break;
         }
-    }
-
-    /// <summary>A directory that fails at chosen files.</summary>
-    private sealed class FailingStore(string folder) : IBackupStore
-    {
-        private readonly DirectoryStore _store = new(folder);
-        private int _reads;
-
-        /// <summary>The commit of a file with this in its name fails, once <see cref="FullAfter"/> holds.</summary>
-        public string? FullAt { get; init; }
-
-        public Func<bool> FullAfter { get; init; } = () => true;
-
-        /// <summary>A file with this in its name can be verified, but not read again.</summary>
-        public string? UnreadableTwice { get; init; }
-
-        public void BeginWriting() => _store.BeginWriting();
-
-        public Task<Dictionary<string, long>> ListAsync(string folder, CancellationToken cancellation) => _store.ListAsync(folder, cancellation);
-
-        public Task<Stream?> OpenAsync(string name, CancellationToken cancellation) =>
-            Matches(name, UnreadableTwice) && ++_reads > 1 ? throw new IOException("Input/output error") : _store.OpenAsync(name, cancellation);
-
-        public IPendingFile Create(string name) => Matches(name, FullAt) ? new FullFile(_store.Create(name), FullAfter) : _store.Create(name);
-
-        public Task DeleteAsync(string name, CancellationToken cancellation) => _store.DeleteAsync(name, cancellation);
-
-        public void Dispose() => _store.Dispose();
-
-        private static bool Matches(string name, string? part) => part is not null && name.Contains(part, StringComparison.Ordinal);
-    }
-
-    private sealed class FullFile(IPendingFile file, Func<bool> isFull) : IPendingFile
-    {
-        public void Write(ReadOnlySpan<byte> bytes) => file.Write(bytes);
-
-        public async Task CommitAsync(CancellationToken cancellation)
-        {
-            await ServerProcess.UntilAsync(isFull);
-            throw new IOException("No space left on device");
-        }
-
-        public void Dispose() => file.Dispose();
     }
 }

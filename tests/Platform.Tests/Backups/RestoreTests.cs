@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Platform.Client.Admin;
 using Platform.Client.Producing;
 using Platform.Protocol;
@@ -56,8 +55,8 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         Assert.Equal("3:committed 5:open", await Target.ValuesAsync($"{Topic}-later"));
         Assert.Equal([1], await Target.OffsetsAsync(Topic, OffsetSpec.Earliest));
         Assert.Equal([6], await Target.OffsetsAsync(Topic, OffsetSpec.Latest));
-        foreach (var isolation in new[] { "read_committed", "read_uncommitted" })
-            Assert.Equal("3:committed ", await KcatAsync("-Ceq", "-b", Target.Servers, "-t", Topic, "-X", $"isolation.level={isolation}", "-f", "%o:%s "));
+        foreach (var isolation in new[] { "isolation.level=read_committed", "isolation.level=read_uncommitted" })
+            Assert.Equal("3:committed ", await RunProgramAsync("kcat", "-Ceq", "-b", Target.Servers, "-t", Topic, "-X", isolation, "-f", "%o:%s "));
     }
 
     [Fact]
@@ -176,13 +175,4 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
     }
 
     private Dictionary<TopicPartition, OffsetAndMetadata> Offset(long offset) => new() { [new(Topic, 0)] = new(offset) };
-
-    private static async Task<string> KcatAsync(params string[] arguments)
-    {
-        using var kcat = Process.Start(new ProcessStartInfo("timeout", ["30", "kcat", .. arguments]) { RedirectStandardOutput = true })!;
-        var output = await kcat.StandardOutput.ReadToEndAsync();
-        await kcat.WaitForExitAsync();
-        Assert.Equal(0, kcat.ExitCode);
-        return output;
-    }
 }

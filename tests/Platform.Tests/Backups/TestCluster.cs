@@ -90,6 +90,14 @@ public sealed class TestCluster : IAsyncDisposable
         await Admin.CreateTopicsAsync([new NewTopic(name, partitions, (short)_nodes.Count) { Configs = values }]).ThrowIfAnyFailed();
     }
 
+    /// <summary>Shuts down the node with the highest id.</summary>
+    public async Task StopNodeAsync()
+    {
+        var node = _nodes[^1];
+        _nodes.Remove(node);
+        await node.DisposeAsync();
+    }
+
     public KafkaProducer Producer(string? transactionalId = null) => new(ProducerOptions.From(Client) with { TransactionalId = transactionalId, LingerMs = 0 });
 
     /// <summary>Sends each record in a batch of its own.</summary>
