@@ -35,7 +35,7 @@ internal sealed class PartitionLoad(PartitionLeader leader, PartitionScan scan, 
         {
             foreach (var file in FilesFrom(scan, position))
                 await RecordFileReader.ReadAsync(store, file, batches => AddAsync(batches, cancellation), cancellation);
-            while (!_filling.TryFillTo(scan.EndOffset))
+            while (!_filling.TryEndAt(scan.EndOffset))
                 await FlushAsync(cancellation);
             await FlushAsync(cancellation);
             await _inFlight;

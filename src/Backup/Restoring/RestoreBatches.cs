@@ -43,7 +43,7 @@ internal sealed class RestoreBatches : IDisposable
     public bool TryAdd(RecordBatch batch, long endOffset)
     {
         var header = batch.Header;
-        if (!TryFillTo(header.BaseOffset) || !Fits(header.SizeInBytes, header.NextOffset))
+        if (!TryFillTo(header.BaseOffset, withMarker: false) || !Fits(header.SizeInBytes, header.NextOffset))
             return false;
         // A new CRC must not hide a change of the file since it was verified.
         if (header.HasProducerId || header.NextOffset > endOffset)
@@ -65,24 +65,27 @@ internal sealed class RestoreBatches : IDisposable
         return true;
     }
 
-    /// <summary>Covers the offsets up to <paramref name="offset"/> with commit markers of no producer. Every consumer skips a marker, whereas
-    /// some stall at an empty batch. Returns false if the request is full.</summary>
-    public bool TryFillTo(long offset)
+    /// <summary>Covers the offsets after the last record with a commit marker of no producer. Brokers do not send consumers an empty batch
+    /// at the end of a log, so they would never reach the log end offset. Returns false if the request is full.</summary>
+    public bool TryEndAt(long endOffset) => TryFillTo(endOffset, withMarker: true);
+
+    public void Dispose() => _buffer.Dispose();
+
+    private bool TryFillTo(long offset, bool withMarker)
     {
         while (NextOffset < offset)
         {
             var next = Math.Min(offset, NextOffset + MaxGapOffsets);
             if (!Fits(RecordBatchHeader.Size + RecordBatchBuilder.MaxRecordSize(CommitKey.Length, MarkerValue.Length), next))
                 return false;
-            using var marker = new RecordBatchBuilder { BaseOffset = NextOffset, IsControl = true };
+            using var filler = new RecordBatchBuilder { BaseOffset = NextOffset, LastOffsetOverride = next - 1, IsControl = withMarker };
             // With the timestamp of the previous batch, the marker affects neither retention nor searches by time.
-            marker.AppendAt(next - 1, _timestamp, CommitKey, MarkerValue);
-            OnAdded(marker.Build(_buffer));
+            if (withMarker)
+                filler.AppendAt(next - 1, _timestamp, CommitKey, MarkerValue);
+            NextOffset = filler.Build(_buffer).NextOffset;
         }
         return true;
     }
-
-    public void Dispose() => _buffer.Dispose();
 
     private void AddFirstRecords(RecordBatch batch, long endOffset)
     {

@@ -45,7 +45,7 @@ internal readonly record struct RestoredRecords(long FirstOffset, long LastOffse
             return "does not match its CRC";
         if (header.BaseOffset != expectedOffset)
             return $"is missing: the next one starts at {header.BaseOffset}";
-        if (header.RecordCount <= 0 || header.RecordCount - 1 > header.LastOffsetDelta)
+        if (header.RecordCount < 0 || header.RecordCount - 1 > header.LastOffsetDelta)
             return $"declares {header.RecordCount} records";
         // This cluster will assign the same producer ids to other producers.
         if (header.HasProducerId || header.IsTransactional)

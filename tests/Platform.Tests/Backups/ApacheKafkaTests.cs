@@ -47,6 +47,7 @@ public sealed class ApacheKafkaTests(CliCluster cli, ClusterPair clusters) : Bac
             "org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", Target.Servers, "--topic", Topic, "--group", Topic,
             "--isolation-level", "read_committed", "--max-messages", "2");
         Assert.EndsWith("next\nlast\n", output);
-        Assert.Equal(9, Assert.Single(await Target.Admin.ListGroupOffsetsAsync(Topic)).Value.Offset);
+        // The consumer may or may not have passed the last marker.
+        Assert.InRange(Assert.Single(await Target.Admin.ListGroupOffsetsAsync(Topic)).Value.Offset, 9, 10);
     }
 }

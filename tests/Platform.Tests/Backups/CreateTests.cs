@@ -93,6 +93,10 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
         var restored = await Target.ReadAsync(Topic);
         Assert.Equal((1, "kept"), (restored[0].Offset, restored[0].Key));
         Assert.DoesNotContain(restored, record => record.Key == "deleted");
+        // This client would deliver a marker as a record, so the gaps of a compacted topic must not have any.
+        var reader = $"import kafka; c = kafka.KafkaConsumer('{Topic}', bootstrap_servers='{Target.Servers}', auto_offset_reset='earliest'); "
+            + $"print(*[next(c).offset for _ in range({restored.Count})])";
+        Assert.Equal(string.Join(' ', restored.Select(record => record.Offset)) + "\n", await RunProgramAsync("/usr/bin/python3", "-c", reader));
         Assert.Equal(await Source.OffsetsAsync(Topic, OffsetSpec.Latest), await Target.OffsetsAsync(Topic, OffsetSpec.Latest));
     }
 

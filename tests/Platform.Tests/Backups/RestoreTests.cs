@@ -174,5 +174,38 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         Assert.Equal([0], await target.OffsetsAsync(Topic, OffsetSpec.Latest));
     }
 
+    [Fact]
+    public async Task The_acls_in_the_manual_are_enough()
+    {
+        string[] withoutSuperUser = ["super.users=User:root", "allow.everyone.if.no.acl.found=true"];
+        await using var source = await StartAsync(1, withoutSuperUser);
+        await using var target = await StartAsync(1, withoutSuperUser);
+        await source.CreateTopicAsync(Topic);
+        await source.SendAsync(Record(Topic, 0, "a"), Record(Topic, 0, "b"));
+        await source.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(Topic, 0)] = 1 });
+        await source.Admin.AlterGroupOffsetsAsync(Topic, Offset(2)).ThrowIfAnyFailed();
+        await SucceedAsync($"quotas alter --user alice --add producer_byte_rate=1048576 -b {source.Servers}");
+        // The nodes have the same principal as the commands, and need ClusterAction.
+        await source.Admin.CreateAclsAsync(
+        [
+            .. Allow(AclResourceType.Topic, "Read DescribeConfigs"), .. Allow(AclResourceType.Group, "Describe"),
+            .. Allow(AclResourceType.TransactionalId, "Describe"), .. Allow(AclResourceType.Cluster, "ClusterAction Describe DescribeConfigs"),
+        ]);
+        await target.Admin.CreateAclsAsync(
+        [
+            .. Allow(AclResourceType.Topic, "Create Read Write Delete AlterConfigs"), .. Allow(AclResourceType.Group, "Read"),
+            .. Allow(AclResourceType.Cluster, "ClusterAction Alter AlterConfigs DescribeConfigs"),
+        ]);
+
+        await SucceedAsync($"backup create {Folder} -b {source.Servers}");
+
+        Assert.Contains("1 topic, 1 group, 7 ACLs, 1 quota", await SucceedAsync($"backup restore {Folder} -b {target.Servers}"));
+        Assert.Equal("1:b", await target.ValuesAsync(Topic));
+    }
+
+    private static IEnumerable<AclBinding> Allow(AclResourceType type, string operations) => operations.Split(' ').Select(operation => new AclBinding(
+        type, type == AclResourceType.Cluster ? AclBinding.ClusterName : "*", AclPatternType.Literal, "User:ANONYMOUS", "*",
+        Enum.Parse<AclOperation>(operation), AclPermission.Allow));
+
     private Dictionary<TopicPartition, OffsetAndMetadata> Offset(long offset) => new() { [new(Topic, 0)] = new(offset) };
 }
