@@ -31,7 +31,7 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
     }
 
     [Fact]
-    public async Task A_topic_that_was_created_again_starts_anew_and_the_earlier_backup_keeps_the_old_one()
+    public async Task A_topic_that_was_created_again_is_copied_in_full_and_the_earlier_backup_keeps_the_old_one()
     {
         await Source.CreateTopicAsync(Topic);
         await SendAsync("old");
