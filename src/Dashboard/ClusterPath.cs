@@ -33,6 +33,9 @@ internal static class ClusterPath
     /// <summary>Where the offsets of a group are reset.</summary>
     public static string ResetOf(string clusterBase, string group) => $"{clusterBase}/reset?group={Uri.EscapeDataString(group)}";
 
+    /// <summary>Where the changes of a group's offsets are undone.</summary>
+    public static string OffsetHistoryOf(string clusterBase, string group) => $"{clusterBase}/offset-history?group={Uri.EscapeDataString(group)}";
+
     /// <summary>The page of a subject of the schema registry, with what else is chosen there.</summary>
     public static string Schema(string clusterBase, string subject, string query = "") => IsPathSegment(subject) && subject != "new"
         ? $"{clusterBase}/schemas/{Uri.EscapeDataString(subject)}{(query.Length > 0 ? "?" + query : "")}"

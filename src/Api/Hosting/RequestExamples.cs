@@ -65,6 +65,7 @@ internal static class RequestExamples
         ["updateKafkaClusterConfig"] = """{"value":"2"}""",
         ["updateKafkaClusterConfigs"] = CleanerThreads,
         ["resetKafkaConsumerGroupOffsets"] = """{"topic_name":"orders","to":"EARLIEST"}""",
+        ["undoKafkaConsumerGroupOffsetChange"] = """{"validate_only":true}""",
         ["startKafkaReassignment"] = """{"replicas":[1]}""",
         ["createKafkaAcls"] = Rule,
         ["batchCreateKafkaAcls"] = $$"""{"data":[{{Rule}}]}""",

@@ -1,4 +1,5 @@
 using Platform.Broker.Metadata;
+using Platform.Cluster.Controller;
 using Platform.Cluster.Raft;
 
 namespace Platform.Broker.Quorum;
@@ -116,6 +117,9 @@ internal sealed class MetadataLoader : IDisposable
     {
         if (_log.Snapshots.Latest is not { } latest || latest.Offset <= _replay.NextOffset)
             return false;
+        // The recovered metadata may lack topics that this node hosts. A running node would delete their logs; a starting one keeps them.
+        if (Image.Offset >= 0 && RecoveredMetadata.IsRecoveryBetween(Image.Epoch, latest.Epoch))
+            throw new InvalidOperationException("The quorum was recovered while this node was running. Start the node again.");
         var (bytes, _) = _log.Snapshots.Read(latest, 0, int.MaxValue)!.Value;
         var image = SnapshotFormat.Read(latest, bytes);
         _replay = new MetadataReplay(MetadataDelta.Between(Image, image), latest.Offset, latest.Epoch)

@@ -128,9 +128,9 @@ internal sealed class MetadataLog(UnifiedLog log, IFileSystem files)
     /// <summary>Deletes what lies before the start of the log.</summary>
     public void DeleteBefore(OffsetAndEpoch start, long nowMs)
     {
-        if (!log.MaybeIncrementLogStartOffset(start.Offset))
-            return;
-        log.DeleteOldSegments(nowMs);
+        if (log.MaybeIncrementLogStartOffset(start.Offset))
+            log.DeleteOldSegments(nowMs);
+        // A fetched or recovered snapshot moves the start past older snapshots. If they stayed, NextStart would never advance again.
         Snapshots.DeleteBefore(start);
     }
 

@@ -22,16 +22,25 @@ internal static class MetadataOnDisk
     /// <summary>The same of a node that does not run, from the files alone: no log is opened or repaired.</summary>
     /// <param name="files">The disk.</param>
     /// <param name="directory">The directory of the metadata log's partition.</param>
-    public static MetadataImage Read(IFileSystem files, string directory)
+    public static MetadataImage Read(IFileSystem files, string directory) => Replay(files, directory).Replay.TakeImage().Image;
+
+    /// <summary>Replays the files of a stopped node up to the first batch that is corrupt or missing.</summary>
+    /// <returns>The replay, and the segment at which it stopped early, if any.</returns>
+    public static (MetadataReplay Replay, string? UnreadableSegment) Replay(IFileSystem files, string directory)
     {
         var replay = Begin(new SnapshotStore(files, directory));
-        foreach (var segment in files.List(directory).Where(static entry => entry.Name.EndsWith(".log", StringComparison.Ordinal)))
-            if (!TryReplay(replay, files, Path.Combine(directory, segment.Name)))
-                break;
-        return replay.TakeImage().Image;
+        var segments = files.List(directory).Select(static entry => entry.Name).Where(static name => name.EndsWith(".log", StringComparison.Ordinal));
+        string? unreadable = null;
+        foreach (var segment in segments.Select(name => Path.Combine(directory, name)))
+        {
+            // A later segment can still continue the replay if the snapshot covers the unreadable part.
+            if (!TryReplay(replay, files, segment))
+                unreadable ??= segment;
+        }
+        return (replay, unreadable);
     }
 
-    // False for one that ends in what a crash has torn: the log ends there.
+    // False for a segment that ends in what a crash has torn, or that does not continue the replay.
     private static bool TryReplay(MetadataReplay replay, IFileSystem files, string segment)
     {
         using var file = files.OpenFile(segment, FileOpening.ReadOnly);
@@ -40,15 +49,16 @@ internal static class MetadataOnDisk
         {
             for (var position = 0L; position < file.Length;)
             {
-                var read = buffer.AsMemory(0, file.Read(buffer, position));
-                var whole = read[..RecordBatches.CompleteBytes(read.Span)];
-                foreach (var batch in RecordBatches.In(whole))
-                    if (!batch.IsCrcValid)
+                var start = position;
+                foreach (var batch in RecordBatches.In(buffer.AsMemory(0, file.Read(buffer, position))))
+                {
+                    if (!batch.IsCrcValid || batch.Header.BaseOffset > replay.NextOffset)
                         return false;
-                replay.Replay(whole, long.MaxValue);
-                if (whole.Length == 0)
+                    replay.Replay(batch.Bytes, long.MaxValue);
+                    position += batch.Header.SizeInBytes;
+                }
+                if (position == start)
                     return false;
-                position += whole.Length;
             }
             return true;
         }
@@ -63,6 +73,9 @@ internal static class MetadataOnDisk
         if (snapshots.Latest is not { } latest)
             return new MetadataReplay(new MetadataDelta(MetadataImage.Empty), nextOffset: 0, epoch: -1);
         var (bytes, _) = snapshots.Read(latest, 0, int.MaxValue)!.Value;
-        return new MetadataReplay(new MetadataDelta(SnapshotFormat.Read(latest, bytes)), latest.Offset, latest.Epoch);
+        return new MetadataReplay(new MetadataDelta(SnapshotFormat.Read(latest, bytes)), latest.Offset, latest.Epoch)
+        {
+            Voters = snapshots.ReadVoters(latest),
+        };
     }
 }

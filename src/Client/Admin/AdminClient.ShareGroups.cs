@@ -26,17 +26,23 @@ public sealed partial class AdminClient
         string groupId, CancellationToken cancellation = default)
     {
         CallerContext.Leave();
-        var response = await SendAsync(new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = groupId, Topics = null }] },
-            Destination.GroupCoordinator(groupId), cancellation, static answer => answer.Groups[0].ErrorCode);
-        var told = (from topic in response.Groups[0].Topics
-                    from partition in topic.Partitions
-                    where partition is { ErrorCode: ErrorCode.None, StartOffset: >= 0 }
-                    select (Key: new TopicPartition(topic.TopicName, partition.PartitionIndex), partition))
-            .ToDictionary(static one => one.Key, static one => one.partition);
+        var told = await DescribeSharePartitionsAsync(groupId, cancellation);
         var ends = await ListOffsetsAsync(told.Keys, OffsetSpec.Latest, cancellation);
         // Brokers before Kafka 4.2 do not tell how many are left.
         return told.ToDictionary(static one => one.Key, one => new OffsetAndMetadata(
             one.Value.Lag >= 0 && ends.GetValueOrDefault(one.Key) is { Error: ErrorCode.None, Offset: var end } ? end - one.Value.Lag : one.Value.StartOffset));
+    }
+
+    private async Task<Dictionary<TopicPartition, DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition>> DescribeSharePartitionsAsync(
+        string groupId, CancellationToken cancellation)
+    {
+        var response = await SendAsync(new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = groupId, Topics = null }] },
+            Destination.GroupCoordinator(groupId), cancellation, static answer => answer.Groups[0].ErrorCode);
+        return (from topic in response.Groups[0].Topics
+                from partition in topic.Partitions
+                where partition is { ErrorCode: ErrorCode.None, StartOffset: >= 0 }
+                select (Key: new TopicPartition(topic.TopicName, partition.PartitionIndex), partition))
+            .ToDictionary(static one => one.Key, static one => one.partition);
     }
 
     /// <summary>Sets where a share group that has no members goes on.</summary>

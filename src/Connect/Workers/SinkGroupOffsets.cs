@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Platform.Client.Admin;
 using Platform.Connect.Plugins;
 
@@ -28,20 +29,30 @@ internal sealed class SinkGroupOffsets(ConnectorSetup setup) : IAsyncDisposable
     {
         var offsets = requested.ToDictionary(offset => PartitionOf(offset.Key), offset => OffsetOf(offset.Value));
         var isConfirmed = await ((SinkConnector)setup.Connector).AlterOffsetsAsync(setup.Context, offsets, cancellation);
+        var editor = new OffsetEditor(_admin, _groupId, warning => setup.Logger.LogWarning("{Warning}", warning));
         if (isReset)
         {
-            var deleted = (await _admin.DeleteGroupsAsync([_groupId], cancellation))[0];
-            return deleted.Error is ErrorCode.None or ErrorCode.GroupIdNotFound ? isConfirmed : throw deleted.Exception!;
+            await DeleteGroupAsync(editor, cancellation);
+            return isConfirmed;
         }
         var moved = offsets.Where(offset => offset.Value is not null).ToDictionary(offset => offset.Key, offset => new OffsetAndMetadata(offset.Value!.Value));
-        if (moved.Count > 0)
-            await _admin.AlterGroupOffsetsAsync(_groupId, moved, cancellation).ThrowIfAnyFailed();
-        if (moved.Count < offsets.Count)
-            await _admin.DeleteGroupOffsetsAsync(_groupId, offsets.Keys.Except(moved.Keys), cancellation).ThrowIfAnyFailed();
+        await editor.AlterAsync(OffsetChange.Reset, isShare: false, moved, [.. offsets.Keys.Except(moved.Keys)], cancellation);
         return isConfirmed;
     }
 
     public ValueTask DisposeAsync() => _admin.DisposeAsync();
+
+    private static async Task DeleteGroupAsync(OffsetEditor editor, CancellationToken cancellation)
+    {
+        try
+        {
+            await editor.DeleteGroupAsync(cancellation);
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.GroupIdNotFound)
+        {
+            // A connector that has never run has no group, so its offsets are already reset.
+        }
+    }
 
     private static TopicPartition PartitionOf(OffsetMap partition)
     {

@@ -18,6 +18,8 @@ internal static class GroupsCommand
         ClientCommand.ForAdmin("rebalances", "Show the group's rebalances with their causes, duration and slowest member.", RebalancesAsync, Group),
         ClientCommand.ForAdmin("reset-offsets", "Reset the committed offsets of a group that has no members.", ResetAsync, Group, Topic, To, By, DryRun),
         ClientCommand.ForAdmin("delete", "Delete a group that has no members.", DeleteAsync, Group),
+        UndoCommand.CreateHistory(),
+        UndoCommand.Create(DryRun),
     };
 
     /// <summary>The noun for share groups only, as Kafka has a tool of their own.</summary>
@@ -27,6 +29,8 @@ internal static class GroupsCommand
         ClientCommand.ForAdmin("describe", "Show the start offset, lag and members of each partition.", DescribeAsync, Group, Members),
         ClientCommand.ForAdmin("reset-offsets", "Reset the offsets of a share group that has no members.", ResetSharedAsync, Group, Topic, To, By, DryRun),
         ClientCommand.ForAdmin("delete", "Delete a share group that has no members.", DeleteAsync, Group),
+        UndoCommand.CreateHistory(),
+        UndoCommand.Create(DryRun),
     };
 
     private static async Task ListAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation) =>
@@ -118,9 +122,7 @@ internal static class GroupsCommand
         var partitions = await OffsetReset.PartitionsAsync(admin, group, parsed.GetValue(Topic), by, cancellation);
         var targets = await OffsetReset.TargetsAsync(admin, partitions, to, by, cancellation);
         if (!parsed.GetValue(DryRun))
-            await (group.ProtocolType == GroupDescription.Share
-                ? admin.AlterShareGroupOffsetsAsync(groupId, targets, cancellation)
-                : admin.AlterGroupOffsetsAsync(groupId, targets, cancellation)).ThrowIfAnyFailed();
+            await new OffsetEditor(admin, groupId, Output.Warning).ResetAsync(targets, group.ProtocolType == GroupDescription.Share, cancellation);
         var rows = targets.OrderBy(t => t.Key).Select(t => new { t.Key.Topic, t.Key.Partition, t.Value.Offset }).ToList();
         output.Rows(rows, ("TOPIC", r => r.Topic), ("PARTITION", r => r.Partition), ("NEW OFFSET", r => r.Offset));
     }
@@ -128,7 +130,7 @@ internal static class GroupsCommand
     private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var groupId = parsed.GetValue(Group)!;
-        await admin.DeleteGroupsAsync([groupId], cancellation).ThrowIfAnyFailed();
+        await new OffsetEditor(admin, groupId, Output.Warning).DeleteGroupAsync(cancellation);
         output.Done($"deleted group {groupId}", new { Group = groupId, Deleted = true });
     }
 }

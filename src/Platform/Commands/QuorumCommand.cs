@@ -22,7 +22,7 @@ internal static class QuorumCommand
     };
 
     /// <summary>The noun with its verbs.</summary>
-    public static Command Create() => new("quorum", "Describe the controller quorum, and add or remove voters.")
+    public static Command Create() => new("quorum", "Describe the controller quorum, add or remove voters, and recover a lost quorum.")
     {
         ClientCommand.ForAdmin("add-voter", "Add a running controller to the quorum as a voter (KIP-853). "
             + "Identify it with --config, or with --id, --directory-id and --endpoint.",
@@ -31,6 +31,7 @@ internal static class QuorumCommand
         ClientCommand.ForAdmin("unregister", "Unregister a controller that was removed permanently and is not a voter (KIP-1312).",
             UnregisterAsync, Id),
         ClientCommand.ForAdmin("describe", "Show the leader, voters and observers, and their lag.", DescribeAsync),
+        QuorumRecoverCommand.Create(),
     };
 
     private static async Task DescribeAsync(

@@ -31,6 +31,7 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
         ["deleteExporter"] = ["pauseExporterByName"],
         ["createKafkaTopic"] = ["deleteConsumerV2", "deleteKafkaTopic"],
         ["deleteKafkaConsumerGroup"] = ["deleteConsumerV2"],
+        ["undoKafkaConsumerGroupOffsetChange"] = ["deleteConsumerV2", "resetKafkaConsumerGroupOffsets", "deleteKafkaConsumerGroup"],
         ["createConsumerV2"] = ["deleteConsumerV2"],
         ["assignV2"] = ["unsubscribeV2"],
         ["seekV2"] = ["unsubscribeV2", "assignV2"],

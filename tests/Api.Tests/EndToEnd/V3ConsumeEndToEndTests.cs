@@ -126,6 +126,26 @@ public sealed class V3ConsumeEndToEndTests(ClusterFixture cluster) : IClassFixtu
     }
 
     [Fact]
+    public async Task The_deletion_of_a_group_is_listed_previewed_and_undone()
+    {
+        await TopicAsync("undoable", 1, "a", "b", "c");
+        var group = Cluster + "/consumer-groups/undoing";
+        Assert.Equal(404, (await cluster.PostAsync(group + "/offsets:undo", "{}")).Status);
+        await cluster.PostAsync(group + "/offsets:reset", """{"topic_name":"undoable","to":"OFFSET","offset":2}""");
+        await cluster.Rest.CallAsync(HttpMethod.Delete, group);
+
+        var changes = (await cluster.GetAsync(group + "/offset-history")).Body.GetProperty("data");
+        var preview = await cluster.PostAsync(group + "/offsets:undo", """{"validate_only":true}""");
+        Assert.Equal(404, (await cluster.GetAsync(group)).Status);
+        var undone = await cluster.PostAsync(group + "/offsets:undo", $$"""{"change_id":{{changes[0].GetProperty("change_id")}}}""");
+
+        Assert.Equal(["delete-group", "reset-offsets"], changes.EnumerateArray().Select(change => change.GetProperty("action").GetString()));
+        Assert.Equal(preview.Body.Text(), undone.Body.Text());
+        var lag = await cluster.GetAsync(group + "/lags/undoable/partitions/0");
+        Assert.Equal(2, lag.Body.GetProperty("current_offset").GetInt64());
+    }
+
+    [Fact]
     public async Task Records_are_deleted_from_the_start_of_a_partition()
     {
         var topic = await TopicAsync("shortened", 1, "a", "b", "c");

@@ -37,6 +37,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         { "/groups/billing", "billing" },
         { "/group?id=..", ".." },
         { "/reset?group=billing", "Reset offsets" },
+        { "/offset-history?group=billing", "Offset history" },
         { "/topics/orders/producers", "orders" },
         { "/topics/orders/statistics", "orders" },
         { "/sql", "SQL editor" },

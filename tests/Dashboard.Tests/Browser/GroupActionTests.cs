@@ -27,6 +27,8 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
 
         await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The offsets of billing were reset", Patient);
         Assert.Equal(3, await CommittedAsync());
+        await Button("Undo").ClickAsync();
+        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("5 records skipped", Patient);
     }
 
     [Theory]
@@ -93,6 +95,32 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
 
         await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("Group billing was deleted", Patient);
         Assert.DoesNotContain(await Admin.ListGroupsAsync(), group => group.GroupId == "billing");
+    }
+
+    [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task A_deleted_group_is_restored_from_the_offset_history()
+    {
+        await WithGroupAsync(at: 8);
+        await Page.OpenAsync("/c/local/groups/billing");
+        await Button("Delete group").ClickAsync();
+        await Page.FillAsync("#confirm-name", "billing");
+        await InDialog("Delete group").ClickAsync();
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("Group billing was deleted", Patient);
+        await Page.OpenAsync("/c/local/groups");
+
+        await Page.GetByText("Offset history").ClickAsync();
+        await Page.GetByText("Preview undo").ClickAsync();
+        await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("offset restored", Patient);
+        await Page.AssertUsableAsync();
+        await Button("Undo change").ClickAsync();
+        await Page.FillAsync("#confirm-name", "billing");
+        await InDialog("Undo change").ClickAsync();
+
+        await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("The previous offsets of billing were restored", Patient);
+        Assert.Equal(8, await CommittedAsync());
+        await Page.OpenAsync("/c/local/audit");
+        await Expect(Page.Locator("main")).ToContainTextAsync("undo offset change 0", Patient);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class CliCollection : ICollectionFixture<CliCluster>;
 /// <summary>`platform dev` in this process, and a current profile that points to it.</summary>
 public sealed class CliCluster : IAsyncLifetime
 {
-    private const string ConfigHome = "XDG_CONFIG_HOME";
+    public const string ConfigHome = "XDG_CONFIG_HOME";
 
     private static readonly RootCommand Root = CommandLine.Create();
 

@@ -7,27 +7,19 @@ namespace Platform.Dashboard.Features.Groups;
 /// <summary>What can be done with consumer groups.</summary>
 internal static class GroupCommands
 {
-    public static Task<string?> DeleteGroupAsync(this ClusterCommands commands, string group) =>
+    public static Task<string?> DeleteGroupAsync(this ClusterCommands commands, string group, Action<string> warn) =>
         commands.ChangeAsync(Change.Group, group, "delete the group", (admin, cancellation) =>
-            admin.DeleteGroupsAsync([group], cancellation).ThrowIfAnyFailed());
+            new OffsetEditor(admin, group, warn).DeleteGroupAsync(cancellation));
 
-    public static Task<string?> ForgetAsync(this ClusterCommands commands, string group, IEnumerable<TopicPartition> partitions) =>
+    public static Task<string?> ForgetAsync(this ClusterCommands commands, string group, IEnumerable<TopicPartition> partitions, Action<string> warn) =>
         commands.ChangeAsync(Change.Group, group, "delete the offsets", async (admin, cancellation) =>
-        {
-            if (await IsSharedAsync(admin, group, cancellation))
-                await admin.DeleteShareGroupOffsetsAsync(
-                    group, partitions.Select(static partition => partition.Topic).Distinct(), cancellation).ThrowIfAnyFailed();
-            else
-                await admin.DeleteGroupOffsetsAsync(group, partitions, cancellation).ThrowIfAnyFailed();
-        });
+            await new OffsetEditor(admin, group, warn).DeleteOffsetsAsync([.. partitions], await IsSharedAsync(admin, group, cancellation), cancellation));
 
-    public static Task<string?> ResetAsync(this ClusterCommands commands, string group, IEnumerable<ResetRow> plan) =>
+    public static Task<string?> ResetAsync(this ClusterCommands commands, string group, IEnumerable<ResetRow> plan, Action<string> warn) =>
         commands.ChangeAsync(Change.Group, group, "reset the offsets", async (admin, cancellation) =>
         {
             var offsets = plan.ToDictionary(row => row.Partition, row => new OffsetAndMetadata(row.Next));
-            await (await IsSharedAsync(admin, group, cancellation)
-                ? admin.AlterShareGroupOffsetsAsync(group, offsets, cancellation)
-                : admin.AlterGroupOffsetsAsync(group, offsets, cancellation)).ThrowIfAnyFailed();
+            await new OffsetEditor(admin, group, warn).ResetAsync(offsets, await IsSharedAsync(admin, group, cancellation), cancellation);
         });
 
     /// <summary>What a reset would do. Changes nothing.</summary>

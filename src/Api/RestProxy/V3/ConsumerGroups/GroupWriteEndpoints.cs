@@ -32,6 +32,7 @@ internal static class GroupWriteEndpoints
             .WithSummary("Delete a consumer group that has no members, and its offsets");
         group.MapPost("/offsets:reset", ResetAsync).WithName("resetKafkaConsumerGroupOffsets")
             .Takes<ResetOffsetsRequest>().WithSummary("Reset the offsets of a consumer group that has no members");
+        group.MapGroupUndo();
     }
 
     private static async Task<NoContentAnswer> DeleteAsync(
@@ -39,7 +40,7 @@ internal static class GroupWriteEndpoints
     {
         var (_, group) = await GroupEndpoints.RequireAsync(context, gateway, clusterId, groupId);
         CheckEmpty(group);
-        await gateway.Admin.DeleteGroupsAsync([group.GroupId], context.RequestAborted).ThrowIfAnyFailed();
+        await new OffsetEditor(gateway.Admin, group.GroupId, context.AddWarning).DeleteGroupAsync(context.RequestAborted);
         return NoContentAnswer.Instance;
     }
 
@@ -59,8 +60,8 @@ internal static class GroupWriteEndpoints
         var offsets = await OffsetsAsync(gateway, request, partitions, context.RequestAborted);
         var before = await gateway.Admin.ListGroupOffsetsAsync(id, requireStable: false, context.RequestAborted);
         if (!request.ValidateOnly)
-            await gateway.Admin.AlterGroupOffsetsAsync(id, offsets.ToDictionary(
-                one => one.Key, one => new OffsetAndMetadata(one.Value)), context.RequestAborted).ThrowIfAnyFailed();
+            await new OffsetEditor(gateway.Admin, id, context.AddWarning).ResetAsync(offsets.ToDictionary(
+                one => one.Key, one => new OffsetAndMetadata(one.Value)), isShare: false, context.RequestAborted);
         return new(new ResetOffsetsResponse([.. partitions.Select(one => new ResetOffset(one.Topic, one.Partition,
             before.TryGetValue(one, out var old) ? old.Offset : null, offsets[one]))]));
     }

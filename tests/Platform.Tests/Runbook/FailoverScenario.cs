@@ -1,0 +1,42 @@
+using Platform.Client.Admin;
+using Platform.Protocol;
+using Platform.Tests.Cli;
+using Platform.Tests.Recovery;
+
+namespace Platform.Tests.Runbook;
+
+/// <summary>The second site is `platform dev`, with its Connect worker.</summary>
+[Section("Failover to a second site")]
+public sealed class FailoverScenario(CliCluster dev) : RunbookScenario(dev)
+{
+    private const int Committed = 3;
+
+    protected override async Task PlayAsync()
+    {
+        await using var primary = new TestNodes(TestNode.Combined);
+        await primary.FormatAndStartAsync();
+        var topic = Variables["TOPICS"] = Dev.NewName();
+        var group = Variables["GROUP"] = Dev.NewName();
+        Variables["PRIMARY"] = primary.Servers;
+        var partition = new TopicPartition(topic, 0);
+        string[] records = ["a", "b", "c", "d", "e"];
+        await primary.CreateTopicAsync(topic, 1);
+        await primary.ProduceAsync(topic, records);
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [partition] = new(Committed) };
+        await primary.AdminAsync(admin => admin.AlterGroupOffsetsAsync(group, offsets).ThrowIfAnyFailed());
+
+        await RunBlockAsync(1);
+        await TestNodes.UntilAsync(async () => (await Dev.Admin.ListGroupOffsetsAsync(group)).ContainsKey(partition));
+        Assert.Equal(records, await TestNodes.ReadAsync(Dev.Servers, topic, records.Length));
+        await primary[1].LoseDiskAsync();
+        await RunBlockAsync(2);
+        Assert.Contains(topic, await RunBlockAsync(3));
+
+        var resumed = (await Dev.Admin.ListGroupOffsetsAsync(group))[partition].Offset;
+        Assert.InRange(resumed, 1, Committed);
+        var consumed = await Dev.ConsumeAsync($"{topic} --group {group}");
+        Assert.Equal(records[(int)resumed..], consumed.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        await CliCluster.SucceedAsync("connectors delete mirror-offsets");
+        await CliCluster.SucceedAsync("connectors delete mirror-records");
+    }
+}
