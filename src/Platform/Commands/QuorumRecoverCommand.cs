@@ -68,10 +68,19 @@ internal static class QuorumRecoverCommand
 
                 """);
         var copy = executes ? recovery.Recover(DateTimeOffset.UtcNow) : null;
-        var done = $"Node {nodeId} is now the only voter. Metadata changes from offset {log.EndOffset} on are lost. The previous log is in {copy}.\n"
+        var done = $"Node {nodeId} is now the only voter. Any metadata changes from offset {log.EndOffset} on are lost. The previous log is in {copy}.\n"
             + "Start this node, and then the other nodes, as docs/runbook.md describes.";
-        output.Done(executes ? done : Risks,
-            new { NodeId = nodeId, log.Epoch, LogEndOffset = log.EndOffset, log.LastRecordTime, Voters = voters, log.Topics, Executed = executes, Copy = copy });
+        output.Done(executes ? done : Risks, new
+        {
+            NodeId = nodeId,
+            log.Epoch,
+            LogEndOffset = log.EndOffset,
+            log.LastRecordTime,
+            Voters = voters,
+            log.Topics,
+            Executed = executes,
+            Copy = copy,
+        });
     }
 
     // This does not read the log, so it also works for a corrupt one.

@@ -19,9 +19,12 @@ public sealed class QuorumRecoveryTests
     {
         await using var nodes = new TestNodes("controller", "controller", "controller", "broker");
         var broker = nodes[4];
+        // Each restart of the broker waits for its old session to expire.
+        nodes.ExtraConfigs = "broker.session.timeout.ms=2500";
         await nodes.FormatAndStartAsync(isStatic);
         await nodes.CreateTopicAsync("orders", 4);
-        await TestNodes.UntilAsync(async () => await nodes.QuorumAsync() is var quorum && quorum.Voters.All(voter => voter.LogEndOffset >= quorum.HighWatermark));
+        await TestNodes.UntilAsync(async () => await nodes.QuorumAsync() is var quorum
+            && quorum.Voters.All(voter => voter.LogEndOffset >= quorum.HighWatermark));
         await nodes[1].StopAsync();
 
         // Node 1 misses a topic, a broker epoch, a leader epoch and a block of producer ids.
@@ -33,7 +36,7 @@ public sealed class QuorumRecoveryTests
         var oldProducerId = await NewProducerIdAsync(nodes);
         await TestNodes.StopAsync(nodes[2], nodes[3]);
         if (isStatic)
-            Array.ForEach([nodes[1], broker], node => node.Configure(TestNodes.StaticQuorum(nodes[1])));
+            Array.ForEach([nodes[1], broker], node => node.Configure($"{TestNodes.StaticQuorum(nodes[1])}\n{nodes.ExtraConfigs}"));
 
         await SucceedAsync("quorum recover --execute -c", nodes[1].Properties);
         await nodes[1].StartAsync();

@@ -53,7 +53,10 @@ public sealed class TestNodes : IAsyncDisposable
         using var limit = new CancellationTokenSource(Limit);
         var values = new List<string>();
         while (values.Count < count)
-            values.AddRange((await consumer.PollAsync(TimeSpan.FromSeconds(1), limit.Token)).Select(record => Encoding.UTF8.GetString(record.Value!.Value.Span)));
+        {
+            var records = await consumer.PollAsync(TimeSpan.FromSeconds(1), limit.Token);
+            values.AddRange(records.Select(record => Encoding.UTF8.GetString(record.Value!.Value.Span)));
+        }
         return values;
     }
 
