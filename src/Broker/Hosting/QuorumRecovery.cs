@@ -131,7 +131,7 @@ public sealed class QuorumRecovery : IDisposable
         return null;
     }
 
-    // The copy gets its final name only when it is complete.
+    // An interrupted copy keeps the name "partial". The complete one is durable before the snapshot is written.
     private string CopyLog(DateTimeOffset now)
     {
         var partial = $"{_metadataLog}.partial{IgnoredSuffix}";
@@ -139,10 +139,10 @@ public sealed class QuorumRecovery : IDisposable
         _files.CreateDirectory(partial);
         foreach (var entry in _files.List(_metadataLog).Where(static entry => !entry.IsDirectory))
             CopyFile(Path.Combine(_metadataLog, entry.Name), Path.Combine(partial, entry.Name));
-        _files.SyncDirectory(partial);
         var copy = CopyName(now);
         _files.Move(partial, copy);
         _files.SyncDirectory(_logDirectory);
+        _files.SyncDirectory(copy);
         return copy;
     }
 

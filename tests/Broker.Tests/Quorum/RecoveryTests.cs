@@ -22,24 +22,27 @@ public sealed class RecoveryTests
     {
         var original = await RunOnceAsync();
         _disk.Crash();
-        var before = Inspect();
+        var before = EndOffset();
         var steps = 0;
 
-        while (!TryRecover(failingStep: ++steps))
+        for (var isDone = false; !isDone;)
         {
+            isDone = TryRecover(failingStep: ++steps);
             _disk.Crash(new Random(steps));
-            var after = Inspect();
-            Assert.True(after.EndOffset == before.EndOffset || after.EndOffset >= before.EndOffset + RecoveredMetadata.IdGap, $"step {steps}");
+            var after = EndOffset();
+            if (isDone || after != before)
+            {
+                Assert.True(after >= before + RecoveredMetadata.IdGap, $"step {steps}");
+                var copy = _disk.List(QuorumNode.Directory).Last(entry => entry.Name.EndsWith("Z-stray", StringComparison.Ordinal));
+                Assert.Equal(before, MetadataOnDisk.Read(_disk, $"{QuorumNode.Directory}/{copy.Name}").Offset + 1);
+            }
             before = after;
         }
-        _disk.Crash();
 
         Assert.True(steps > 10);
         var recovered = await RunOnceAsync();
         Assert.Equal(original.Features.Levels, recovered.Features.Levels);
         Assert.True(recovered.Epoch > original.Epoch + RecoveredMetadata.EpochGap);
-        var firstCopy = _disk.List(QuorumNode.Directory).First(entry => entry.Name.EndsWith("Z-stray", StringComparison.Ordinal));
-        Assert.Equal(original.Features.Levels, MetadataOnDisk.Read(_disk, $"{QuorumNode.Directory}/{firstCopy.Name}").Features.Levels);
     }
 
     [Fact]
@@ -83,10 +86,10 @@ public sealed class RecoveryTests
         return image;
     }
 
-    private MetadataLogSummary Inspect()
+    private long EndOffset()
     {
         using var recovery = new QuorumRecovery(_disk, Config);
-        return recovery.Inspect();
+        return recovery.Inspect().EndOffset;
     }
 
     private bool TryRecover(int failingStep)

@@ -185,6 +185,24 @@ public sealed class UndoTests(CliCluster cluster)
         Assert.Contains("TOPIC_AUTHORIZATION_FAILED", (await RunAsync($"groups undo billing -b {nodes.Servers}")).Errors);
     }
 
+    [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task While_the_history_is_offline_a_reset_succeeds_with_a_warning()
+    {
+        await using var nodes = new TestNodes(TestNode.Combined, "broker");
+        await nodes.FormatAndStartAsync();
+        await nodes.CreateTopicAsync("orders", 1);
+        await nodes.CreateTopicAsync("__consumer_offsets", 1);
+        await nodes.CreateTopicAsync(HistoryTopic, 2);
+        await nodes[2].StopAsync();
+
+        var reset = await RunAsync($"groups reset-offsets billing --topic orders --to latest -b {nodes[1].BrokerAddress}");
+
+        Assert.Equal(0, reset.ExitCode);
+        Assert.Contains($"topic {HistoryTopic} was not available within 5 seconds", reset.Errors);
+        Assert.Single(await nodes.AdminAsync(admin => admin.ListGroupOffsetsAsync("billing")));
+    }
+
     private static async Task<JsonArray> HistoryAsync(string group) => JsonNode.Parse(await SucceedAsync($"groups history {group} --json"))!.AsArray();
 
     // The group and its topic of ten records have the same name.
