@@ -1,5 +1,5 @@
 #!/bin/bash
-# Measures `platform backup` next to cp and to a producer, and its peak resident memory, at each size.
+# At each size, measures `platform backup` next to cp and to a producer, its peak resident memory, and undelete next to that of 10 MB.
 #   bench/backup.sh [--megabytes "1000 10000"] [--partitions 4] [--data-dir DIR]
 # Exits with 1 if a row misses its requirement. It needs about 2.5 times the largest size on disk.
 # PUBLISHED names a folder with a platform that was built before.
@@ -50,9 +50,29 @@ produce_rate() {
     discard_broker produce
 }
 
-measure_backup() {
+start_source() {
     start_broker source log.retention.ms=-1
     "$load" fetch --server "$broker" --partitions "$partitions" --preload-mb "$1" --warmup 0 --seconds 1 >/dev/null
+}
+
+# Sets seconds to the median of five undeletes, each until the leaders report their offsets.
+time_undelete() {
+    local times=()
+    for _ in 1 2 3 4 5; do
+        "$published/platform" topics delete bench -b "$broker" >/dev/null
+        timed bash -c '"$1" topics undelete bench -b "$2" && "$1" topics describe bench -b "$2"' - "$published/platform" "$broker"
+        times+=("$seconds")
+    done
+    seconds=$(printf '%s\n' "${times[@]}" | sort -g | sed -n 3p)
+}
+
+measure_undelete() {
+    time_undelete
+    row "undelete of $1 MB, next to 10 MB" "$(calculate "$seconds / $small_undelete_seconds")" '<=' 3 \
+        "$(calculate "$seconds") and $(calculate "$small_undelete_seconds") s"
+}
+
+measure_backup() {
     mkdir "$work/copy"
     timed bash -c 'cp --reflink=never -r "$1"/bench-* "$2" && sync -f "$2"' - "$work/source" "$work/copy"
     local copy_seconds=$seconds
@@ -61,7 +81,6 @@ measure_backup() {
     row "backup of $1 MB, next to cp and sync" "$(calculate "$copy_seconds / $seconds")" '>=' 0.3 \
         "$(calculate "$1 / $seconds" 0) and $(calculate "$1 / $copy_seconds" 0) MB/s"
     row "memory of the backup of $1 MB, in MB" "$(calculate "$resident_mb" 0)" '<=' 300
-    discard_broker source
 }
 
 # The load generator sends the batches that are in the backup. A short run finds the time in which it sends about as many of them.
@@ -76,9 +95,17 @@ measure_restore() {
     rm -rf "$work/backup"
 }
 
+start_source 10
+time_undelete
+small_undelete_seconds=$seconds
+discard_broker source
+
 printf '| | measured | required | |\n|---|---:|---:|---|\n'
 for size in $megabytes; do
+    start_source "$size"
     measure_backup "$size"
+    measure_undelete "$size"
+    discard_broker source
     measure_restore "$size"
 done
 exit $status

@@ -121,6 +121,9 @@ public sealed class MemoryFileSystem : IFileSystem
             if (!_names.TryGet(source, out _))
                 throw new FileNotFoundException($"No file {source}", source);
             RequireParent(destination);
+            // The flushed entries of a directory whose own name was never flushed move with it. Those of any other move in ForgetDurable.
+            if (_names[source].IsDirectory && !_durableNames.TryGet(source, out _))
+                MoveDurableEntries(source, destination);
             foreach (var path in _names.Tree(source))
                 _names[destination + path[source.Length..]] = _names.Remove(path)!;
         }
@@ -205,7 +208,9 @@ public sealed class MemoryFileSystem : IFileSystem
         Kill();
         lock (_lock)
         {
-            foreach (var (path, node) in _names.All.Where(name => name.Value.IsDirectory))
+            // A new directory survives. A renamed one keeps its flushed name, because a rename is atomic.
+            var durable = _durableNames.All.Select(name => name.Value).ToHashSet();
+            foreach (var (path, node) in _names.All.Where(name => name.Value.IsDirectory && !durable.Contains(name.Value)))
                 _durableNames.TryAdd(path, node);
             // In order of their paths, so that a seed gives the same result each time.
             var survivors = _durableNames.All.OrderBy(name => name.Key, StringComparer.Ordinal).ToList();
@@ -285,6 +290,12 @@ public sealed class MemoryFileSystem : IFileSystem
             if (movedTo is not null && name != path)
                 _durableNames[movedTo + name[path.Length..]] = inside;
         }
+    }
+
+    private void MoveDurableEntries(string source, string destination)
+    {
+        foreach (var name in _durableNames.Tree(source))
+            _durableNames[destination + name[source.Length..]] = _durableNames.Remove(name)!;
     }
 
     private void RequireParent(string path)

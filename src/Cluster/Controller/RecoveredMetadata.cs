@@ -40,9 +40,11 @@ public sealed class RecoveredMetadata(MetadataImage image, int highestEpoch, Dat
         {
             if (record is RegisterBrokerRecord broker)
                 broker.Fenced = true;
-            if (record is PartitionRecord partition)
+            // The partitions of deleted topics advance too: the lost controllers may have undeleted them.
+            var unwrapped = HiddenRecords.Unwrap(record);
+            if (unwrapped is PartitionRecord partition)
                 TakeOffline(partition);
-            yield return record;
+            yield return unwrapped == record ? record : HiddenRecords.Wrap(unwrapped);
         }
     }
 

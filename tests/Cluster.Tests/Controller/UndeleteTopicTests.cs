@@ -189,6 +189,17 @@ public sealed class UndeleteTopicTests
     }
 
     [Fact]
+    public void A_quorum_recovery_keeps_deleted_topics_and_advances_their_epochs()
+    {
+        Delete();
+        var recovered = new MetadataDelta(MetadataImage.Empty);
+
+        recovered.Replay(new RecoveredMetadata(_controller.Image, highestEpoch: 1, DateTimeOffset.UnixEpoch).Records());
+
+        Assert.Equal(RecoveredMetadata.EpochGap, recovered.Apply(0, 0).DeletedTopics.Find(_id)!.Topic.Partitions[0].LeaderEpoch);
+    }
+
+    [Fact]
     public void A_node_that_catches_up_by_snapshot_sees_deletions_purges_and_missed_markers()
     {
         var live = _controller.Image;

@@ -21,7 +21,8 @@ public sealed class UndeleteTests(ITestOutputHelper output)
     };
 
     // A new log inherited the high watermark of a deleted one. A follower was elected without the marker that the first leader had.
-    [Theory, Seeds(Fixed = 3, Random = 2, RunsFailed = false, Failed = [3859030203863519332, 1755145813237849315])]
+    // The power failed between the rename of a restored log and its flush.
+    [Theory, Seeds(Fixed = 3, Random = 2, RunsFailed = false, Failed = [3859030203863519332, 1755145813237849315, 8832500063591604520])]
     public void Undeleted_topics_keep_their_records_transactions_and_offsets_among_faults(ulong seed)
     {
         using var cluster = new NodeCluster(seed, moreSettings: Settings);
