@@ -23,8 +23,8 @@ public sealed class UndeleteTests
             Assert.Equal("running", await clients.StandardOutput.ReadLineAsync(timeout.Token));
 
             await JavaTool.RunAsync("TopicCommand", null, "--bootstrap-server", platform.BootstrapServers, "--delete", "--topic", "orders");
-            await WhenUnassignedAsync(platform, "classic", timeout.Token);
-            await WhenUnassignedAsync(platform, "consumer", timeout.Token);
+            // Without an assignment, a consumer forgets its positions and depends on the group's committed offsets.
+            Assert.Equal("unassigned", await clients.StandardOutput.ReadLineAsync(timeout.Token));
             await RunAsync(platform, "topics", "undelete", "orders");
             await clients.StandardInput.WriteLineAsync("finish");
             await clients.StandardInput.FlushAsync(timeout.Token);
@@ -35,14 +35,6 @@ public sealed class UndeleteTests
         {
             clients.Kill();
         }
-    }
-
-    // Without an assignment, a consumer forgets its positions and depends on the group's committed offsets.
-    private static async Task WhenUnassignedAsync(BrokerProcess platform, string group, CancellationToken timeout)
-    {
-        await using var admin = new Client.Admin.AdminClient(new Client.ClientOptions { BootstrapServers = platform.BootstrapServers });
-        while ((await admin.DescribeGroupsAsync([group], timeout))[0].Members.Any(member => member.Assignment.Count > 0))
-            await Task.Delay(100, timeout);
     }
 
     private static async Task RunAsync(BrokerProcess platform, params string[] arguments)

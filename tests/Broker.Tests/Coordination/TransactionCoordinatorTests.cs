@@ -82,7 +82,8 @@ public sealed class TransactionCoordinatorTests : IAsyncLifetime
         TransactionCoordinator? coordinator = null;
         // No partition is led here, so that there is nothing to write to.
         var sender = new MarkerSender(
-            brokerId: 1, local: null!, _peers, new DeletedTopicMarkers(controller: null!, TimeProvider.System), () => image, TimeProvider.System, NullLogger.Instance);
+            brokerId: 1, local: null!, _peers, new DeletedTopicMarkers(controller: null!, TimeProvider.System), () => image,
+            TimeProvider.System, NullLogger.Instance);
         _senders.Add(sender);
         coordinator = Coordinator(
             image, (partition, epoch, markers) => sender.Send(coordinator!, partition, epoch, markers));

@@ -7,12 +7,13 @@ import org.apache.kafka.common.serialization.*;
 
 /**
  * Produces numbers without a pause, and reads them in one group of each rebalance protocol. All configs are the defaults, so a consumer that
- * loses its offsets continues at the latest offset and leaves a gap. Each line on standard input asks for the next step.
+ * loses its offsets continues at the latest offset and leaves a gap. A line on standard input says that the topic is back.
  */
 public final class ContinuousGroups {
     private static final int RECORDS_PER_STEP = 500;
     private static final Set<Integer> acknowledged = ConcurrentHashMap.newKeySet();
     private static final Map<String, Set<Integer>> consumed = new TreeMap<>();
+    private static final Map<String, Boolean> isAssigned = new ConcurrentHashMap<>();
     private static volatile boolean producing = true;
 
     public static void main(String[] arguments) throws Exception {
@@ -31,6 +32,10 @@ public final class ContinuousGroups {
 
         awaitMoreRecords();
         System.out.println("running");
+        while (isAssigned.containsValue(true)) {
+            Thread.sleep(20);
+        }
+        System.out.println("unassigned");
         commands.nextLine();
         awaitMoreRecords();
         producing = false;
@@ -75,9 +80,11 @@ public final class ContinuousGroups {
             }
             consumer.assignment().forEach(consumer::position);
             consumer.commitSync();
+            isAssigned.put(protocol, true);
             positioned.countDown();
             while (true) {
                 consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                isAssigned.put(protocol, !consumer.assignment().isEmpty());
             }
         }
     }
