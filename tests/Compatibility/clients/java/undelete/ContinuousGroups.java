@@ -32,7 +32,8 @@ public final class ContinuousGroups {
 
         awaitMoreRecords();
         System.out.println("running");
-        while (isAssigned.containsValue(true)) {
+        // The classic consumer keeps its assignment, because it retries its last commit before it rejoins.
+        while (isAssigned.get("consumer")) {
             Thread.sleep(20);
         }
         System.out.println("unassigned");
