@@ -11,8 +11,9 @@ public sealed class UndeleteTests
     [JavaFact]
     public async Task Java_consumer_groups_continue_without_a_gap_after_an_undelete()
     {
+        using var data = new TemporaryDirectory();
         // Otherwise the clients would create the topic again at once.
-        await using var platform = new BrokerProcess("auto.create.topics.enable=false");
+        await using var platform = new BrokerProcess($"log.dirs={data.Path}", "auto.create.topics.enable=false");
         await platform.StartAsync();
         await RunAsync(platform, "topics", "create", "orders", "--partitions", "3");
         using var program = await JavaProgram.CompileAsync("undelete");
