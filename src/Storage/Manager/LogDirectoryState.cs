@@ -113,7 +113,7 @@ internal sealed class LogDirectoryState : IDisposable
 
     /// <summary>Closes logs in order. Many that were written since their last flush are flushed by one call.</summary>
     /// <param name="logs">The logs.</param>
-    /// <param name="writeFile">Writes one more file for a closed log, and is told whether it must flush that file itself.</param>
+    /// <param name="writeFile">Writes one more file for a closed log. Its second argument is true if it must flush that file.</param>
     /// <returns>False when a log could not be closed, so that the next start must recover the directory.</returns>
     internal bool TryClose(List<UnifiedLog> logs, Action<UnifiedLog, bool>? writeFile = null)
     {

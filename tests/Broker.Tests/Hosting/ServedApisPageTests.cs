@@ -20,7 +20,7 @@ public sealed class ServedApisPageTests
     private static async Task<Dictionary<short, string>> ServedAsync(BrokerEndpoint endpoint)
     {
         using var connection = await BrokerConnection.ConnectAsync(endpoint, new ClientOptions());
-        var answer = await connection.SendAsync(new ApiVersionsRequest { ClientSoftwareName = "page", ClientSoftwareVersion = "1" });
+        var answer = await connection.SendAsync(new ApiVersionsRequest { ClientSoftwareName = BrokerConnection.SoftwareName, ClientSoftwareVersion = "1" });
         return answer.ApiKeys.ToDictionary(api => api.ApiKey, api => $"{api.MinVersion} to {api.MaxVersion}");
     }
 

@@ -21,4 +21,17 @@ public sealed class SoftwareNameTests
 
         Assert.Equal(["a", "apache-kafka-java", "2.16.0-RC1"], taken);
     }
+
+    [Theory]
+    [InlineData("apache-kafka-java", false)]
+    [InlineData(BrokerConnection.SoftwareName, true)]
+    public async Task Only_our_own_client_sees_the_APIs_that_Kafka_does_not_have(string name, bool seesExtensions)
+    {
+        await using var cluster = await TestCluster.StartAsync(["broker,controller"]);
+        using var connection = await BrokerConnection.ConnectAsync(BrokerEndpoint.Parse(cluster.BootstrapServers), new ClientOptions());
+
+        var answer = await connection.SendAsync(new ApiVersionsRequest { ClientSoftwareName = name, ClientSoftwareVersion = "1" });
+
+        Assert.Equal(seesExtensions, answer.ApiKeys.Exists(api => api.ApiKey == (short)ApiKey.UndeleteTopic));
+    }
 }

@@ -9,6 +9,9 @@ namespace Platform.Broker.Apis.Cluster;
 internal sealed class ApiVersionsHandler(ApiHandlerTable table, MetadataCache metadata)
     : IApiHandler<ApiVersionsRequest, ApiVersionsResponse>
 {
+    // Keys from this one on are Platform's own.
+    private const short FirstExtensionKey = (short)ApiKey.ListDeletedTopics;
+
     // Made at the first request, when the table is complete; every connection begins with one.
     private List<ApiVersionsResponse.ApiVersion>? _brokerApis;
     private List<ApiVersionsResponse.ApiVersion>? _controllerApis;
@@ -26,10 +29,12 @@ internal sealed class ApiVersionsHandler(ApiHandlerTable table, MetadataCache me
             connection.ClientSoftwareVersion = request.ClientSoftwareVersion;
         }
         // Others get the bytes that Kafka sends.
-        var showsExtensions = !connection.IsController && request.ClientSoftwareName == BrokerConnection.SoftwareName;
+        var isOwnClient = request.ClientSoftwareName == BrokerConnection.SoftwareName;
+        var showsExtensions = !connection.IsController && isOwnClient;
         response.ChecksExpectedRecords = showsExtensions;
         response.SupportsRestore = showsExtensions;
-        response.ApiKeys = connection.IsController ? _controllerApis ??= Apis(true) : _brokerApis ??= Apis(false);
+        var apis = connection.IsController ? _controllerApis ??= Apis(true) : _brokerApis ??= Apis(false);
+        response.ApiKeys = isOwnClient ? apis : apis.FindAll(static api => api.ApiKey < FirstExtensionKey);
         AddFeatures(response, context.ApiVersion);
         return new(response);
     }

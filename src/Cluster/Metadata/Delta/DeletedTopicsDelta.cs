@@ -59,7 +59,7 @@ public sealed class DeletedTopicsDelta
         _after = _after.With(deleted with { TransactionResults = deleted.TransactionResults.SetItems(results) });
     }
 
-    // An unknown id is no contradiction: a snapshot of an older release contains no deleted topics.
+    // An unknown id is not an error: a snapshot of an older release contains no deleted topics.
     internal void Remove(Uuid topicId)
     {
         if (_after.Find(topicId) is not { } deleted)

@@ -134,7 +134,7 @@ public sealed class MetadataDelta(MetadataImage image)
         return delta;
     }
 
-    /// <summary>The topics that this change removes for good: those that are deleted permanently, and those that are purged.</summary>
+    /// <summary>The topics that can no longer be undeleted after this change: those that are deleted permanently, and those that are purged.</summary>
     /// <param name="after">The topics after the change.</param>
     public IEnumerable<(TopicImage Topic, IReadOnlyDictionary<string, string> Configs)> PermanentlyDeleted(TopicLineage after)
     {
