@@ -78,7 +78,8 @@ internal sealed class StatusPublisher(WorkerContext worker, StatusStore statuses
         var stored = statuses.Current;
         var config = configs.Current;
         var nowMs = worker.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        var newTopics = _newTopics.OrderBy(topic => topic.Key.ToString(), StringComparer.Ordinal).ToList();
+        // Only the dictionary's own ToArray is atomic. LINQ copies it in two steps, and fails if a task adds a topic in between.
+        var newTopics = _newTopics.ToArray().OrderBy(topic => topic.Key.ToString(), StringComparer.Ordinal).ToList();
         List<StateEntry> entries =
         [
             .. StatusPlan.Changes(stored, config, _local!(), workerId, member.Led)

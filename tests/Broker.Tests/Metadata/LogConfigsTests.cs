@@ -32,6 +32,7 @@ public sealed class LogConfigsTests
         { "flush.ms", "88", nameof(LogConfig.FlushMs) },
         { "platform.flush.on.ack", "true", nameof(LogConfig.FlushOnAck) },
         { "file.delete.delay.ms", "87", nameof(LogConfig.FileDeleteDelayMs) },
+        { "platform.restore.id", "backup-1", nameof(LogConfig.IsRestoring) },
         { "preallocate", "true", nameof(LogConfig.Preallocate) },
         { "remote.storage.enable", "true", nameof(LogConfig.RemoteStorageEnable) },
         { "remote.log.copy.disable", "true", nameof(LogConfig.RemoteLogCopyDisable) },
