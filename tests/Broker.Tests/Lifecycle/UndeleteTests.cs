@@ -21,8 +21,9 @@ public sealed class UndeleteTests
     {
         await using var cluster = await TestCluster.StartAsync(["broker,controller", "broker", "broker"]);
         await using var admin = cluster.Admin();
-        var topic = await CreateFilledAsync(cluster, replicas: 3, count: 20);
+        var topic = await CreateFilledAsync(cluster, replicas: [3, 1, 2], count: 20);
         await admin.AlterGroupOffsetsAsync("billing", new Dictionary<TopicPartition, OffsetAndMetadata> { [new(Orders, 0)] = new(7) }).ThrowIfAnyFailed();
+        // The leader dies with a record that no follower has.
         await cluster.KillAsync(3);
         topic.AppendToStoppedLog(3, leaderEpoch: 0, 666);
         await SendAsync(cluster, topic, first: 20, count: 5);
@@ -47,7 +48,7 @@ public sealed class UndeleteTests
     {
         await using var cluster = await TestCluster.StartAsync(["controller", "broker", "broker"]);
         await using var admin = cluster.Admin();
-        var topic = await CreateFilledAsync(cluster, replicas: 2, count: 20);
+        var topic = await CreateFilledAsync(cluster, replicas: [2, 3], count: 20);
         var leader = (await topic.DescribeAsync()).LeaderId;
         var deleted = await DeleteAsync(admin);
         await cluster.StopAsync(leader);
@@ -69,7 +70,7 @@ public sealed class UndeleteTests
     {
         await using var cluster = await TestCluster.StartAsync(["broker,controller"]);
         await using var admin = cluster.Admin();
-        var topic = await CreateFilledAsync(cluster, replicas: 1, count: 0);
+        var topic = await CreateFilledAsync(cluster, replicas: [1], count: 0);
         await using var producer = new KafkaProducer(new ProducerOptions { BootstrapServers = cluster.BootstrapServers, TransactionalId = "checkout" });
         await producer.InitTransactionsAsync();
         producer.BeginTransaction();
@@ -101,7 +102,7 @@ public sealed class UndeleteTests
     {
         await using var cluster = await TestCluster.StartAsync(["broker,controller"]);
         await using var admin = cluster.Admin();
-        await CreateFilledAsync(cluster, replicas: 1, count: 10);
+        await CreateFilledAsync(cluster, replicas: [1], count: 10);
         await admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
         {
             [new(ConfigResourceType.Group, "workers")] = [AlterConfig.Set("share.auto.offset.reset", "earliest")],
@@ -153,9 +154,9 @@ public sealed class UndeleteTests
             ["log.segment.delete.delay.ms"] = "3600000",
         });
         await using var admin = cluster.Admin();
-        await CreateFilledAsync(cluster, replicas: 1, count: 1);
+        await CreateFilledAsync(cluster, replicas: [1], count: 1);
         await admin.DeleteTopicsAsync([Orders]).ThrowIfAnyFailed();
-        await CreateFilledAsync(cluster, replicas: 1, count: 1);
+        await CreateFilledAsync(cluster, replicas: [1], count: 1);
 
         await admin.DeleteTopicsPermanentlyAsync([Orders]).ThrowIfAnyFailed();
 
@@ -192,11 +193,12 @@ public sealed class UndeleteTests
             await producer.SendAsync(new ProducerRecord(topic, new byte[100_000]));
     }
 
-    private static async Task<ReplicatedTopic> CreateFilledAsync(TestCluster cluster, short replicas, int count)
+    private static async Task<ReplicatedTopic> CreateFilledAsync(TestCluster cluster, int[] replicas, int count)
     {
         await using var admin = cluster.Admin();
         var configs = new Dictionary<string, string?> { ["retention.ms"] = "123456789" };
-        await admin.CreateTopicsAsync([new NewTopic(Orders, 1, replicas) { Configs = configs }]).ThrowIfAnyFailed();
+        var assignments = new Dictionary<int, IReadOnlyList<int>> { [0] = replicas };
+        await admin.CreateTopicsAsync([new NewTopic(Orders) { ReplicaAssignments = assignments, Configs = configs }]).ThrowIfAnyFailed();
         var topic = new ReplicatedTopic(cluster, Orders);
         await topic.WhenAllInSyncAsync();
         await SendAsync(cluster, topic, first: 0, count);

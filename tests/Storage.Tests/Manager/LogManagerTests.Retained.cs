@@ -80,6 +80,7 @@ public sealed partial class LogManagerTests
     [Fact]
     public void A_purge_counts_as_free_space_at_once_and_is_completed_after_a_restart()
     {
+        _files.Capacity = 1_000_000_000;
         var manager = Start();
         manager.Retain([FilledLog(manager, partition: 0)], isComplete: true);
         var retained = manager.Retained.Find([TopicId], 0)!;
