@@ -20,7 +20,7 @@ internal static class DeletedTopicsCommand
 
     private static readonly Option<bool> Replace = new("--replace")
     {
-        Description = "Delete the topic that has the name now, in the same step. That deletion can be undone too. Stop its consumers and producers first.",
+        Description = "Delete the topic that has the name now, in the same step. That deletion can be undone too. Stop its consumers first.",
     };
 
     private static readonly Option<bool> Force = new("--force")
@@ -100,7 +100,7 @@ internal static class DeletedTopicsCommand
             id = await TryUndeleteAsync(admin, topic.Id, name, options with { Replace = true }, cancellation);
         if (id is null)
             throw new UnfinishedException($"a topic named {name} exists; choose another name with {As.Name} NAME. If clients keep auto-creating "
-                + $"the topic, stop its consumers and producers and use {Replace.Name}, which deletes the existing topic in the same step. "
+                + $"the topic, stop its consumers and use {Replace.Name}, which deletes the existing topic in the same step. "
                 + "That can be undone too");
         var text = name == topic.Name ? $"undeleted topic {name}" : $"undeleted topic {topic.Name} as {name}";
         if (isReplaced)

@@ -293,6 +293,13 @@ public sealed class UnifiedLog
             return _producers.EndOfTransaction(producerId, epoch, lastSequence);
     }
 
+    /// <summary>Lets idempotent producers whose last batch has an older leader epoch continue with any sequence number.</summary>
+    public void IgnoreSequencesBefore(int leaderEpoch)
+    {
+        lock (_locks.State)
+            _producers.State.FirstSequencedOffset = EndOffsetForEpoch(leaderEpoch - 1).EndOffset;
+    }
+
     /// <summary>The idempotent producers that are known here, by id.</summary>
     public IReadOnlyList<ProducerInfo> DescribeProducers()
     {

@@ -69,13 +69,13 @@ internal sealed class ProducerStateEntry(long producerId)
         return steadyMs - _silentSinceMs >= expirationMs;
     }
 
-    /// <summary>The batch with exactly these sequence numbers.</summary>
-    internal bool TryFind(int firstSequence, int lastSequence, out BatchMetadata batch)
+    /// <summary>The batch with exactly these sequence numbers, at or after <paramref name="fromOffset"/>.</summary>
+    internal bool TryFind(int firstSequence, int lastSequence, long fromOffset, out BatchMetadata batch)
     {
         for (var i = 0; i < _count; i++)
         {
             batch = this[i];
-            if (batch.FirstSequence == firstSequence && batch.LastSequence == lastSequence)
+            if (batch.FirstSequence == firstSequence && batch.LastSequence == lastSequence && batch.LastOffset >= fromOffset)
                 return true;
         }
         batch = default;

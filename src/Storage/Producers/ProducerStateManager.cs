@@ -26,6 +26,9 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
     /// <summary>Offset of the newest snapshot that was written or read; -1 when there is none.</summary>
     internal long LastSnapshotOffset { get; private set; } = -1;
 
+    /// <summary>Batches before this offset neither make a batch a duplicate nor determine the next sequence number.</summary>
+    internal long FirstSequencedOffset { get; set; }
+
     internal ProducerStateEntry? Find(long producerId) => _producers.GetValueOrDefault(producerId);
 
     /// <summary>The transactions that hold back readers of committed records.</summary>
@@ -47,7 +50,7 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         if (producer is not null && batch.ProducerEpoch < producer.Epoch)
             return StaleEpoch(batch, producer);
         if (producer is not null && producer.Epoch == batch.ProducerEpoch &&
-            producer.TryFind(batch.BaseSequence, batch.LastSequence, out var earlier))
+            producer.TryFind(batch.BaseSequence, batch.LastSequence, FirstSequencedOffset, out var earlier))
             return new SequenceCheck(ErrorCode.None, Duplicate: earlier);
         if (batch.IsTransactional && !HasOpenTransaction(batch.ProducerId, batch.ProducerEpoch) &&
             !Verifications.IsValid(batch.ProducerId, transaction.Guard))
@@ -62,7 +65,10 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
     {
         if (Verifications.ComesTooEarly(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence))
             return OutOfOrder(batch, "a batch with a lower sequence is waiting for the transaction coordinator");
-        if (producer is null || producer.Epoch < 0)
+        if (producer is { HasOpenTransaction: true } && batch.ProducerEpoch == producer.Epoch && !batch.IsTransactional)
+            return new SequenceCheck(ErrorCode.InvalidTxnState,
+                $"{partition}: producer {batch.ProducerId} has an open transaction, but this batch is not part of it");
+        if (producer is null || producer.Epoch < 0 || (!producer.IsEmpty && producer.LastOffset < FirstSequencedOffset))
         {
             // No state, because it expired or never was: any sequence is accepted. Only where each transaction has an
             // epoch of its own is it known that the first batch is number 0.
@@ -72,9 +78,6 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         }
         if (batch.ProducerEpoch > producer.Epoch)
             return batch.BaseSequence == 0 ? default : OutOfOrder(batch, "a new epoch must start at sequence 0");
-        if (producer.HasOpenTransaction && !batch.IsTransactional)
-            return new SequenceCheck(ErrorCode.InvalidTxnState,
-                $"{partition}: producer {batch.ProducerId} has an open transaction, but this batch is not part of it");
         return batch.BaseSequence == RecordBatchHeader.AddSequence(producer.LastSequence, 1)
             ? default
             : OutOfOrder(batch, $"the last sequence was {producer.LastSequence}");
@@ -273,6 +276,7 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         foreach (var (producerId, producer) in other._producers)
             _producers[producerId] = producer;
         (Transactions, Verifications) = (other.Transactions, other.Verifications);
+        FirstSequencedOffset = other.FirstSequencedOffset;
         other._producers.Clear();
         (other.Transactions, other.Verifications) = (new(), new());
     }

@@ -2,6 +2,7 @@ using Platform.Broker.Tests.Replication;
 using Platform.Broker.Tests.Sharing;
 using Platform.Broker.Tests.Tiering;
 using Platform.Client.Consuming;
+using Platform.Client.Network;
 using Platform.Client.Producing;
 using Platform.Cluster.Sharing;
 
@@ -41,6 +42,39 @@ public sealed class UndeleteTests
         var configs = await admin.DescribeConfigsAsync([ConfigResource.Topic(name)]);
         Assert.Equal("123456789", configs[0].Entries.Single(entry => entry.Name == "retention.ms").Value);
         Assert.Empty(Directory.GetDirectories(cluster.DirectoryOf(3), "*-stray"));
+    }
+
+    [Fact]
+    public async Task An_idempotent_producer_that_wrote_to_an_interim_topic_continues_also_on_the_next_leader()
+    {
+        await using var cluster = await TestCluster.StartAsync(["broker,controller", "broker"]);
+        await using var admin = cluster.Admin();
+        var topic = await CreateFilledAsync(cluster, replicas: [2, 1], count: 0);
+        Assert.Equal((ErrorCode.None, 0), await AppendAsync(cluster, topic, sequence: 0));
+        var deleted = await DeleteAsync(admin);
+        await CreateFilledAsync(cluster, replicas: [2, 1], count: 0);
+        Assert.Equal((ErrorCode.None, 0), await AppendAsync(cluster, topic, sequence: 1));
+
+        await admin.UndeleteTopicAsync(deleted.Id, Orders, new UndeleteOptions { Replace = true });
+        await WhenAsync(() => cluster.Running.Values.All(node => node.Logs.Get(new(Orders, 0))?.TopicId == deleted.Id), "both replicas");
+        await topic.WhenAllInSyncAsync();
+        await cluster.StopAsync(2);
+        await topic.WhenAsync(partition => partition.LeaderId == 1);
+
+        Assert.Equal((ErrorCode.None, 1), await AppendAsync(cluster, topic, sequence: 2));
+        Assert.Equal((ErrorCode.None, 1), await AppendAsync(cluster, topic, sequence: 2));
+        Assert.NotEqual(ErrorCode.None, (await AppendAsync(cluster, topic, sequence: 4)).Error);
+    }
+
+    [Fact]
+    public async Task The_first_batch_for_the_new_name_is_not_taken_for_a_duplicate_of_the_first_one_for_the_old_name()
+    {
+        await using var cluster = await TestCluster.StartAsync(["broker,controller"]);
+        await using var admin = cluster.Admin();
+        await AppendAsync(cluster, await CreateFilledAsync(cluster, replicas: [1], count: 0), sequence: 0);
+        await admin.UndeleteTopicAsync((await DeleteAsync(admin)).Id, Renamed);
+
+        Assert.Equal((ErrorCode.None, 1), await AppendAsync(cluster, new ReplicatedTopic(cluster, Renamed), sequence: 0));
     }
 
     [Fact]
@@ -185,6 +219,19 @@ public sealed class UndeleteTests
         await FillAsync(producer, "live", records: 45);
 
         Assert.Equal("second", Assert.Single((await admin.ListDeletedTopicsAsync()).Topics).Name);
+    }
+
+    // Our producer would hide a rejected sequence number by raising its epoch; librdkafka cannot always do that.
+    private static async Task<(ErrorCode Error, long Offset)> AppendAsync(TestCluster cluster, ReplicatedTopic topic, int sequence)
+    {
+        var leader = (await topic.WhenAsync(partition => partition.LeaderId >= 0)).LeaderId;
+        await using var admin = cluster.Admin();
+        await admin.DescribeClusterAsync();
+        var data = new ProduceRequest.PartitionProduceData { Records = new RecordsData(TestBatches.Idempotent(7, 0, sequence)) };
+        var request = new ProduceRequest { Acks = -1, TimeoutMs = 30_000, TopicData = [new() { Name = topic.Name, PartitionData = [data] }] };
+        var response = await admin.Cluster.SendAsync(request, Destination.Node(leader), new RequestSettings(MaxVersion: 12));
+        var result = response.Responses[0].PartitionResponses[0];
+        return (result.ErrorCode, result.BaseOffset);
     }
 
     private static async Task FillAsync(KafkaProducer producer, string topic, int records)

@@ -214,6 +214,26 @@ public sealed class UndeleteTopicTests
         Assert.Single(MetadataDelta.Between(deleted, MetadataImage.Empty).PermanentlyDeleted(new TopicLineage(MetadataImage.Empty)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Sequence_numbers_continue_unless_another_topic_had_the_name_meanwhile(bool hadInterimTopic)
+    {
+        var live = _controller.Image;
+        Delete();
+        if (hadInterimTopic)
+        {
+            _controller.CreateTopic("orders", [1]);
+            Delete();
+        }
+
+        Undelete("orders", (1, Log(10)));
+
+        int[] expected = hadInterimTopic ? [1] : [];
+        Assert.Equal(expected, _controller.Image.Topics.Find(_id)!.SequenceEpochs);
+        Assert.Equal(expected, MetadataDelta.Between(live, _controller.Image).Apply(0, 0).Topics.Find(_id)!.SequenceEpochs);
+    }
+
     [Fact]
     public void A_broker_without_undelete_turns_it_off_and_purges_the_deleted_topics()
     {

@@ -11,11 +11,12 @@ public sealed class TopicDelta
     internal TopicDelta(TopicImage image)
     {
         Image = image;
-        MissedMarkers = image.MissedMarkers;
+        Properties = image;
     }
 
-    /// <summary>Changes only when a snapshot skips a deletion and an undelete, which also change every partition.</summary>
-    internal IReadOnlyList<MissedMarker> MissedMarkers { get; set; }
+    /// <summary>The source of everything but the partitions. It changes only when a snapshot skips a deletion and an undelete, which also
+    /// change every partition.</summary>
+    internal TopicImage Properties { get; set; }
 
     /// <summary>The topic before; without partitions when it is new.</summary>
     public TopicImage Image { get; }
@@ -78,7 +79,7 @@ public sealed class TopicDelta
         foreach (var (number, partition) in _changes)
             partitions[number] = partition;
         var missing = Array.IndexOf(partitions, null);
-        return missing < 0 ? Image with { Partitions = partitions, MissedMarkers = MissedMarkers }
+        return missing < 0 ? Properties with { Partitions = partitions }
             : throw new InvalidMetadataException(
                 $"{Name} has {partitions.Length} partitions, but there is no {Name}-{missing}");
     }

@@ -55,8 +55,8 @@ public sealed class TopicsDelta
             var before = Image.Find(topic.Id);
             if (before is null)
                 Create(topic.ToRecord());
-            else if (!before.MissedMarkers.SequenceEqual(topic.MissedMarkers))
-                Change(topic.Id).MissedMarkers = topic.MissedMarkers;
+            else if (!before.MissedMarkers.SequenceEqual(topic.MissedMarkers) || !before.SequenceEpochs.SequenceEqual(topic.SequenceEpochs))
+                Change(topic.Id).Properties = topic;
             foreach (var (number, partition) in topic.Partitions.Index())
                 if (before?.Partition(number)?.PartitionEpoch != partition.PartitionEpoch)
                     Change(topic.Id).Set(number, partition);

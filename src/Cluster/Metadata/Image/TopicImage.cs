@@ -19,6 +19,10 @@ public sealed record TopicImage(string Name, Uuid Id, IReadOnlyList<PartitionReg
     /// <summary>Markers for the transactions that were open at the topic's last deletion.</summary>
     public IReadOnlyList<MissedMarker> MissedMarkers { get; init; } = [];
 
+    /// <summary>By partition, the leader epoch at which the topic was undeleted under a name that producers may have used for another topic.
+    /// A producer counts its sequence numbers per name, so they do not continue those of earlier batches. Usually empty.</summary>
+    public IReadOnlyList<int> SequenceEpochs { get; init; } = [];
+
     /// <summary>The first id of the topic. Remote segments and the state of share groups stay stored under it.</summary>
     public Uuid OriginalId => FormerIds.Count > 0 ? FormerIds[0] : Id;
 
@@ -33,6 +37,7 @@ public sealed record TopicImage(string Name, Uuid Id, IReadOnlyList<PartitionReg
     internal static TopicImage From(TopicRecord record) => new(record.Name, record.TopicId, [])
     {
         FormerIds = record.FormerIds.ToArray(),
+        SequenceEpochs = record.SequenceEpochs.ToArray(),
         MissedMarkers = record.MissedMarkers
             .Select(static marker => new MissedMarker(marker.PartitionIndex, marker.ProducerId, marker.FirstOffset, marker.Committed)).ToArray(),
     };
@@ -42,6 +47,7 @@ public sealed record TopicImage(string Name, Uuid Id, IReadOnlyList<PartitionReg
         Name = Name,
         TopicId = Id,
         FormerIds = [.. FormerIds],
+        SequenceEpochs = [.. SequenceEpochs],
         MissedMarkers = [.. MissedMarkers.Select(static marker => new TopicRecord.MissedMarker
         {
             PartitionIndex = marker.Partition,
