@@ -39,7 +39,10 @@ internal sealed class DirectoryProof(IFileSystem files, NodeConfig node, IReadOn
         files.CreateDirectory(_metadataDirectory);
         // Of some that failed nobody ever learned the id.
         Remembered().GiveUp([.. missing, DirectoryId.Lost]);
-        return [.. missing.Select(Describe)];
+        if (files.DirectoryExists(StorageFormatter.MetadataLogIn(_metadataDirectory)))
+            return [.. missing.Select(Describe)];
+        Remembered().GiveUpAllExcept(known.Select(static directory => (directory.Value.DirectoryId, directory.Key)));
+        return [$"every previous log directory of node {node.Id} that is not formatted now"];
     }
 
     private static string Advice => "run 'platform storage format' with --give-up-missing: "

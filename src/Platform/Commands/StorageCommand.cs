@@ -78,7 +78,7 @@ internal static class StorageCommand
             var first = FirstRecords(parsed);
             var givesUp = parsed.GetValue(GiveUpMissing);
             foreach (var gone in givesUp ? StorageFormatter.GiveUpMissing(files, config.Node) : [])
-                Console.WriteLine($"abandoned the lost log directory {gone}");
+                Console.WriteLine($"abandoned as lost: {gone}");
             var formatted = StorageFormatter.Format(files, config.Node, parsed.GetValue(ClusterId)!,
                 voters?.Find(config.Node.Id)?.Key.DirectoryId, givesUp);
             if (parsed.GetValue(Standalone))

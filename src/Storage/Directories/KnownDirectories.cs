@@ -11,6 +11,9 @@ public sealed class KnownDirectories
     public const string FileName = "log-directories";
     private const string GivenUp = "given-up";
 
+    // Among the given-up ids, this one stands for every directory that the file does not list. No replica is ever stored under it.
+    private static readonly Uuid AnyUnlisted = DirectoryId.Unassigned;
+
     private readonly IFileSystem _files;
     private readonly string _path;
     private readonly SortedDictionary<Uuid, string> _paths = [];
@@ -29,7 +32,7 @@ public sealed class KnownDirectories
     public string? PathOf(Uuid id) => _paths.GetValueOrDefault(id);
 
     /// <summary>Has an operator said that the directory will not come back?</summary>
-    public bool IsGivenUp(Uuid id) => _givenUp.Contains(id);
+    public bool IsGivenUp(Uuid id) => _givenUp.Contains(id) || (_givenUp.Contains(AnyUnlisted) && !_paths.ContainsKey(id));
 
     /// <summary>True when a directory is gone that was not given up.</summary>
     public bool IsAnyMissing(IReadOnlyCollection<Uuid> present) =>
@@ -52,9 +55,13 @@ public sealed class KnownDirectories
     /// <param name="used">Those that are there, and those in which the node keeps something.</param>
     public void KeepOnly(IReadOnlySet<Uuid> used)
     {
+        // The metadata now names the lost directories. One that goes missing later must not count as given up.
+        var hadUnlisted = _givenUp.Remove(AnyUnlisted);
+        if (hadUnlisted)
+            _givenUp.UnionWith(used.Where(id => !DirectoryId.IsReserved(id) && !_paths.ContainsKey(id)));
         var unused = _paths.Keys.Where(id => !used.Contains(id)).ToList();
         unused.ForEach(id => _paths.Remove(id));
-        if (unused.Count > 0)
+        if (unused.Count > 0 || hadUnlisted)
             TryWrite();
     }
 
@@ -63,6 +70,14 @@ public sealed class KnownDirectories
     {
         _givenUp.UnionWith(ids);
         Write();
+    }
+
+    /// <summary>Gives up all directories except the present ones, for a node that has lost the metadata log with their ids.</summary>
+    public void GiveUpAllExcept(IEnumerable<(Uuid Id, string Path)> present)
+    {
+        foreach (var (id, path) in present)
+            _paths[id] = path;
+        GiveUp([AnyUnlisted]);
     }
 
     // A node with a full disk must start. The next start notes it.

@@ -3,7 +3,7 @@ using Platform.Tests.Recovery;
 
 namespace Platform.Tests.Runbook;
 
-/// <summary>The disk held a replica and a voter's metadata log.</summary>
+/// <summary>The disk held a voter's metadata log, a replicated partition, and a partition without another replica.</summary>
 [Section("Replaced disk")]
 public sealed class ReplacedDiskScenario(CliCluster dev) : RunbookScenario(dev)
 {
@@ -15,6 +15,8 @@ public sealed class ReplacedDiskScenario(CliCluster dev) : RunbookScenario(dev)
         await UseClusterAsync(nodes.Servers);
         await nodes.CreateTopicAsync("orders", 1, 2, 3);
         await nodes.ProduceAsync("orders", "replicated again");
+        await nodes.CreateTopicAsync("unreplicated", 3);
+        await nodes.ProduceAsync("unreplicated", "lost");
         Variables["CLUSTER_ID"] = nodes.ClusterId;
         Variables["NODE_ID"] = $"{node.Id}";
         Variables["OLD_DIRECTORY_ID"] = $"{node.DirectoryId}";
@@ -27,6 +29,8 @@ public sealed class ReplacedDiskScenario(CliCluster dev) : RunbookScenario(dev)
         await RunBlockAsync(3, node);
         await nodes.UntilInSyncAsync("orders", replicas: 3);
 
+        await nodes.ProduceAsync("unreplicated", "first");
+        Assert.Equal(["first"], await TestNodes.ReadAsync(nodes.Servers, "unreplicated", 1));
         Assert.Equal("none\n", await RunBlockAsync(4));
         Assert.Contains((await nodes.QuorumAsync()).Voters, voter => voter.DirectoryId == node.DirectoryId);
         var segment = Assert.Single(Directory.GetFiles(Path.Combine(node.LogDirectory, "orders-0"), "*.log"));
