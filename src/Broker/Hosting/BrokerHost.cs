@@ -108,7 +108,8 @@ public sealed class BrokerHost : IAsyncDisposable
             return;
         if (StorageFormatter.Directories(node).FirstOrDefault(directory => StorageFormatter.HoldsPartitions(files, directory)) is { } used)
             throw new LogDirectoryException($"{used} contains partitions, but none of this node's directories contains the metadata log. This node is the "
-                + "only controller, so no other node has the metadata. Mount the missing disk, or add its directory to log.dirs or metadata.log.dir again");
+                + "only controller, so no other node has the metadata. Mount the missing disk, or add its directory to log.dirs or metadata.log.dir again"
+                + QuorumRecovery.WayBack(files, StorageFormatter.MetadataDirectory(files, node)));
     }
 
     private static bool IsOwn(BrokerConfig config, HostAndPort server) => config.Node.Listeners.Advertised.Any(

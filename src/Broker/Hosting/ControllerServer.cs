@@ -1,6 +1,7 @@
 using Platform.Broker.Lifecycle;
 using Platform.Broker.Network;
 using Platform.Broker.Quorum;
+using Platform.Cluster.Controller;
 
 namespace Platform.Broker.Hosting;
 
@@ -77,5 +78,20 @@ internal sealed class ControllerServer : IAsyncDisposable
         await Task.Yield();
         if (await _duplicates.WatchAsync(_stopping.Token) is { } taken)
             _node.OnFatal(new BrokerStartException(taken));
+        else if (await FindSecondRecoveryAsync() is { } other)
+            _node.OnFatal(new BrokerStartException(
+                $"the quorum was recovered on two nodes: {other.Server} reports node {other.LeaderId} as the active controller, but node {_node.NodeId} "
+                + "is the only voter in its own log. Run 'platform quorum recover --as-observer --execute' on the node that you did not choose"));
+    }
+
+    // A leader from before the recovery is no reason to stop: it steps down when it reaches this node.
+    private async Task<OtherLeader?> FindSecondRecoveryAsync()
+    {
+        if (_node.Addresses.Voters.Voters is not [var only] || only.Id != _node.NodeId || !IsRecovered(_node.Quorum.Leader.Epoch))
+            return null;
+        var leaders = await QuorumSetup.OtherQuorums(_node.Config, _node.Options, _node.ClusterId).FindAsync(_stopping.Token);
+        return leaders.Find(static leader => IsRecovered(leader.Epoch));
+
+        static bool IsRecovered(int epoch) => RecoveredMetadata.IsRecoveryBetween(0, epoch);
     }
 }

@@ -33,6 +33,7 @@ public sealed class QuorumRecovery : IDisposable
     private readonly string _logDirectory;
     private readonly string _metadataLog;
     private readonly Uuid _directoryId;
+    private readonly string _clusterId;
     private readonly IDisposable _lock;
 
     /// <summary>Locks the directory of the node's metadata log.</summary>
@@ -45,11 +46,34 @@ public sealed class QuorumRecovery : IDisposable
         _logDirectory = StorageFormatter.MetadataDirectory(files, config.Node);
         _metadataLog = StorageFormatter.MetadataLogIn(_logDirectory);
         if (!files.DirectoryExists(_metadataLog) || MetaProperties.Read(files, _logDirectory) is not { } properties)
-            throw new LogDirectoryException($"{_logDirectory} has no metadata log. Check log.dirs and metadata.log.dir, or use another node");
+            throw new LogDirectoryException($"{_logDirectory} has no metadata log. Check log.dirs and metadata.log.dir, or use another node"
+                + WayBack(files, _logDirectory));
         if (properties.NodeId != config.Node.Id)
             throw new LogDirectoryException($"{_logDirectory} belongs to node {properties.NodeId}, but node.id is {config.Node.Id}; use that node's config");
         _directoryId = properties.DirectoryId;
+        _clusterId = properties.ClusterId;
         _lock = DirectoryLock.Take(files, _logDirectory);
+    }
+
+    /// <summary>A sentence that ends an error about a missing metadata log; empty unless <see cref="Discard"/> may have moved it aside.</summary>
+    public static string WayBack(IFileSystem files, string logDirectory)
+    {
+        var log = StorageFormatter.MetadataLogIn(logDirectory);
+        if (files.DirectoryExists(log) || !files.DirectoryExists(logDirectory))
+            return "";
+        var latest = files.List(logDirectory).Select(entry => Path.Combine(logDirectory, entry.Name))
+            .Where(path => path.StartsWith($"{log}.", StringComparison.Ordinal) && path.EndsWith($"Z{IgnoredSuffix}", StringComparison.Ordinal))
+            .Max(StringComparer.Ordinal);
+        return latest is null ? "" : $". If --as-observer was a mistake, rename {latest} back to {log}";
+    }
+
+    /// <summary>Fails if a controller in the node's config knows an active controller, because a recovery would then create a second quorum.</summary>
+    /// <exception cref="LogDirectoryException">The cluster has a quorum.</exception>
+    public async Task RequireNoQuorumAsync(CancellationToken cancellation)
+    {
+        if (await QuorumSetup.OtherQuorums(_config, new BrokerHostOptions(), _clusterId).FindAsync(cancellation) is [var other, ..])
+            throw new LogDirectoryException($"the cluster has a quorum: {other.Server} reports node {other.LeaderId} as the active controller. Nothing was "
+                + "changed. To join a recovered quorum, add --as-observer. To replace the running quorum, stop all its nodes first");
     }
 
     /// <summary>Describes the log, so that an operator can compare it with those of other nodes.</summary>

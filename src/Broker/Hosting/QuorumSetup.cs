@@ -77,6 +77,11 @@ internal static class QuorumSetup
         () => node.Addresses.Voters.Find(node.NodeId),
         ClientOptions(node.Config, node.Options, node.Config[BrokerConfigs.ControllerQuorumRequestTimeoutMs]));
 
+    /// <summary>Finds an active controller other than this node.</summary>
+    public static OtherQuorumCheck OtherQuorums(BrokerConfig config, BrokerHostOptions options, string clusterId) => new(
+        config.Node.Id, clusterId, [.. config.Node.BootstrapServers, .. config.Node.Voters.Select(static voter => voter.Address)],
+        ClientOptions(config, options, config[BrokerConfigs.ControllerQuorumRequestTimeoutMs]));
+
     private static Task<IBrokerTransport> ConnectPlainAsync(BrokerEndpoint endpoint, CancellationToken cancellation) =>
         SocketTransport.ConnectAsync(endpoint, tls: null, cancellation);
 

@@ -35,20 +35,21 @@ internal static class QuorumRecoverCommand
 
     public static Command Create() => ClientCommand.Local("recover",
         "Make a stopped node the only voter, after a majority of the controllers was lost or all their addresses changed (docs/runbook.md).",
-        (parsed, output, _) =>
-        {
-            Run(parsed, output);
-            return Task.CompletedTask;
-        }, Properties, Override, AsObserver, Execute);
+        RunAsync, Properties, Override, AsObserver, Execute);
 
-    private static void Run(ParseResult parsed, Output output)
+    private static async Task RunAsync(ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var config = ReadConfig(parsed);
         using var recovery = new QuorumRecovery(new PosixFileSystem(), config);
+        var executes = parsed.GetValue(Execute);
         if (parsed.GetValue(AsObserver))
-            Discard(recovery, config.Node.Id, parsed.GetValue(Execute), output);
-        else
-            Recover(recovery, config.Node.Id, parsed.GetValue(Execute), output);
+        {
+            Discard(recovery, config.Node.Id, executes, output);
+            return;
+        }
+        if (executes)
+            await recovery.RequireNoQuorumAsync(cancellation);
+        Recover(recovery, config.Node.Id, executes, output);
     }
 
     private static void Recover(QuorumRecovery recovery, int nodeId, bool executes, Output output)
@@ -69,7 +70,7 @@ internal static class QuorumRecoverCommand
                 """);
         var copy = executes ? recovery.Recover(DateTimeOffset.UtcNow) : null;
         var done = $"Node {nodeId} is now the only voter. Any metadata changes from offset {log.EndOffset} on are lost. The previous log is in {copy}.\n"
-            + "Start this node, and then the other nodes, as docs/runbook.md describes.";
+            + "Start this node. Do not recover a second node; docs/runbook.md describes how the others join.";
         output.Done(executes ? done : Risks, new
         {
             NodeId = nodeId,

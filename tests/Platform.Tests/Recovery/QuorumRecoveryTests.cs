@@ -59,6 +59,36 @@ public sealed class QuorumRecoveryTests
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task A_second_recovery_never_runs_next_to_the_first()
+    {
+        await using var nodes = new TestNodes(TestNode.Combined, "controller", "controller");
+        await nodes.FormatAndStartAsync();
+        await TestNodes.UntilAsync(async () => await nodes.QuorumAsync() is var quorum
+            && quorum.Voters.All(voter => voter.LogEndOffset >= quorum.HighWatermark));
+        await TestNodes.StopAsync(nodes.All);
+        await SucceedAsync("quorum recover --execute -c", nodes[1].Properties);
+        await SucceedAsync("quorum recover --execute -c", nodes[2].Properties);
+        await nodes[1].StartAsync();
+
+        var rejected = await RunAsync("quorum recover --execute -c", nodes[3].Properties);
+        var stopped = await Assert.ThrowsAnyAsync<Exception>(async () =>
+        {
+            await nodes[2].StartAsync();
+            await nodes[2].Host!.Failed.WaitAsync(TestNodes.Limit);
+        });
+        await nodes[2].StopAsync();
+        await SucceedAsync("quorum recover --as-observer --execute -c", nodes[2].Properties);
+        var withoutLog = await RunAsync("quorum recover -c", nodes[2].Properties);
+        await nodes[2].StartAsync();
+
+        Assert.Contains($"the cluster has a quorum: {nodes[1].ControllerAddress} reports node 1", rejected.Errors);
+        Assert.Contains("the quorum was recovered on two nodes", stopped.ToString());
+        Assert.Matches(@"If --as-observer was a mistake, rename \S+Z-stray back to", withoutLog.Errors);
+        await nodes.UntilObserverAsync(nodes[2]);
+    }
+
+    [Fact]
     public async Task A_running_node_and_configs_that_do_not_fit_are_rejected_without_a_change()
     {
         await using var nodes = new TestNodes(TestNode.Combined);
