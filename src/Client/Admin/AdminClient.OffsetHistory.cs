@@ -25,7 +25,7 @@ public sealed partial class AdminClient
         CallerContext.Leave();
         var changes = await ListOffsetChangesAsync(groupId, cancellation);
         var change = changes.FirstOrDefault(change => changeId is null || change.Id == changeId);
-        return change is null ? null : await UndoPlan.CreateAsync(this, change, cancellation);
+        return change is null ? null : await UndoPlan.CreateAsync(this, change, changes, cancellation);
     }
 
     /// <summary>The offsets from which a group loses no record. For a share group these are the start offsets, whereas

@@ -22,6 +22,9 @@ internal enum UndoOutcome
 
     /// <summary>Skipped: a share group had no offset for the partition, and the protocol deletes such offsets only for a whole topic.</summary>
     NotDeletable,
+
+    /// <summary>Skipped: only a later change affected the partition.</summary>
+    ChangedLater,
 }
 
 /// <summary>One partition of an undo.</summary>
@@ -32,7 +35,10 @@ internal enum UndoOutcome
 /// <param name="Outcome">What happens to the partition.</param>
 internal sealed record UndoRow(TopicPartition Partition, long? Current, PreviousOffset Previous, long? Next, UndoOutcome Outcome)
 {
-    public bool IsSkipped => Outcome is UndoOutcome.TopicDeleted or UndoOutcome.TopicRecreated or UndoOutcome.NotDeletable;
+    /// <summary>The id of the change for <see cref="UndoOutcome.ChangedLater"/>.</summary>
+    public long LaterChange { get; init; }
+
+    public bool IsSkipped => Outcome is UndoOutcome.TopicDeleted or UndoOutcome.TopicRecreated or UndoOutcome.NotDeletable or UndoOutcome.ChangedLater;
 
     /// <summary>Explains every outcome except the normal one.</summary>
     public string? Note => Outcome switch
@@ -42,6 +48,7 @@ internal sealed record UndoRow(TopicPartition Partition, long? Current, Previous
         UndoOutcome.TopicDeleted => "skipped: the topic was deleted",
         UndoOutcome.TopicRecreated => "skipped: the topic was re-created",
         UndoOutcome.NotDeletable => "skipped: a share group cannot delete the offset of one partition",
+        UndoOutcome.ChangedLater => $"skipped: undo the later change {LaterChange} for this partition",
         _ => null,
     };
 }
@@ -54,7 +61,7 @@ internal sealed record UndoPlan(OffsetChange Change, int MemberCount, IReadOnlyL
 {
     /// <summary>Plans the undo of a change from the current state of the cluster. It changes nothing.</summary>
     /// <exception cref="KafkaException">The caller may not describe the group or a topic, a partition is offline, or the group's type has changed.</exception>
-    public static async Task<UndoPlan> CreateAsync(AdminClient admin, OffsetChange change, CancellationToken cancellation)
+    public static async Task<UndoPlan> CreateAsync(AdminClient admin, OffsetChange change, IEnumerable<OffsetChange> history, CancellationToken cancellation)
     {
         CallerContext.Leave();
         var group = await admin.DescribeGroupAsync(change.GroupId, cancellation);
@@ -69,7 +76,9 @@ internal sealed record UndoPlan(OffsetChange Change, int MemberCount, IReadOnlyL
         var starts = await admin.ListOffsetsAsync(restored, OffsetSpec.Earliest, cancellation);
         var ends = await admin.ListOffsetsAsync(restored, OffsetSpec.Latest, cancellation);
         rows = rows.ConvertAll(row => row.Outcome == UndoOutcome.Restored ? WithinLog(row, starts[row.Partition], ends[row.Partition]) : row);
-        return new UndoPlan(change, group.Members.Count, change.IsShare ? WithWholeTopicsDeleted(rows, current.Keys) : rows);
+        if (change.IsShare)
+            rows = WithWholeTopicsDeleted(rows, current.Keys);
+        return new UndoPlan(change, group.Members.Count, [.. rows, .. ChangedLater(change, history, current)]);
     }
 
     /// <summary>Throws if <see cref="ApplyAsync"/> would be rejected.</summary>
@@ -112,6 +121,23 @@ internal sealed record UndoPlan(OffsetChange Change, int MemberCount, IReadOnlyL
         if (topic.Id.ToString() != previous.TopicId || topic.Partition(previous.Partition) is null)
             return new UndoRow(partition, current, previous, current, UndoOutcome.TopicRecreated);
         return new UndoRow(partition, current, previous, previous.Offset, previous.Offset is null ? UndoOutcome.Deleted : UndoOutcome.Restored);
+    }
+
+    // A later change may have been intended, so the undo leaves its other partitions alone. It lists them, because the user may expect otherwise.
+    private static IEnumerable<UndoRow> ChangedLater(
+        OffsetChange change, IEnumerable<OffsetChange> history, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    {
+        var seen = change.Previous.Select(static previous => new TopicPartition(previous.Topic, previous.Partition)).ToHashSet();
+        foreach (var later in history.Where(other => other.Id > change.Id).OrderBy(static other => other.Id))
+        {
+            foreach (var previous in later.Previous)
+            {
+                var partition = new TopicPartition(previous.Topic, previous.Partition);
+                long? current = offsets.TryGetValue(partition, out var committed) ? committed.Offset : null;
+                if (seen.Add(partition) && current != previous.Offset)
+                    yield return new UndoRow(partition, current, previous, current, UndoOutcome.ChangedLater) { LaterChange = later.Id };
+            }
+        }
     }
 
     private static UndoRow WithinLog(UndoRow row, ListOffsetsResult start, ListOffsetsResult end)

@@ -47,6 +47,21 @@ public sealed class UndoTests(CliCluster cluster)
     }
 
     [Fact]
+    public async Task The_undo_of_an_earlier_change_names_the_later_one_that_affected_other_partitions()
+    {
+        var name = await GroupAtAsync(4);
+        var other = await cluster.TopicAsync();
+        await SucceedAsync($"groups reset-offsets {name} --to latest");
+        await SucceedAsync($"groups reset-offsets {name} --topic {other} --to latest");
+        var history = await HistoryAsync(name);
+
+        var undone = await SucceedAsync($"groups undo {name} --change {history[1]!["change"]}");
+
+        Assert.Matches($"{other} +0 +0 +0 +skipped: undo the later change {history[0]!["change"]} for this partition", undone);
+        Assert.Equal(4, await CommittedAsync(name));
+    }
+
+    [Fact]
     public async Task A_deleted_group_comes_back_with_its_commit_metadata()
     {
         var name = await GroupAtAsync(4);

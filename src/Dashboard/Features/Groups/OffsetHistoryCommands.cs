@@ -15,13 +15,14 @@ internal static class OffsetHistoryCommands
         commands.AskAsync("read the offset history", (admin, cancellation) => admin.ListOffsetChangesAsync(group, cancellation));
 
     public static Task<(UndoPlan? Answer, string? Error)> PlanUndoAsync(this ClusterCommands commands, OffsetChange change) =>
-        commands.AskAsync("calculate the new offsets", (admin, cancellation) => UndoPlan.CreateAsync(admin, change, cancellation));
+        commands.AskAsync("calculate the new offsets", async (admin, cancellation) =>
+            await UndoPlan.CreateAsync(admin, change, await admin.ListOffsetChangesAsync(change.GroupId, cancellation), cancellation));
 
     /// <summary>Plans again, because a topic may have changed since the preview.</summary>
     public static Task<string?> UndoAsync(this ClusterCommands commands, OffsetChange change, Action<string> warn) =>
         commands.ChangeAsync(Change.Group, change.GroupId, $"undo offset change {change.Id}", async (admin, cancellation) =>
         {
-            var plan = await UndoPlan.CreateAsync(admin, change, cancellation);
+            var plan = await UndoPlan.CreateAsync(admin, change, history: [], cancellation);
             await plan.ApplyAsync(admin, warn, cancellation);
         });
 
