@@ -13,6 +13,11 @@ if (args is [CompletionCommand.Request, .. var request])
 // Ctrl-C and SIGTERM cancel the verb, which then has this long to hand over and flush.
 var configuration = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(30) };
 var parsed = CommandLine.Parse(CommandLine.For(args), args);
+if (InvalidNumbers.Explain(parsed) is { } invalidNumber)
+{
+    await Console.Error.WriteLineAsync($"error: {invalidNumber}");
+    return ExitCodes.WrongUse;
+}
 // At the SQL prompt, Ctrl-C ends only the running query.
 if (args is ["sql", ..] && Platform.Commands.Sql.SqlCommand.IsInteractive(parsed))
     configuration.ProcessTerminationTimeout = null;
