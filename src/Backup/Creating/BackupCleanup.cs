@@ -11,7 +11,7 @@ internal static class BackupCleanup
         await store.DeleteAsync(BackupLayout.Checkpoint, cancellation);
         var needed = created.Files().Select(file => file.Name).ToHashSet();
         if (keep is not null)
-            await DeleteOldManifestsAsync(store, keep.Value, needed, cancellation);
+            await DeleteOldManifestsAsync(store, created, keep.Value, needed, cancellation);
         // Without --keep, only the leftovers of interrupted runs are candidates, so the other manifests need not be read.
         var oldest = keep is null ? created.Number : 0;
         foreach (var name in (await store.ListAsync(BackupLayout.Records, cancellation)).Keys)
@@ -23,13 +23,31 @@ internal static class BackupCleanup
     }
 
     // Manifests are deleted before their files, so that an interruption leaves no backup that lacks a file.
-    private static async Task DeleteOldManifestsAsync(IBackupStore store, int keep, HashSet<string> needed, CancellationToken cancellation)
+    private static async Task DeleteOldManifestsAsync(IBackupStore store, Manifest created, int keep, HashSet<string> needed, CancellationToken cancellation)
     {
         var catalog = new BackupCatalog(store);
-        var numbers = await catalog.NumbersAsync(cancellation);
-        foreach (var number in numbers.TakeLast(keep))
-            needed.UnionWith((await catalog.ReadAsync(number, cancellation)).Files().Select(file => file.Name));
-        foreach (var number in numbers.SkipLast(keep))
+        var outdated = new List<int>();
+        var kept = 0;
+        foreach (var number in (await catalog.NumbersAsync(cancellation)).OrderDescending())
+        {
+            Manifest manifest;
+            try
+            {
+                manifest = await catalog.ReadAsync(number, cancellation);
+            }
+            catch (BackupException) when (kept >= keep)
+            {
+                // An old corrupt manifest must not block every later cleanup.
+                outdated.Add(number);
+                continue;
+            }
+            // A backup of one topic does not replace a backup of the cluster, nor the other way round.
+            if (manifest.HasSamePatternsAs(created) && ++kept > keep)
+                outdated.Add(number);
+            else
+                needed.UnionWith(manifest.Files().Select(file => file.Name));
+        }
+        foreach (var number in outdated)
             await store.DeleteAsync(BackupLayout.Manifest(number), cancellation);
     }
 }

@@ -88,6 +88,10 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
             if (_deletedTopics.TryAdd(copy.Topic.Name, true))
                 progress.Warn($"topic {copy.Topic.Name} is left out, because it was deleted during the backup");
         }
+        catch (KafkaException error) when (error.IsRetriable)
+        {
+            throw new PartitionUnavailableException(copy.Partition, error.Message);
+        }
     }
 
     // Also written after Ctrl-C. Its failure only costs time at the next run, and must not hide the error that stopped this one.

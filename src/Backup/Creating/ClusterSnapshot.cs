@@ -52,7 +52,10 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         var time = admin.Cluster.Options.TimeProvider.GetUtcNow();
         var groups = await ReadPartAsync(ClusterPart.GroupOffsets, "group-offsets", () => ReadGroupsAsync(topics, cancellation));
         return new Manifest(number, clusterId, time, options.SchemasTopic, Topics: [], groups, acls,
-            [.. quotas.Select(quota => new QuotaEntry(quota.Entity, quota.Values))], [.. users.Select(user => user.Name)]);
+            [.. quotas.Select(quota => new QuotaEntry(quota.Entity, quota.Values))], [.. users.Select(user => user.Name)])
+        {
+            TopicPatterns = options.Scope.HasChosenTopics ? [.. options.Scope.Topics.Distinct().Order(StringComparer.Ordinal)] : null,
+        };
     }
 
     /// <summary>The end offsets are read twice: a transaction that is committed in any partition at the first reading has written all its
@@ -72,6 +75,8 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         var results = await admin.ListOffsetsAsync(topics.SelectMany(topic => topic.Partitions), spec, cancellation);
         foreach (var (partition, result) in results)
         {
+            if (result.Error != ErrorCode.UnknownTopicOrPartition && result.Error.IsRetriable())
+                throw new PartitionUnavailableException(partition, result.Error.Describe());
             if (result.Error != ErrorCode.UnknownTopicOrPartition)
                 KafkaException.ThrowIfError(result.Error, $"offsets of {partition}");
             else if (topics.RemoveAll(topic => topic.Name == partition.Topic) > 0)

@@ -40,6 +40,8 @@ internal sealed class PartitionCopy
 
     public SourceTopic Topic { get; }
 
+    public TopicPartition Partition => _partition;
+
     /// <summary>The part of the log that is durable in the store. Any thread can read it.</summary>
     public PartitionEntry Entry => _entry;
 

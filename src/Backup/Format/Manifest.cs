@@ -7,6 +7,11 @@ internal sealed record Manifest(
     int Number, string ClusterId, DateTimeOffset Time, string SchemasTopic, IReadOnlyList<TopicEntry> Topics, IReadOnlyList<GroupEntry> Groups,
     IReadOnlyList<AclBinding> Acls, IReadOnlyList<QuotaEntry> Quotas, IReadOnlyList<string> Users)
 {
+    /// <summary>The values of <c>--topic</c>, in order; null for a backup of all topics.</summary>
+    public IReadOnlyList<string>? TopicPatterns { get; init; }
+
+    public bool HasSamePatternsAs(Manifest other) => (TopicPatterns ?? []).SequenceEqual(other.TopicPatterns ?? []);
+
     public IEnumerable<RecordFile> Files() => Topics.SelectMany(topic => topic.Files());
 }
 

@@ -12,6 +12,9 @@ internal sealed record RestoreOptions(BackupScope Scope)
     /// <summary>Each partition ends before its first record with a later timestamp.</summary>
     public long? UntilMs { get; init; }
 
+    /// <summary>The age, such as 2h, from which <see cref="UntilMs"/> was calculated. A repeated command keeps the time of the first one.</summary>
+    public string? UntilAge { get; init; }
+
     public int? ReplicationFactor { get; init; }
 
     /// <summary>Topic configs that replace those in the backup. An empty value removes the config.</summary>

@@ -16,8 +16,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
     {
         var manifest = await new BackupCatalog(store).ReadAsync(options.Number, cancellation);
         var checks = new TargetChecks(admin);
-        var all = TopicPlan.For(manifest, options, await checks.CheckBrokersAsync(cancellation));
-        var existing = await checks.CheckNamesAsync(all, cancellation);
+        var (all, existing) = await PlanAsync(manifest, checks, cancellation);
         var merged = all.Find(plan => plan.IsSchemas && existing.GetValueOrDefault(plan.Name) == "");
         var plans = all.FindAll(plan => plan != merged);
         var missing = plans.FindAll(plan => !existing.ContainsKey(plan.Name));
@@ -57,6 +56,22 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         {
             throw new BackupException($"{error.Message.TrimEnd('.')}. The restore is unfinished; repeat the command to continue", error);
         }
+    }
+
+    private async Task<(List<TopicPlan> Plans, Dictionary<string, string> RestoreIds)> PlanAsync(
+        Manifest manifest, TargetChecks checks, CancellationToken cancellation)
+    {
+        var brokers = await checks.CheckBrokersAsync(cancellation);
+        var plans = TopicPlan.For(manifest, options, brokers);
+        var restoreIds = await checks.RestoreIdsAsync(plans, cancellation);
+        if (options.UntilAge is not null && plans.Max(plan => plan.UntilMsOf(restoreIds.GetValueOrDefault(plan.Name, ""))) is { } untilMs)
+        {
+            var until = DateTimeOffset.FromUnixTimeMilliseconds(untilMs);
+            progress.Warn($"continuing the interrupted restore, in which --until {options.UntilAge} meant {until:u}");
+            plans = TopicPlan.For(manifest, options with { UntilMs = untilMs }, brokers);
+        }
+        TargetChecks.CheckNames(plans, restoreIds);
+        return (plans, restoreIds);
     }
 
     private List<GroupEntry> Groups(Manifest manifest, List<TopicPlan> plans) =>
@@ -101,6 +116,9 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
     {
         if (options.UntilMs > manifest.Time.ToUnixTimeMilliseconds())
             progress.Warn($"backup {manifest.Number} was taken at {manifest.Time:u}, before the time of --until");
+        var emptied = plans.FindAll(plan => plan.Source.Files().Any() && plan.Scans.All(scan => scan.EndOffset <= scan.Entry.StartOffset));
+        if (options.UntilMs is not null && emptied.Count > 0)
+            progress.Warn($"these topics have no records up to the time of --until: {TargetChecks.Join(emptied.ConvertAll(plan => plan.Name))}");
         var reduced = plans.Count(plan => plan.ReplicationFactor < plan.Source.ReplicationFactor);
         if (reduced > 0 && options.ReplicationFactor is null)
             progress.Warn($"the cluster has fewer brokers than the replication factor in the backup. Topics that get fewer replicas: {reduced}");

@@ -26,11 +26,15 @@ internal sealed class TargetChecks(AdminClient admin)
     }
 
     /// <summary>Returns the restore id of each existing topic, which is empty unless a restore has left the topic unfinished.</summary>
-    public async Task<Dictionary<string, string>> CheckNamesAsync(List<TopicPlan> plans, CancellationToken cancellation)
+    public async Task<Dictionary<string, string>> RestoreIdsAsync(List<TopicPlan> plans, CancellationToken cancellation)
     {
         var names = (await admin.ListTopicsAsync(includeInternal: true, cancellation)).Select(topic => topic.Name);
         var configs = await admin.TopicConfigsAsync(names.Intersect(plans.Select(plan => plan.Name)), cancellation);
-        var existing = configs.ToDictionary(topic => topic.Key, topic => topic.Value.ValueOf(ClusterQueries.RestoreIdConfig));
+        return configs.ToDictionary(topic => topic.Key, topic => topic.Value.ValueOf(ClusterQueries.RestoreIdConfig));
+    }
+
+    public static void CheckNames(List<TopicPlan> plans, Dictionary<string, string> existing)
+    {
         var taken = new List<string>();
         foreach (var plan in plans)
         {
@@ -45,7 +49,6 @@ internal sealed class TargetChecks(AdminClient admin)
         if (taken.Count > 0)
             throw new BackupException($"a restore never overwrites a topic, and these already exist: {Join(taken)}. "
                 + "Use --rename OLD=NEW, --topic or --exclude");
-        return existing;
     }
 
     /// <summary>Lets the controller validate the new topics.</summary>
@@ -105,6 +108,6 @@ internal sealed class TargetChecks(AdminClient admin)
         _ => "",
     };
 
-    private static string Join(List<string> names) =>
+    public static string Join(List<string> names) =>
         string.Join(", ", names.Take(NamesInMessage)) + (names.Count > NamesInMessage ? $" and {names.Count - NamesInMessage} more" : "");
 }

@@ -6,8 +6,12 @@ namespace Platform.Backup.Restoring;
 /// <summary>A topic of the backup, and the topic that the restore creates from it.</summary>
 internal sealed class TopicPlan
 {
+    private const string UntilPrefix = "-until-";
+
     // These name brokers of the old cluster.
     private static readonly string[] BrokerBoundConfigs = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
+
+    private readonly string _idBeforeTime;
 
     private TopicPlan(Manifest manifest, TopicEntry source, RestoreOptions options, int brokers)
     {
@@ -18,8 +22,9 @@ internal sealed class TopicPlan
         // Schemas have no point in time: a later schema does no harm, and its id must not be assigned again.
         var untilMs = IsSchemas ? null : options.UntilMs;
         Scans = [.. source.Partitions.Select(partition => new PartitionScan(partition, untilMs))];
-        var identity = $"{manifest.ClusterId} {manifest.Time.ToUnixTimeMilliseconds()} {source.Name} {untilMs}";
-        RestoreId = $"backup-{manifest.Number}-{ManifestCodec.Checksum(Encoding.UTF8.GetBytes(identity))}";
+        var identity = $"{manifest.ClusterId} {manifest.Time.ToUnixTimeMilliseconds()} {source.Name} {(IsSchemas ? null : options.UntilAge)}";
+        _idBeforeTime = $"backup-{manifest.Number}-{ManifestCodec.Checksum(Encoding.UTF8.GetBytes(identity))}";
+        RestoreId = untilMs is null ? _idBeforeTime : $"{_idBeforeTime}{UntilPrefix}{untilMs}";
         Configs = source.Configs.Where(config => !BrokerBoundConfigs.Contains(config.Key)).ToDictionary(config => config.Key, string? (config) => config.Value);
         foreach (var (name, value) in options.Configs.Where(_ => !IsSchemas))
         {
@@ -59,6 +64,15 @@ internal sealed class TopicPlan
         if (plans.GroupBy(plan => plan.Name).FirstOrDefault(same => same.Count() > 1) is { } duplicate)
             throw new BackupException($"two topics would be restored as {duplicate.Key}. Change --rename");
         return plans;
+    }
+
+    /// <summary>The time of an unfinished restore that differs from this one only in that time, or null.</summary>
+    public long? UntilMsOf(string restoreId)
+    {
+        var prefix = _idBeforeTime + UntilPrefix;
+        if (!restoreId.StartsWith(prefix, StringComparison.Ordinal))
+            return null;
+        return long.TryParse(restoreId.AsSpan(prefix.Length), CultureInfo.InvariantCulture, out var untilMs) ? untilMs : null;
     }
 
     public NewTopic ToNewTopic() => new(Name, Scans.Count, (short)ReplicationFactor) { Configs = Configs };

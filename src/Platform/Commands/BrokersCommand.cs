@@ -34,6 +34,9 @@ internal static class BrokersCommand
         var cluster = await admin.DescribeClusterAsync(cancellation);
         var loads = RebalancePlanner.Plan(state, new RebalanceSettings { DrainOnly = true }).Before
             .ToDictionary(load => load.Broker);
+        // The planner counts preferred leaders, also on a broker that is down.
+        var topics = await admin.ListTopicsAsync(includeInternal: true, cancellation);
+        var leaders = topics.SelectMany(topic => topic.Partitions).CountBy(partition => partition.LeaderId).ToDictionary();
         var rows = loads.Values.Select(load => new
         {
             Id = load.Broker,
@@ -42,7 +45,7 @@ internal static class BrokersCommand
             cluster.Brokers.FirstOrDefault(broker => broker.Id == load.Broker)?.Rack,
             Drained = state.Brokers.Any(broker => broker.Id == load.Broker && broker.IsDrained),
             load.Replicas,
-            load.Leaders,
+            Leaders = leaders.GetValueOrDefault(load.Broker),
             load.Bytes,
         }).ToList();
         output.Rows(rows, ("BROKER", r => r.Id), ("ADDRESS", r => r.Address), ("RACK", r => r.Rack),

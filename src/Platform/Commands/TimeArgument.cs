@@ -36,6 +36,9 @@ internal static class TimeArgument
         throw new CommandException($"{option} takes {Formats}, not '{text}'");
     }
 
+    /// <summary>True if a valid text is relative to the current time.</summary>
+    public static bool IsAge(string text) => UnitOf(text) is not null;
+
     /// <summary>The time that a number means in seconds, milliseconds, microseconds or nanoseconds since 1970, if a record could have it.</summary>
     public static Timestamp? AsRecentTime(long number)
     {

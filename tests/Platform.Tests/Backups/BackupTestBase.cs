@@ -6,6 +6,8 @@ namespace Platform.Tests.Backups;
 /// <summary>Gives each test a topic name and a backup directory of its own.</summary>
 public abstract class BackupTestBase(CliCluster cli, ClusterPair clusters) : IClassFixture<ClusterPair>
 {
+    protected CliCluster Cli { get; } = cli;
+
     protected TestCluster Source => clusters.Source;
 
     protected TestCluster Target => clusters.Target;

@@ -123,6 +123,21 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
     }
 
     [Fact]
+    public async Task Keep_does_not_count_or_delete_backups_with_other_topic_options()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await Source.CreateTopicAsync($"{Topic}-other");
+        await Source.SendAsync(TestCluster.Record($"{Topic}-other", 0, "kept"));
+        await CreateAsync($"--topic {Topic}-other");
+
+        await CreateAsync("--keep 1");
+        await CreateAsync("--keep 1");
+
+        Assert.Matches($@"^BACKUP.*\n1 .* {Topic},{Topic}-other\n3 .* {Topic}\n$", await SucceedAsync($"backup list {Folder}"));
+        await SucceedAsync($"backup verify {Folder} --backup 1");
+    }
+
+    [Fact]
     public async Task A_destination_belongs_to_one_cluster_and_one_run()
     {
         await Source.CreateTopicAsync(Topic);
@@ -142,6 +157,7 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
     [InlineData("create {0} --topic nothing", 1, "no topic matches 'nothing'")]
     [InlineData("create {0} --keep 0", 2, "--keep must be between 1")]
     [InlineData("create gs://bucket", 2, "neither a directory nor s3://")]
+    [InlineData("create s3:/bucket", 2, "neither a directory nor s3://")]
     [InlineData("create s3://", 2, "names no bucket")]
     [InlineData("create {0} --s3-region x", 2, "--s3-region needs a location that starts with s3://")]
     [InlineData("restore {0}", 1, "contains no complete backup")]

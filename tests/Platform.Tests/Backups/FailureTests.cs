@@ -2,9 +2,11 @@ using Platform.Backup;
 using Platform.Backup.Creating;
 using Platform.Backup.Restoring;
 using Platform.Client.Admin;
+using Platform.Client.Producing;
 using Platform.Commands.Backups;
 using Platform.Testing.S3;
 using Platform.Tests.Cli;
+using Platform.Tests.Recovery;
 using Platform.Tests.Servers;
 using static Platform.Tests.Cli.CliCluster;
 
@@ -107,6 +109,47 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
 
         static Task FailAtSecondFile(string name) =>
             name.StartsWith("records/000002", StringComparison.Ordinal) ? throw new IOException("Input/output error") : Task.CompletedTask;
+    }
+
+    [Fact]
+    public async Task An_interrupted_restore_up_to_an_age_continues_with_the_time_of_the_first_run()
+    {
+        var now = DateTimeOffset.UtcNow;
+        await Source.CreateTopicAsync(Topic);
+        await Source.SendAsync(RecordAt(hours: 4, "early"), RecordAt(hours: 2, "late"));
+        await CreateAsync();
+        using (var store = new InterceptedStore(Folder) { BeforeSecondRead = _ => throw new IOException("Input/output error") })
+        {
+            using var progress = new BackupProgress();
+            var twoHoursAgo = new RestoreOptions(new BackupScope([], [], [])) { UntilAge = "1h", UntilMs = now.AddHours(-3).ToUnixTimeMilliseconds() };
+            await Assert.ThrowsAsync<BackupException>(() => new RestoreRun(Target.Admin, store, twoHoursAgo, progress).RunAsync(default));
+        }
+
+        Assert.Contains("belongs to another unfinished restore", (await TryRestoreAsync("--until 30m")).Errors);
+        Assert.Contains("continuing the interrupted restore", (await RestoreAsync("--until 1h")).Errors);
+        Assert.Contains("no records up to the time of --until: copy", (await RestoreAsync($"--until 5h --rename {Topic}=copy --dry-run")).Errors);
+
+        Assert.Equal("0:early", await Target.ValuesAsync(Topic));
+
+        ProducerRecord RecordAt(int hours, string value) => TestCluster.Record(Topic, 0, value, timestamp: now.AddHours(-hours).ToUnixTimeMilliseconds());
+    }
+
+    [Fact]
+    public async Task An_offline_partition_is_named_with_the_option_that_leaves_it_out()
+    {
+        await using var nodes = new TestNodes(TestNode.Combined, "broker");
+        await nodes.FormatAndStartAsync();
+        await nodes.CreateTopicAsync("orders", 1);
+        await nodes.CreateTopicAsync("offline", 2);
+        await nodes[2].StopAsync();
+        await TestNodes.UntilAsync(async () => (await nodes.AdminAsync(admin => admin.DescribeTopicsAsync(["offline"])))[0].Partitions[0].LeaderId < 0);
+        var config = Cli.Write("default.api.timeout.ms=2000\nrequest.timeout.ms=2000");
+
+        var failed = await RunAsync($"backup create {Folder} -b {nodes[1].BrokerAddress} --command-config", config);
+
+        Assert.Matches("cannot back up offline-0: .* --exclude offline", failed.Errors);
+        await SucceedAsync($"backup create {Folder} -b {nodes[1].BrokerAddress} --exclude offline");
+        Assert.Matches(@"\n2 +offline .* 1 +0 ", await SucceedAsync($"brokers list -b {nodes[1].BrokerAddress}"));
     }
 
     [Fact]

@@ -16,7 +16,7 @@ internal static class BackupCommand
 
     private static readonly Option<int?> Keep = new("--keep")
     {
-        Description = "Afterwards, delete all but this many backups. Default: keep all.",
+        Description = "Afterwards, delete all but this many backups with the same --topic options. Default: keep all.",
         HelpName = "count",
     };
 
@@ -52,7 +52,8 @@ internal static class BackupCommand
     {
         var rows = await RunAsync(parsed, Source, (store, progress) => ReadRowsAsync(store, parsed.GetValue(Containing), progress, cancellation));
         output.Rows(rows, ("BACKUP", row => row.Backup), ("TIME", row => $"{row.Time:u}"), ("CLUSTER", row => row.ClusterId), ("TOPICS", row => row.Topics),
-            ("GROUPS", row => row.Groups), ("SIZE", row => Sizes.InWords(row.Bytes)), ("NEW", row => Sizes.InWords(row.NewBytes)));
+            ("GROUPS", row => row.Groups), ("SIZE", row => Sizes.InWords(row.Bytes)), ("NEW", row => Sizes.InWords(row.NewBytes)),
+            ("ONLY", row => string.Join(',', row.TopicPatterns)));
     }
 
     private static async Task<List<BackupRow>> ReadRowsAsync(IBackupStore store, string? topic, IBackupProgress progress, CancellationToken cancellation)
@@ -88,10 +89,12 @@ internal static class BackupCommand
         output.Done($"backup {row.Backup} is valid: {Output.Count(row.Topics, "topic")}, {Sizes.InWords(row.Bytes)}", row);
     }
 
-    private sealed record BackupRow(int Backup, DateTimeOffset Time, string ClusterId, int Topics, int Groups, long Bytes, long NewBytes)
+    private sealed record BackupRow(
+        int Backup, DateTimeOffset Time, string ClusterId, int Topics, int Groups, long Bytes, long NewBytes, IReadOnlyList<string> TopicPatterns)
     {
         public static BackupRow Of(Manifest manifest) => new(
             manifest.Number, manifest.Time, manifest.ClusterId, manifest.Topics.Count, manifest.Groups.Count, manifest.Files().Sum(file => file.Bytes),
-            manifest.Files().Where(file => BackupLayout.BackupOfRecordFile(file.Name) == manifest.Number).Sum(file => file.Bytes));
+            manifest.Files().Where(file => BackupLayout.BackupOfRecordFile(file.Name) == manifest.Number).Sum(file => file.Bytes),
+            manifest.TopicPatterns ?? []);
     }
 }

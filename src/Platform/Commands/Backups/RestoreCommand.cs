@@ -43,6 +43,7 @@ internal static class RestoreCommand
             Number = Positive(parsed, Number),
             NewNames = Pairs(parsed, Rename),
             UntilMs = parsed.GetValue(Until) is { } until ? TimeArgument.Parse(Until.Name, until, DateTimeOffset.UtcNow) : null,
+            UntilAge = parsed.GetValue(Until) is { } age && TimeArgument.IsAge(age) ? age : null,
             ReplicationFactor = Positive(parsed, ReplicationFactor, short.MaxValue),
             Configs = Pairs(parsed, Configs),
             IsDryRun = parsed.GetValue(DryRun),
