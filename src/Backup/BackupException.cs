@@ -6,7 +6,7 @@ internal class BackupException(string message, Exception? inner = null) : Except
 /// <summary>A topic was deleted while it was being copied.</summary>
 internal sealed class TopicDeletedException(string topic) : BackupException($"topic {topic} was deleted while it was being copied");
 
-/// <summary>A partition has had no usable leader for the whole timeout.</summary>
+/// <summary>A partition could not be read for the whole timeout.</summary>
 internal sealed class PartitionUnavailableException(TopicPartition partition, string reason) : BackupException(
     $"cannot back up {partition}: {reason.TrimEnd('.')}. Earlier backups are unchanged. "
-    + $"Repeat the command when the partition has a leader, or leave its topic out with --exclude {partition.Topic}");
+    + $"Repeat the command when the partition is available, or leave its topic out with --exclude {partition.Topic}");

@@ -32,5 +32,8 @@ internal sealed record BackupScope(IReadOnlyList<string> Topics, IReadOnlyList<s
     /// <summary>The first of <see cref="Topics"/> that matches none of the names, or null.</summary>
     public string? FindUnmatched(IEnumerable<string> names) => Topics.FirstOrDefault(pattern => !names.Any(name => Matches(pattern, name)));
 
+    /// <summary>The first of <see cref="ExcludedTopics"/> that matches none of the names, or null.</summary>
+    public string? FindUnusedExclusion(IEnumerable<string> names) => ExcludedTopics.FirstOrDefault(pattern => !names.Any(name => Matches(pattern, name)));
+
     public static bool Matches(string pattern, string topic) => FileSystemName.MatchesSimpleExpression(pattern, topic, ignoreCase: false);
 }

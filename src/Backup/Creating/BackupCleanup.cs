@@ -3,51 +3,63 @@ using Platform.Backup.Stores;
 
 namespace Platform.Backup.Creating;
 
-/// <summary>Deletes what is no longer needed once a backup is complete. It touches only files with names of <see cref="BackupLayout"/>.</summary>
+/// <summary>Deletes backups and files that are no longer needed. It touches only files with names of <see cref="BackupLayout"/>.</summary>
 internal static class BackupCleanup
 {
+    /// <summary>Cleans up after <paramref name="created"/> is complete. <paramref name="keep"/> applies to backups with its topic patterns.</summary>
     public static async Task RunAsync(IBackupStore store, Manifest created, int? keep, CancellationToken cancellation)
     {
         await store.DeleteAsync(BackupLayout.Checkpoint, cancellation);
-        var needed = created.Files().Select(file => file.Name).ToHashSet();
         if (keep is not null)
-            await DeleteOldManifestsAsync(store, created, keep.Value, needed, cancellation);
-        // Without --keep, only the leftovers of interrupted runs are candidates, so the other manifests need not be read.
-        var oldest = keep is null ? created.Number : 0;
-        foreach (var name in (await store.ListAsync(BackupLayout.Records, cancellation)).Keys)
         {
-            var number = BackupLayout.BackupOfRecordFile(name);
-            if (number >= oldest && number <= created.Number && !needed.Contains(name))
-                await store.DeleteAsync(name, cancellation);
+            await PruneAsync(store, keep.Value, created.Series(), cancellation);
+            return;
         }
+        // Only the leftovers of interrupted runs are candidates, so the other manifests need not be read.
+        await DeleteRecordFilesAsync(store, created.Number, created.Number, [.. created.Files().Select(file => file.Name)], cancellation);
     }
 
-    // Manifests are deleted before their files, so that an interruption leaves no backup that lacks a file.
-    private static async Task DeleteOldManifestsAsync(IBackupStore store, Manifest created, int keep, HashSet<string> needed, CancellationToken cancellation)
+    /// <summary>Keeps the latest backups of each series, or prunes only the given series. Returns the numbers of the deleted backups.</summary>
+    public static async Task<List<int>> PruneAsync(IBackupStore store, int keep, string? series, CancellationToken cancellation)
     {
         var catalog = new BackupCatalog(store);
+        var numbers = await catalog.NumbersAsync(cancellation);
+        var counts = new Dictionary<string, int>();
+        var needed = new HashSet<string>();
         var outdated = new List<int>();
-        var kept = 0;
-        foreach (var number in (await catalog.NumbersAsync(cancellation)).OrderDescending())
+        foreach (var number in numbers.OrderDescending())
         {
             Manifest manifest;
             try
             {
                 manifest = await catalog.ReadAsync(number, cancellation);
             }
-            catch (BackupException) when (kept >= keep)
+            catch (BackupException) when (counts.Count > 0 && counts.All(count => count.Value >= keep))
             {
                 // An old corrupt manifest must not block every later cleanup.
                 outdated.Add(number);
                 continue;
             }
-            // A backup of one topic does not replace a backup of the cluster, nor the other way round.
-            if (manifest.HasSamePatternsAs(created) && ++kept > keep)
+            var own = manifest.Series();
+            if ((series is null || own == series) && (counts[own] = counts.GetValueOrDefault(own) + 1) > keep)
                 outdated.Add(number);
             else
                 needed.UnionWith(manifest.Files().Select(file => file.Name));
         }
+        // Manifests are deleted before their files, so that an interruption leaves no backup that lacks a file.
         foreach (var number in outdated)
             await store.DeleteAsync(BackupLayout.Manifest(number), cancellation);
+        await DeleteRecordFilesAsync(store, 0, numbers.LastOrDefault(), needed, cancellation);
+        return [.. outdated.Order()];
+    }
+
+    private static async Task DeleteRecordFilesAsync(IBackupStore store, int first, int last, HashSet<string> needed, CancellationToken cancellation)
+    {
+        foreach (var name in (await store.ListAsync(BackupLayout.Records, cancellation)).Keys)
+        {
+            var number = BackupLayout.BackupOfRecordFile(name);
+            if (number >= first && number <= last && !needed.Contains(name))
+                await store.DeleteAsync(name, cancellation);
+        }
     }
 }

@@ -27,7 +27,8 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new BackupException(
-                $"the backup to {store} failed: {error.Message.TrimEnd('.')}. Earlier backups are unchanged. Repeat the command to continue", error);
+                $"the backup to {store} failed: {error.Message.TrimEnd('.')}. Earlier backups are unchanged. Fix the cause, and repeat the command to "
+                + "continue. 'platform backup prune' frees space", error);
         }
         try
         {
@@ -90,7 +91,8 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
         }
         catch (KafkaException error) when (error.IsRetriable)
         {
-            throw new PartitionUnavailableException(copy.Partition, error.Message);
+            var isRemote = copy.Topic.IsTiered && error.Code == ErrorCode.KafkaStorageError;
+            throw new PartitionUnavailableException(copy.Partition, isRemote ? "its leader cannot read it from remote storage or its disk" : error.Message);
         }
     }
 

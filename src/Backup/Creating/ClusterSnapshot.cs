@@ -20,6 +20,11 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         var all = (await admin.ListTopicsAsync(includeInternal: false, cancellation)).Where(topic => !ClusterBoundTopics.Contains(topic.Name)).ToList();
         if (options.Scope.FindUnmatched(all.Select(topic => topic.Name)) is { } pattern)
             throw new BackupException($"no topic matches '{pattern}'; 'platform topics list' shows the existing topics");
+        // Only a warning: a scheduled backup must not start to fail when an excluded topic is deleted.
+        if (options.Scope.FindUnusedExclusion(all.Select(topic => topic.Name)) is { } unused)
+            progress.Warn($"--exclude '{unused}' matches no topic");
+        if (options.RequiresSchemasTopic && !all.Exists(topic => topic.Name == options.SchemasTopic))
+            throw new BackupException($"the topic {options.SchemasTopic} of --schemas-topic does not exist; 'platform topics list' shows the existing topics");
         var chosen = all.Where(topic => options.Scope.IncludesTopic(topic.Name, options.SchemasTopic)).ToList();
         var configs = await admin.TopicConfigsAsync(chosen.Select(topic => topic.Name), cancellation);
         var topics = new List<SourceTopic>();

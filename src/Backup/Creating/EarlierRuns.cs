@@ -30,6 +30,10 @@ internal sealed class EarlierRuns
             runs.Add(latest, stored, oldestBackup: 0, progress);
         if (checkpoint is not null && checkpoint.Number == runs.NextNumber && checkpoint.ClusterId == clusterId)
             runs.Add(checkpoint, stored, oldestBackup: isFull ? runs.NextNumber : 0, progress);
+        // The space of what this run does not continue may be all that the destination has left.
+        var continued = runs._partitions.Values.SelectMany(partition => partition.Files).Select(file => file.Name);
+        foreach (var name in stored.Keys.Where(name => BackupLayout.BackupOfRecordFile(name) == runs.NextNumber).Except(continued))
+            await store.DeleteAsync(name, cancellation);
         return runs;
     }
 
@@ -55,8 +59,15 @@ internal sealed class EarlierRuns
                 if (partition.Files.FirstOrDefault(file => stored.GetValueOrDefault(file.Name) != file.Bytes) is { } lost)
                     progress.Warn($"{lost.Name} is missing or truncated, so {topic.Name}-{index} is copied again");
                 else if (partition.Files.All(file => BackupLayout.BackupOfRecordFile(file.Name) >= oldestBackup))
-                    _partitions[(topic.Name, topic.Id, index)] = partition;
+                    KeepLonger((topic.Name, topic.Id, index), partition);
             }
         }
+    }
+
+    // An interrupted run with --full has copied less than the latest backup has. A run without it must not continue from there.
+    private void KeepLonger((string Topic, string TopicId, int Partition) key, PartitionEntry partition)
+    {
+        if (!_partitions.TryGetValue(key, out var known) || partition.EndOffset >= known.EndOffset)
+            _partitions[key] = partition;
     }
 }

@@ -10,7 +10,8 @@ internal sealed record Manifest(
     /// <summary>The values of <c>--topic</c>, in order; null for a backup of all topics.</summary>
     public IReadOnlyList<string>? TopicPatterns { get; init; }
 
-    public bool HasSamePatternsAs(Manifest other) => (TopicPatterns ?? []).SequenceEqual(other.TopicPatterns ?? []);
+    /// <summary>Equal for backups that replace each other. A backup of one topic does not replace a backup of the cluster.</summary>
+    public string Series() => string.Join(',', TopicPatterns ?? []);
 
     public IEnumerable<RecordFile> Files() => Topics.SelectMany(topic => topic.Files());
 }

@@ -29,7 +29,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
 
         var committed = await VerifyAsync(all, cancellation);
         var groups = Groups(manifest, plans);
-        var schemas = merged is null ? null : new SchemaMerge(admin, merged);
+        var schemas = merged is null ? null : new SchemaMerge(admin, merged, _scope, progress);
         if (schemas is not null)
             await schemas.PrepareAsync(store, committed, cancellation);
         Warn(manifest, missing, retentions);
@@ -114,6 +114,8 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
 
     private void Warn(Manifest manifest, List<TopicPlan> plans, Dictionary<string, long> retentions)
     {
+        if (_scope.FindUnusedExclusion(manifest.Topics.Select(topic => topic.Name)) is { } pattern)
+            progress.Warn($"--exclude '{pattern}' matches no topic in the backup");
         if (options.UntilMs > manifest.Time.ToUnixTimeMilliseconds())
             progress.Warn($"backup {manifest.Number} was taken at {manifest.Time:u}, before the time of --until");
         var emptied = plans.FindAll(plan => plan.Source.Files().Any() && plan.Scans.All(scan => scan.EndOffset <= scan.Entry.StartOffset));

@@ -18,6 +18,9 @@ internal sealed record SchemaRecord(byte[] Key, byte[] Value, long Timestamp, st
 internal sealed class SchemaLog
 {
     private readonly Dictionary<string, (long Offset, SchemaRecord Record)> _records = [];
+    private readonly HashSet<string> _tombstones = [];
+
+    public bool HasSchemas => _records.Values.Any(entry => entry.Record.IsSchema);
 
     public void Add(long offset, long timestamp, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value)
     {
@@ -31,6 +34,7 @@ internal sealed class SchemaLog
             if (value is not { } content)
             {
                 _records.Remove(identity);
+                _tombstones.Add(identity);
                 return;
             }
             var record = new SchemaRecord(key!.Value.ToArray(), content.ToArray(), timestamp, fields["keytype"], fields.GetValueOrDefault("subject"));
@@ -44,7 +48,7 @@ internal sealed class SchemaLog
 
     /// <summary>The records to append to <paramref name="target"/>, so that it has every schema of this log under the same id.</summary>
     /// <exception cref="BackupException">The target uses an id or a version for another schema.</exception>
-    public List<SchemaRecord> MissingIn(SchemaLog target)
+    public List<SchemaRecord> MissingIn(SchemaLog target, bool withGlobalConfigs)
     {
         var targetSchemas = target._records.Where(entry => entry.Value.Record.IsSchema).ToList();
         var targetIds = targetSchemas.Select(entry => entry.Value.Record).DistinctBy(schema => schema.SchemaId).ToDictionary(schema => schema.SchemaId);
@@ -58,8 +62,10 @@ internal sealed class SchemaLog
                 throw Conflict($"schema id {record.SchemaId.Id} of subject {record.Subject} belongs to another schema, of subject {other.Subject}");
             if (record.IsSchema && existing is not null && existing.SchemaId != record.SchemaId)
                 throw Conflict($"the version of subject {record.Subject} with schema id {record.SchemaId.Id} has id {existing.SchemaId.Id}");
-            var affectsOwnSubject = record.Subject is null ? ownSubjects.Count > 0 && record.Type != "CONTEXT" : ownSubjects.Contains(record.Subject);
-            if (existing is null && (record.IsSchema || !affectsOwnSubject))
+            var isGlobal = record.Subject is null && record.Type != "CONTEXT";
+            var targetDecides = target._tombstones.Contains(identity)
+                || (isGlobal ? !withGlobalConfigs || ownSubjects.Count > 0 : ownSubjects.Contains(record.Subject));
+            if (existing is null && (record.IsSchema || !targetDecides))
                 missing.Add(record);
         }
         return missing;
@@ -74,5 +80,6 @@ internal sealed class SchemaLog
     }
 
     private static BackupException Conflict(string problem) =>
-        new($"a restore never overwrites a schema, and in this cluster {problem}. Restore into an empty registry, or use --without schemas");
+        new($"a restore never overwrites a schema, and in this cluster {problem}. Restore into an empty registry. "
+            + "--without schemas restores the records anyway, but deserializers then find the wrong schema for this id");
 }

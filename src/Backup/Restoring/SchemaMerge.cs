@@ -6,7 +6,7 @@ using Platform.Client.Producing;
 namespace Platform.Backup.Restoring;
 
 /// <summary>Restores schemas into a topic that exists, because a registry creates it when it starts. The registry reads the appended records.</summary>
-internal sealed class SchemaMerge(AdminClient admin, TopicPlan plan)
+internal sealed class SchemaMerge(AdminClient admin, TopicPlan plan, BackupScope scope, IBackupProgress progress)
 {
     // A large schema fits the topic only when it is compressed, as the registry does it.
     private const int MaxRecordBytes = 16 * 1024 * 1024;
@@ -21,7 +21,11 @@ internal sealed class SchemaMerge(AdminClient admin, TopicPlan plan)
         var scan = plan.Scans[0];
         foreach (var file in scan.Entry.Files)
             await RecordFileReader.ReadAsync(store, file, Add, cancellation);
-        _missing = saved.MissingIn(await ReadTargetAsync(cancellation));
+        var target = await ReadTargetAsync(cancellation);
+        _missing = saved.MissingIn(target, withGlobalConfigs: !scope.HasChosenTopics);
+        var subjects = _missing.Select(record => record.Subject).OfType<string>().Distinct().ToList();
+        if (target.HasSchemas && subjects.Count > 0)
+            progress.Warn($"the registry is in use, and gets the missing schemas and configs of these subjects: {TargetChecks.Join(subjects)}");
 
         ValueTask Add(ReadOnlyMemory<byte> batches)
         {

@@ -66,7 +66,7 @@ internal sealed class TargetChecks(AdminClient admin)
             {
                 if (topic.ErrorCode != ErrorCode.None)
                     throw new BackupException($"cannot create topic {topic.Name}: "
-                        + (topic.ErrorMessage ?? topic.ErrorCode.Describe()).TrimEnd('.') + Hint(topic.ErrorCode));
+                        + WithHint((topic.ErrorMessage ?? topic.ErrorCode.Describe()).TrimEnd('.'), topic.ErrorCode));
                 var configs = (topic.Configs ?? []).ToDictionary(config => config.Name, config => config.Value);
                 var deletes = configs.GetValueOrDefault("cleanup.policy")?.Contains("delete", StringComparison.Ordinal) == true;
                 if (deletes && long.TryParse(configs.GetValueOrDefault("retention.ms"), CultureInfo.InvariantCulture, out var retentionMs) && retentionMs >= 0)
@@ -101,12 +101,16 @@ internal sealed class TargetChecks(AdminClient admin)
         Configs = [.. plan.Configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
     };
 
-    private static string Hint(ErrorCode error) => error switch
+    private static string WithHint(string reason, ErrorCode error)
     {
-        ErrorCode.InvalidConfig => ". Replace the config with --config NAME=VALUE, or remove it with --config NAME=",
-        ErrorCode.InvalidReplicationFactor => ". Use a lower --replication-factor",
-        _ => "",
-    };
+        var sentence = reason.EndsWith('?') ? reason : $"{reason}.";
+        return error switch
+        {
+            ErrorCode.InvalidConfig => $"{sentence} Replace the config with --config NAME=VALUE, or remove it with --config NAME=",
+            ErrorCode.InvalidReplicationFactor => $"{sentence} Use a lower --replication-factor",
+            _ => reason,
+        };
+    }
 
     public static string Join(List<string> names) =>
         string.Join(", ", names.Take(NamesInMessage)) + (names.Count > NamesInMessage ? $" and {names.Count - NamesInMessage} more" : "");

@@ -13,6 +13,8 @@ internal sealed partial class DirectoryStore(string path) : IBackupStore
 
     public void BeginWriting()
     {
+        if (File.Exists(_root))
+            throw new BackupException($"{_root} is a file. The destination must be a directory");
         CreateFolder(_root);
         var lockPath = PathOf("lock");
         var existed = File.Exists(lockPath);
@@ -22,7 +24,8 @@ internal sealed partial class DirectoryStore(string path) : IBackupStore
         }
         catch (IOException error) when (existed)
         {
-            throw new BackupException($"cannot lock {lockPath}: {error.Message} Wait until the other 'platform backup create' has finished", error);
+            throw new BackupException($"cannot lock {lockPath}: {error.Message.TrimEnd('.')}. "
+                + "If another 'platform backup create' is running, wait until it has finished. Otherwise check that the directory is writable", error);
         }
     }
 

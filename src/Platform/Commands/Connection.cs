@@ -2,6 +2,7 @@ using Platform.Client;
 using Platform.Client.Configuration;
 using Platform.Commands.Profiles;
 using Platform.Connect.Rest;
+using Platform.Dashboard.Actions;
 using Platform.Hosting;
 using Platform.Serialization.Registry;
 
@@ -83,6 +84,10 @@ internal sealed class Connection
             Output.Warning(warning);
         return options;
     }
+
+    /// <summary>The options on the command line that select the cluster, quoted for a shell.</summary>
+    public static IEnumerable<string> GivenOptions(ParseResult parsed) => ((Option[])[BootstrapServer, CommandConfig, Profile])
+        .Where(option => parsed.Has(option)).Select(option => $"{option.Name} {Terminal.Quote(parsed.GetResult(option)!.Tokens[0].Value)}");
 
     /// <summary>The options of a Kafka client.</summary>
     public ClientOptions ClientOptions() => new()

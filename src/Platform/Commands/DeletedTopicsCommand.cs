@@ -56,7 +56,7 @@ internal static class DeletedTopicsCommand
         var name = parsed.GetValue(Topic)!;
         if (parsed.GetValue(Permanent))
         {
-            await DeletePermanentlyAsync(admin, name, output, cancellation);
+            await DeletePermanentlyAsync(admin, parsed, name, output, cancellation);
             return;
         }
         await admin.DeleteTopicsAsync([name], cancellation).ThrowIfAnyFailed();
@@ -65,21 +65,22 @@ internal static class DeletedTopicsCommand
         var latest = deleted is { DisabledReason: null, Topics: [var first, ..] } ? Row.Of(first) : null;
         var advice = $"{ListCommand} shows whether it can be undeleted";
         if (latest is not null)
-            advice = $"to undo this before {latest.ExpiresAt}, run: {CommandFor("undelete", name, deleted!.Topics.Count > 1 ? $"--id {latest.Id}" : null)}";
+            advice = $"to undo this before {latest.ExpiresAt}, run: "
+                + CommandFor(parsed, "undelete", name, deleted!.Topics.Count > 1 ? $"--id {latest.Id}" : null);
         else if (deleted?.DisabledReason is { } reason)
             advice = $"this cannot be undone: {reason}";
         output.Done($"deleted topic {name}\n{advice}",
             new { Topic = name, Deleted = true, latest?.Id, latest?.ExpiresAt, UndeleteDisabledReason = deleted?.DisabledReason });
     }
 
-    private static async Task DeletePermanentlyAsync(AdminClient admin, string name, Output output, CancellationToken cancellation)
+    private static async Task DeletePermanentlyAsync(AdminClient admin, ParseResult parsed, string name, Output output, CancellationToken cancellation)
     {
         var results = await admin.DeleteTopicsPermanentlyAsync([name], cancellation);
         var exists = results[0].Error != ErrorCode.UnknownTopicOrPartition;
         if (exists)
             results.ThrowIfAnyFailed();
         var earlier = (await TryListAsync(admin, name, cancellation))?.Topics.Count ?? 0;
-        var purge = CommandFor("purge", name, earlier > 1 ? All.Name : null);
+        var purge = CommandFor(parsed, "purge", name, earlier > 1 ? All.Name : null);
         if (!exists && earlier > 0)
             throw new UnfinishedException($"topic {name} is already deleted; to remove its data now, run '{purge}'");
         results.ThrowIfAnyFailed();
@@ -177,10 +178,12 @@ internal static class DeletedTopicsCommand
         }
     }
 
-    private static string CommandFor(string verb, string name, string? option)
+    private static string CommandFor(ParseResult parsed, string verb, string name, string? option)
     {
+        // Without the same connection options, the command would reach another cluster.
+        var connection = Connection.GivenOptions(parsed);
         // A name that starts with a hyphen would be parsed as an option.
-        string?[] words = name.StartsWith('-') ? [verb, option, "--", name] : [verb, name, option];
+        string?[] words = name.StartsWith('-') ? [verb, option, .. connection, "--", name] : [verb, name, option, .. connection];
         return $"platform topics {string.Join(' ', words.OfType<string>())}";
     }
 

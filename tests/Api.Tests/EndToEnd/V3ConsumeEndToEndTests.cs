@@ -130,7 +130,7 @@ public sealed class V3ConsumeEndToEndTests(ClusterFixture cluster) : IClassFixtu
     {
         await TopicAsync("undoable", 1, "a", "b", "c");
         var group = Cluster + "/consumer-groups/undoing";
-        Assert.Equal(404, (await cluster.PostAsync(group + "/offsets:undo", "{}")).Status);
+        Assert.Equal(404, (await cluster.PostAsync(group + "/offsets:undo", "")).Status);
         await cluster.PostAsync(group + "/offsets:reset", """{"topic_name":"undoable","to":"OFFSET","offset":2}""");
         await cluster.Rest.CallAsync(HttpMethod.Delete, group);
 

@@ -134,7 +134,10 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
         await CreateAsync("--keep 1");
 
         Assert.Matches($@"^BACKUP.*\n1 .* {Topic},{Topic}-other\n3 .* {Topic}\n$", await SucceedAsync($"backup list {Folder}"));
+        await CreateAsync();
+        Assert.Equal("deleted 1 backup\n", await SucceedAsync($"backup prune {Folder} --keep 1"));
         await SucceedAsync($"backup verify {Folder} --backup 1");
+        await SucceedAsync($"backup verify {Folder} --backup 4");
     }
 
     [Fact]
@@ -150,12 +153,14 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
 
         Assert.Equal((1, 1), (otherCluster.ExitCode, otherRun.ExitCode));
         Assert.Contains("contains backups of cluster", otherCluster.Errors);
-        Assert.Contains("Wait until the other 'platform backup create' has finished", otherRun.Errors);
+        Assert.Contains("If another 'platform backup create' is running, wait until it has finished", otherRun.Errors);
     }
 
     [Theory]
     [InlineData("create {0} --topic nothing", 1, "no topic matches 'nothing'")]
     [InlineData("create {0} --keep 0", 2, "--keep must be between 1")]
+    [InlineData("create {0} --schemas-topic _shemas", 1, "_shemas of --schemas-topic does not exist")]
+    [InlineData("create {0} --exclude ordres --exclude *", 0, "--exclude 'ordres' matches no topic")]
     [InlineData("create gs://bucket", 2, "neither a directory nor s3://")]
     [InlineData("create s3:/bucket", 2, "neither a directory nor s3://")]
     [InlineData("create s3://", 2, "names no bucket")]

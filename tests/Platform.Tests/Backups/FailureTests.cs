@@ -82,6 +82,28 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
     }
 
     [Fact]
+    public async Task A_run_after_a_failed_full_backup_is_incremental()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("a");
+        await CreateAsync();
+        var copied = RecordFiles;
+        using (var store = new InterceptedStore(Folder) { BeforeCommit = FailAtRecords })
+        {
+            using var progress = new BackupProgress();
+            var options = new BackupOptions(new BackupScope([Topic], [], []), "_schemas") { IsFull = true };
+            await Assert.ThrowsAsync<BackupException>(() => new BackupRun(Source.Admin, store, options, progress).RunAsync(default));
+        }
+
+        await CreateAsync();
+
+        Assert.Equal(copied, RecordFiles);
+
+        static Task FailAtRecords(string name) =>
+            name.StartsWith("records", StringComparison.Ordinal) ? throw new IOException("No space left on device") : Task.CompletedTask;
+    }
+
+    [Fact]
     public async Task An_interrupted_restore_continues_and_producers_wait_for_it()
     {
         await Source.CreateTopicAsync(Topic);

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using Platform.Client.Admin;
 using Platform.Client.Producing;
 using Platform.Protocol;
@@ -139,6 +140,28 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         var end = await source.OffsetsAsync("_schemas", OffsetSpec.Latest);
         await SucceedAsync($"backup restore {Folder} --topic {Topic} --rename {Topic}=copy -b {source.Servers}");
         Assert.Equal(end, await source.OffsetsAsync("_schemas", OffsetSpec.Latest));
+    }
+
+    [Fact]
+    public async Task A_restored_topic_brings_back_deleted_schemas_but_no_global_or_deleted_config()
+    {
+        await using var cluster = await StartAsync();
+        using var registry = await cluster.StartRegistryAsync();
+        using var http = new HttpClient { BaseAddress = cluster.RegistryUrl };
+        await registry.RegisterAsync("kept", new SchemaDraft("\"int\"", "AVRO", []));
+        await registry.RegisterAsync("removed", new SchemaDraft("\"long\"", "AVRO", []));
+        foreach (var path in new[] { "config", "config/kept" })
+            (await http.PutAsJsonAsync(path, new { compatibility = "FULL" })).EnsureSuccessStatusCode();
+        await cluster.CreateTopicAsync(Topic);
+        await SucceedAsync($"backup create {Folder} -b {cluster.Servers}");
+        foreach (var path in new[] { "config", "config/kept", "subjects/removed", "subjects/removed?permanent=true" })
+            (await http.DeleteAsync(path)).EnsureSuccessStatusCode();
+
+        var restored = await RunAsync($"backup restore {Folder} --topic {Topic} --rename {Topic}=copy -b {cluster.Servers}");
+
+        Assert.EndsWith("configs of these subjects: removed\n", restored.Errors);
+        await UntilAsync(async () => (await registry.ListSubjectsAsync()).Contains("removed"));
+        Assert.Contains("BACKWARD", await http.GetStringAsync("config/kept?defaultToGlobal=true"));
     }
 
     [Fact]

@@ -28,6 +28,8 @@ public sealed class TestCluster : IAsyncDisposable
 
     public string Servers => _nodes[0].BootstrapServers;
 
+    public Uri RegistryUrl => _api!.Addresses().Registry;
+
     public ClientOptions Client => new() { BootstrapServers = Servers };
 
     /// <param name="brokers">The number of nodes.</param>
@@ -78,7 +80,7 @@ public sealed class TestCluster : IAsyncDisposable
         _api = ApiHost.Build(new ApiOptions { BootstrapServers = Servers, RegistryPort = 0, RestPort = 0, ConfigureLogging = log => log.ClearProviders() });
         await _api.StartAsync();
         await ApiHost.WhenReadyAsync(_api, default);
-        return new SchemaRegistryClient(new SchemaRegistryOptions(_api.Addresses().Registry.ToString()));
+        return new SchemaRegistryClient(new SchemaRegistryOptions(RegistryUrl.ToString()));
     }
 
     /// <param name="name">The name.</param>

@@ -26,6 +26,14 @@ public sealed class UndeleteTests(CliCluster cluster)
     }
 
     [Fact]
+    public async Task The_printed_command_names_the_cluster_of_the_deletion()
+    {
+        var topic = await TopicWithAsync("a\n");
+
+        Assert.EndsWith($"undelete {topic} --bootstrap-server {cluster.Servers}\n", await SucceedAsync($"topics delete {topic} -b {cluster.Servers}"));
+    }
+
+    [Fact]
     public async Task Deleted_topics_with_one_name_are_listed_and_need_an_id()
     {
         var topic = await TopicWithAsync("a\n");

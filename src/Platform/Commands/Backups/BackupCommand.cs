@@ -9,7 +9,7 @@ using static Platform.Commands.Backups.BackupArguments;
 
 namespace Platform.Commands.Backups;
 
-/// <summary>`platform backup`: create, list and verify. <see cref="RestoreCommand"/> has the fourth verb.</summary>
+/// <summary>`platform backup`: create, list, verify and prune. <see cref="RestoreCommand"/> has the last verb.</summary>
 internal static class BackupCommand
 {
     private static readonly Option<bool> Full = new("--full") { Description = "Copy all records again instead of only the new ones." };
@@ -18,6 +18,13 @@ internal static class BackupCommand
     {
         Description = "Afterwards, delete all but this many backups with the same --topic options. Default: keep all.",
         HelpName = "count",
+    };
+
+    private static readonly Option<int?> Remaining = new("--keep")
+    {
+        Description = "Number of backups to keep. Backups with different --topic options are counted separately.",
+        HelpName = "count",
+        Required = true,
     };
 
     private static readonly Option<string> SchemasTopic = new("--schemas-topic")
@@ -34,12 +41,18 @@ internal static class BackupCommand
             BackupArguments.Destination, Topics, Excluded, Without, Full, Keep, SchemasTopic, S3Endpoint, S3Region),
         ClientCommand.Local("list", "List the backups at a location.", ListAsync, Source, Containing, S3Endpoint, S3Region),
         ClientCommand.Local("verify", "Check the checksums of all files of a backup.", VerifyAsync, Source, Number, S3Endpoint, S3Region),
+        ClientCommand.Local("prune", "Delete old backups, and the files that only they need.", PruneAsync, Source, Remaining, S3Endpoint, S3Region),
         RestoreCommand.Create(),
     };
 
     private static async Task CreateAsync(ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var options = new BackupOptions(Scope(parsed), parsed.GetRequiredValue(SchemasTopic)) { IsFull = parsed.GetValue(Full), Keep = Positive(parsed, Keep) };
+        var options = new BackupOptions(Scope(parsed), parsed.GetRequiredValue(SchemasTopic))
+        {
+            IsFull = parsed.GetValue(Full),
+            Keep = Positive(parsed, Keep),
+            RequiresSchemasTopic = parsed.Has(SchemasTopic),
+        };
         await using var admin = new AdminClient(client);
         var manifest = await RunAsync(parsed, BackupArguments.Destination,
             (store, progress) => new BackupRun(admin, store, options, progress).RunAsync(cancellation));
@@ -60,6 +73,8 @@ internal static class BackupCommand
     {
         var catalog = new BackupCatalog(store);
         var rows = new List<BackupRow>();
+        if (store is DirectoryStore && !Directory.Exists($"{store}"))
+            throw new BackupException($"the directory {store} does not exist");
         foreach (var number in await catalog.NumbersAsync(cancellation))
         {
             try
@@ -74,6 +89,19 @@ internal static class BackupCommand
             }
         }
         return rows;
+    }
+
+    private static async Task PruneAsync(ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var keep = Positive(parsed, Remaining)!.Value;
+        var deleted = await RunAsync(parsed, Source, async (store, _) =>
+        {
+            // Fails for a location without backups, before the lock would create it.
+            await new BackupCatalog(store).ReadAsync(number: null, cancellation);
+            store.BeginWriting();
+            return await BackupCleanup.PruneAsync(store, keep, series: null, cancellation);
+        });
+        output.Done($"deleted {Output.Count(deleted.Count, "backup")}", new { Deleted = deleted });
     }
 
     private static async Task VerifyAsync(ParseResult parsed, Output output, CancellationToken cancellation)

@@ -36,7 +36,7 @@ internal static class GroupUndoEndpoints
         group.MapGet("/offset-history", ListAsync).WithName("listKafkaConsumerGroupOffsetChanges")
             .WithSummary("List the offset resets and deletions of a consumer group that can be undone");
         group.MapPost("/offsets:undo", UndoAsync).WithName("undoKafkaConsumerGroupOffsetChange")
-            .Takes<UndoOffsetsRequest>().WithSummary("Restore the offsets from before a reset or deletion");
+            .Accepts<UndoOffsetsRequest>(isOptional: true, MediaTypes.Json).WithSummary("Restore the offsets from before a reset or deletion");
     }
 
     /// <summary>Reports a change that cannot be undone in the Warning header, which also fits a response without a body.</summary>
@@ -59,7 +59,7 @@ internal static class GroupUndoEndpoints
     private static async Task<V3Answer<UndoOffsetsResponse>> UndoAsync(HttpContext context, ClusterGateway gateway, string clusterId, string groupId)
     {
         await ResourceLinks.ForAsync(context, gateway, clusterId);
-        var request = await JsonBody.ReadAsync<UndoOffsetsRequest>(context);
+        var request = await JsonBody.ReadOptionalAsync<UndoOffsetsRequest>(context) ?? new();
         var id = PathSegment.Decode(groupId);
         var plan = await gateway.Admin.PlanUndoAsync(id, request.ChangeId, context.RequestAborted)
             ?? throw new ProblemException(StatusCodes.Status404NotFound,
