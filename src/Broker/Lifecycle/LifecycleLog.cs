@@ -70,6 +70,9 @@ internal static partial class LifecycleLog
         + "(platform.topic.undelete.min.free.bytes)")]
     public static partial void DeletedTopicPurged(this ILogger logger, string topic, string directory, long bytes);
 
+    [LoggerMessage(LogLevel.Warning, "Deleted topic {Topic} was purged early and cannot be undeleted: {Reason}")]
+    public static partial void DeletedTopicPurgedForNode(this ILogger logger, string topic, string reason);
+
     [LoggerMessage(LogLevel.Error, "Controller {NodeId} is not registered: {Reason}")]
     public static partial void ControllerNotRegistered(this ILogger logger, int nodeId, string reason);
 }

@@ -2,6 +2,7 @@ using Platform.Broker.Coordination;
 using Platform.Broker.Metadata;
 using Platform.Broker.Replication;
 using Platform.Broker.Tiering;
+using Platform.Cluster.Controller;
 using Platform.Cluster.Replication;
 using Platform.Storage;
 using Platform.Storage.Directories;
@@ -99,6 +100,7 @@ internal sealed class ReplicaPublisher(
             TakeRole(id, registration, settings);
         fetchers.StopIdle();
         deleted.PurgeUnused(delta, lineage);
+        ReportPurgesForUnsupportedNode(delta);
         var gone = delta.PermanentlyDeleted(lineage).Select(static entry => entry.Topic.OriginalId).ToHashSet();
         if (gone.Count > 0)
             coordinators.Shares.OnTopicsDeleted(gone);
@@ -163,6 +165,14 @@ internal sealed class ReplicaPublisher(
         directories.Settle(partition, registration);
         TellWhenOfThePast(partition, registration);
         coordinators.OnElection(id.Topic, id.Partition, registration.LeaderEpoch);
+    }
+
+    private void ReportPurgesForUnsupportedNode(MetadataDelta delta)
+    {
+        if (!delta.DeletedTopics.HasChanges || UndeleteSupport.UnsupportedNode(_image.Cluster, _image.Cluster.Controllers.Keys) is not { } reason)
+            return;
+        foreach (var purged in delta.DeletedTopics.Removed.Where(removed => _image.Topics.Find(removed.Topic.Id) is null))
+            logger.DeletedTopicPurgedForNode(purged.Topic.Name, reason);
     }
 
     private IReadOnlyList<IsrMember> Offline(PartitionRegistration registration)

@@ -13,6 +13,10 @@ public sealed partial class AdminClient
         {
             return await new OffsetHistoryTopic(this).ReadAsync(groupId, cancellation);
         }
+        catch (KafkaException error) when (error.Code == ErrorCode.TopicAuthorizationFailed)
+        {
+            throw new KafkaException(error.Code, $"{error.Message}. The offset history needs the Read ACL on that topic", error);
+        }
         catch (CorruptRecordException error)
         {
             throw new KafkaException(ErrorCode.CorruptMessage, $"topic {OffsetHistoryTopic.Name} has an unreadable batch: {error.Message}", error);

@@ -151,7 +151,8 @@ internal static class DeletedTopicsCommand
         var missing = id is null ? $"no deleted topic is named {name}" : $"no deleted topic named {name} has the id {id}";
         throw new UnfinishedException(deleted.DisabledReason is { } reason
             ? $"{missing}, and undelete is off: {reason}"
-            : $"{missing}; it may have expired or been purged. {ListCommand} shows the deleted topics");
+            : $"{missing}; it may have expired or been purged, or you lack the Describe ACL for it. "
+                + $"{ListCommand} shows the deleted topics");
     }
 
     // The latest topic with a name is often an empty one that a client auto-created, so no default is safe.

@@ -1,5 +1,6 @@
 using Platform.Backup;
 using Platform.Backup.Stores;
+using Platform.Client;
 
 namespace Platform.Commands.Backups;
 
@@ -58,6 +59,11 @@ internal static class BackupArguments
             using var store = OpenStore(parsed, parsed.GetRequiredValue(location));
             using var progress = new BackupProgress();
             return await run(store, progress);
+        }
+        catch (Exception error) when ((error as KafkaException ?? error.InnerException as KafkaException)?.Code
+            is ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed)
+        {
+            throw new UnfinishedException($"{error.Message}. docs/backup.md lists the required ACLs under \"Credentials\"");
         }
         catch (BackupException error)
         {
