@@ -11,7 +11,8 @@ internal static class RecordFileReader
     /// <summary>The brokers' limit for the records of one batch.</summary>
     public const int MaxDecompressedBytes = 256 * 1024 * 1024;
 
-    private const int BufferBytes = 1024 * 1024;
+    // Small enough to stay in the CPU cache between reading, hashing and copying.
+    private const int BufferBytes = 256 * 1024;
 
     /// <summary>Calls <paramref name="onBatches"/> with memory that is valid until its task completes. The checksum is known only at the end.</summary>
     /// <exception cref="BackupException">The file is missing, truncated or corrupt.</exception>

@@ -12,12 +12,13 @@ internal static class CommandLine
 {
     private const string Description = "Platform: a Kafka-compatible streaming platform in one binary.";
 
-    /// <summary>What the user's words are parsed by. A node gets its own verb only: the options of the others load the HTTP APIs and the
-    /// console, which would stay in its memory.</summary>
+    /// <summary>What the user's words are parsed by. A node or a backup gets its own verb only: the options of the others load the HTTP APIs
+    /// and the dashboard, which would stay in its memory.</summary>
     public static RootCommand For(string[] words) => words switch
     {
         [BrokerCommand.Name, ..] => new(Description) { BrokerCommand.Create() },
         [ConnectCommand.Name, ..] => new(Description) { ConnectCommand.Create() },
+        [Backups.BackupCommand.Name, ..] => new(Description) { Backups.BackupCommand.Create() },
         _ => Create(),
     };
 

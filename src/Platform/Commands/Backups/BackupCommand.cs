@@ -12,6 +12,8 @@ namespace Platform.Commands.Backups;
 /// <summary>`platform backup`: create, list, verify and prune. <see cref="RestoreCommand"/> has the last verb.</summary>
 internal static class BackupCommand
 {
+    public const string Name = "backup";
+
     private static readonly Option<bool> Full = new("--full") { Description = "Copy all records again instead of only the new ones." };
 
     private static readonly Option<int?> Keep = new("--keep")
@@ -35,7 +37,7 @@ internal static class BackupCommand
 
     private static readonly Option<string?> Containing = new("--topic") { Description = "List only the backups that contain this topic." };
 
-    public static Command Create() => new("backup", "Back up a cluster to a directory or S3, and restore it.")
+    public static Command Create() => new(Name, "Back up a cluster to a directory or S3, and restore it.")
     {
         ClientCommand.For("create", "Back up a running cluster. Later runs copy only new records.", CreateAsync,
             BackupArguments.Destination, Topics, Excluded, Without, Full, Keep, SchemasTopic, S3Endpoint, S3Region),
