@@ -84,7 +84,7 @@ internal sealed class ControllerServer : IAsyncDisposable
                 + "is the only voter in its own log. Run 'platform quorum recover --as-observer --execute' on the node that you did not choose"));
     }
 
-    // A leader from before the recovery is no reason to stop: it steps down when it reaches this node.
+    // A leader from before the recovery is ignored, because it steps down when it reaches this node.
     private async Task<OtherLeader?> FindSecondRecoveryAsync()
     {
         if (_node.Addresses.Voters.Voters is not [var only] || only.Id != _node.NodeId || !IsRecovered(_node.Quorum.Leader.Epoch))
