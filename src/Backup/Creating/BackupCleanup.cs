@@ -6,21 +6,21 @@ namespace Platform.Backup.Creating;
 /// <summary>Deletes backups and files that are no longer needed. It touches only files with names of <see cref="BackupLayout"/>.</summary>
 internal static class BackupCleanup
 {
-    /// <summary>Cleans up after <paramref name="created"/> is complete. <paramref name="keep"/> applies to backups with its topic patterns.</summary>
+    /// <summary>Cleans up after <paramref name="created"/> is complete. <paramref name="keep"/> applies to backups with its selection.</summary>
     public static async Task RunAsync(IBackupStore store, Manifest created, int? keep, CancellationToken cancellation)
     {
         await store.DeleteAsync(BackupLayout.Checkpoint, cancellation);
         if (keep is not null)
         {
-            await PruneAsync(store, keep.Value, created.Series(), cancellation);
+            await PruneAsync(store, keep.Value, created.Selection ?? "", cancellation);
             return;
         }
         // Only the leftovers of interrupted runs are candidates, so the other manifests need not be read.
         await DeleteRecordFilesAsync(store, created.Number, created.Number, [.. created.Files().Select(file => file.Name)], cancellation);
     }
 
-    /// <summary>Keeps the latest backups of each series, or prunes only the given series. Returns the numbers of the deleted backups.</summary>
-    public static async Task<List<int>> PruneAsync(IBackupStore store, int keep, string? series, CancellationToken cancellation)
+    /// <summary>Keeps the latest backups of each selection, or prunes only the given one. Returns the numbers of the deleted backups.</summary>
+    public static async Task<List<int>> PruneAsync(IBackupStore store, int keep, string? selection, CancellationToken cancellation)
     {
         var catalog = new BackupCatalog(store);
         var numbers = await catalog.NumbersAsync(cancellation);
@@ -40,8 +40,8 @@ internal static class BackupCleanup
                 outdated.Add(number);
                 continue;
             }
-            var own = manifest.Series();
-            if ((series is null || own == series) && (counts[own] = counts.GetValueOrDefault(own) + 1) > keep)
+            var own = manifest.Selection ?? "";
+            if ((selection is null || own == selection) && (counts[own] = counts.GetValueOrDefault(own) + 1) > keep)
                 outdated.Add(number);
             else
                 needed.UnionWith(manifest.Files().Select(file => file.Name));

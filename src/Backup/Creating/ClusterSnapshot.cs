@@ -59,7 +59,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         return new Manifest(number, clusterId, time, options.SchemasTopic, Topics: [], groups, acls,
             [.. quotas.Select(quota => new QuotaEntry(quota.Entity, quota.Values))], [.. users.Select(user => user.Name)])
         {
-            TopicPatterns = options.Scope.HasChosenTopics ? [.. options.Scope.Topics.Distinct().Order(StringComparer.Ordinal)] : null,
+            Selection = options.Selection,
         };
     }
 

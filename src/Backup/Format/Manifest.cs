@@ -7,11 +7,8 @@ internal sealed record Manifest(
     int Number, string ClusterId, DateTimeOffset Time, string SchemasTopic, IReadOnlyList<TopicEntry> Topics, IReadOnlyList<GroupEntry> Groups,
     IReadOnlyList<AclBinding> Acls, IReadOnlyList<QuotaEntry> Quotas, IReadOnlyList<string> Users)
 {
-    /// <summary>The values of <c>--topic</c>, in order; null for a backup of all topics.</summary>
-    public IReadOnlyList<string>? TopicPatterns { get; init; }
-
-    /// <summary>Equal for backups that replace each other. A backup of one topic does not replace a backup of the cluster.</summary>
-    public string Series() => string.Join(',', TopicPatterns ?? []);
+    /// <summary>The options that limited the backup; null for a whole cluster. A backup replaces only those with the same selection.</summary>
+    public string? Selection { get; init; }
 
     public IEnumerable<RecordFile> Files() => Topics.SelectMany(topic => topic.Files());
 }

@@ -11,6 +11,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
     private const int AclsPerRequest = 1_000;
 
     private readonly BackupScope _scope = options.Scope;
+    private long? _untilMs = options.UntilMs;
 
     public async Task<RestoreResult> RunAsync(CancellationToken cancellation)
     {
@@ -68,6 +69,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         {
             var until = DateTimeOffset.FromUnixTimeMilliseconds(untilMs);
             progress.Warn($"continuing the interrupted restore, in which --until {options.UntilAge} meant {until:u}");
+            _untilMs = untilMs;
             plans = TopicPlan.For(manifest, options with { UntilMs = untilMs }, brokers);
         }
         TargetChecks.CheckNames(plans, restoreIds);
@@ -116,7 +118,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
     {
         if (_scope.FindUnusedExclusion(manifest.Topics.Select(topic => topic.Name)) is { } pattern)
             progress.Warn($"--exclude '{pattern}' matches no topic in the backup");
-        if (options.UntilMs > manifest.Time.ToUnixTimeMilliseconds())
+        if (_untilMs > manifest.Time.ToUnixTimeMilliseconds())
             progress.Warn($"backup {manifest.Number} was taken at {manifest.Time:u}, before the time of --until");
         var emptied = plans.FindAll(plan => plan.Source.Files().Any() && plan.Scans.All(scan => scan.EndOffset <= scan.Entry.StartOffset));
         if (options.UntilMs is not null && emptied.Count > 0)

@@ -54,6 +54,7 @@ internal sealed class SchemaLog
         var targetIds = targetSchemas.Select(entry => entry.Value.Record).DistinctBy(schema => schema.SchemaId).ToDictionary(schema => schema.SchemaId);
         // A config or a deletion in the backup must not change a subject that the target has developed on its own.
         var ownSubjects = targetSchemas.Where(entry => !_records.ContainsKey(entry.Key)).Select(entry => entry.Value.Record.Subject).ToHashSet();
+        var targetSubjects = targetSchemas.Select(entry => entry.Value.Record.Subject).ToHashSet();
         var missing = new List<SchemaRecord>();
         foreach (var (identity, (_, record)) in _records.OrderBy(entry => entry.Value.Offset))
         {
@@ -63,8 +64,9 @@ internal sealed class SchemaLog
             if (record.IsSchema && existing is not null && existing.SchemaId != record.SchemaId)
                 throw Conflict($"the version of subject {record.Subject} with schema id {record.SchemaId.Id} has id {existing.SchemaId.Id}");
             var isGlobal = record.Subject is null && record.Type != "CONTEXT";
-            var targetDecides = target._tombstones.Contains(identity)
-                || (isGlobal ? !withGlobalConfigs || ownSubjects.Count > 0 : ownSubjects.Contains(record.Subject));
+            // The permanent deletion of a subject also deletes its config, which returns with the subject.
+            var wasDeleted = target._tombstones.Contains(identity) && (isGlobal || targetSubjects.Contains(record.Subject));
+            var targetDecides = wasDeleted || (isGlobal ? !withGlobalConfigs || ownSubjects.Count > 0 : ownSubjects.Contains(record.Subject));
             if (existing is null && (record.IsSchema || !targetDecides))
                 missing.Add(record);
         }

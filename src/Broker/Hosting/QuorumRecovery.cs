@@ -55,16 +55,16 @@ public sealed class QuorumRecovery : IDisposable
         _lock = DirectoryLock.Take(files, _logDirectory);
     }
 
-    /// <summary>A sentence that ends an error about a missing metadata log; empty unless <see cref="Discard"/> may have moved it aside.</summary>
+    /// <summary>A sentence that ends an error about a missing or empty metadata log; empty unless <see cref="Discard"/> may have moved it aside.</summary>
     public static string WayBack(IFileSystem files, string logDirectory)
     {
         var log = StorageFormatter.MetadataLogIn(logDirectory);
-        if (files.DirectoryExists(log) || !files.DirectoryExists(logDirectory))
+        if (!files.DirectoryExists(logDirectory))
             return "";
         var latest = files.List(logDirectory).Select(entry => Path.Combine(logDirectory, entry.Name))
             .Where(path => path.StartsWith($"{log}.", StringComparison.Ordinal) && path.EndsWith($"Z{IgnoredSuffix}", StringComparison.Ordinal))
             .Max(StringComparer.Ordinal);
-        return latest is null ? "" : $". If --as-observer was a mistake, rename {latest} back to {log}";
+        return latest is null ? "" : $". If --as-observer was a mistake, rename {latest} back to {log}, after deleting that directory if it exists";
     }
 
     /// <summary>Fails if a controller in the node's config knows an active controller, because a recovery would then create a second quorum.</summary>
@@ -129,7 +129,7 @@ public sealed class QuorumRecovery : IDisposable
             var (replay, unreadable) = MetadataOnDisk.Replay(_files, _metadataLog);
             var image = replay.TakeImage().Image;
             if (!image.Features.Levels.Any())
-                throw new LogDirectoryException($"{_metadataLog} contains no readable metadata; use another node");
+                throw new LogDirectoryException($"{_metadataLog} contains no readable metadata; use another node{WayBack(_files, _logDirectory)}");
             DateTimeOffset? time = replay.LastTimestampMs < 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(replay.LastTimestampMs);
             var voters = replay.Voters?.Voters ?? [];
             return (new MetadataLogSummary(_metadataLog, replay.Epoch, replay.NextOffset, time, voters, image.Topics.ByName.Count, unreadable), image);

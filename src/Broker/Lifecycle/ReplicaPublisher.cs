@@ -157,8 +157,8 @@ internal sealed class ReplicaPublisher(
         replicas.Lead(id, settings.Log, registration.LeaderEpoch, all, directories.Wanted(id, registration));
         var partition = replicas.Find(id.TopicId, id.Partition)!;
         var topic = _image.Topics.Find(id.TopicId)!;
-        if (id.Partition < topic.SequenceEpochs.Count)
-            partition.Log.IgnoreSequencesBefore(topic.SequenceEpochs[id.Partition]);
+        if (id.Partition < topic.UndeleteEpochs.Count)
+            partition.Log.OnUndeleted(topic.UndeleteEpochs[id.Partition], topic.RenameEpochs.ElementAtOrDefault(id.Partition));
         MissedMarkers.Append(partition, topic, time.GetUtcNow().ToUnixTimeMilliseconds());
         partition.RemoteId = id with { TopicId = topic.OriginalId };
         Throttle(partition, settings);

@@ -29,6 +29,9 @@ internal static partial class QuorumLog
         + "controller listener can be reached from this node")]
     public static partial void VoterUnreachable(this ILogger logger, int nodeId, string reason);
 
+    [LoggerMessage(LogLevel.Warning, "Quorum: a server in controller.quorum.bootstrap.servers is unreachable: {Reason}")]
+    public static partial void BootstrapServerUnreachable(this ILogger logger, string reason);
+
     [LoggerMessage(LogLevel.Information, "Quorum: voter {NodeId} is reachable again")]
     public static partial void VoterReachable(this ILogger logger, int nodeId);
 

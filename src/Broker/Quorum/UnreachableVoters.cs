@@ -19,14 +19,19 @@ internal sealed class UnreachableVoters(TimeProvider time, ILogger logger)
     public void OnFailure(int nodeId, string reason)
     {
         var nowMs = time.SteadyMs();
+        var isBootstrapServer = nodeId <= QuorumAddresses.FirstBootstrapId;
         lock (_lock)
         {
             if (_warnedMs.TryGetValue(nodeId, out var warnedMs) && nowMs - warnedMs < WarningIntervalMs)
                 return;
             _warnedMs[nodeId] = nowMs;
-            _unreachable.Add(nodeId);
+            if (!isBootstrapServer)
+                _unreachable.Add(nodeId);
         }
-        logger.VoterUnreachable(nodeId, reason);
+        if (isBootstrapServer)
+            logger.BootstrapServerUnreachable(reason);
+        else
+            logger.VoterUnreachable(nodeId, reason);
     }
 
     /// <summary>The voter responded.</summary>

@@ -48,7 +48,7 @@ internal sealed record UndoRow(TopicPartition Partition, long? Current, Previous
         UndoOutcome.TopicDeleted => "skipped: the topic was deleted",
         UndoOutcome.TopicRecreated => "skipped: the topic was re-created",
         UndoOutcome.NotDeletable => "skipped: a share group cannot delete the offset of one partition",
-        UndoOutcome.ChangedLater => $"skipped: undo the later change {LaterChange} for this partition",
+        UndoOutcome.ChangedLater => $"skipped: only the later change {LaterChange} affected it",
         _ => null,
     };
 }
@@ -128,7 +128,7 @@ internal sealed record UndoPlan(OffsetChange Change, int MemberCount, IReadOnlyL
         OffsetChange change, IEnumerable<OffsetChange> history, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
     {
         var seen = change.Previous.Select(static previous => new TopicPartition(previous.Topic, previous.Partition)).ToHashSet();
-        foreach (var later in history.Where(other => other.Id > change.Id).OrderBy(static other => other.Id))
+        foreach (var later in history.Where(other => other.Id > change.Id && other.Action != OffsetChange.Undo).OrderBy(static other => other.Id))
         {
             foreach (var previous in later.Previous)
             {

@@ -19,6 +19,8 @@ internal sealed class LogProducers(ProducerStateManager state, LogOffsets offset
         if (!batch.IsControl)
         {
             var check = state.Check(batch, transaction);
+            if (check.MayFollowUndelete)
+                return CheckGapAfterUndelete(batch, nowMs);
             var mayStandBehind = check.Duplicate is null && check.Error is ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber;
             return mayStandBehind && _refused.Find(batch, state.Find(batch.ProducerId), nowMs) is var (error, message)
                 ? new SequenceCheck(error, message ?? $"{partition}: an earlier batch of this producer was rejected")
@@ -27,6 +29,19 @@ internal sealed class LogProducers(ProducerStateManager state, LogOffsets offset
         return EndTransactionMarker.Read(records[..batch.SizeInBytes]) is { } marker
             ? state.Check(batch, marker, transaction)
             : default;
+    }
+
+    // Earlier batches may still be in flight to the leader of the interim topic. A producer retries in order, so the gap is real once
+    // the earliest rejected batch arrives again.
+    private SequenceCheck CheckGapAfterUndelete(in RecordBatchHeader batch, long nowMs)
+    {
+        if (_refused.IsEarliest(batch))
+            return default;
+        var message = $"{partition}: the topic was undeleted, and earlier batches of this producer may still be in flight";
+        // Find drops a refusal whose batch the producer has given up.
+        _refused.Find(batch, producer: null, nowMs);
+        _refused.Add(batch, ErrorCode.NotLeaderOrFollower, message, nowMs);
+        return new SequenceCheck(ErrorCode.NotLeaderOrFollower, message);
     }
 
     /// <summary>Batches were refused for a reason that passes.</summary>

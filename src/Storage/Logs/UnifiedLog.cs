@@ -293,11 +293,11 @@ public sealed class UnifiedLog
             return _producers.EndOfTransaction(producerId, epoch, lastSequence);
     }
 
-    /// <summary>Lets idempotent producers whose last batch has an older leader epoch continue with any sequence number.</summary>
-    public void IgnoreSequencesBefore(int leaderEpoch)
+    /// <summary>Tells a leader the epochs of the last undelete and of the last one under another name, or 0. See <see cref="UndeleteOffsets"/>.</summary>
+    public void OnUndeleted(int undeleteEpoch, int renameEpoch)
     {
         lock (_locks.State)
-            _producers.State.FirstSequencedOffset = EndOffsetForEpoch(leaderEpoch - 1).EndOffset;
+            _producers.State.Undelete = new(EndOffsetForEpoch(undeleteEpoch - 1).EndOffset, EndOffsetForEpoch(renameEpoch - 1).EndOffset);
     }
 
     /// <summary>The idempotent producers that are known here, by id.</summary>

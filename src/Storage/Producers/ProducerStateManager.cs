@@ -7,7 +7,8 @@ namespace Platform.Storage.Producers;
 /// <param name="Error">Why the batch is refused, or none.</param>
 /// <param name="Message">The error in words.</param>
 /// <param name="Duplicate">The batch that was appended before with the same sequence numbers.</param>
-internal readonly record struct SequenceCheck(ErrorCode Error, string? Message = null, BatchMetadata? Duplicate = null);
+/// <param name="MayFollowUndelete">The error is a gap that <see cref="UndeleteOffsets"/> can explain.</param>
+internal readonly record struct SequenceCheck(ErrorCode Error, string? Message = null, BatchMetadata? Duplicate = null, bool MayFollowUndelete = false);
 
 /// <summary>
 /// The idempotent producers of one partition (KIP-98): refuses gaps in their sequences, recognises batches that were
@@ -26,8 +27,8 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
     /// <summary>Offset of the newest snapshot that was written or read; -1 when there is none.</summary>
     internal long LastSnapshotOffset { get; private set; } = -1;
 
-    /// <summary>Batches before this offset neither make a batch a duplicate nor determine the next sequence number.</summary>
-    internal long FirstSequencedOffset { get; set; }
+    /// <summary>Set by each leader of an undeleted topic.</summary>
+    internal UndeleteOffsets Undelete { get; set; }
 
     internal ProducerStateEntry? Find(long producerId) => _producers.GetValueOrDefault(producerId);
 
@@ -50,7 +51,7 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         if (producer is not null && batch.ProducerEpoch < producer.Epoch)
             return StaleEpoch(batch, producer);
         if (producer is not null && producer.Epoch == batch.ProducerEpoch &&
-            producer.TryFind(batch.BaseSequence, batch.LastSequence, FirstSequencedOffset, out var earlier))
+            producer.TryFind(batch.BaseSequence, batch.LastSequence, Undelete.Rename, out var earlier))
             return new SequenceCheck(ErrorCode.None, Duplicate: earlier);
         if (batch.IsTransactional && !HasOpenTransaction(batch.ProducerId, batch.ProducerEpoch) &&
             !Verifications.IsValid(batch.ProducerId, transaction.Guard))
@@ -65,10 +66,7 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
     {
         if (Verifications.ComesTooEarly(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence))
             return OutOfOrder(batch, "a batch with a lower sequence is waiting for the transaction coordinator");
-        if (producer is { HasOpenTransaction: true } && batch.ProducerEpoch == producer.Epoch && !batch.IsTransactional)
-            return new SequenceCheck(ErrorCode.InvalidTxnState,
-                $"{partition}: producer {batch.ProducerId} has an open transaction, but this batch is not part of it");
-        if (producer is null || producer.Epoch < 0 || (!producer.IsEmpty && producer.LastOffset < FirstSequencedOffset))
+        if (producer is null || producer.Epoch < 0)
         {
             // No state, because it expired or never was: any sequence is accepted. Only where each transaction has an
             // epoch of its own is it known that the first batch is number 0.
@@ -76,11 +74,16 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
                 ? OutOfOrder(batch, "a transaction must start at sequence 0")
                 : default;
         }
+        // A transaction that does not start at sequence 0 has left its earlier records in the interim topic, so it must abort.
+        var mayFollowUndelete = !(batch.IsTransactional && transaction.BumpsEpoch && batch.BaseSequence != 0) && Undelete.MayExplainGap(batch, producer);
         if (batch.ProducerEpoch > producer.Epoch)
-            return batch.BaseSequence == 0 ? default : OutOfOrder(batch, "a new epoch must start at sequence 0");
+            return batch.BaseSequence == 0 ? default : OutOfOrder(batch, "a new epoch must start at sequence 0") with { MayFollowUndelete = mayFollowUndelete };
+        if (producer.HasOpenTransaction && !batch.IsTransactional)
+            return new SequenceCheck(ErrorCode.InvalidTxnState,
+                $"{partition}: producer {batch.ProducerId} has an open transaction, but this batch is not part of it");
         return batch.BaseSequence == RecordBatchHeader.AddSequence(producer.LastSequence, 1)
             ? default
-            : OutOfOrder(batch, $"the last sequence was {producer.LastSequence}");
+            : OutOfOrder(batch, $"the last sequence was {producer.LastSequence}") with { MayFollowUndelete = mayFollowUndelete };
     }
 
     /// <summary>Checks a marker that a transaction coordinator sent.</summary>
@@ -276,7 +279,7 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         foreach (var (producerId, producer) in other._producers)
             _producers[producerId] = producer;
         (Transactions, Verifications) = (other.Transactions, other.Verifications);
-        FirstSequencedOffset = other.FirstSequencedOffset;
+        Undelete = other.Undelete;
         other._producers.Clear();
         (other.Transactions, other.Verifications) = (new(), new());
     }

@@ -46,6 +46,10 @@ internal sealed class RefusedBatches
         return null;
     }
 
+    /// <summary>True for a retry of the producer's earliest refused batch.</summary>
+    internal bool IsEarliest(in RecordBatchHeader batch) =>
+        _byProducer.TryGetValue(batch.ProducerId, out var earliest) && earliest.Epoch == batch.ProducerEpoch && earliest.Sequence == batch.BaseSequence;
+
     /// <summary>A batch of the producer was appended: it is in order again.</summary>
     internal void Forget(long producerId)
     {
@@ -69,7 +73,7 @@ internal sealed class RefusedBatches
         producer is { IsEmpty: false } && producer.Epoch == refusal.Epoch && !IsBehind(refusal.Sequence, producer.LastSequence);
 
     // Sequences wrap: the nearer way round tells which comes first.
-    private static bool IsBehind(int sequence, int earlier) =>
+    internal static bool IsBehind(int sequence, int earlier) =>
         sequence != earlier && ((sequence - earlier) & int.MaxValue) <= int.MaxValue / 2;
 
     private readonly record struct Refusal(short Epoch, int Sequence, ErrorCode Error, string? Message, long RefusedMs)

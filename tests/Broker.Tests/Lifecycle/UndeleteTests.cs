@@ -61,9 +61,8 @@ public sealed class UndeleteTests
         await cluster.StopAsync(2);
         await topic.WhenAsync(partition => partition.LeaderId == 1);
 
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await AppendAsync(cluster, topic, sequence: 2)).Error);
         Assert.Equal((ErrorCode.None, 1), await AppendAsync(cluster, topic, sequence: 2));
-        Assert.Equal((ErrorCode.None, 1), await AppendAsync(cluster, topic, sequence: 2));
-        Assert.NotEqual(ErrorCode.None, (await AppendAsync(cluster, topic, sequence: 4)).Error);
     }
 
     [Fact]
@@ -74,7 +73,9 @@ public sealed class UndeleteTests
         await AppendAsync(cluster, await CreateFilledAsync(cluster, replicas: [1], count: 0), sequence: 0);
         await admin.UndeleteTopicAsync((await DeleteAsync(admin)).Id, Renamed);
 
-        Assert.Equal((ErrorCode.None, 1), await AppendAsync(cluster, new ReplicatedTopic(cluster, Renamed), sequence: 0));
+        var renamed = new ReplicatedTopic(cluster, Renamed);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await AppendAsync(cluster, renamed, sequence: 0)).Error);
+        Assert.Equal((ErrorCode.None, 1), await AppendAsync(cluster, renamed, sequence: 0));
     }
 
     [Fact]

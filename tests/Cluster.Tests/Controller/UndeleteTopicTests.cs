@@ -215,23 +215,20 @@ public sealed class UndeleteTopicTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Sequence_numbers_continue_unless_another_topic_had_the_name_meanwhile(bool hadInterimTopic)
+    [InlineData("orders", new int[0])]
+    [InlineData("old-orders", new[] { 1 })]
+    public void The_topic_records_the_leader_epochs_of_its_undelete_also_for_a_node_that_catches_up_by_snapshot(string name, int[] renameEpochs)
     {
         var live = _controller.Image;
         Delete();
-        if (hadInterimTopic)
+
+        Undelete(name, (1, Log(10)));
+
+        foreach (var image in new[] { _controller.Image, MetadataDelta.Between(live, _controller.Image).Apply(0, 0) })
         {
-            _controller.CreateTopic("orders", [1]);
-            Delete();
+            Assert.Equal([1], image.Topics.Find(name)!.UndeleteEpochs);
+            Assert.Equal(renameEpochs, image.Topics.Find(name)!.RenameEpochs);
         }
-
-        Undelete("orders", (1, Log(10)));
-
-        int[] expected = hadInterimTopic ? [1] : [];
-        Assert.Equal(expected, _controller.Image.Topics.Find(_id)!.SequenceEpochs);
-        Assert.Equal(expected, MetadataDelta.Between(live, _controller.Image).Apply(0, 0).Topics.Find(_id)!.SequenceEpochs);
     }
 
     [Fact]

@@ -123,7 +123,7 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
     }
 
     [Fact]
-    public async Task Keep_does_not_count_or_delete_backups_with_other_topic_options()
+    public async Task Keep_does_not_count_or_delete_backups_with_another_selection()
     {
         await Source.CreateTopicAsync(Topic);
         await Source.CreateTopicAsync($"{Topic}-other");
@@ -132,12 +132,13 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
 
         await CreateAsync("--keep 1");
         await CreateAsync("--keep 1");
+        await CreateAsync($"--keep 1 --exclude {Topic}");
 
-        Assert.Matches($@"^BACKUP.*\n1 .* {Topic},{Topic}-other\n3 .* {Topic}\n$", await SucceedAsync($"backup list {Folder}"));
+        Assert.Matches($@"^BACKUP.*\n1 .* --topic {Topic}-other\n3 .* --topic {Topic}\n4 .* --exclude {Topic}\n$", await SucceedAsync($"backup list {Folder}"));
         await CreateAsync();
         Assert.Equal("deleted 1 backup\n", await SucceedAsync($"backup prune {Folder} --keep 1"));
         await SucceedAsync($"backup verify {Folder} --backup 1");
-        await SucceedAsync($"backup verify {Folder} --backup 4");
+        await SucceedAsync($"backup verify {Folder} --backup 5");
     }
 
     [Fact]

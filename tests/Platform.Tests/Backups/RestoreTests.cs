@@ -143,14 +143,14 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
     }
 
     [Fact]
-    public async Task A_restored_topic_brings_back_deleted_schemas_but_no_global_or_deleted_config()
+    public async Task A_restored_topic_brings_back_deleted_subjects_but_no_global_or_deleted_config()
     {
         await using var cluster = await StartAsync();
         using var registry = await cluster.StartRegistryAsync();
         using var http = new HttpClient { BaseAddress = cluster.RegistryUrl };
         await registry.RegisterAsync("kept", new SchemaDraft("\"int\"", "AVRO", []));
         await registry.RegisterAsync("removed", new SchemaDraft("\"long\"", "AVRO", []));
-        foreach (var path in new[] { "config", "config/kept" })
+        foreach (var path in new[] { "config", "config/kept", "config/removed" })
             (await http.PutAsJsonAsync(path, new { compatibility = "FULL" })).EnsureSuccessStatusCode();
         await cluster.CreateTopicAsync(Topic);
         await SucceedAsync($"backup create {Folder} -b {cluster.Servers}");
@@ -160,7 +160,8 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         var restored = await RunAsync($"backup restore {Folder} --topic {Topic} --rename {Topic}=copy -b {cluster.Servers}");
 
         Assert.EndsWith("configs of these subjects: removed\n", restored.Errors);
-        await UntilAsync(async () => (await registry.ListSubjectsAsync()).Contains("removed"));
+        await UntilAsync(async () => (await http.GetStringAsync("config/removed?defaultToGlobal=true")).Contains("FULL", StringComparison.Ordinal));
+        Assert.Contains("removed", await registry.ListSubjectsAsync());
         Assert.Contains("BACKWARD", await http.GetStringAsync("config/kept?defaultToGlobal=true"));
     }
 

@@ -57,7 +57,7 @@ public sealed class UndoTests(CliCluster cluster)
 
         var undone = await SucceedAsync($"groups undo {name} --change {history[1]!["change"]}");
 
-        Assert.Matches($"{other} +0 +0 +0 +skipped: undo the later change {history[0]!["change"]} for this partition", undone);
+        Assert.Matches($"{other} +0 +0 +0 +skipped: only the later change {history[0]!["change"]} affected it", undone);
         Assert.Equal(4, await CommittedAsync(name));
     }
 

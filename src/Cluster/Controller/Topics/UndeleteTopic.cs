@@ -26,13 +26,13 @@ public static class UndeleteTopic
         if (recovery.Run() is { } unavailable)
             return Rejected(request, unavailable);
 
-        var isNameReused = isRenamed || nameHolder is not null
-            || controller.Image.DeletedTopics.Named(request.Name).Any(other => other.DeletionOffset > deleted.DeletionOffset);
+        var epochs = recovery.Partitions.Select(static partition => partition.LeaderEpoch).ToList();
         var topic = new TopicImage(request.Name, isRenamed ? controller.NewTopicId() : deleted.Topic.Id, recovery.Partitions)
         {
             FormerIds = isRenamed ? [.. deleted.Topic.AllIds] : deleted.Topic.FormerIds,
             MissedMarkers = recovery.MissedMarkers,
-            SequenceEpochs = isNameReused ? [.. recovery.Partitions.Select(static partition => partition.LeaderEpoch)] : deleted.Topic.SequenceEpochs,
+            UndeleteEpochs = epochs,
+            RenameEpochs = isRenamed ? epochs : deleted.Topic.RenameEpochs,
         };
         var records = new List<IMetadataRecord>();
         if (nameHolder is not null)

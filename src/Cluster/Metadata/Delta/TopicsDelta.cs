@@ -55,7 +55,7 @@ public sealed class TopicsDelta
             var before = Image.Find(topic.Id);
             if (before is null)
                 Create(topic.ToRecord());
-            else if (!before.MissedMarkers.SequenceEqual(topic.MissedMarkers) || !before.SequenceEpochs.SequenceEqual(topic.SequenceEpochs))
+            else if (!before.UndeleteEpochs.SequenceEqual(topic.UndeleteEpochs))
                 Change(topic.Id).Properties = topic;
             foreach (var (number, partition) in topic.Partitions.Index())
                 if (before?.Partition(number)?.PartitionEpoch != partition.PartitionEpoch)

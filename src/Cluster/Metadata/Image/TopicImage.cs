@@ -19,9 +19,11 @@ public sealed record TopicImage(string Name, Uuid Id, IReadOnlyList<PartitionReg
     /// <summary>Markers for the transactions that were open at the topic's last deletion.</summary>
     public IReadOnlyList<MissedMarker> MissedMarkers { get; init; } = [];
 
-    /// <summary>By partition, the leader epoch at which the topic was undeleted under a name that producers may have used for another topic.
-    /// A producer counts its sequence numbers per name, so they do not continue those of earlier batches. Usually empty.</summary>
-    public IReadOnlyList<int> SequenceEpochs { get; init; } = [];
+    /// <summary>By partition, the leader epoch of the last undelete. Idempotent producers may have written to another topic of this name before it.</summary>
+    public IReadOnlyList<int> UndeleteEpochs { get; init; } = [];
+
+    /// <summary>By partition, the leader epoch of the last undelete under another name. Producers count sequence numbers per name.</summary>
+    public IReadOnlyList<int> RenameEpochs { get; init; } = [];
 
     /// <summary>The first id of the topic. Remote segments and the state of share groups stay stored under it.</summary>
     public Uuid OriginalId => FormerIds.Count > 0 ? FormerIds[0] : Id;
@@ -37,7 +39,8 @@ public sealed record TopicImage(string Name, Uuid Id, IReadOnlyList<PartitionReg
     internal static TopicImage From(TopicRecord record) => new(record.Name, record.TopicId, [])
     {
         FormerIds = record.FormerIds.ToArray(),
-        SequenceEpochs = record.SequenceEpochs.ToArray(),
+        UndeleteEpochs = record.UndeleteEpochs.ToArray(),
+        RenameEpochs = record.RenameEpochs.ToArray(),
         MissedMarkers = record.MissedMarkers
             .Select(static marker => new MissedMarker(marker.PartitionIndex, marker.ProducerId, marker.FirstOffset, marker.Committed)).ToArray(),
     };
@@ -47,7 +50,8 @@ public sealed record TopicImage(string Name, Uuid Id, IReadOnlyList<PartitionReg
         Name = Name,
         TopicId = Id,
         FormerIds = [.. FormerIds],
-        SequenceEpochs = [.. SequenceEpochs],
+        UndeleteEpochs = [.. UndeleteEpochs],
+        RenameEpochs = [.. RenameEpochs],
         MissedMarkers = [.. MissedMarkers.Select(static marker => new TopicRecord.MissedMarker
         {
             PartitionIndex = marker.Partition,

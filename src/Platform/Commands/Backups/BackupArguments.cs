@@ -43,6 +43,14 @@ internal static class BackupArguments
     public static BackupScope Scope(ParseResult parsed) =>
         new(parsed.GetValue(Topics) ?? [], parsed.GetValue(Excluded) ?? [], [.. (parsed.GetValue(Without) ?? []).Select(name => Parts[name])]);
 
+    /// <summary>The options that limit a backup, in a fixed order; null if there are none.</summary>
+    public static string? Selection(ParseResult parsed)
+    {
+        var given = ((Option<string[]>[])[Topics, Excluded, Without])
+            .SelectMany(option => (parsed.GetValue(option) ?? []).Distinct().Order(StringComparer.Ordinal).Select(value => $"{option.Name} {value}")).ToList();
+        return given.Count == 0 ? null : string.Join(' ', given);
+    }
+
     public static int? Positive(ParseResult parsed, Option<int?> option, int max = int.MaxValue)
     {
         var value = parsed.GetValue(option);

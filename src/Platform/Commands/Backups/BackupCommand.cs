@@ -18,13 +18,13 @@ internal static class BackupCommand
 
     private static readonly Option<int?> Keep = new("--keep")
     {
-        Description = "Afterwards, delete all but this many backups with the same --topic options. Default: keep all.",
+        Description = "Afterwards, delete all but this many backups with the same --topic, --exclude and --without. Default: keep all.",
         HelpName = "count",
     };
 
     private static readonly Option<int?> Remaining = new("--keep")
     {
-        Description = "Number of backups to keep. Backups with different --topic options are counted separately.",
+        Description = "Number of backups to keep. Backups with different --topic, --exclude or --without are counted separately.",
         HelpName = "count",
         Required = true,
     };
@@ -51,6 +51,7 @@ internal static class BackupCommand
     {
         var options = new BackupOptions(Scope(parsed), parsed.GetRequiredValue(SchemasTopic))
         {
+            Selection = Selection(parsed),
             IsFull = parsed.GetValue(Full),
             Keep = Positive(parsed, Keep),
             RequiresSchemasTopic = parsed.Has(SchemasTopic),
@@ -68,7 +69,7 @@ internal static class BackupCommand
         var rows = await RunAsync(parsed, Source, (store, progress) => ReadRowsAsync(store, parsed.GetValue(Containing), progress, cancellation));
         output.Rows(rows, ("BACKUP", row => row.Backup), ("TIME", row => $"{row.Time:u}"), ("CLUSTER", row => row.ClusterId), ("TOPICS", row => row.Topics),
             ("GROUPS", row => row.Groups), ("SIZE", row => Sizes.InWords(row.Bytes)), ("NEW", row => Sizes.InWords(row.NewBytes)),
-            ("ONLY", row => string.Join(',', row.TopicPatterns)));
+            ("SELECTION", row => row.Selection ?? "all"));
     }
 
     private static async Task<List<BackupRow>> ReadRowsAsync(IBackupStore store, string? topic, IBackupProgress progress, CancellationToken cancellation)
@@ -101,7 +102,7 @@ internal static class BackupCommand
             // Fails for a location without backups, before the lock would create it.
             await new BackupCatalog(store).ReadAsync(number: null, cancellation);
             store.BeginWriting();
-            return await BackupCleanup.PruneAsync(store, keep, series: null, cancellation);
+            return await BackupCleanup.PruneAsync(store, keep, selection: null, cancellation);
         });
         output.Done($"deleted {Output.Count(deleted.Count, "backup")}", new { Deleted = deleted });
     }
@@ -119,12 +120,11 @@ internal static class BackupCommand
         output.Done($"backup {row.Backup} is valid: {Output.Count(row.Topics, "topic")}, {Sizes.InWords(row.Bytes)}", row);
     }
 
-    private sealed record BackupRow(
-        int Backup, DateTimeOffset Time, string ClusterId, int Topics, int Groups, long Bytes, long NewBytes, IReadOnlyList<string> TopicPatterns)
+    private sealed record BackupRow(int Backup, DateTimeOffset Time, string ClusterId, int Topics, int Groups, long Bytes, long NewBytes, string? Selection)
     {
         public static BackupRow Of(Manifest manifest) => new(
             manifest.Number, manifest.Time, manifest.ClusterId, manifest.Topics.Count, manifest.Groups.Count, manifest.Files().Sum(file => file.Bytes),
             manifest.Files().Where(file => BackupLayout.BackupOfRecordFile(file.Name) == manifest.Number).Sum(file => file.Bytes),
-            manifest.TopicPatterns ?? []);
+            manifest.Selection);
     }
 }

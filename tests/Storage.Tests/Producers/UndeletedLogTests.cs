@@ -1,0 +1,71 @@
+using Platform.Storage.Manager;
+using Platform.Storage.Producers;
+
+namespace Platform.Storage.Tests.Producers;
+
+/// <summary>An idempotent producer wrote the sequence numbers 0 to 6 in leader epoch 0. The topic was then undeleted with epoch 1.</summary>
+public sealed class UndeletedLogTests : IDisposable
+{
+    private const ErrorCode Accepted = ErrorCode.None;
+    private const ErrorCode Retry = ErrorCode.NotLeaderOrFollower;
+    private const ErrorCode OutOfOrder = ErrorCode.OutOfOrderSequenceNumber;
+    private const int Written = 7;
+
+    private readonly LogManager _manager;
+    private readonly UnifiedLog _log;
+
+    public UndeletedLogTests()
+    {
+        var files = new MemoryFileSystem();
+        new MetaProperties("cluster", 1, new Uuid(0, 1)).Write(files, "/data");
+        _manager = new LogManager(files, new LogManagerOptions { LogDirectories = ["/data"], NodeId = 1 });
+        _manager.LoadLogs(nowMs: 0);
+        _log = _manager.GetOrCreate(new TopicIdPartition(Uuid.Zero, new TopicPartition("t", 0)), LogConfig.Default);
+        for (var sequence = 0; sequence < Written; sequence++)
+            _log.AppendAsLeader(TestBatches.Idempotent(7, 0, sequence), 0, AppendOrigin.Client, nowMs: 1);
+        _log.AssignLeaderEpoch(1, Written);
+        _log.OnUndeleted(undeleteEpoch: 1, renameEpoch: 0);
+    }
+
+    [Fact]
+    public void The_next_batch_is_accepted_at_once() => Assert.Equal([Accepted], Send(7));
+
+    [Fact]
+    public void A_gap_is_accepted_once_when_the_earliest_batch_is_retried()
+    {
+        Assert.Equal([Retry, Retry, Retry, Retry, Accepted, Accepted], Send(21, 22, 20, 21, 20, 21));
+        Assert.Equal([OutOfOrder, OutOfOrder], Send(30, 30));
+    }
+
+    [Fact]
+    public void A_batch_that_the_producer_has_given_up_blocks_later_ones_for_a_limited_time()
+    {
+        Send(20);
+
+        var later = Enumerable.Range(0, 2).Select(_ => Append(21, nowMs: 1 + RefusedBatches.LifetimeMs)).ToList();
+
+        Assert.Equal([Retry, Accepted], later);
+    }
+
+    [Fact]
+    public void A_batch_from_before_the_deletion_is_never_appended_again()
+    {
+        Assert.Equal([Accepted, Accepted, OutOfOrder, OutOfOrder], Send(6, 5, 0, 0));
+        Assert.Equal(Written, _log.LogEndOffset);
+    }
+
+    [Fact]
+    public void Under_a_new_name_the_same_sequence_numbers_are_new_records()
+    {
+        _log.OnUndeleted(undeleteEpoch: 1, renameEpoch: 1);
+
+        Assert.Equal([Retry, Accepted, Accepted, Accepted, Accepted], Send(3, 3, 4, 5, 5));
+        Assert.Equal(Written + 3, _log.LogEndOffset);
+    }
+
+    public void Dispose() => _manager.Dispose();
+
+    private List<ErrorCode> Send(params int[] sequences) => [.. sequences.Select(sequence => Append(sequence, nowMs: 1))];
+
+    private ErrorCode Append(int sequence, long nowMs) => _log.AppendAsLeader(TestBatches.Idempotent(7, 0, sequence), 1, AppendOrigin.Client, nowMs).Error;
+}
