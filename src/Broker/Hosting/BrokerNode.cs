@@ -166,7 +166,8 @@ internal sealed class BrokerNode : IAsyncDisposable
         await _transport.DisposeAsync();
         if (_controller is not null)
             await _controller.DisposeAsync();
-        _logs.Shutdown(_broker?.BrokerEpoch ?? -1);
+        // A broker that never registered, for example without a quorum, still has the logs of its previous clean shutdown.
+        _logs.Shutdown(_broker is { BrokerEpoch: >= 0 } ? _broker.BrokerEpoch : _logs.PreviousBrokerEpoch);
     }
 
     /// <summary>Ends as if the process were killed: nobody is told, nothing is flushed or marked as clean.</summary>

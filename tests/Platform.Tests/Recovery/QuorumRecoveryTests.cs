@@ -89,6 +89,24 @@ public sealed class QuorumRecoveryTests
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task A_start_without_a_quorum_keeps_the_clean_shutdown_that_makes_the_survivor_eligible_to_lead()
+    {
+        await using var nodes = new TestNodes(TestNode.Combined, TestNode.Combined);
+        var survivor = nodes[1];
+        await nodes.FormatAndStartAsync();
+        await nodes.CreateTopicAsync("orders", 2, 1);
+        await nodes.ProduceAsync("orders", "kept");
+        await TestNodes.StopAsync(nodes.All);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => survivor.StartAsync(TimeSpan.FromSeconds(2)));
+
+        await SucceedAsync("quorum recover --execute -c", survivor.Properties);
+        await survivor.StartAsync();
+
+        Assert.Equal(["kept"], await TestNodes.ReadAsync(survivor.BrokerAddress, "orders", 1));
+    }
+
+    [Fact]
     public async Task A_running_node_and_configs_that_do_not_fit_are_rejected_without_a_change()
     {
         await using var nodes = new TestNodes(TestNode.Combined);

@@ -60,9 +60,9 @@ public sealed class TestNode(int id, string roles, string folder)
         ControllerAddress = NewAddress();
     }
 
-    public async Task StartAsync()
+    public async Task StartAsync(TimeSpan? timeout = null)
     {
-        using var limit = new CancellationTokenSource(TestNodes.Limit);
+        using var limit = new CancellationTokenSource(timeout ?? TestNodes.Limit);
         Host = await BrokerHost.StartAsync(BrokerConfig.Parse(await File.ReadAllTextAsync(Properties)), new BrokerHostOptions(), limit.Token);
     }
 
