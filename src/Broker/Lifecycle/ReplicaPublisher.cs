@@ -157,8 +157,8 @@ internal sealed class ReplicaPublisher(
         replicas.Lead(id, settings.Log, registration.LeaderEpoch, all, directories.Wanted(id, registration));
         var partition = replicas.Find(id.TopicId, id.Partition)!;
         var topic = _image.Topics.Find(id.TopicId)!;
-        if (id.Partition < topic.UndeleteEpochs.Count)
-            partition.Log.OnUndeleted(topic.UndeleteEpochs[id.Partition], topic.RenameEpochs.ElementAtOrDefault(id.Partition));
+        if (topic.UndeleteEpochs.Count > 0 || _image.DeletedTopics.Named(topic.Name).Any())
+            partition.Log.ExpectSequenceGaps(topic.UndeleteEpochs.ElementAtOrDefault(id.Partition), topic.RenameEpochs.ElementAtOrDefault(id.Partition));
         MissedMarkers.Append(partition, topic, time.GetUtcNow().ToUnixTimeMilliseconds());
         partition.RemoteId = id with { TopicId = topic.OriginalId };
         Throttle(partition, settings);

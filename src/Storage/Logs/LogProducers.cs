@@ -31,13 +31,13 @@ internal sealed class LogProducers(ProducerStateManager state, LogOffsets offset
             : default;
     }
 
-    // Earlier batches may still be in flight to the leader of the interim topic. A producer retries in order, so the gap is real once
+    // Earlier batches may still be in flight to the previous topic of this name. A producer retries in order, so the gap is real once
     // the earliest rejected batch arrives again.
     private SequenceCheck CheckGapAfterUndelete(in RecordBatchHeader batch, long nowMs)
     {
         if (_refused.IsEarliest(batch))
             return default;
-        var message = $"{partition}: the topic was undeleted, and earlier batches of this producer may still be in flight";
+        var message = $"{partition}: the topic was undeleted or re-created, and earlier batches of this producer may still be in flight";
         // Find drops a refusal whose batch the producer has given up.
         _refused.Find(batch, producer: null, nowMs);
         _refused.Add(batch, ErrorCode.NotLeaderOrFollower, message, nowMs);

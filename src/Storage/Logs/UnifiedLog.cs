@@ -293,8 +293,8 @@ public sealed class UnifiedLog
             return _producers.EndOfTransaction(producerId, epoch, lastSequence);
     }
 
-    /// <summary>Tells a leader the epochs of the last undelete and of the last one under another name, or 0. See <see cref="UndeleteOffsets"/>.</summary>
-    public void OnUndeleted(int undeleteEpoch, int renameEpoch)
+    /// <summary>Tells a leader the epochs of the last undelete and the last rename, each 0 if there was none. See <see cref="UndeleteOffsets"/>.</summary>
+    public void ExpectSequenceGaps(int undeleteEpoch, int renameEpoch)
     {
         lock (_locks.State)
             _producers.State.Undelete = new(EndOffsetForEpoch(undeleteEpoch - 1).EndOffset, EndOffsetForEpoch(renameEpoch - 1).EndOffset);

@@ -7,7 +7,7 @@ namespace Platform.Storage.Producers;
 /// <param name="Error">Why the batch is refused, or none.</param>
 /// <param name="Message">The error in words.</param>
 /// <param name="Duplicate">The batch that was appended before with the same sequence numbers.</param>
-/// <param name="MayFollowUndelete">The error is a gap that <see cref="UndeleteOffsets"/> can explain.</param>
+/// <param name="MayFollowUndelete">The batch follows a gap that <see cref="UndeleteOffsets"/> can explain.</param>
 internal readonly record struct SequenceCheck(ErrorCode Error, string? Message = null, BatchMetadata? Duplicate = null, bool MayFollowUndelete = false);
 
 /// <summary>
@@ -27,8 +27,8 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
     /// <summary>Offset of the newest snapshot that was written or read; -1 when there is none.</summary>
     internal long LastSnapshotOffset { get; private set; } = -1;
 
-    /// <summary>Set by each leader of an undeleted topic.</summary>
-    internal UndeleteOffsets Undelete { get; set; }
+    /// <summary>Set by each leader of a topic that was undeleted, or that has the name of a deleted topic.</summary>
+    internal UndeleteOffsets? Undelete { get; set; }
 
     internal ProducerStateEntry? Find(long producerId) => _producers.GetValueOrDefault(producerId);
 
@@ -51,7 +51,7 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         if (producer is not null && batch.ProducerEpoch < producer.Epoch)
             return StaleEpoch(batch, producer);
         if (producer is not null && producer.Epoch == batch.ProducerEpoch &&
-            producer.TryFind(batch.BaseSequence, batch.LastSequence, Undelete.Rename, out var earlier))
+            producer.TryFind(batch.BaseSequence, batch.LastSequence, Undelete?.Rename ?? 0, out var earlier))
             return new SequenceCheck(ErrorCode.None, Duplicate: earlier);
         if (batch.IsTransactional && !HasOpenTransaction(batch.ProducerId, batch.ProducerEpoch) &&
             !Verifications.IsValid(batch.ProducerId, transaction.Guard))
@@ -66,16 +66,16 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
     {
         if (Verifications.ComesTooEarly(batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence))
             return OutOfOrder(batch, "a batch with a lower sequence is waiting for the transaction coordinator");
+        // Only where each transaction has an epoch of its own is it known that the first batch is number 0.
+        var lacksFirstBatch = batch.IsTransactional && transaction.BumpsEpoch && batch.BaseSequence != 0;
+        var mayFollowUndelete = !lacksFirstBatch && Undelete?.MayExplainGap(batch, producer) == true;
         if (producer is null || producer.Epoch < 0)
         {
-            // No state, because it expired or never was: any sequence is accepted. Only where each transaction has an
-            // epoch of its own is it known that the first batch is number 0.
-            return batch.IsTransactional && transaction.BumpsEpoch && batch.BaseSequence != 0
+            // No state, because it expired or never was: any sequence is accepted.
+            return lacksFirstBatch
                 ? OutOfOrder(batch, "a transaction must start at sequence 0")
-                : default;
+                : new SequenceCheck(ErrorCode.None, MayFollowUndelete: mayFollowUndelete);
         }
-        // A transaction that does not start at sequence 0 has left its earlier records in the interim topic, so it must abort.
-        var mayFollowUndelete = !(batch.IsTransactional && transaction.BumpsEpoch && batch.BaseSequence != 0) && Undelete.MayExplainGap(batch, producer);
         if (batch.ProducerEpoch > producer.Epoch)
             return batch.BaseSequence == 0 ? default : OutOfOrder(batch, "a new epoch must start at sequence 0") with { MayFollowUndelete = mayFollowUndelete };
         if (producer.HasOpenTransaction && !batch.IsTransactional)

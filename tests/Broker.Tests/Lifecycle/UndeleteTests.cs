@@ -53,6 +53,7 @@ public sealed class UndeleteTests
         Assert.Equal((ErrorCode.None, 0), await AppendAsync(cluster, topic, sequence: 0));
         var deleted = await DeleteAsync(admin);
         await CreateFilledAsync(cluster, replicas: [2, 1], count: 0);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await AppendAsync(cluster, topic, sequence: 1)).Error);
         Assert.Equal((ErrorCode.None, 0), await AppendAsync(cluster, topic, sequence: 1));
 
         await admin.UndeleteTopicAsync(deleted.Id, Orders, new UndeleteOptions { Replace = true });

@@ -24,7 +24,7 @@ public sealed class UndeletedLogTests : IDisposable
         for (var sequence = 0; sequence < Written; sequence++)
             _log.AppendAsLeader(TestBatches.Idempotent(7, 0, sequence), 0, AppendOrigin.Client, nowMs: 1);
         _log.AssignLeaderEpoch(1, Written);
-        _log.OnUndeleted(undeleteEpoch: 1, renameEpoch: 0);
+        _log.ExpectSequenceGaps(undeleteEpoch: 1, renameEpoch: 0);
     }
 
     [Fact]
@@ -57,10 +57,19 @@ public sealed class UndeletedLogTests : IDisposable
     [Fact]
     public void Under_a_new_name_the_same_sequence_numbers_are_new_records()
     {
-        _log.OnUndeleted(undeleteEpoch: 1, renameEpoch: 1);
+        _log.ExpectSequenceGaps(undeleteEpoch: 1, renameEpoch: 1);
 
         Assert.Equal([Retry, Accepted, Accepted, Accepted, Accepted], Send(3, 3, 4, 5, 5));
         Assert.Equal(Written + 3, _log.LogEndOffset);
+    }
+
+    [Fact]
+    public void An_unknown_producer_must_retry_its_first_batch_unless_it_starts_at_sequence_zero()
+    {
+        Assert.Equal([Retry, Accepted, Accepted], [AppendAs(producerId: 8, sequence: 40), AppendAs(8, 40), AppendAs(9, 0)]);
+
+        ErrorCode AppendAs(long producerId, int sequence) =>
+            _log.AppendAsLeader(TestBatches.Idempotent(producerId, 0, sequence), 1, AppendOrigin.Client, nowMs: 1).Error;
     }
 
     public void Dispose() => _manager.Dispose();
