@@ -30,10 +30,13 @@ internal sealed record BackupScope(IReadOnlyList<string> Topics, IReadOnlyList<s
     }
 
     /// <summary>The first of <see cref="Topics"/> that matches none of the names, or null.</summary>
-    public string? FindUnmatched(IEnumerable<string> names) => Topics.FirstOrDefault(pattern => !names.Any(name => Matches(pattern, name)));
+    public string? FindUnmatched(IEnumerable<string> names) => FirstUnmatched(Topics, names);
 
     /// <summary>The first of <see cref="ExcludedTopics"/> that matches none of the names, or null.</summary>
-    public string? FindUnusedExclusion(IEnumerable<string> names) => ExcludedTopics.FirstOrDefault(pattern => !names.Any(name => Matches(pattern, name)));
+    public string? FindUnusedExclusion(IEnumerable<string> names) => FirstUnmatched(ExcludedTopics, names);
 
     public static bool Matches(string pattern, string topic) => FileSystemName.MatchesSimpleExpression(pattern, topic, ignoreCase: false);
+
+    private static string? FirstUnmatched(IEnumerable<string> patterns, IEnumerable<string> names) =>
+        patterns.FirstOrDefault(pattern => !names.Any(name => Matches(pattern, name)));
 }

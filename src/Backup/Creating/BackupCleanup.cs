@@ -41,7 +41,9 @@ internal static class BackupCleanup
                 continue;
             }
             var own = manifest.Selection ?? "";
-            if ((selection is null || own == selection) && (counts[own] = counts.GetValueOrDefault(own) + 1) > keep)
+            if (selection is null || own == selection)
+                counts[own] = counts.GetValueOrDefault(own) + 1;
+            if (counts.GetValueOrDefault(own) > keep)
                 outdated.Add(number);
             else
                 needed.UnionWith(manifest.Files().Select(file => file.Name));

@@ -14,6 +14,7 @@ internal sealed class EarlierRuns
     /// <summary>A topic that was deleted and created again has another id, so its old records are not found.</summary>
     public PartitionEntry? Find(SourceTopic topic, int partition) => _partitions.GetValueOrDefault((topic.Name, topic.Id.ToString(), partition));
 
+    /// <summary>Also deletes the files of an interrupted run that the new one does not continue.</summary>
     public static async Task<EarlierRuns> ReadAsync(IBackupStore store, string clusterId, bool isFull, IBackupProgress progress, CancellationToken cancellation)
     {
         var catalog = new BackupCatalog(store);

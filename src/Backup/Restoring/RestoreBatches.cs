@@ -6,7 +6,7 @@ namespace Platform.Backup.Restoring;
 /// <summary>Collects the batches of one Produce request. They have consecutive offsets and no producer ids.</summary>
 internal sealed class RestoreBatches : IDisposable
 {
-    // With its headers, the request still fits a pooled buffer of 512 KiB. Larger requests cost more CPU time, because of cache misses.
+    // With its headers, the request still fits a pooled buffer of 512 KiB.
     private const int MaxBytes = (512 * 1024) - 4096;
     private const int MaxGapOffsets = 1 << 30;
 

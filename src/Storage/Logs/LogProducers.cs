@@ -38,9 +38,8 @@ internal sealed class LogProducers(ProducerStateManager state, LogOffsets offset
         if (_refused.IsEarliest(batch))
             return default;
         var message = $"{partition}: the topic was undeleted or re-created, and earlier batches of this producer may still be in flight";
-        // Find drops a refusal whose batch the producer has given up.
-        _refused.Find(batch, producer: null, nowMs);
-        _refused.Add(batch, ErrorCode.NotLeaderOrFollower, message, nowMs);
+        if (_refused.Find(batch, producer: null, nowMs) is null)
+            _refused.Add(batch, ErrorCode.NotLeaderOrFollower, message, nowMs);
         return new SequenceCheck(ErrorCode.NotLeaderOrFollower, message);
     }
 
