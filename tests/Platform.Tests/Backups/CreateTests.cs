@@ -163,6 +163,7 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
     [InlineData("create {0} --schemas-topic _shemas", 1, "_shemas of --schemas-topic does not exist")]
     [InlineData("create {0} --exclude ordres --exclude *", 0, "--exclude 'ordres' matches no topic")]
     [InlineData("create gs://bucket", 2, "neither a directory nor s3://")]
+    [InlineData("create s3+https://bucket", 2, "neither a directory nor s3://")]
     [InlineData("create s3:/bucket", 2, "neither a directory nor s3://")]
     [InlineData("create s3://", 2, "names no bucket")]
     [InlineData("create {0} --s3-region x", 2, "--s3-region needs a location that starts with s3://")]

@@ -80,8 +80,8 @@ internal static class BackupArguments
     }
 
     // With a typo such as s3:/bucket, the backup would stay on this machine. A single letter before the colon is a Windows drive.
-    private static bool LooksLikeUrl(string location) =>
-        location.IndexOf(':', StringComparison.Ordinal) is > 1 and var colon && location[..colon].All(char.IsAsciiLetterOrDigit);
+    private static bool LooksLikeUrl(string location) => location.Contains("://", StringComparison.Ordinal)
+        || (location.IndexOf(':', StringComparison.Ordinal) is > 1 and var colon && location[..colon].All(char.IsAsciiLetterOrDigit));
 
     private static IBackupStore OpenStore(ParseResult parsed, string location)
     {
