@@ -1,5 +1,5 @@
 #!/bin/bash
-# Measures Platform and Apache Kafka in turns, one node each, and writes the medians into docs/performance.md, whatever they are.
+# Measures Platform and Apache Kafka in turns, one node each, and writes the medians into docs/reference/performance.md, whatever they are.
 # The exit code is 1 if a result is worse than the previous one by more than the noise of the run.
 #   KAFKA_HOME=/opt/kafka_2.13-4.4.0 bench/kafka.sh [--rounds 5] [--seconds 2] [--data-dir DIR]
 # Needs Java 17, kcat and python3-confluent-kafka. Kafka gets a 1 GB heap and the flags of its own start script. Keep the machine otherwise idle.
@@ -78,4 +78,4 @@ done
 resident() { awk '/VmRSS/ { printf "%d", $2 / 1000 }' "/proc/$1/status"; }
 
 echo "$(resident "$kafka_pid") $(resident "$broker_pid")" >"$work/loaded"
-python3 bench/kafka_table.py "$work" docs/performance.md
+python3 bench/kafka_table.py "$work" docs/reference/performance.md

@@ -3,7 +3,7 @@
 #   bench/run.sh [--rounds 5] [--seconds 3] [--segment-mb 96] [--markdown FILE] [--data-dir DIR] [--beside DIRECTORY]
 # With --beside another published build takes the place of the bare servers: 100 % means as fast as that one.
 # A data directory on tmpfs leaves the disk out of it: no page is written back.
-# The figures of docs/performance.md come from this script. Nothing else should run on the machine meanwhile.
+# The figures of docs/reference/performance.md come from this script. Nothing else should run on the machine meanwhile.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -15,7 +15,7 @@ limit=artifacts/bin/Limit/release/Platform.Limit
 load=artifacts/bin/Load/release/Platform.Load
 
 # All keep the segments they write to and hardly more. A virtual machine's memory is slow when it is touched first, so
-# that whoever keeps more would lose by what it keeps; docs/performance.md has figures.
+# that whoever keeps more would lose by what it keeps; docs/reference/performance.md has figures.
 start_compared() {
     start_broker "$1" log.segment.bytes=${segment_mb}000000 log.retention.bytes=1 log.retention.ms=-1 \
         log.retention.check.interval.ms=100 log.segment.delete.delay.ms=0

@@ -1,5 +1,5 @@
 # Prometheus alert rules for the metrics of the nodes (platform.http.listener) and the HTTP APIs.
-# docs/operations.md describes how to respond to each alert.
+# docs/operations/operations.md describes how to respond to each alert.
 groups:
   - name: platform
     rules:

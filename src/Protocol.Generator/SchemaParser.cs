@@ -13,7 +13,7 @@ public sealed class SchemaException(int line, string message) : Exception(messag
 
 /// <summary>
 /// Reads the schema language: a header line, then <c>request</c>, <c>response</c> or fields directly, indented by two
-/// spaces a level; the fields of a struct follow the first field that names it. See docs/protocol.md.
+/// spaces a level; the fields of a struct follow the first field that names it. See docs/internals/protocol.md.
 /// </summary>
 public static class SchemaParser
 {

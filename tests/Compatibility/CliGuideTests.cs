@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Platform.Compatibility;
 
-/// <summary>The command line in a real shell: the examples of docs/cli.md, pipes, and terminals.</summary>
+/// <summary>The command line in a real shell: the examples of docs/guides/cli.md, pipes, and terminals.</summary>
 [Trait("Suite", "Slow")]
 public sealed partial class CliGuideTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>, IDisposable
 {
@@ -23,7 +23,7 @@ public sealed partial class CliGuideTests(PlatformFixture fixture) : IClassFixtu
     [Fact]
     public async Task Every_example_of_the_guide_prints_what_the_guide_shows()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "cli.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "guides", "cli.md"));
         var examples = Example().Matches(page);
         Assert.Equal(page.Split("```sh").Length - 1, examples.Count);
 

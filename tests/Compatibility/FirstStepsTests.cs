@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Platform.Compatibility;
 
-/// <summary>The programs of docs/first-steps.md, as people copy them.</summary>
+/// <summary>The programs of docs/getting-started/first-steps.md, as people copy them.</summary>
 public sealed class FirstStepsTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("platform-steps-").FullName;
@@ -27,7 +27,7 @@ public sealed class FirstStepsTests(PlatformFixture fixture) : IClassFixture<Pla
 
     private async Task<string> RunAsync(string language, string name, string command, params string[] options)
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "first-steps.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "getting-started", "first-steps.md"));
         var program = Regex.Match(page, $"```{language}\n(.*?)```", RegexOptions.Singleline).Groups[1].Value;
         var file = Path.Combine(_folder, name);
         // A topic and a group for each language, so that every one begins at 0.

@@ -3,7 +3,7 @@ using Platform.Testing;
 
 namespace Platform.Compatibility;
 
-/// <summary>docs/security.md, "Secure a running cluster": every step on three nodes, one node after another, while clients write.</summary>
+/// <summary>docs/operations/security.md, "Secure a running cluster": every step on three nodes, one node after another, while clients write.</summary>
 [Trait("Suite", "Long")]
 public sealed class PlainToSecuredTests : IAsyncLifetime
 {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A compacted topic under writes that never end: the newest value of each key at all times, a bounded size. The figures are
-# in docs/storage.md.
+# in docs/internals/storage.md.
 #   tests/Compatibility/compacted.sh [seconds]       (600)
 set -euo pipefail
 cd "$(dirname "$0")/../.."

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Exactly once under kill -9 of client and broker, and with zombies; the figures are in docs/storage.md.
+# Exactly once under kill -9 of client and broker, and with zombies; the figures are in docs/internals/storage.md.
 #   tests/Compatibility/exactly-once.sh [kills] [zombies]       (50 and 20)
 set -euo pipefail
 cd "$(dirname "$0")/../.."

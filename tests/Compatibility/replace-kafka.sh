@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Replaces the nodes of a cluster of Apache Kafka by this platform's one by one under load, and back, with kills in between, and then
-# compares every replica and every acknowledged record: docs/replace-kafka.md.
+# compares every replica and every acknowledged record: docs/operations/replace-kafka.md.
 #   KAFKA_HOME=/opt/kafka_2.13-4.4.0 tests/Compatibility/replace-kafka.sh [PLATFORM_COMMAND...]
 # Needs Java 17 and python3-confluent-kafka. Without PLATFORM_COMMAND it takes the Release build.
 set -euo pipefail

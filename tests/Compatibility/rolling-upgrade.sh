@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds an earlier release and upgrades a three-node cluster from it to the Release build, under load and by the steps of docs/upgrade.md.
+# Builds an earlier release and upgrades a three-node cluster from it to the Release build, under load and by the steps of docs/operations/upgrade.md.
 #   tests/Compatibility/rolling-upgrade.sh COMMIT_OR_BINARY
 # Runs once with a static quorum and once with a dynamic one. Needs python3-confluent-kafka.
 set -euo pipefail

@@ -5,7 +5,7 @@ using Platform.Testing;
 
 namespace Platform.ConfluentClient;
 
-/// <summary>Each client logs in in each way that it knows, and docs/compatibility.md says so; run with REWRITE=1 to write the page again.</summary>
+/// <summary>Each client logs in in each way that it knows, and docs/reference/compatibility.md says so; run with REWRITE=1 to write the page again.</summary>
 public sealed class ClientLoginTests(SecuredBroker broker) : IClassFixture<SecuredBroker>
 {
     private const string Kcat = "kcat";

@@ -5,7 +5,7 @@ using Platform.Testing.Servers;
 
 namespace Platform.Connect.Tests;
 
-/// <summary>The five commands of docs/connect-databases.md. The test itself restarts the server, and a profile has the ports.</summary>
+/// <summary>The five commands of docs/guides/connect-databases.md. The test itself restarts the server, and a profile has the ports.</summary>
 [Trait("Suite", "Slow")]
 public sealed class PostgresGuideTests : IDisposable
 {

@@ -2,7 +2,7 @@ using Platform.Connectors.Tests;
 
 namespace Platform.Connect.Tests;
 
-/// <summary>Replays requests that were sent to Apache Kafka's worker. The adjustments are the differences that docs/connect.md lists.</summary>
+/// <summary>Replays requests that were sent to Apache Kafka's worker. The adjustments are the differences that docs/guides/connect.md lists.</summary>
 public sealed class RecordedApiTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
 {
     [ContractFact]

@@ -5,7 +5,7 @@ using static Platform.Connect.Tests.Support.WorkerApi;
 
 namespace Platform.Connect.Tests;
 
-/// <summary>Workers on a cluster with SCRAM and ACLs. The worker's user has exactly the ACLs that docs/connect.md lists.</summary>
+/// <summary>Workers on a cluster with SCRAM and ACLs. The worker's user has exactly the ACLs that docs/guides/connect.md lists.</summary>
 public sealed class SecurityTests(SecurityTests.SecuredKafka kafka) : IClassFixture<SecurityTests.SecuredKafka>
 {
     private readonly string _name = kafka.NewName("orders");

@@ -76,7 +76,7 @@ public sealed class InstallTests : IDisposable
     public async Task An_xunit_project_with_the_test_host_package_passes_the_example_of_the_manual()
     {
         var packages = await PackAsync("Testing.Host", "Serialization", "Client", "Protocol");
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "testing.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides", "testing.md"));
         foreach (var (index, block) in page.Split("```csharp\n").Skip(1).Index())
             await File.WriteAllTextAsync(Path.Combine(_folder, $"Example{index}.cs"), block.Split("```")[0]);
         await File.WriteAllTextAsync(Path.Combine(_folder, "sample.csproj"), page.Split("```xml\n")[1].Split("```")[0]);

@@ -20,7 +20,7 @@ public sealed partial class AlertTests
     [Fact]
     public async Task The_manual_explains_every_alert()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "operations.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "operations", "operations.md"));
 
         Assert.All(Alert().Matches(Rules), alert => Assert.Contains($"\n| {alert.Groups[1].Value} | ", page));
     }

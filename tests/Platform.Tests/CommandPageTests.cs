@@ -5,7 +5,7 @@ using Platform.Testing;
 
 namespace Platform.Tests;
 
-/// <summary>docs/commands.md is made from the commands; run with REWRITE=1 to write it anew.</summary>
+/// <summary>docs/reference/commands.md is made from the commands; run with REWRITE=1 to write it anew.</summary>
 public sealed class CommandPageTests
 {
     private static readonly RootCommand Root = CommandLine.Create();

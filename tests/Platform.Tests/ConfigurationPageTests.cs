@@ -5,7 +5,7 @@ using Platform.Testing;
 
 namespace Platform.Tests;
 
-/// <summary>docs/configuration.md is made from the keys; run with REWRITE=1 to write it anew.</summary>
+/// <summary>docs/reference/configuration.md is made from the keys; run with REWRITE=1 to write it anew.</summary>
 public sealed class ConfigurationPageTests
 {
     private const string UnsupportedIntroduction = """

@@ -8,7 +8,7 @@ using Platform.Testing;
 
 namespace Platform.Tests;
 
-/// <summary>docs/connect-configuration.md is generated from the keys. Run this test with REWRITE=1 to update it.</summary>
+/// <summary>docs/reference/connect-configuration.md is generated from the keys. Run this test with REWRITE=1 to update it.</summary>
 public sealed class ConnectConfigurationPageTests
 {
     [Fact]

@@ -14,7 +14,7 @@ using Platform.Testing;
 
 namespace Platform.Tests;
 
-/// <summary>docs/metrics.md is made from the instruments of a running platform; run with REWRITE=1 to write it anew.</summary>
+/// <summary>docs/reference/metrics.md is made from the instruments of a running platform; run with REWRITE=1 to write it anew.</summary>
 public sealed class MetricsPageTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("platform-metrics");

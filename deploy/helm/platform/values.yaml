@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these values.
+# docs/operations/kubernetes.md explains these values.
 
 image:
   # Build the image from the repository's Dockerfile, and push it to your registry.

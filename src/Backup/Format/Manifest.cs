@@ -1,6 +1,6 @@
 namespace Platform.Backup.Format;
 
-// These records are the stored format that docs/backup.md describes. Renaming or removing a property breaks existing backups.
+// These records are the stored format that docs/operations/backup.md describes. Renaming or removing a property breaks existing backups.
 
 /// <summary>One complete backup. It refers to record files of earlier backups, but never to their manifests.</summary>
 internal sealed record Manifest(

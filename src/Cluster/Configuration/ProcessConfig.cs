@@ -56,7 +56,7 @@ public sealed class ProcessConfig : ConfigValues
             return key.Validate(value, out var problem) ? null : problem;
         var meant = KeySuggestion.For(name, known.Keys.Select(other => other.Name));
         return new(name, SettingsCheck.Printable(name, value),
-            "is not a known config; " + (meant is null ? "docs/configuration.md lists them all" : $"did you mean {meant}?"));
+            "is not a known config; " + (meant is null ? "docs/reference/configuration.md lists them all" : $"did you mean {meant}?"));
     }
 
     private static ConfigProblem? ProblemOf(ConfigParts parts, string part, string name, string value)

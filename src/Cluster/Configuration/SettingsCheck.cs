@@ -129,7 +129,7 @@ internal sealed partial class SettingsCheck
             return $"is a topic config; to set the broker's default for all topics, use {synonym.Key.Name}";
         var known = BrokerConfigs.All.Select(key => key.Name).Concat(KnownKafkaKeys.All);
         var meant = KeySuggestion.For(name, known);
-        return meant is null ? "is not a broker config; docs/configuration.md lists them all"
+        return meant is null ? "is not a broker config; docs/reference/configuration.md lists them all"
             : $"is not a broker config; did you mean {meant}?";
     }
 }

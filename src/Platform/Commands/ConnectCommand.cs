@@ -17,7 +17,7 @@ internal static class ConnectCommand
 
     private static readonly Argument<string?> WorkerFile = new("worker.properties")
     {
-        Description = "The worker's configs (docs/connect.md). CONNECT_* environment variables and --override take precedence.",
+        Description = "The worker's configs (docs/guides/connect.md). CONNECT_* environment variables and --override take precedence.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 

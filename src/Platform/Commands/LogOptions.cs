@@ -19,7 +19,7 @@ internal static class LogOptions
 
     private static readonly Option<string?> Level = new("--log-level")
     {
-        Description = $"Log level at startup: {Levels}. The default is {LevelVariable}, or the command's own level (docs/operations.md).",
+        Description = $"Log level at startup: {Levels}. The default is {LevelVariable}, or the command's own level (docs/operations/operations.md).",
     };
 
     public static void AddTo(Command command)

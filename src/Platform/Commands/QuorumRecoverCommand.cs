@@ -34,7 +34,7 @@ internal static class QuorumRecoverCommand
     };
 
     public static Command Create() => ClientCommand.Local("recover",
-        "Make a stopped node the only voter, after a majority of the controllers was lost or all their addresses changed (docs/runbook.md).",
+        "Make a stopped node the only voter, after a majority of the controllers was lost or all their addresses changed (docs/operations/runbook.md).",
         RunAsync, Properties, Override, AsObserver, Execute);
 
     private static async Task RunAsync(ParseResult parsed, Output output, CancellationToken cancellation)
@@ -70,7 +70,7 @@ internal static class QuorumRecoverCommand
                 """);
         var copy = executes ? recovery.Recover(DateTimeOffset.UtcNow) : null;
         var done = $"Node {nodeId} is now the only voter. Any metadata changes from offset {log.EndOffset} on are lost. The previous log is in {copy}.\n"
-            + "Start this node. Do not recover a second node; docs/runbook.md describes how the others join.";
+            + "Start this node. Do not recover a second node; docs/operations/runbook.md describes how the others join.";
         output.Done(executes ? done : Risks, new
         {
             NodeId = nodeId,

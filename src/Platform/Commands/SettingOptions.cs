@@ -9,7 +9,7 @@ internal static class SettingOptions
 {
     private static readonly Argument<string?> File = new("http.properties")
     {
-        Description = "Properties file (docs/configuration.md). PLATFORM_* environment variables and the options below take precedence.",
+        Description = "Properties file (docs/reference/configuration.md). PLATFORM_* environment variables and the options below take precedence.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 

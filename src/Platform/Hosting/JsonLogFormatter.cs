@@ -10,7 +10,7 @@ using Platform.Broker.Observability;
 
 namespace Platform.Hosting;
 
-/// <summary>Writes each log entry as one JSON object on one line. docs/operations.md lists the fields.</summary>
+/// <summary>Writes each log entry as one JSON object on one line. docs/operations/operations.md lists the fields.</summary>
 internal sealed class JsonLogFormatter() : ConsoleFormatter("json-line")
 {
     // The relaxed encoder keeps quotes and angle brackets searchable. It still escapes control characters.

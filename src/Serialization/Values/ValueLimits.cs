@@ -1,6 +1,6 @@
 namespace Platform.Serialization.Values;
 
-/// <summary>Limits that keep time and memory linear in the size of a record. docs/serialization.md lists them.</summary>
+/// <summary>Limits that keep time and memory linear in the size of a record. docs/reference/serialization.md lists them.</summary>
 internal static class ValueLimits
 {
     /// <summary>Levels of nested structs, arrays and maps. A recursive schema has no limit of its own.</summary>

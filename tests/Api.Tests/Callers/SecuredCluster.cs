@@ -82,7 +82,7 @@ public class SecuredCluster : IAsyncLifetime
         Admin = new AdminClient(new ClientOptions { BootstrapServers = $"{inner.Host}:{inner.Port}" });
         await Admin.SetScramPasswordAsync("admin", "all");
         await Admin.SetScramPasswordAsync("api", "proxy");
-        // As docs/security.md has them.
+        // As docs/operations/security.md has them.
         await Admin.CreateAclsAsync(
         [
             Rule(AclResourceType.Topic, "_schema", "api"), Rule(AclResourceType.Topic, "_dek_registry_keys", "api"),

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Platform.Api.Tests.EndToEnd;
 
-/// <summary>What docs/http.md and docs/compatibility-http.md tell people to paste into a shell.</summary>
+/// <summary>What docs/guides/http.md and docs/reference/compatibility-http.md tell people to paste into a shell.</summary>
 public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>
 {
     // Whatever curl is asked for, it tells the status besides.

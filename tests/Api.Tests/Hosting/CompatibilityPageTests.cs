@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Platform.Api.Tests.Hosting;
 
-/// <summary>docs/compatibility-http.md names every call and only tests that exist.</summary>
+/// <summary>docs/reference/compatibility-http.md names every call and only tests that exist.</summary>
 public sealed partial class CompatibilityPageTests(ApiFixture api) : IClassFixture<ApiFixture>
 {
     [Fact]

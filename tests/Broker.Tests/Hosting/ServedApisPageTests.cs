@@ -3,7 +3,7 @@ using Platform.Client.Network;
 
 namespace Platform.Broker.Tests.Hosting;
 
-/// <summary>docs/apis.md says what a node says of itself; run with REWRITE=1 to write it anew.</summary>
+/// <summary>docs/reference/apis.md says what a node says of itself; run with REWRITE=1 to write it anew.</summary>
 public sealed class ServedApisPageTests
 {
     [Fact]

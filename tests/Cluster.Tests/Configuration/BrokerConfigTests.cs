@@ -94,7 +94,7 @@ public sealed class BrokerConfigTests
             auto.create.topics.enable=yes: must be true or false
             log.retention.hours=0: must be a number of at least 1, or -1 for no limit
             log.segment.bytes=10: must be a number of at least 1048576
-            platform.colour=red: is not a broker config; docs/configuration.md lists them all
+            platform.colour=red: is not a broker config; docs/reference/configuration.md lists them all
             """, error.Message);
     }
 
@@ -107,7 +107,7 @@ public sealed class BrokerConfigTests
 
         Assert.Equal("hush", config.Properties["my.plugin.secret"]);
         Assert.Equal(
-            ["my.plugin.secret has no effect: it is not a broker config; docs/configuration.md lists them all",
+            ["my.plugin.secret has no effect: it is not a broker config; docs/reference/configuration.md lists them all",
              "num.partitons has no effect: it is not a broker config; did you mean num.partitions?",
              "retention.ms has no effect: it is a topic config; to set the broker's default for all topics, use log.retention.ms"],
             warnings);

@@ -1,11 +1,11 @@
 namespace Platform.Compatibility.Containers;
 
-/// <summary>docs/connect.md on a machine of its own, with the default ports.</summary>
+/// <summary>docs/guides/connect.md on a machine of its own, with the default ports.</summary>
 public sealed class ConnectGuideTests
 {
     private static readonly string[] Scripts =
     [
-        .. File.ReadAllText(Path.Combine(ClientScript.Folder, "..", "..", "docs", "connect.md")).Split("```bash\n").Skip(1)
+        .. File.ReadAllText(Path.Combine(ClientScript.Folder, "..", "..", "docs", "guides", "connect.md")).Split("```bash\n").Skip(1)
             .Select(rest => rest.Split("```")[0]),
     ];
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Platform.Compatibility.Containers;
 
-/// <summary>docs/tutorial.md runs unchanged in one shell, in a network namespace where its fixed ports are free.</summary>
+/// <summary>docs/getting-started/tutorial.md runs unchanged in one shell, in a network namespace where its fixed ports are free.</summary>
 [Trait("Suite", "Slow")]
 public sealed partial class TutorialTests
 {
@@ -14,7 +14,7 @@ public sealed partial class TutorialTests
     [ContainerFact]
     public async Task Every_step_succeeds_and_prints_what_the_page_shows()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "tutorial.md"));
+        var page = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "getting-started", "tutorial.md"));
         var steps = Step().Matches(page);
         await using var network = await ContainerNetwork.CreateAsync();
         var host = await network.AddAsync("laptop");

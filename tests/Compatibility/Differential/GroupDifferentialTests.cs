@@ -10,7 +10,7 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
     private const string Failed = "FAILED";
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(10);
 
-    // docs/compatibility.md explains each of these.
+    // docs/reference/compatibility.md explains each of these.
     private static readonly Dictionary<string, (string Kafka, string Platform)> IntendedDifferences = new()
     {
         ["share-poison-record-limit-2"] = ("0 accepted, 40 archived", "39 accepted, 1 archived"),

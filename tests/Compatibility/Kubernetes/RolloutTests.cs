@@ -91,7 +91,7 @@ public sealed class RolloutTests : IAsyncLifetime
 
     private async Task InstallSecuredAsync()
     {
-        var manual = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "kubernetes.md"));
+        var manual = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "operations", "kubernetes.md"));
         await _cluster.Host.WriteFileAsync("secure.yaml", Regex.Match(manual, "# secure.yaml\n[^`]*").Value);
         await ShellAsync($"""
             key='-newkey rsa:2048 -nodes'

@@ -9,7 +9,7 @@ using Platform.Serialization.Registry;
 using Platform.Serialization.Serializers;
 using Platform.Testing;
 
-/// <summary>Runs the samples of docs/dotnet-client.md and docs/serialization.md.</summary>
+/// <summary>Runs the samples of docs/guides/dotnet-client.md and docs/reference/serialization.md.</summary>
 [Collection(PlatformCollection.Name)]
 public sealed class GuideTests(PlatformFixture platform) : IDisposable
 {

@@ -12,7 +12,7 @@ namespace Platform.Dashboard.Tests.Browser;
 public sealed class ReverseProxyTests(Chromium chromium) : IDisposable
 {
     private static readonly string Example =
-        File.ReadAllText(Path.Combine(Repository.Root, "docs", "dashboard.md")).Split("```nginx\n")[1].Split("```")[0];
+        File.ReadAllText(Path.Combine(Repository.Root, "docs", "operations", "dashboard.md")).Split("```nginx\n")[1].Split("```")[0];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("platform-nginx-");
     private Process? _nginx;

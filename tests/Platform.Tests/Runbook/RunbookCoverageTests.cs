@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Platform.Tests.Runbook;
 
-/// <summary>No command of docs/runbook.md can escape the scenarios.</summary>
+/// <summary>No command of docs/operations/runbook.md can escape the scenarios.</summary>
 public sealed class RunbookCoverageTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using Platform.Tests.Recovery;
 
 namespace Platform.Tests.Runbook;
 
-/// <summary>Names the heading of docs/runbook.md that a scenario covers.</summary>
+/// <summary>Names the heading of docs/operations/runbook.md that a scenario covers.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class SectionAttribute(string heading) : Attribute
 {

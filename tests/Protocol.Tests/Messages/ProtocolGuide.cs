@@ -2,7 +2,7 @@ using Platform.Protocol.Generator;
 
 namespace Platform.Protocol.Tests.Messages;
 
-/// <summary>Writes docs/protocol.md from the schema files.</summary>
+/// <summary>Writes docs/internals/protocol.md from the schema files.</summary>
 internal static class ProtocolGuide
 {
     private const string Introduction = """

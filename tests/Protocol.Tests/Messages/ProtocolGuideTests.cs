@@ -7,14 +7,14 @@ public sealed class ProtocolGuideTests
     [Fact]
     public void The_guide_follows_the_schemas()
     {
-        var file = Path.Combine(RepositoryRoot(), "docs", "protocol.md");
+        var file = Path.Combine(RepositoryRoot(), "docs", "internals", "protocol.md");
         var current = ProtocolGuide.Write(SchemaFiles.All.Values);
 
         if (Environment.GetEnvironmentVariable("REWRITE") == "1")
             File.WriteAllText(file, current);
 
         var committed = File.Exists(file) ? File.ReadAllText(file) : "";
-        Assert.True(committed == current, "docs/protocol.md is stale: run the tests with REWRITE=1 and commit it");
+        Assert.True(committed == current, "docs/internals/protocol.md is stale: run the tests with REWRITE=1 and commit it");
     }
 
     [Fact]

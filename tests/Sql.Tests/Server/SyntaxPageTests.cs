@@ -25,7 +25,7 @@ public sealed class SyntaxPageTests(DevFixture dev) : IClassFixture<DevFixture>
     [Fact]
     public void The_page_lists_all_properties_of_the_WITH_clause()
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "sql-syntax.md"));
+        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "reference", "sql-syntax.md"));
         var create = (CreateSource)StatementParser.Parse("CREATE STREAM s WITH (zzzzzzzzzzzz=1);", new Dictionary<string, SqlType>());
 
         var accepted = Assert.Throws<SqlException>(() => WithClause.Of(create)).Reason.Split("It accepts ")[1].TrimEnd('.').Split(", ");

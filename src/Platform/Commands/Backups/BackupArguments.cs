@@ -71,7 +71,7 @@ internal static class BackupArguments
         catch (Exception error) when ((error as KafkaException ?? error.InnerException as KafkaException)?.Code
             is ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed)
         {
-            throw new UnfinishedException($"{error.Message}. docs/backup.md lists the required ACLs under \"Credentials\"");
+            throw new UnfinishedException($"{error.Message}. docs/operations/backup.md lists the required ACLs under \"Credentials\"");
         }
         catch (BackupException error)
         {

@@ -4,7 +4,7 @@
 set -euo pipefail
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 KIOTA_CLI_TELEMETRY_OPTOUT=true KIOTA_OFFLINE_ENABLED=true KIOTA_TUTORIAL_ENABLED=false
 
-manual=$(realpath "$(dirname "$0")/../../../../docs/http.md")
+manual=$(realpath "$(dirname "$0")/../../../../docs/guides/http.md")
 
 # Outside the repository, so that its build settings do not apply to generated code.
 folder=$(mktemp -d)

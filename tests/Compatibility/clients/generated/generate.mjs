@@ -13,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), 'generated-clients-'));
 // A larger young generation saves garbage collection time.
 const env = { ...process.env, NODE_OPTIONS: '--max-semi-space-size=128', PATH: `${join(modules, '.bin')}:${process.env.PATH}` };
 const run = command => execSync(command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
-const documented = readFileSync(join(here, '../../../../docs/http.md'), 'utf8').match(/(?<=^npx ).*/gm);
+const documented = readFileSync(join(here, '../../../../docs/guides/http.md'), 'utf8').match(/(?<=^npx ).*/gm);
 
 try {
   symlinkSync(modules, join(folder, 'node_modules'));

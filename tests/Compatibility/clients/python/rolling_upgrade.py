@@ -1,4 +1,4 @@
-"""Upgrades three nodes from an older release under load, by the steps of docs/upgrade.md.
+"""Upgrades three nodes from an older release under load, by the steps of docs/operations/upgrade.md.
 
   rolling_upgrade.py OLD_BINARY NEW_BINARY [static|dynamic]
 
@@ -20,7 +20,7 @@ from confluent_kafka.admin import NewTopic
 from replace_kafka import NODES, PARTITIONS, PATIENCE, Cluster, compare_records, free_ports, new_id
 from replace_load import Load
 
-MANUAL = os.path.join(os.path.dirname(__file__), "../../../../docs/upgrade.md")
+MANUAL = os.path.join(os.path.dirname(__file__), "../../../../docs/operations/upgrade.md")
 
 
 class UpgradedCluster(Cluster):

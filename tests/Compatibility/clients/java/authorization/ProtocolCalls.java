@@ -12,7 +12,7 @@ import org.apache.kafka.common.requests.*;
 /** Sends an empty request of each API to a controller listener. The admin client cannot do this: it has no calls for the
  * APIs that nodes use, and stops when DescribeCluster is denied. The outcome says only whether a request was denied. */
 final class ProtocolCalls implements AutoCloseable {
-    // The first three precede authentication. The last is listed in docs/compatibility.md.
+    // The first three precede authentication. The last is listed in docs/reference/compatibility.md.
     private static final Set<ApiKeys> SKIPPED =
         EnumSet.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE, ApiKeys.DESCRIBE_DELEGATION_TOKEN);
 
