@@ -7,16 +7,15 @@ namespace Platform.Architecture;
 internal static class SourceTree
 {
     // ANTLR writes this folder from the SQL grammar.
-    private const string GeneratedParser = "/src/Sql/Parsing/Generated/";
+    private const string GeneratedParser = "/Parsing/Generated/";
 
     private static readonly Lazy<IReadOnlyList<SourceFile>> Files = new(Read);
 
     /// <summary>The folder with Platform.sln.</summary>
-    public static string Root { get; } = FindRoot();
+    public static string Root => Repository.Root;
 
     /// <summary>Every C# file below the given folders of the root.</summary>
-    public static IEnumerable<SourceFile> Below(params string[] folders) =>
-        Files.Value.Where(f => folders.Any(folder => f.Path.StartsWith(folder + "/", StringComparison.Ordinal)));
+    public static IEnumerable<SourceFile> Below(params string[] folders) => folders.SelectMany(FilesBelow);
 
     /// <summary>Every page and component below a folder of the root.</summary>
     public static IEnumerable<SourceFile> PagesBelow(string folder) => Read(folder, "*.razor");
@@ -24,19 +23,20 @@ internal static class SourceTree
     private static List<SourceFile> Read() =>
         [.. new[] { "src", "tests", "bench" }.SelectMany(folder => Read(folder, "*.cs"))];
 
-    private static IEnumerable<SourceFile> Read(string folder, string names) =>
-        from path in Directory.EnumerateFiles(Path.Combine(Root, folder), names, SearchOption.AllDirectories).Order(StringComparer.Ordinal)
-        where !path.Contains("/obj/", StringComparison.Ordinal) && !path.Contains("/node_modules/", StringComparison.Ordinal)
-        where !path.Contains(GeneratedParser, StringComparison.Ordinal)
-        select new SourceFile(Path.GetRelativePath(Root, path), File.ReadAllLines(path));
-
-    private static string FindRoot()
+    // A rule over no files would pass without checking anything.
+    private static List<SourceFile> FilesBelow(string folder)
     {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-            if (File.Exists(Path.Combine(folder.FullName, "Platform.sln")))
-                return folder.FullName;
-        throw new DirectoryNotFoundException("Platform.sln lies in no folder above the tests");
+        var files = Files.Value.Where(file => file.Path.StartsWith(folder + "/", StringComparison.Ordinal)).ToList();
+        Assert.True(files.Count > 0, $"{folder} has no C# files.");
+        return files;
     }
+
+    private static IEnumerable<SourceFile> Read(string folder, string names) =>
+        Directory.EnumerateFiles(Repository.PathOf(folder), names, SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(Root, path).Replace(Path.DirectorySeparatorChar, '/'))
+            .Where(path => !path.Contains("/obj/") && !path.Contains("/node_modules/") && !path.Contains(GeneratedParser))
+            .Order(StringComparer.Ordinal)
+            .Select(path => new SourceFile(path, File.ReadAllLines(Repository.PathOf(path))));
 }
 
 /// <summary>A file by its path from the root.</summary>

@@ -11,7 +11,7 @@ public sealed class ApiCommandTests : IAsyncLifetime
     private readonly TemporaryDirectory _directory = new();
     private readonly HttpClient _http = new() { Timeout = Limit };
     private readonly BrokerProcess _broker;
-    private Process? _api;
+    private TestProcess _api = null!;
     private string _registry = "";
     private string _rest = "";
 
@@ -20,10 +20,9 @@ public sealed class ApiCommandTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         await _broker.StartAsync();
-        _api = ClientScript.StartPlatform("api", "-b", _broker.BootstrapServers, "--registry-port", "0", "--rest-port", "0",
-            "--incompatible-schema-error-code", "40901", "--consumer-instance-timeout-ms", "1000");
-        var ready = await _api.StandardOutput.ReadLineAsync().WaitAsync(Limit)
-            ?? throw new InvalidOperationException(await _api.StandardError.ReadToEndAsync());
+        _api = TestCommand.Platform("api", "-b", _broker.BootstrapServers, "--registry-port", "0", "--rest-port", "0",
+            "--incompatible-schema-error-code", "40901", "--consumer-instance-timeout-ms", "1000").Start();
+        var ready = await _api.UntilReadyAsync();
         // "ready: registry http://127.0.0.1:8081/, rest http://127.0.0.1:8082/"
         var words = ready.Split(' ');
         (_registry, _rest) = (words[2].TrimEnd(',', '/'), words[4].TrimEnd('/'));
@@ -32,8 +31,7 @@ public sealed class ApiCommandTests : IAsyncLifetime
     public async Task DisposeAsync()
     {
         _http.Dispose();
-        _api?.Kill();
-        _api?.Dispose();
+        await _api.DisposeAsync();
         await _broker.DisposeAsync();
         _directory.Dispose();
     }
@@ -64,8 +62,6 @@ public sealed class ApiCommandTests : IAsyncLifetime
             _rest + "/consumers/group", new { name = "forgotten" }, "application/vnd.kafka.v2+json")).TryGetProperty("base_uri", out _);
         Assert.True(await IsMadeAsync());
 
-        using var limit = new CancellationTokenSource(Limit);
-        while (!await IsMadeAsync())
-            await Task.Delay(50, limit.Token);
+        await Eventually.TrueAsync(() => IsMadeAsync());
     }
 }

@@ -2,7 +2,7 @@ namespace Platform.Compatibility;
 
 /// <summary>The whole process with two log directories, of which one answers EIO: a library in front of libc fails the
 /// calls.</summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Slow"), Requires(Need.Gcc)]
 public sealed class BrokenDiskTests : IDisposable
 {
     private readonly TemporaryDirectory _broken = new();
@@ -17,13 +17,13 @@ public sealed class BrokenDiskTests : IDisposable
         _elsewhere.Dispose();
     }
 
-    [Theory]
+    [Theory, Requires(Need.Python)]
     [InlineData("append", "write .log")]
     [InlineData("flush", "flush .log")]
     [InlineData("EACCES at a segment roll", "open .log 13")]
     public Task A_failed_write_takes_only_its_log_directory_offline(string when, string rule) => AssertOnlyOneDirectoryFailsAsync(when, rule);
 
-    [Theory, Trait("Suite", "Long")]
+    [Theory, Trait("Suite", "Long"), Requires(Need.Python)]
     [InlineData("index of a full segment", "write .index")]
     [InlineData("producer snapshot of a new segment", "write .snapshot")]
     [InlineData("checkpoint", "rename replication-offset-checkpoint")]
@@ -75,12 +75,12 @@ public sealed class BrokenDiskTests : IDisposable
         await File.WriteAllTextAsync(Rule, "flush __cluster_metadata");
         await ClientScript.PlatformAsync("topics", "create", "never", "-b", broker.BootstrapServers);
 
-        Assert.Equal(1, await broker.UntilEndedAsync());
+        Assert.Equal(1, await broker.ExitCodeAsync());
         Assert.Contains(broker.Lines, line => line.StartsWith("error:", StringComparison.Ordinal)
             && line.Contains("flushing", StringComparison.OrdinalIgnoreCase));
     }
 
-    [Theory]
+    [Theory, Requires(Need.Python)]
     [InlineData("ENOSPC", "mkdir late 28")]
     [InlineData("EDQUOT", "open / 122")]
     [InlineData("ENFILE", "open / 23")]
@@ -99,7 +99,7 @@ public sealed class BrokenDiskTests : IDisposable
         Assert.False(broker.Lines.Any(line => line.Contains("is offline", StringComparison.Ordinal)), error);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Compaction_and_deletion_work_where_open_files_cannot_be_renamed()
     {
         await using var broker = await StartAsync(logDirs: _broken.Path);
@@ -122,7 +122,7 @@ public sealed class BrokenDiskTests : IDisposable
     {
         var library = Path.Combine(_elsewhere.Path, "eio.so");
         await ClientScript.RunAsync("gcc",
-            ["-shared", "-fPIC", "-O1", "-o", library, Path.Combine(ClientScript.Folder, "clients", "faults", "eio.c"), "-ldl"],
+            ["-shared", "-fPIC", "-O1", "-o", library, ClientScript.PathOf("faults", "eio.c"), "-ldl"],
             input: null);
         // The metadata takes the sound directory, so that the next partition goes to the broken one.
         var broker = new BrokerProcess(

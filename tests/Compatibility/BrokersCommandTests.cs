@@ -1,7 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>`platform brokers` refuses, at once and in words, what would do harm or cannot be meant.</summary>
-public sealed class BrokersCommandTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class BrokersCommandTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     [Fact]
     public async Task A_live_broker_is_not_forgotten()
@@ -27,7 +27,7 @@ public sealed class BrokersCommandTests(PlatformFixture fixture) : IClassFixture
     [Trait("Suite", "Slow")]
     public async Task A_broker_that_still_holds_partitions_is_not_drained()
     {
-        await ClientScript.PlatformAsync("topics", "create", "stays", "-b", fixture.Platform.BootstrapServers);
+        await ClientScript.PlatformAsync("topics", "create", "stays", "-b", fixture.BootstrapServers);
 
         var drained = await RunAsync("drain", "1");
         await RunAsync("undrain", "1");
@@ -37,6 +37,6 @@ public sealed class BrokersCommandTests(PlatformFixture fixture) : IClassFixture
         Assert.Contains("stays-0", drained.Errors);
     }
 
-    private Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments) =>
-        ClientScript.PlatformAsync(["brokers", .. arguments, "-b", fixture.Platform.BootstrapServers]);
+    private Task<CommandResult> RunAsync(params string[] arguments) =>
+        ClientScript.PlatformAsync(["brokers", .. arguments, "-b", fixture.BootstrapServers]);
 }

@@ -7,10 +7,10 @@ namespace Platform.Compatibility;
 [Trait("Suite", "Slow")]
 public sealed class CompactedTopicTests
 {
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task The_newest_value_of_each_key_is_there_at_all_times_and_the_log_stays_small()
     {
-        var result = await ClientScript.PythonAsync("compacted.py", PlatformProcess.Binary, "12");
+        var result = await ClientScript.PythonAsync("compacted.py", Artifacts.Binary, "12");
 
         Assert.Equal(0, result.GetProperty("wrong").GetInt32());
         Assert.Equal(0, result.GetProperty("disorder").GetInt32());

@@ -18,7 +18,7 @@ public sealed class ConsumerFailoverTests(ITestOutputHelper output) : IDisposabl
 
     public void Dispose() => _http.Dispose();
 
-    [Theory]
+    [Theory, Requires(Need.Linux)]
     [InlineData("KILL")]
     [InlineData("STOP")]
     public async Task What_was_committed_does_not_come_again_and_nothing_is_lost_when_the_owner_dies_or_hangs(string signal)

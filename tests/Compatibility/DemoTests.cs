@@ -9,7 +9,7 @@ public sealed partial class DemoTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task The_demo_has_three_formats_and_three_groups_of_which_only_one_lags()
     {
         await using var platform = await PlatformProcess.StartAsync(options: ["--demo"]);
@@ -25,7 +25,7 @@ public sealed partial class DemoTests
         Assert.StartsWith("/products/", (await FirstValueAsync("demo-page-views", "JSONSCHEMA")).GetProperty("path").GetString());
         await UntilPageContainsAsync(http, new Uri(platform.Rest, "/v3/topics/demo-revenue/records?offset=earliest&max_records=1"), "\"offset\":0");
         Assert.Equal(0, await platform.TerminateAsync());
-        Assert.DoesNotContain("demo failed", platform.Output);
+        Assert.DoesNotContain("demo failed", platform.Log);
 
         async Task<JsonElement> FirstValueAsync(string topic, string type)
         {
@@ -61,18 +61,8 @@ public sealed partial class DemoTests
         Assert.Contains("/c/local/manual/tutorial", pages.Keys);
     }
 
-    private static async Task<string> UntilPageContainsAsync(HttpClient http, Uri url, string text)
-    {
-        var elapsed = Stopwatch.StartNew();
-        while (true)
-        {
-            var page = await http.GetStringAsync(url);
-            if (page.Contains(text, StringComparison.Ordinal))
-                return page;
-            Assert.True(elapsed.Elapsed < Limit, $"{url} does not contain '{text}':\n{page}");
-            await Task.Delay(TimeSpan.FromSeconds(1));
-        }
-    }
+    private static Task<string> UntilPageContainsAsync(HttpClient http, Uri url, string text) =>
+        Eventually.MatchAsync(() => http.GetStringAsync(url), page => page.Contains(text), $"'{text}' in {url}");
 
     [GeneratedRegex("""href="(?<path>/c/local/manual[^"#]*)(?:#(?<fragment>[^"]+))?" ?""")]
     private static partial Regex ManualLink();

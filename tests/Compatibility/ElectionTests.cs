@@ -2,7 +2,7 @@ namespace Platform.Compatibility;
 
 /// <summary>`platform topics elect`, for whoever does not want to wait for the controller's next look.</summary>
 [Trait("Suite", "Slow")]
-public sealed class ElectionTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class ElectionTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     [Fact]
     public async Task A_topic_whose_leaders_are_right_needs_no_election_and_a_partition_that_is_not_there_is_named()
@@ -19,6 +19,6 @@ public sealed class ElectionTests(PlatformFixture fixture) : IClassFixture<Platf
         Assert.Contains("led-7", missing.Errors);
     }
 
-    private Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments) =>
-        ClientScript.PlatformAsync(["topics", .. arguments, "-b", fixture.Platform.BootstrapServers]);
+    private Task<CommandResult> RunAsync(params string[] arguments) =>
+        ClientScript.PlatformAsync(["topics", .. arguments, "-b", fixture.BootstrapServers]);
 }

@@ -2,12 +2,12 @@ namespace Platform.Compatibility;
 
 /// <summary>`platform events` finds the brokers' memory by itself and prints causes.</summary>
 [Trait("Suite", "Slow")]
-public sealed class EventsTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class EventsTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     [Fact]
     public async Task Events_are_found_through_the_cluster_and_have_causes()
     {
-        var (exitCode, output, errors) = await ClientScript.PlatformAsync("events", "-b", fixture.Platform.BootstrapServers);
+        var (exitCode, output, errors) = await ClientScript.PlatformAsync("events", "-b", fixture.BootstrapServers);
 
         Assert.True(exitCode == 0, errors);
         Assert.Contains("broker 1 was unfenced: it has caught up with the metadata log", output);

@@ -4,7 +4,7 @@ namespace Platform.Compatibility;
 /// Goal: a loop that consumes, changes and produces in transactions copies every record exactly once, whoever is killed.
 /// Method: `clients/python/exactly_once.py`, of which these are short runs; `exactly-once.sh` makes long ones.
 /// </summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Slow"), Requires(Need.Python)]
 public sealed class ExactlyOnceTests
 {
     [Fact]
@@ -27,5 +27,5 @@ public sealed class ExactlyOnceTests
     }
 
     private static async Task<string> RunAsync(string scenario, int rounds) => (await ClientScript.PythonAsync(
-        "exactly_once.py", scenario, PlatformProcess.Binary, $"{rounds}")).GetRawText();
+        "exactly_once.py", scenario, Artifacts.Binary, $"{rounds}")).GetRawText();
 }

@@ -9,7 +9,7 @@ public sealed class FeaturesCommandTests
         using var data = new TemporaryDirectory();
         await ClientScript.RunAsync("dotnet",
         [
-            PlatformProcess.Binary, "storage", "format", "-t", "5L6g3nShT-eMCtK--X86sw", "--release-version", "3.8",
+            Artifacts.Binary, "storage", "format", "-t", "5L6g3nShT-eMCtK--X86sw", "--release-version", "3.8",
             "--override", $"log.dirs={data.Path}", "--override", "node.id=1", "--override", "process.roles=controller",
             "--override", "listeners=CONTROLLER://:9093", "--override", "controller.listener.names=CONTROLLER",
             "--override", "controller.quorum.voters=1@127.0.0.1:9093",
@@ -34,5 +34,5 @@ public sealed class FeaturesCommandTests
     }
 
     private static Task<string> FeaturesAsync(BrokerProcess broker, params string[] arguments) =>
-        ClientScript.RunAsync("dotnet", [PlatformProcess.Binary, "features", .. arguments, "-b", broker.BootstrapServers], input: null);
+        ClientScript.RunAsync(Tools.Dotnet, [Artifacts.Binary, "features", .. arguments, "-b", broker.BootstrapServers], input: null);
 }

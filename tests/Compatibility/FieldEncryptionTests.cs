@@ -4,13 +4,13 @@ namespace Platform.Compatibility;
 
 /// <summary>Confluent's own client for JavaScript encrypts fields with keys of our registry. The service is local-kms: whoever has
 /// the secret may use the key.</summary>
-public sealed class FieldEncryptionTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class FieldEncryptionTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     private const string Secret = "known to few";
     private const string HiddenAndRead = """{"hidden":true,"read":{"id":7,"name":"Ada"}}""";
-    private readonly HttpClient _registry = new() { BaseAddress = fixture.Platform.Registry };
+    private readonly HttpClient _registry = new() { BaseAddress = fixture.Process.Registry };
 
-    [Theory]
+    [Theory, Requires(Need.Node)]
     [InlineData("AES128_GCM")]
     [InlineData("AES256_GCM")]
     [InlineData("AES256_SIV")]
@@ -25,7 +25,7 @@ public sealed class FieldEncryptionTests(PlatformFixture fixture) : IClassFixtur
         Assert.Equal(HiddenAndRead, await EncryptAsync(kek, algorithm, writerSecret: "", readerSecret: ""));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task The_registry_decrypts_a_key_that_a_client_made_once_it_is_shared()
     {
         Assert.Equal(HiddenAndRead, await EncryptAsync("own", "AES256_GCM", Secret, Secret));
@@ -37,20 +37,20 @@ public sealed class FieldEncryptionTests(PlatformFixture fixture) : IClassFixtur
         Assert.Equal(HiddenAndRead, await EncryptAsync("own", "AES256_GCM", writerSecret: "", readerSecret: ""));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task No_library_of_a_cloud_is_loaded_for_keys_that_lie_in_none()
     {
         await PostAsync("?testSharing=true",
             $$"""{"name":"lazy","kmsType":"local-kms","kmsKeyId":"any","kmsProps":{"secret":"{{Secret}}"},"shared":true}""");
 
-        var loaded = await File.ReadAllTextAsync($"/proc/{fixture.Platform.ProcessId}/maps");
+        var loaded = fixture.Process.MappedFiles;
 
         Assert.Contains("Platform.Api.dll", loaded, StringComparison.Ordinal);
         Assert.DoesNotMatch("/(AWSSDK|Azure|Google|Microsoft.Identity|Newtonsoft)[^/]*[.]dll", loaded);
     }
 
     private async Task<string> EncryptAsync(string kek, string algorithm, string writerSecret, string readerSecret) =>
-        (await ClientScript.NodeAsync("../encryption/fields.mjs", fixture.Platform.Registry.ToString().TrimEnd('/'), kek, algorithm,
+        (await ClientScript.NodeAsync("../encryption/fields.mjs", fixture.Process.Registry.ToString().TrimEnd('/'), kek, algorithm,
             writerSecret, readerSecret)).GetRawText();
 
     private async Task PostAsync(string query, string kek)

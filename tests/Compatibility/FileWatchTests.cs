@@ -6,12 +6,12 @@ public sealed class FileWatchTests
 {
     private const string WatchLine = "inotify wd";
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task No_directory_is_watched_so_that_appends_cost_no_notifications()
     {
         await using var platform = await PlatformProcess.StartAsync();
 
-        var watches = Directory.GetFiles($"/proc/{platform.ProcessId}/fdinfo").SelectMany(WatchesOf);
+        var watches = Directory.GetFiles($"/proc/{platform.Id}/fdinfo").SelectMany(WatchesOf);
 
         Assert.Empty(watches);
     }

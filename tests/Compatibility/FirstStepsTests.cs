@@ -3,35 +3,35 @@ using System.Text.RegularExpressions;
 namespace Platform.Compatibility;
 
 /// <summary>The programs of docs/getting-started/first-steps.md, as people copy them.</summary>
-public sealed class FirstStepsTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>, IDisposable
+public sealed class FirstStepsTests(DevFixture fixture) : IClassFixture<DevFixture>, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("platform-steps-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Python_writes_and_reads() =>
-        Assert.Equal("hello at offset 0\n", await RunAsync("python", "steps.py", "/usr/bin/python3"));
+        Assert.Equal("hello at offset 0\n", await RunAsync("python", "steps.py", Tools.Python));
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task Javascript_writes_and_reads()
     {
-        Directory.CreateSymbolicLink(Path.Combine(_folder, "node_modules"), Path.Combine(ClientScript.Folder, "clients", "node", "node_modules"));
+        Directory.CreateSymbolicLink(Path.Combine(_folder, "node_modules"), ClientScript.PathOf("node", "node_modules"));
 
         Assert.Contains("hello at offset 0\n", await RunAsync("javascript", "steps.mjs", "node"));
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Java_writes_and_reads() =>
         Assert.Contains("hello at offset 0\n", await RunAsync("java", "FirstSteps.java", "java", "-Xmx256m", "-cp", JavaTool.ClassPath!));
 
     private async Task<string> RunAsync(string language, string name, string command, params string[] options)
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "getting-started", "first-steps.md"));
+        var page = Manual.Read("first-steps.md");
         var program = Regex.Match(page, $"```{language}\n(.*?)```", RegexOptions.Singleline).Groups[1].Value;
         var file = Path.Combine(_folder, name);
         // A topic and a group for each language, so that every one begins at 0.
-        await File.WriteAllTextAsync(file, program.Replace("localhost:9092", fixture.Platform.BootstrapServers)
+        await File.WriteAllTextAsync(file, program.Replace("localhost:9092", fixture.BootstrapServers)
             .Replace("\"greetings\"", $"\"greetings-{language}\"").Replace("\"readers\"", $"\"readers-{language}\""));
         return await ClientScript.RunAsync(command, [.. options, file], null);
     }

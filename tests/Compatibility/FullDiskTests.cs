@@ -1,9 +1,7 @@
-using Platform.Testing;
-
 namespace Platform.Compatibility;
 
 /// <summary>The whole process on real file systems that fill up.</summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Slow"), Requires(Need.Python)]
 public sealed class FullDiskTests : IDisposable
 {
     private const string Topic = "full";
@@ -20,7 +18,7 @@ public sealed class FullDiskTests : IDisposable
         _elsewhere.Dispose();
     }
 
-    [RootFact]
+    [Fact, Requires(Need.Root)]
     public async Task A_full_disk_refuses_producers_and_nothing_else_until_there_is_room()
     {
         await using var broker = await StartAsync($"log.dirs={_disk.Path}/data");
@@ -41,7 +39,7 @@ public sealed class FullDiskTests : IDisposable
         Assert.True(broker.IsRunning);
     }
 
-    [RootFact]
+    [Fact, Requires(Need.Root)]
     public async Task A_disk_that_another_program_filled_costs_nothing_that_was_acknowledged_even_with_kill_9()
     {
         await using var broker = await StartAsync($"log.dirs={_disk.Path}/data");
@@ -62,7 +60,7 @@ public sealed class FullDiskTests : IDisposable
         await AllIsThereAsync(broker);
     }
 
-    [RootFact]
+    [Fact, Requires(Need.Root)]
     public async Task A_full_disk_may_take_its_directory_offline_while_others_serve_until_the_node_starts_on_a_repaired_one()
     {
         var http = $"127.0.0.1:{Ports.Free()}";

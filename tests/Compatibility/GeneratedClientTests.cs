@@ -7,7 +7,7 @@ public sealed class GeneratedClientFixture : IAsyncLifetime
 {
     /// <summary>The topics, each with a schema and optionally a sample value that the clients copy.</summary>
     public static IEnumerable<JsonProperty> Topics =>
-        JsonElement.Parse(File.ReadAllText(Path.Combine(ClientScript.Folder, "clients", "generated", "typed-topics.json"))).EnumerateObject();
+        JsonElement.Parse(File.ReadAllText(ClientScript.PathOf("generated", "typed-topics.json"))).EnumerateObject();
 
     /// <summary>The cluster that serves the documents.</summary>
     public PlatformProcess Source { get; private set; } = null!;
@@ -64,11 +64,11 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
     // The scripts download tools and compile large clients, which takes minutes on a busy machine.
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(8);
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task Clients_of_three_generators_compile_and_work() =>
         AssertAllSteps(await RunAsync("node", "generated/generate.mjs"), "openapi-typescript", "hey-api", "orval");
 
-    [Fact]
+    [Fact, Requires(Need.Bash)]
     public async Task Clients_of_Kiota_and_NSwag_compile_and_work()
     {
         var output = await RunAsync("bash", "dotnet/generate.sh");
@@ -85,7 +85,7 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
         }
     }
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task Redocly_finds_no_errors_and_no_mismatched_examples()
     {
         var problems = JsonElement.Parse(await RunAsync("node", "generated/lint.mjs"));
@@ -97,7 +97,7 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
 
     private Task<string> RunAsync(string command, string script) => ClientScript.RunAsync(
         command,
-        [Path.Combine(ClientScript.Folder, "clients", script), Url(clusters.Source.Rest), Url(clusters.Target.Rest), Url(clusters.Target.Registry)],
+        [ClientScript.PathOf(script), Url(clusters.Source.Rest), Url(clusters.Target.Rest), Url(clusters.Target.Registry)],
         input: null, Limit);
 
     private static void AssertAllSteps(string output, params string[] clients) => Assert.Equal(

@@ -4,14 +4,14 @@ using System.Text.RegularExpressions;
 namespace Platform.Compatibility;
 
 /// <summary>The boards of deploy/grafana have something to show: a real Prometheus answers what their panels ask.</summary>
-public sealed partial class GrafanaTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed partial class GrafanaTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
     private static readonly HttpClient Http = new();
-    private static readonly string Deploy = Path.Combine(ClientScript.Folder, "..", "..", "deploy");
-    private readonly PlatformProcess _platform = fixture.Platform;
+    private static readonly string Deploy = Repository.PathOf("deploy");
+    private readonly PlatformProcess _platform = fixture.Process;
 
-    [PrometheusFact]
+    [Fact, Requires(Need.Prometheus, Need.Kcat)]
     public async Task Every_panel_of_every_board_shows_something()
     {
         await using var prometheus = await PrometheusProcess.StartAsync(_platform.Dashboard);
@@ -33,7 +33,7 @@ public sealed partial class GrafanaTests(PlatformFixture fixture) : IClassFixtur
         Assert.Empty(empty);
     }
 
-    [PrometheusFact]
+    [Fact, Requires(Need.Prometheus)]
     public async Task Prometheus_takes_the_alerts() => Assert.Contains(
         "SUCCESS", await ClientScript.RunAsync("promtool", ["check", "rules", Path.Combine(Deploy, "alerts.yml")], input: null));
 

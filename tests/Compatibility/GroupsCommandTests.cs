@@ -1,7 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>`platform groups reset-offsets` moves what was meant, and says so when there is nothing of that kind.</summary>
-public sealed class GroupsCommandTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class GroupsCommandTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     [Fact]
     public async Task A_group_that_does_not_exist_is_named_with_the_command_that_shows_others()
@@ -38,6 +38,6 @@ public sealed class GroupsCommandTests(PlatformFixture fixture) : IClassFixture<
         Assert.Contains("workers", listed.Output);
     }
 
-    private Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments) =>
-        ClientScript.PlatformAsync([.. arguments, "-b", fixture.Platform.BootstrapServers]);
+    private Task<CommandResult> RunAsync(params string[] arguments) =>
+        ClientScript.PlatformAsync([.. arguments, "-b", fixture.BootstrapServers]);
 }

@@ -15,7 +15,7 @@ public sealed partial class HealthyTrafficTests
     // The clients outlast the observation, because a group whose consumers have stopped is a legitimate finding.
     private static readonly TimeSpan ClientDuration = Duration + TimeSpan.FromSeconds(10);
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka, Need.Python)]
     public async Task A_healthy_cluster_has_no_finding_for_ten_minutes()
     {
         using var java = await JavaProgram.CompileAsync("traffic");
@@ -23,9 +23,9 @@ public sealed partial class HealthyTrafficTests
         foreach (var topic in (string[])["clicks", "payments"])
             Assert.Equal(0, (await ClientScript.PlatformAsync("topics", "create", topic, "--partitions", "6", "-b", platform.BootstrapServers)).ExitCode);
         string[] arguments = [platform.BootstrapServers, $"{ClientDuration.TotalSeconds}"];
-        using var javaClients = java.Start("HealthyTraffic", arguments);
-        using var pythonClients = ClientScript.StartPython("healthy_traffic.py", arguments);
-        var results = Task.WhenAll(RecordsByGroupAsync(javaClients), RecordsByGroupAsync(pythonClients));
+        var results = Task.WhenAll(
+            RecordsByGroupAsync(java.CommandOf("HealthyTraffic", arguments)),
+            RecordsByGroupAsync(ClientScript.Python("healthy_traffic.py", arguments)));
 
         var findings = await WatchAsync(platform.Dashboard);
 
@@ -52,15 +52,10 @@ public sealed partial class HealthyTrafficTests
         return findings;
     }
 
-    private static async Task<Dictionary<string, int>> RecordsByGroupAsync(Process clients)
+    private static async Task<Dictionary<string, int>> RecordsByGroupAsync(TestCommand clients)
     {
-        using var timeout = new CancellationTokenSource(ClientDuration + TimeSpan.FromMinutes(2));
-        using var killOnTimeout = timeout.Token.Register(clients.Kill);
-        var output = clients.StandardOutput.ReadToEndAsync();
-        var errors = await clients.StandardError.ReadToEndAsync();
-        await clients.WaitForExitAsync();
-        Assert.True(clients.ExitCode == 0, errors);
-        var rows = (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' '));
+        var output = await (clients with { Timeout = ClientDuration + Eventually.Timeout }).SucceedAsync();
+        var rows = output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' '));
         return rows.ToDictionary(row => row[0], row => int.Parse(row[1]));
     }
 

@@ -4,11 +4,11 @@ namespace Platform.Compatibility;
 
 /// <summary>Kafka's own command line tools against `platform dev`, each with the output that it has for Kafka.</summary>
 [Trait("Suite", "Slow")]
-public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class JavaToolTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
-    private readonly string _bootstrap = fixture.Platform.BootstrapServers;
+    private readonly string _bootstrap = fixture.BootstrapServers;
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Topics_are_created_grown_described_and_deleted()
     {
         Assert.Equal(["Created topic java."],
@@ -24,7 +24,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
         Assert.DoesNotContain("java", await RunAsync("TopicCommand", "--list"));
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Settings_of_topics_and_quotas_of_users_are_changed_and_described()
     {
         await RunAsync("TopicCommand", "--create --topic java-settings");
@@ -39,7 +39,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
             await RunAsync("ConfigCommand", "--describe --entity-type users"));
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Settings_of_groups_and_subscriptions_to_client_metrics_are_changed_and_described()
     {
         Assert.Equal(["Completed updating config for group java-group."], await RunAsync("ConfigCommand",
@@ -54,7 +54,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
         Assert.Equal(["java"], await RunAsync("ClientMetricsCommand", "--list"));
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task What_the_console_writes_is_read_committed_reset_and_deleted()
     {
         await RunAsync("TopicCommand", "--create --topic java-lines --partitions 1");
@@ -72,7 +72,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
         Assert.Equal(["Deletion of requested consumer groups ('java-readers') was successful."], await GroupAsync("--delete --group java-readers"));
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka, Need.Kcat)]
     public async Task A_share_group_reads_everything_and_its_offsets_are_described_reset_and_deleted()
     {
         await RunAsync("TopicCommand", "--create --topic java-jobs --partitions 1");
@@ -89,7 +89,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
         Assert.Equal(["Deletion of requested share groups ('java-workers') was successful."], await ShareGroupAsync("--delete --group java-workers"));
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka, Need.Kcat)]
     public async Task Two_instances_of_a_streams_application_share_its_tasks()
     {
         var states = Directory.CreateTempSubdirectory("platform-streams-").FullName;
@@ -97,7 +97,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
         await ClientScript.KcatAsync("a b a\nc a b\n", "-P", "-b", _bootstrap, "-t", "java-text");
 
         var counted = await ClientScript.RunAsync("java", ["-Xmx256m", "-cp", JavaTool.ClassPath!,
-            Path.Combine(ClientScript.Folder, "clients", "java", "WordCount.java"), _bootstrap, states, "java-text", "6"], null);
+            ClientScript.PathOf("java", "WordCount.java"), _bootstrap, states, "java-text", "6"], null);
 
         Assert.Equal("a 3\nb 2\nc 1\n", counted);
         Assert.Equal($"java-words {_bootstrap} (1) sticky Empty 0", Words((await StreamsGroupAsync("--describe --group java-words --state"))[^1]));
@@ -107,7 +107,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
         Directory.Delete(states, recursive: true);
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka, Need.Kcat)]
     public async Task Records_are_deleted_and_replicas_found_moved_and_elected()
     {
         await RunAsync("TopicCommand", "--create --topic java-moves --partitions 1");
@@ -129,7 +129,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
             await RunAsync("LeaderElectionCommand", "--election-type preferred --topic java-moves --partition 0"));
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task The_cluster_tells_its_quorum_levels_and_versions()
     {
         var quorum = await RunAsync("MetadataQuorumCommand", "describe --status");
@@ -143,7 +143,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
             (await JavaTool.RunAsync("ClusterTool", null, "cluster-id", "--bootstrap-server", _bootstrap)).Single());
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Transactions_are_listed_and_none_hangs()
     {
         await RunAsync("TopicCommand", "--create --topic java-transactions");
@@ -153,21 +153,21 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
         Assert.StartsWith("Topic", (await RunAsync("TransactionsCommand", "find-hanging --broker-id 1")).Single());
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka, Need.Python)]
     public async Task An_open_transaction_is_ended_by_force()
     {
-        using var open = ClientScript.StartPython("transactions.py", "hold", _bootstrap, "java-held", "java-held-id");
-        Assert.Equal("open", await open.StandardOutput.ReadLineAsync());
+        await using var open = ClientScript.Python("transactions.py", "hold", _bootstrap, "java-held", "java-held-id").Start();
+        Assert.Equal("open", await open.ReadLineAsync());
 
         await RunAsync("TransactionsCommand", "forceTerminateTransaction --transactionalId java-held-id");
         var described = await RunAsync("TransactionsCommand", "describe --transactional-id java-held-id");
-        await open.StandardInput.WriteLineAsync();
+        await open.Input.WriteLineAsync();
 
         Assert.Equal("Empty", Words(described[^1]).Split(' ')[4]);
-        Assert.Equal("""{"fenced": true, "values": []}""", (await open.StandardOutput.ReadToEndAsync()).Trim());
+        Assert.Equal("""{"fenced": true, "values": []}""", await open.ReadLineAsync());
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task The_verifiable_and_the_measuring_clients_get_every_record()
     {
         var written = await RunAsync("VerifiableProducer", "--topic java-verified --max-messages 50");
@@ -212,7 +212,7 @@ public sealed class JavaToolTests(PlatformFixture fixture) : IClassFixture<Platf
 [Trait("Suite", "Slow")]
 public sealed class JavaAclTests
 {
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Rules_are_added_listed_and_removed()
     {
         var directory = Directory.CreateTempSubdirectory("platform-java-");

@@ -1,10 +1,11 @@
 namespace Platform.Compatibility;
 
 /// <summary>kcat, which is librdkafka, against `platform dev`.</summary>
-public sealed class KcatTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+[Requires(Need.Kcat)]
+public sealed class KcatTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     private const int EndOfPartition = -1;
-    private readonly PlatformProcess _platform = fixture.Platform;
+    private readonly PlatformProcess _platform = fixture.Process;
 
     [Theory]
     [InlineData("none")]

@@ -1,5 +1,3 @@
-using Platform.Testing;
-
 namespace Platform.Compatibility;
 
 /// <summary>Two nodes that know each other and their clients by Kerberos alone.</summary>
@@ -75,7 +73,7 @@ public sealed class KerberosCluster : IAsyncLifetime
 }
 
 /// <summary>Logins by Kerberos with clients of every kind, and what those read who have the wrong ticket.</summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Slow"), Requires(Need.Kerberos)]
 public sealed class KerberosTests(KerberosCluster cluster) : IClassFixture<KerberosCluster>
 {
     private const string Refusal = "see the broker's log for the reason";
@@ -93,7 +91,7 @@ public sealed class KerberosTests(KerberosCluster cluster) : IClassFixture<Kerbe
         Assert.Equal((0, 0, errors), (created, written, errors));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Kcat)]
     public async Task Kcat_writes_and_reads()
     {
         var tickets = await cluster.Here.KinitAsync("alice");
@@ -105,18 +103,18 @@ public sealed class KerberosTests(KerberosCluster cluster) : IClassFixture<Kerbe
         Assert.Equal(((0, ""), (0, "framed\n")), (written, read));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Kafka_python_writes_and_reads_after_bare_tokens()
     {
         await CreateAsync("python");
 
         var (exitCode, output) = await cluster.Here.RunAsync(await cluster.Here.KinitAsync("alice"), null,
-            "/usr/bin/python3", Path.Combine(ClientScript.Folder, "clients", "python", "kerberos.py"), cluster.BootstrapServers, "python");
+            Tools.Python, ClientScript.PathOf("python", "kerberos.py"), cluster.BootstrapServers, "python");
 
         Assert.True(exitCode == 0 && output.StartsWith("\"bare\"", StringComparison.Ordinal), output);
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Apache_Kafkas_own_tools_list_topics()
     {
         await CreateAsync("java");
@@ -208,5 +206,5 @@ public sealed class KerberosTests(KerberosCluster cluster) : IClassFixture<Kerbe
         cluster.Here.RunAsync(tickets, null, "dotnet", Verb(cluster.Here, login, verb));
 
     private string[] Verb(KerberosRealm realm, string[] login, params string[] verb) =>
-        [PlatformProcess.Binary, .. verb, "-b", cluster.BootstrapServers, "--command-config", realm.Write($"{Guid.NewGuid()}.properties", login)];
+        [Artifacts.Binary, .. verb, "-b", cluster.BootstrapServers, "--command-config", realm.Write($"{Guid.NewGuid()}.properties", login)];
 }

@@ -16,31 +16,20 @@ public sealed class LargeBodyTests
         using var directory = new TemporaryDirectory();
         await using var broker = new BrokerProcess($"log.dirs={directory.Path}", "message.max.bytes=40000000");
         await broker.StartAsync();
-        using var api = ClientScript.Start("env",
-        [
-            "DOTNET_GCHeapHardLimit=0x20000000", "dotnet", PlatformProcess.Binary, "api", "-b", broker.BootstrapServers,
-            "--registry-port", "0", "--rest-port", "0", "--max-body-bytes", "40000000",
-        ]);
-        try
-        {
-            // "ready: registry http://127.0.0.1:8081/, rest http://127.0.0.1:8082/"
-            var ready = await api.StandardOutput.ReadLineAsync().WaitAsync(Limit);
-            using var http = new HttpClient { BaseAddress = new Uri(ready!.Split(' ')[^1]), Timeout = Limit };
-            var text = $"\"{new string('a', BodyBytes)}\"";
-            // Each two bytes of this array take twelve bytes when they are parsed.
-            var numbers = new StringBuilder("0]").Insert(0, "0,", BodyBytes / 2).Insert(0, '[').ToString();
+        var command = TestCommand.Platform("api", "-b", broker.BootstrapServers,
+            "--registry-port", "0", "--rest-port", "0", "--max-body-bytes", "40000000");
+        await using var api = await (command with { Variables = ["DOTNET_GCHeapHardLimit=0x20000000"] }).StartServerAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(api.AddressOf("ready")), Timeout = Limit };
+        var text = $"\"{new string('a', BodyBytes)}\"";
+        // Each two bytes of this array take twelve bytes when they are parsed.
+        var numbers = new StringBuilder("0]").Insert(0, "0,", BodyBytes / 2).Insert(0, '[').ToString();
 
-            var dense = await PostAsync(http, "/topics/large", $$"""{"records":[{"value":{{numbers}}}]}""");
-            var v2 = await PostAsync(http, "/topics/large", $$"""{"records":[{"value":{{text}}}]}""");
-            var v3 = await PostAsync(http, "/v3/topics/large/records", $$"""{"value":{"type":"STRING","data":{{text}} } }""");
+        var dense = await PostAsync(http, "/topics/large", $$"""{"records":[{"value":{{numbers}}}]}""");
+        var v2 = await PostAsync(http, "/topics/large", $$"""{"records":[{"value":{{text}}}]}""");
+        var v3 = await PostAsync(http, "/v3/topics/large/records", $$"""{"value":{"type":"STRING","data":{{text}} } }""");
 
-            Assert.Matches(@"^200 .*""offset"":0|^413 .*memory limit of 512 MB", dense);
-            Assert.All([v2, v3], response => Assert.Matches(@"^200 .*""offset"":\d", response));
-        }
-        finally
-        {
-            api.Kill();
-        }
+        Assert.Matches(@"^200 .*""offset"":0|^413 .*memory limit of 512 MB", dense);
+        Assert.All([v2, v3], response => Assert.Matches(@"^200 .*""offset"":\d", response));
     }
 
     private static async Task<string> PostAsync(HttpClient http, string path, string body)

@@ -3,7 +3,7 @@ namespace Platform.Compatibility;
 /// <summary>What a broker does not use costs it nothing.</summary>
 public sealed class LazyLibraryTests
 {
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task Amazons_library_is_not_loaded_by_a_broker_whose_remote_storage_is_a_directory()
     {
         var data = Directory.CreateTempSubdirectory("lazy-").FullName;
@@ -13,7 +13,7 @@ public sealed class LazyLibraryTests
                 "remote.log.storage.manager.class.name=directory", $"rsm.config.directory.path={data}/remote");
             await broker.StartAsync();
 
-            var loaded = await File.ReadAllTextAsync($"/proc/{broker.Id}/maps");
+            var loaded = broker.MappedFiles;
 
             Assert.Contains("Platform.Broker.dll", loaded, StringComparison.Ordinal);
             Assert.DoesNotContain("AWSSDK", loaded, StringComparison.Ordinal);

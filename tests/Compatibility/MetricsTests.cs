@@ -1,12 +1,12 @@
 namespace Platform.Compatibility;
 
 /// <summary>/metrics and /health as Prometheus and orchestrators read them.</summary>
-public sealed class MetricsTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class MetricsTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     private static readonly HttpClient Http = new();
-    private readonly PlatformProcess _platform = fixture.Platform;
+    private readonly PlatformProcess _platform = fixture.Process;
 
-    [Fact]
+    [Fact, Requires(Need.Kcat, Need.Prometheus)]
     public async Task Promtool_finds_nothing_wrong()
     {
         await ClientScript.KcatAsync("a\nb\n", "-P", "-b", _platform.BootstrapServers, "-t", "measured");
@@ -17,7 +17,7 @@ public sealed class MetricsTests(PlatformFixture fixture) : IClassFixture<Platfo
         Assert.Equal("", complaints);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Kcat)]
     public async Task Series_carry_the_names_that_kafka_dashboards_use()
     {
         await ClientScript.KcatAsync("a\nb\n", "-P", "-b", _platform.BootstrapServers, "-t", "named");
@@ -38,7 +38,7 @@ public sealed class MetricsTests(PlatformFixture fixture) : IClassFixture<Platfo
         Assert.Contains("kafka_network_requestmetrics_totaltimems{broker=\"1\",request=\"Produce\",quantile=\"0.99\"} ", metrics);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Kcat)]
     public async Task The_lag_of_a_group_is_told_by_partition()
     {
         await ClientScript.KcatAsync("a\nb\nc\n", "-P", "-b", _platform.BootstrapServers, "-t", "lagging");

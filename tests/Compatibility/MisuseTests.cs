@@ -1,9 +1,9 @@
 namespace Platform.Compatibility;
 
 /// <summary>What people do wrong, and what the binary tells them.</summary>
-public sealed class MisuseTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class MisuseTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
-    private readonly PlatformProcess _platform = fixture.Platform;
+    private readonly PlatformProcess _platform = fixture.Process;
 
     [Fact]
     public async Task An_unknown_setting_is_named_with_the_one_that_was_meant()
@@ -159,10 +159,10 @@ public sealed class MisuseTests(PlatformFixture fixture) : IClassFixture<Platfor
         Assert.Contains("--colour", errors);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Bash, Need.Linux)]
     public async Task Output_that_finds_no_room_is_an_error_and_no_stack_trace()
     {
-        var verb = $"dotnet {PlatformProcess.Binary} topics list -b {_platform.BootstrapServers}";
+        var verb = $"dotnet '{Artifacts.Binary}' topics list -b {_platform.BootstrapServers}";
 
         var errors = await ClientScript.RunAsync("bash", ["-c", verb + " 2>&1 > /dev/full; echo $?"], input: null);
 
@@ -182,10 +182,10 @@ public sealed class MisuseTests(PlatformFixture fixture) : IClassFixture<Platfor
         Assert.Contains("platform topics list", errors);
     }
 
-    private static Task<(int ExitCode, string Output, string Errors)> FormatAsync(TemporaryDirectory directory, string clusterId) =>
+    private static Task<CommandResult> FormatAsync(TemporaryDirectory directory, string clusterId) =>
         ClientScript.PlatformAsync(["storage", "format", "-t", clusterId, .. Overrides($"log.dirs={directory.Path}")]);
 
-    private static Task<(int ExitCode, string Output, string Errors)> BrokerAsync(params string[] settings) =>
+    private static Task<CommandResult> BrokerAsync(params string[] settings) =>
         ClientScript.PlatformAsync(["broker", .. Overrides(settings)]);
 
     private static IEnumerable<string> Overrides(params string[] settings)
@@ -197,14 +197,4 @@ public sealed class MisuseTests(PlatformFixture fixture) : IClassFixture<Platfor
         ];
         return basics.Concat(settings).SelectMany(setting => (string[])["--override", setting]);
     }
-}
-
-/// <summary>A directory that goes with its test.</summary>
-internal sealed class TemporaryDirectory : IDisposable
-{
-    /// <summary>Full path.</summary>
-    public string Path { get; } = Directory.CreateTempSubdirectory("platform-misuse-").FullName;
-
-    /// <inheritdoc/>
-    public void Dispose() => Directory.Delete(Path, recursive: true);
 }

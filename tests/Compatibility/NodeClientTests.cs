@@ -1,12 +1,13 @@
 namespace Platform.Compatibility;
 
 /// <summary>kafkajs, the most used JavaScript client, and @platformatic/kafka, which uses the newest versions of every API.</summary>
-public sealed class NodeClientTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+[Requires(Need.Node)]
+public sealed class NodeClientTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     private const string KafkaJs = "kafkajs.mjs";
     private const string Platformatic = "platformatic.mjs";
 
-    private readonly string _bootstrap = fixture.Platform.BootstrapServers;
+    private readonly string _bootstrap = fixture.BootstrapServers;
 
     [Theory]
     [InlineData(KafkaJs, 9)]

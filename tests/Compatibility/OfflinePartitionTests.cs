@@ -1,5 +1,3 @@
-using Platform.Testing;
-
 namespace Platform.Compatibility;
 
 /// <summary>What the commands say and do while partitions have no leader: their only replica is on a broker that is down.</summary>
@@ -89,7 +87,7 @@ public sealed class PartlyOfflineTopic : IAsyncLifetime
     }
 
     /// <summary>Runs a client verb to its end.</summary>
-    public Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments) =>
+    public Task<CommandResult> RunAsync(params string[] arguments) =>
         ClientScript.PlatformAsync([.. arguments, "-b", _nodes[0].BootstrapServers]);
 
     private async Task<string> MustAsync(params string[] arguments)

@@ -2,7 +2,7 @@ namespace Platform.Compatibility;
 
 /// <summary>`platform perf` measures what it was asked to measure.</summary>
 [Trait("Suite", "Slow")]
-public sealed class PerfCommandTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class PerfCommandTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     [Fact]
     public async Task Records_of_the_warm_up_are_sent_and_not_counted()
@@ -38,6 +38,6 @@ public sealed class PerfCommandTests(PlatformFixture fixture) : IClassFixture<Pl
 
     private static int Records(string output) => JsonDocument.Parse(output).RootElement.GetProperty("records").GetInt32();
 
-    private Task<(int ExitCode, string Output, string Errors)> RunAsync(params string[] arguments) =>
-        ClientScript.PlatformAsync([.. arguments, "-b", fixture.Platform.BootstrapServers]);
+    private Task<CommandResult> RunAsync(params string[] arguments) =>
+        ClientScript.PlatformAsync([.. arguments, "-b", fixture.BootstrapServers]);
 }

@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using Platform.Testing;
 
 namespace Platform.Compatibility;
 
@@ -38,7 +37,7 @@ public sealed class PlainToSecuredTests : IAsyncLifetime
         "controller.listener.names=CONTROLLER_TLS", .. Rules,
     ];
 
-    [Fact, Against(Attempt.SecuringUnderLoad)]
+    [Fact, Against(Attempt.SecuringUnderLoad), Requires(Need.Kcat)]
     public async Task No_write_fails_while_an_open_cluster_becomes_a_secured_one()
     {
         await Task.WhenAll(Nodes.Select(node => StartAsync(node, Open)));

@@ -6,7 +6,7 @@ public sealed class PortableIoTests
 {
     private static readonly string[] Codecs = ["none", "gzip", "snappy", "lz4", "zstd"];
 
-    [Fact]
+    [Fact, Requires(Need.Kcat, Need.Linux)]
     public async Task Records_of_every_codec_are_consumed_after_a_crash_and_after_a_clean_restart()
     {
         using var data = new TemporaryDirectory();
@@ -18,7 +18,7 @@ public sealed class PortableIoTests
 
         foreach (var codec in Codecs)
             await ClientScript.KcatAsync(lines, [.. kcat, "-P", "-z", codec]);
-        var libraries = await File.ReadAllTextAsync($"/proc/{broker.Id}/maps");
+        var libraries = broker.MappedFiles;
         await broker.KillAsync();
         await broker.StartAsync();
         Assert.Equal(0, await broker.TerminateAsync());

@@ -4,7 +4,7 @@ namespace Platform.Compatibility;
 /// Goal: each mode of durability loses what it says and no more. Method: the disk of a whole node is an ext4 file system
 /// that is shut down by an ioctl while records come in, which drops what was not flushed; then it is mounted again.
 /// </summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Slow"), Requires(Need.Python)]
 public sealed class PowerCutTests : IDisposable
 {
     private readonly PowerCutDisk _disk = new(megabytes: 256);
@@ -16,7 +16,7 @@ public sealed class PowerCutTests : IDisposable
         _elsewhere.Dispose();
     }
 
-    [RootFact]
+    [Fact, Requires(Need.Root)]
     public async Task A_power_cut_loses_nothing_acknowledged_of_a_topic_that_flushes_and_only_the_tail_of_one_that_does_not()
     {
         await using var broker = new BrokerProcess($"log.dirs={_disk.Path}/data");
@@ -26,8 +26,8 @@ public sealed class PowerCutTests : IDisposable
 
         await FillAsync(broker, "cached", limit: 3000);
         var filling = FillAsync(broker, "flushed", limit: 1_000_000);
-        while (new FileInfo($"{_disk.Path}/data/flushed-0/00000000000000000000.log").Length < 1_000_000)
-            await Task.Delay(20);
+        await Eventually.TrueAsync(() =>
+            new FileInfo($"{_disk.Path}/data/flushed-0/00000000000000000000.log").Length >= 1_000_000);
         _disk.Cut();
         await filling;
         await broker.KillAsync();

@@ -8,7 +8,7 @@ public sealed class ProcessLimitTests : IDisposable
 
     public void Dispose() => _data.Dispose();
 
-    [Fact]
+    [Fact, Requires(Need.Kcat)]
     public async Task A_batch_that_would_not_fit_into_the_heap_is_rejected_and_the_node_continues()
     {
         await using var broker = new BrokerProcess($"log.dirs={_data.Path}");

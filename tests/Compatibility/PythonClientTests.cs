@@ -1,9 +1,10 @@
 namespace Platform.Compatibility;
 
 /// <summary>confluent-kafka for Python, which is librdkafka with groups.</summary>
-public sealed class ConfluentPythonTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+[Requires(Need.Python)]
+public sealed class ConfluentPythonTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
-    private readonly string _bootstrap = fixture.Platform.BootstrapServers;
+    private readonly string _bootstrap = fixture.BootstrapServers;
 
     [Fact]
     public async Task Every_codec_and_kind_of_acks_comes_back()
@@ -51,9 +52,10 @@ public sealed class ConfluentPythonTests(PlatformFixture fixture) : IClassFixtur
 }
 
 /// <summary>kafka-python, an implementation of its own.</summary>
-public sealed class KafkaPythonTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+[Requires(Need.Python)]
+public sealed class KafkaPythonTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
-    private readonly string _bootstrap = fixture.Platform.BootstrapServers;
+    private readonly string _bootstrap = fixture.BootstrapServers;
 
     [Fact]
     public async Task Every_codec_and_kind_of_acks_comes_back()

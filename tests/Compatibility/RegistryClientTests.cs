@@ -1,12 +1,12 @@
 namespace Platform.Compatibility;
 
 /// <summary>Registry clients and serializers that others wrote, in the formats that they have.</summary>
-public sealed class RegistryClientTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class RegistryClientTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
-    private readonly string _bootstrap = fixture.Platform.BootstrapServers;
-    private readonly string _registry = fixture.Platform.Registry.ToString().TrimEnd('/');
+    private readonly string _bootstrap = fixture.BootstrapServers;
+    private readonly string _registry = fixture.Process.Registry.ToString().TrimEnd('/');
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task Kafkajs_writes_and_reads_avro_json_schema_and_protobuf_by_confluent_schema_registry()
     {
         var result = await ClientScript.NodeAsync("registry.mjs", "roundtrip", _bootstrap, _registry);
@@ -14,7 +14,7 @@ public sealed class RegistryClientTests(PlatformFixture fixture) : IClassFixture
         Assert.Equal("""{"avro":true,"json":true,"protobuf":true}""", result.GetRawText());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task Confluent_schema_registry_of_kafkajs_knows_why_it_was_refused()
     {
         var result = await ClientScript.NodeAsync("registry.mjs", "refusals", _bootstrap, _registry);
@@ -25,7 +25,7 @@ public sealed class RegistryClientTests(PlatformFixture fixture) : IClassFixture
         Assert.Equal(404, result.GetProperty("missing").GetInt32());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Confluent_python_writes_and_reads_avro_json_schema_and_protobuf()
     {
         var result = await ClientScript.PythonAsync("registry.py", "roundtrip", _bootstrap, _registry);
@@ -34,7 +34,7 @@ public sealed class RegistryClientTests(PlatformFixture fixture) : IClassFixture
             + """ "subjects": ["py-avro-value", "py-json-value", "py-protobuf-value"]}""", result.GetRawText());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Brokers_take_only_records_whose_schema_is_registered_under_their_subject()
     {
         var result = await ClientScript.PythonAsync("registry.py", "validation", _bootstrap, _registry);
@@ -44,7 +44,7 @@ public sealed class RegistryClientTests(PlatformFixture fixture) : IClassFixture
             + """ "compressed": null}""", result.GetRawText());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Every_call_of_confluent_pythons_registry_client_works()
     {
         var result = await ClientScript.PythonAsync("registry.py", "registry", _bootstrap, _registry);
@@ -54,7 +54,7 @@ public sealed class RegistryClientTests(PlatformFixture fixture) : IClassFixture
             result.GetRawText());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Confluent_pythons_registry_client_gets_the_codes_that_it_knows()
     {
         var result = await ClientScript.PythonAsync("registry.py", "refusals", _bootstrap, _registry);

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Platform.Compatibility;
 
 /// <summary>Two registries over three brokers. REGISTRY_FAILOVER_SECONDS lengthens the load around the kill.</summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Slow"), Requires(Need.Linux)]
 public sealed class RegistryFailoverTests(ITestOutputHelper output)
 {
     private const int WritesPerSecond = 200;
@@ -69,9 +69,9 @@ public sealed class RegistryFailoverTests(ITestOutputHelper output)
         var paused = await cluster.LeaderAsync(cluster.Registries[0]);
         var other = cluster.Registries.Single(one => one != paused);
 
-        await cluster.SignalAsync(paused, "STOP");
+        cluster.Send(paused, Signal.Stop);
         var meanwhile = await RegisterAsync(http, [other], "meanwhile", 2, clock);
-        await cluster.SignalAsync(paused, "CONT");
+        cluster.Send(paused, Signal.Continue);
         var woken = await RegisterAsync(http, [paused], "woken", 3, clock);
 
         Assert.Equal([3, 4], [meanwhile.Id, woken.Id]);
@@ -129,11 +129,7 @@ public sealed class RegistryFailoverTests(ITestOutputHelper output)
 
     private static async Task UntilAsync(ReplicatedRegistry cluster, Func<bool> condition)
     {
-        var limit = Stopwatch.StartNew();
-        while (!condition())
-        {
-            Assert.True(limit.Elapsed < Limit, $"last refusal: {LastRefusal}\n{cluster.Output}");
-            await Task.Delay(20);
-        }
+        if (!await Eventually.PollAsync(Limit, () => Task.FromResult(condition())))
+            Assert.Fail($"last error: {LastRefusal}\n{cluster.Output}");
     }
 }

@@ -11,7 +11,7 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
 
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("platform-registries-");
     private readonly string _network = $"127.{Random.Shared.Next(1, 255)}.{Random.Shared.Next(1, 255)}";
-    private readonly Dictionary<string, Process> _running = [];
+    private readonly Dictionary<string, TestProcess> _running = [];
     private readonly HttpClient _http = new() { Timeout = StartLimit };
 
     /// <summary>host:port of all brokers.</summary>
@@ -22,8 +22,8 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
     public IReadOnlyList<string> Registries { get; private set; } = [];
 
     /// <summary>The last lines that each process printed, for messages of failed tests.</summary>
-    public string Output => string.Join('\n', _data.GetFiles("*.log").OrderBy(file => file.Name).Select(
-        file => $"{file.Name}:\n{string.Join('\n', File.ReadLines(file.FullName).TakeLast(100))}"));
+    public string Output =>
+        string.Join('\n', _running.SelectMany(process => process.Value.Lines.TakeLast(100).Prepend($"{process.Key}:")));
 
     /// <summary>Starts everything; returns when both registries serve.</summary>
     public static async Task<ReplicatedRegistry> StartAsync()
@@ -35,20 +35,17 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
         cluster.StartApi(12);
         cluster.Registries = [$"http://{cluster.Host(11)}:8081", $"http://{cluster.Host(12)}:8081"];
         foreach (var registry in cluster.Registries)
-            await cluster.WhenServingAsync(registry);
+            await Eventually.AssertAsync(() => cluster._http.GetStringAsync($"{registry}/subjects"));
         return cluster;
     }
 
     /// <summary>Base address of the leader; waits for one.</summary>
     public async Task<string> LeaderAsync(string askedOf)
     {
-        using var limit = new CancellationTokenSource(StartLimit);
-        while (true)
-        {
-            var answer = await _http.GetFromJsonAsync<JsonElement>($"{askedOf}/v1/metadata/leader", limit.Token);
-            if (answer.TryGetProperty("leader", out var leader))
-                return leader.GetString()!;
-        }
+        var response = await Eventually.MatchAsync(
+            () => _http.GetFromJsonAsync<JsonElement>($"{askedOf}/v1/metadata/leader"),
+            json => json.TryGetProperty("leader", out _));
+        return response.GetProperty("leader").GetString()!;
     }
 
     /// <summary>
@@ -75,8 +72,7 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
     {
         using var started = await _http.PutAsJsonAsync($"{partition}/reassignment", new { replicas });
         Assert.True(started.IsSuccessStatusCode, await started.Content.ReadAsStringAsync());
-        while (!await IsAtAsync(partition, replicas))
-            await Task.Delay(100);
+        await Eventually.TrueAsync(() => IsAtAsync(partition, replicas));
     }
 
     private async Task<bool> IsAtAsync(string partition, int[] replicas)
@@ -93,11 +89,7 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
     public Task KillRegistryAsync(string registry) => KillAsync(new Uri(registry).Host);
 
     /// <summary>SIGSTOP or SIGCONT to a registry.</summary>
-    public async Task SignalAsync(string registry, string signal)
-    {
-        using var kill = Process.Start("kill", [$"-{signal}", $"{_running[new Uri(registry).Host].Id}"]);
-        await kill.WaitForExitAsync();
-    }
+    public void Send(string registry, Signal signal) => _running[new Uri(registry).Host].Send(signal);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -138,57 +130,8 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
 
     private void StartApi(int id) => Start(Host(id), ["api", "-b", BootstrapServers, "--host", Host(id)], []);
 
-    private void Start(string host, string[] arguments, Dictionary<string, string> environment)
-    {
-        var start = new ProcessStartInfo("dotnet", [PlatformProcess.Binary, .. arguments])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var (name, value) in environment)
-            start.Environment[name] = value;
-        var process = Process.Start(start)!;
-        var log = new StreamWriter(Path.Combine(_data.FullName, $"{host}.log"));
-        process.OutputDataReceived += (_, line) => Write(log, line.Data);
-        process.ErrorDataReceived += (_, line) => Write(log, line.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        _running[host] = process;
-    }
+    private void Start(string host, string[] arguments, Dictionary<string, string> environment) =>
+        _running[host] = TestCommand.Platform(arguments).WithVariables(environment).Start();
 
-    private static void Write(StreamWriter log, string? line)
-    {
-        lock (log)
-        {
-            log.WriteLine(line);
-            log.Flush();
-        }
-    }
-
-    private async Task KillAsync(string host)
-    {
-        if (!_running.Remove(host, out var process))
-            return;
-        process.Kill();
-        await process.WaitForExitAsync();
-        process.Dispose();
-    }
-
-    private async Task WhenServingAsync(string registry)
-    {
-        using var limit = new CancellationTokenSource(StartLimit);
-        while (true)
-        {
-            try
-            {
-                using var answer = await _http.GetAsync($"{registry}/subjects", limit.Token);
-                if (answer.IsSuccessStatusCode)
-                    return;
-            }
-            catch (HttpRequestException)
-            {
-                await Task.Delay(100, limit.Token);
-            }
-        }
-    }
+    private Task KillAsync(string host) => _running[host].KillAsync();
 }

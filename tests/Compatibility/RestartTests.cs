@@ -1,16 +1,19 @@
 namespace Platform.Compatibility;
 
 /// <summary>What survives when the process is killed or asked to stop.</summary>
+[Requires(Need.Kcat)]
 public sealed class RestartTests
 {
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Every_acknowledged_record_of_an_idempotent_producer_is_there_once_after_kill_9()
     {
         await using var platform = await PlatformProcess.StartAsync();
         await ClientScript.PlatformAsync("topics", "create", "survivors", "-b", platform.BootstrapServers);
 
         var producing = ClientScript.PythonAsync("confluent.py", "produce_acked", platform.BootstrapServers, "survivors", "30000");
-        await platform.UntilOffsetAsync("survivors", atLeast: 5_000);
+        await Eventually.MatchAsync(
+            () => ClientScript.KcatAsync(null, "-Q", "-b", platform.BootstrapServers, "-t", "survivors:0:-1"),
+            logEnd => long.Parse(logEnd.Trim().Split(' ')[^1]) >= 5_000);
         await platform.KillAsync();
         await platform.RestartAsync();
         var produced = await producing;
@@ -50,19 +53,4 @@ public sealed class RestartTests
     private static Task<string> ReadInGroup(PlatformProcess platform, int messages) => ClientScript.KcatAsync(null,
         "-G", "resume-readers", "resume", "-b", platform.BootstrapServers, "-q", "-c", $"{messages}",
         "-X", "auto.offset.reset=earliest", "-X", "session.timeout.ms=6000");
-}
-
-/// <summary>Waiting for what foreign clients do.</summary>
-internal static class PlatformProcessExtensions
-{
-    /// <summary>Asks for the end offset of partition 0 until it is high enough.</summary>
-    public static async Task UntilOffsetAsync(this PlatformProcess platform, string topic, long atLeast)
-    {
-        while (true)
-        {
-            var answer = await ClientScript.KcatAsync(null, "-Q", "-b", platform.BootstrapServers, "-t", $"{topic}:0:-1");
-            if (long.Parse(answer.Trim().Split(' ')[^1]) >= atLeast)
-                return;
-        }
-    }
 }

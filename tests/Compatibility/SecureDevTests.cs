@@ -8,7 +8,7 @@ namespace Platform.Compatibility;
 [Trait("Suite", "Slow")]
 public sealed class SecureDevTests
 {
-    [Fact]
+    [Fact, Requires(Need.Kcat)]
     public async Task One_user_opens_Kafka_and_the_HTTP_APIs_and_others_open_nothing()
     {
         await using var platform = await PlatformProcess.StartAsync(brokers: 3, "--secure");

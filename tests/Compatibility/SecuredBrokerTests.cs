@@ -1,11 +1,9 @@
-using Platform.Testing;
-
 namespace Platform.Compatibility;
 
 /// <summary>Clients that log in at Platform.</summary>
 public sealed class SecuredBrokerTests(SecuredBroker broker) : IClassFixture<SecuredBroker>
 {
-    [Theory]
+    [Theory, Requires(Need.Kcat)]
     [InlineData("SCRAM-SHA-256")]
     [InlineData("SCRAM-SHA-512")]
     public async Task Librdkafka_produces_and_consumes_as_a_user_who_may(string mechanism)
@@ -60,9 +58,9 @@ public sealed class SecuredBrokerTests(SecuredBroker broker) : IClassFixture<Sec
     [Fact, Against(Attempt.CommandsWithALogin)]
     public async Task Lines_of_standard_input_are_written_by_who_may()
     {
-        string[] produce = [PlatformProcess.Binary, "produce", "hers", "-b", broker.BootstrapServers, "--command-config"];
+        string[] produce = [Artifacts.Binary, "produce", "hers", "-b", broker.BootstrapServers, "--command-config"];
 
-        var output = await ClientScript.RunAsync("dotnet", [.. produce, broker.Login("alice", "SCRAM-SHA-512", "wonder")], "one\ntwo\n");
+        var output = await ClientScript.RunAsync(Tools.Dotnet, [.. produce, broker.Login("alice", "SCRAM-SHA-512", "wonder")], "one\ntwo\n");
 
         Assert.Equal("sent 2 records to hers\n", output);
     }
@@ -79,7 +77,7 @@ public sealed class SecuredBrokerTests(SecuredBroker broker) : IClassFixture<Sec
         Assert.Contains("wrong user or password", await RefusalAsync(bob, "topics", "list"), StringComparison.Ordinal);
     }
 
-    [Fact, Against(Attempt.SearchForPasswords)]
+    [Fact, Against(Attempt.SearchForPasswords), Requires(Need.Linux)]
     public async Task Nothing_that_the_node_shows_of_itself_tells_passwords()
     {
         using var http = new HttpClient { BaseAddress = broker.Http };
@@ -130,7 +128,7 @@ public sealed class SecuredBrokerTests(SecuredBroker broker) : IClassFixture<Sec
         Assert.Contains("wrong user or password", await RefusalAsync(token, "topics", "list"), StringComparison.Ordinal);
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     [Trait("Suite", "Slow")]
     public async Task Apache_Kafkas_own_tool_makes_renews_and_ends_tokens()
     {

@@ -3,7 +3,7 @@ namespace Platform.Compatibility;
 /// <summary>Client verbs against Apache Kafka that encrypts and asks who is there: what it takes is right.</summary>
 public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<SecuredKafka>
 {
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Users_log_in_by_every_mechanism_with_a_password()
     {
         foreach (var (mechanism, module) in new[] { ("PLAIN", "plain.Plain"), ("SCRAM-SHA-256", "scram.Scram"), ("SCRAM-SHA-512", "scram.Scram") })
@@ -15,7 +15,7 @@ public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<Secure
         }
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task A_token_of_its_provider_opens_a_session_and_another_does_not()
     {
         var good = Token(kafka.Token("app"));
@@ -25,7 +25,7 @@ public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<Secure
         Assert.Contains("invalid_token", (await RunAsync(kafka.SaslSsl, bad, "topics", "list")).Errors);
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task A_wrong_password_is_refused_at_once_in_the_words_of_Kafka()
     {
         var (exitCode, _, errors) = await RunAsync(kafka.SaslSsl, Login("SCRAM-SHA-512", "scram.Scram", "a guess"), "topics", "list");
@@ -35,7 +35,7 @@ public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<Secure
         Assert.DoesNotContain("guess", errors);
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Records_come_through_while_sessions_of_two_seconds_are_renewed()
     {
         var properties = Login("SCRAM-SHA-512", "scram.Scram", "a word");
@@ -46,7 +46,7 @@ public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<Secure
         Assert.True(exitCode == 0, errors);
     }
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task A_certificate_opens_a_listener_that_wants_one()
     {
         var alice = kafka.ClientProperties("alice.properties", "security.protocol=SSL", $"ssl.keystore.location={kafka.Certificate("alice")}");
@@ -63,6 +63,6 @@ public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<Secure
         "security.protocol=SASL_SSL", $"sasl.mechanism={mechanism}",
         $"sasl.jaas.config=org.apache.kafka.common.security.{module}LoginModule required username=\"alice\" password=\"{password}\";");
 
-    private static Task<(int ExitCode, string Output, string Errors)> RunAsync(string servers, string properties, params string[] verb) =>
+    private static Task<CommandResult> RunAsync(string servers, string properties, params string[] verb) =>
         ClientScript.PlatformAsync([.. verb, "--bootstrap-server", servers, "--command-config", properties]);
 }

@@ -12,7 +12,7 @@ public sealed class SecurityTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await _broker.DisposeAsync();
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task Kafkajs_manages_access_rules_and_is_refused_by_them()
     {
         var result = await ClientScript.NodeAsync("security.mjs", "kafkajs", _broker.BootstrapServers);
@@ -20,7 +20,7 @@ public sealed class SecurityTests : IAsyncLifetime
         Assert.Equal("""{"found":2,"refused":"TOPIC_AUTHORIZATION_FAILED","deleted":2,"then":"written"}""", result.GetRawText());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task Platformatic_manages_access_rules_in_the_newest_version()
     {
         var result = await ClientScript.NodeAsync("security.mjs", "platformatic", _broker.BootstrapServers);
@@ -49,6 +49,6 @@ public sealed class SecurityTests : IAsyncLifetime
         Assert.DoesNotContain("orders", left.Output);
     }
 
-    private Task<(int ExitCode, string Output, string Errors)> AclsAsync(string verb, params string[] arguments) =>
+    private Task<CommandResult> AclsAsync(string verb, params string[] arguments) =>
         ClientScript.PlatformAsync(["acls", verb, "-b", _broker.BootstrapServers, .. arguments]);
 }

@@ -7,7 +7,7 @@ namespace Platform.Compatibility;
 /// What kcat -s avro -r does. Debian builds kcat without it, since libserdes is no package there; so a script makes
 /// libserdes' calls and reads Avro by avsc, and kcat itself takes apart the frame that it is told the layout of.
 /// </summary>
-public sealed class SerdesTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class SerdesTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
     private const string Avro = "application/vnd.kafka.avro.v2+json";
 
@@ -15,10 +15,10 @@ public sealed class SerdesTests(PlatformFixture fixture) : IClassFixture<Platfor
         + """{"name":"id","type":"long"},{"name":"note","type":["null","string"]},{"name":"lines","type":{"type":"array","items":"string"}}]}""";
 
     // With a slash at its end, as people write it.
-    private readonly string _registry = fixture.Platform.Registry.ToString();
-    private readonly HttpClient _rest = new() { BaseAddress = fixture.Platform.Rest };
+    private readonly string _registry = fixture.Process.Registry.ToString();
+    private readonly HttpClient _rest = new() { BaseAddress = fixture.Process.Rest };
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task What_the_proxy_writes_in_avro_is_read_as_kcat_reads_it()
     {
         var produced = await PostAsync("/topics/serdes-read", $$$"""
@@ -35,7 +35,7 @@ public sealed class SerdesTests(PlatformFixture fixture) : IClassFixture<Platfor
         Assert.Equal(["""{"id":7,"note":{"string":"ä"},"lines":["a","b"]}""", """{"id":-8,"note":null,"lines":[]}"""], read);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Kcat)]
     public async Task Kcat_takes_apart_the_frame_of_what_the_proxy_writes()
     {
         var produced = await PostAsync("/topics/serdes-kcat",
@@ -43,13 +43,13 @@ public sealed class SerdesTests(PlatformFixture fixture) : IClassFixture<Platfor
         var id = produced.GetProperty("value_schema_id").GetInt32();
 
         // Magic byte, id of the schema, length of the text (zig-zag of 5) and the text.
-        var read = await ClientScript.KcatAsync(null, "-C", "-b", fixture.Platform.BootstrapServers, "-t", "serdes-kcat",
+        var read = await ClientScript.KcatAsync(null, "-C", "-b", fixture.BootstrapServers, "-t", "serdes-kcat",
             "-e", "-q", "-s", "value=>bibs");
 
         Assert.Equal($"0{id}10hello", read.Replace(" ", "", StringComparison.Ordinal).TrimEnd());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task What_libserdes_registers_and_frames_is_read_by_the_proxy()
     {
         var written = await RunAsync("serialize", _registry, "serdes-written-value", Order,

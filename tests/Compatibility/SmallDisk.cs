@@ -34,12 +34,8 @@ internal sealed class SmallDisk : IDisposable
         Directory.Delete(Path);
     }
 
-    internal static void Run(string command, params string[] arguments)
-    {
-        using var process = Process.Start(command, arguments);
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"{command} {string.Join(' ', arguments)} exited with {process.ExitCode}");
-    }
+    internal static void Run(string command, params string[] arguments) =>
+        Task.Run(new TestCommand(command, arguments).SucceedAsync).Wait();
 }
 
 /// <summary>An ext4 file system in a file, whose power can be cut: what was not flushed is gone, as on a real disk.</summary>
@@ -69,7 +65,7 @@ internal sealed class PowerCutDisk : IDisposable
     private string Image => System.IO.Path.Combine(_directory.Path, "image");
 
     /// <summary>From here on nothing reaches the disk.</summary>
-    public void Cut() => SmallDisk.Run("/usr/bin/python3", "-c", CutPower, Path);
+    public void Cut() => SmallDisk.Run(Tools.Python, "-c", CutPower, Path);
 
     /// <summary>Mounts it anew; nobody may use it any more.</summary>
     public void Repair()
@@ -86,29 +82,4 @@ internal sealed class PowerCutDisk : IDisposable
     }
 
     private void Mount() => SmallDisk.Run("mount", "-o", "loop", Image, Path);
-}
-
-/// <summary>A test that mounts file systems, which only root may, and not in every container.</summary>
-[AttributeUsage(AttributeTargets.Method)]
-public sealed class RootFactAttribute : FactAttribute
-{
-    private static readonly Lazy<bool> Mounts = new(TryMount);
-
-    /// <summary>Skips where no file system can be mounted.</summary>
-    public RootFactAttribute() => Skip = Mounts.Value ? null : "needs the right to mount a file system";
-
-    private static bool TryMount()
-    {
-        if (!OperatingSystem.IsLinux() || !System.Environment.IsPrivilegedProcess || !File.Exists("/dev/loop-control"))
-            return false;
-        try
-        {
-            using var disk = new SmallDisk(megabytes: 1);
-            return true;
-        }
-        catch (Xunit.Sdk.XunitException)
-        {
-            return false;
-        }
-    }
 }

@@ -2,11 +2,11 @@ namespace Platform.Compatibility;
 
 /// <summary>Text on its way through the command line: it arrives as it was written, and nothing of it is lost or cut.</summary>
 [Trait("Suite", "Slow")]
-public sealed class TextCommandTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class TextCommandTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
-    private string Verb => $"dotnet {PlatformProcess.Binary}";
+    private string Verb => $"dotnet \"{Artifacts.Binary}\"";
 
-    private string Servers => fixture.Platform.BootstrapServers;
+    private string Servers => fixture.BootstrapServers;
 
     private static Task<string> ShellAsync(string line) => ClientScript.RunAsync("bash", ["-c", line], input: null);
 
@@ -17,7 +17,7 @@ public sealed class TextCommandTests(PlatformFixture fixture) : IClassFixture<Pl
     private async Task TopicAsync(string name) =>
         Assert.Equal(0, (await ClientScript.PlatformAsync("topics", "create", name, "-p", "1", "-b", Servers)).ExitCode);
 
-    [Fact]
+    [Fact, Requires(Need.Bash)]
     public async Task Bytes_of_any_charset_arrive_and_leave_as_they_are()
     {
         await TopicAsync("older");
@@ -33,7 +33,7 @@ public sealed class TextCommandTests(PlatformFixture fixture) : IClassFixture<Pl
         Assert.Equal(JsonValueKind.Null, record.GetProperty("value").ValueKind);
     }
 
-    [Theory]
+    [Theory, Requires(Need.Bash)]
     [InlineData("utf8", "\\xef\\xbb\\xbfk\\tv\\n")]
     [InlineData("utf16", "\\xff\\xfek\\0\\t\\0v\\0\\r\\0\\n\\0")]
     public async Task Files_with_a_byte_order_mark_give_the_same_records(string name, string bytes)
@@ -46,7 +46,7 @@ public sealed class TextCommandTests(PlatformFixture fixture) : IClassFixture<Pl
         Assert.Equal(("k", "v"), (record.GetProperty("key").GetString(), record.GetProperty("value").GetString()));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Bash)]
     public async Task A_line_without_the_separator_ends_the_work_instead_of_losing_its_key()
     {
         await TopicAsync("keyed");
@@ -66,7 +66,7 @@ public sealed class TextCommandTests(PlatformFixture fixture) : IClassFixture<Pl
         Assert.Contains("platform groups list", errors);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Bash)]
     public async Task Tables_show_every_cell_also_where_there_is_no_room_for_them()
     {
         await TopicAsync("wide");
@@ -80,7 +80,7 @@ public sealed class TextCommandTests(PlatformFixture fixture) : IClassFixture<Pl
         Assert.DoesNotContain("…", terminal);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Bash)]
     public async Task Control_characters_of_records_do_not_reach_the_terminal()
     {
         await TopicAsync("coloured");

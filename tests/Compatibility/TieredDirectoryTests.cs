@@ -1,5 +1,3 @@
-using Platform.Testing;
-
 namespace Platform.Compatibility;
 
 /// <summary>A topic whose segments lie in a directory that stands for remote storage, written and read by librdkafka, which
@@ -7,13 +5,12 @@ namespace Platform.Compatibility;
 public sealed class TieredDirectoryTests : IDisposable
 {
     private const int Lines = 60_000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
     private static readonly HttpClient Http = new();
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("platform-tiered-");
 
     public void Dispose() => _directory.Delete(recursive: true);
 
-    [Fact]
+    [Fact, Requires(Need.Kcat, Need.Prometheus)]
     public async Task Kcat_reads_from_the_beginning_what_is_remote_also_after_a_kill()
     {
         var http = $"127.0.0.1:{Ports.Free()}";
@@ -31,7 +28,7 @@ public sealed class TieredDirectoryTests : IDisposable
 
         await ClientScript.KcatAsync(written, "-P", "-b", broker.BootstrapServers, "-t", "tiered", "-p", "0",
             "-X", "batch.num.messages=500", "-X", "enable.idempotence=true");
-        await UntilAsync(() => Local().Length == 1 && Remote().Length > 3);
+        await Eventually.TrueAsync(() => Local().Length == 1 && Remote().Length > 3);
         var afterTiering = await ReadAsync(broker);
         var metrics = await Http.GetStringAsync(new Uri($"http://{http}/metrics"));
         await broker.KillAsync();
@@ -52,11 +49,4 @@ public sealed class TieredDirectoryTests : IDisposable
 
     private string[] Remote() => Directory.Exists($"{_directory.FullName}/remote")
         ? Directory.GetFiles($"{_directory.FullName}/remote", "*.log", SearchOption.AllDirectories) : [];
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        while (!condition())
-            await Task.Delay(50, limit.Token);
-    }
 }

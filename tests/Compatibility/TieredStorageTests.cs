@@ -4,14 +4,13 @@ using Platform.Testing.S3;
 namespace Platform.Compatibility;
 
 /// <summary>Tiered storage as an operator has it: a broker, object storage and kcat, each a process of its own.</summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Slow"), Requires(Need.Kcat, Need.S3)]
 public sealed class TieredStorageTests : IAsyncLifetime
 {
     private const string Bucket = "segments";
     private const string Topic = "orders";
     private const int SegmentBytes = 1024 * 1024;
     private const int BatchLines = 10_000;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private readonly string _data = Directory.CreateTempSubdirectory("tiered-").FullName;
     private readonly List<string> _lines = [];
@@ -47,7 +46,7 @@ public sealed class TieredStorageTests : IAsyncLifetime
     {
         await CreateTopicAsync("local.retention.bytes=1");
         await ProduceAsync();
-        await UntilAsync(() => Task.FromResult(LocalSegments() == 1), "only the newest segment is local");
+        await _broker.UntilAsync(() => Task.FromResult(LocalSegments() == 1), "only the newest segment is local");
 
         await AssertAllIsReadAsync();
         await _broker.KillAsync();
@@ -64,17 +63,17 @@ public sealed class TieredStorageTests : IAsyncLifetime
     {
         await CreateTopicAsync("local.retention.bytes=1");
         await ProduceAsync();
-        await UntilAsync(() => Task.FromResult(LocalSegments() == 1), "only the newest segment is local");
+        await _broker.UntilAsync(() => Task.FromResult(LocalSegments() == 1), "only the newest segment is local");
         var remote = await RemoteLogsAsync();
 
         await _s3.KillAsync();
         await ProduceAsync();
-        await UntilAsync(() => Task.FromResult(_broker.Lines.Any(IsOfFailedCopy)), "the broker tells of a copy that failed");
+        await _broker.UntilAsync(() => Task.FromResult(_broker.Lines.Any(IsOfFailedCopy)), "the broker tells of a copy that failed");
 
         Assert.InRange(LocalSegments(), 9, 13);
         Assert.True(_broker.IsRunning);
         await _s3.StartAgainAsync();
-        await UntilAsync(() => Task.FromResult(LocalSegments() == 1), "copying goes on");
+        await _broker.UntilAsync(() => Task.FromResult(LocalSegments() == 1), "copying goes on");
         Assert.InRange(await RemoteLogsAsync(), 2 * remote - 1, 2 * remote + 2);
         await AssertAllIsReadAsync();
     }
@@ -114,15 +113,4 @@ public sealed class TieredStorageTests : IAsyncLifetime
 
     private async Task<int> RemoteLogsAsync() =>
         (await _s3.KeysAsync(Bucket)).Count(key => key.EndsWith(".log", StringComparison.Ordinal));
-
-    private async Task UntilAsync(Func<Task<bool>> condition, string what)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!await condition())
-        {
-            Assert.False(patience.IsCancellationRequested,
-                $"not within {Patience.TotalSeconds} s: {what}\n{string.Join('\n', _broker.Lines.TakeLast(20))}");
-            await Task.Delay(50);
-        }
-    }
 }

@@ -1,32 +1,32 @@
 namespace Platform.Compatibility;
 
 /// <summary>Transactions by foreign clients: librdkafka through confluent-kafka, and kafkajs.</summary>
-public sealed class TransactionTests(PlatformFixture fixture) : IClassFixture<PlatformFixture>
+public sealed class TransactionTests(DevFixture fixture) : IClassFixture<DevFixture>
 {
-    private readonly string _bootstrap = fixture.Platform.BootstrapServers;
+    private readonly string _bootstrap = fixture.BootstrapServers;
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Committed_records_are_seen_and_aborted_ones_are_not() =>
         Assert.Equal("""{"committed": true, "all": true}""", await PythonAsync("commit_and_abort"));
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task An_open_transaction_holds_back_what_lies_behind_it() => Assert.Equal(
         """{"during": ["before"], "after": ["before", "behind", "inside"]}""", await PythonAsync("open_transaction"));
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task A_producer_that_was_taken_over_is_fenced() =>
         Assert.Equal("""{"fenced": true, "values": ["current"]}""", await PythonAsync("fencing"));
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Offsets_are_committed_with_the_records_that_were_made_of_them() =>
         Assert.Equal("""{"between": true, "end": 100, "values": true}""", await PythonAsync("copy"));
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     [Trait("Suite", "Slow")]
     public async Task A_transaction_that_nobody_ends_is_aborted_by_the_broker() =>
         Assert.Equal("""{"values": ["behind"], "failed": true}""", await PythonAsync("timeout"));
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task Kafkajs_commits_and_aborts_with_offsets()
     {
         var result = await ClientScript.NodeAsync("kafkajs.mjs", "transactions", _bootstrap);
@@ -34,11 +34,11 @@ public sealed class TransactionTests(PlatformFixture fixture) : IClassFixture<Pl
         Assert.Equal("""{"values":["0a","0b","2a","2b","end"],"offset":"12"}""", result.GetRawText());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task Operators_list_describe_and_abort_what_is_open()
     {
-        using var open = ClientScript.StartPython("transactions.py", "hold", _bootstrap, "held", "held-id");
-        Assert.Equal("open", await open.StandardOutput.ReadLineAsync());
+        await using var open = ClientScript.Python("transactions.py", "hold", _bootstrap, "held", "held-id").Start();
+        Assert.Equal("open", await open.ReadLineAsync());
 
         var listed = await JsonAsync("transactions", "list", "--state", "Ongoing");
         var described = await JsonAsync("transactions", "describe", "held-id");
@@ -47,9 +47,9 @@ public sealed class TransactionTests(PlatformFixture fixture) : IClassFixture<Pl
         Assert.Equal("[]", (await JsonAsync("transactions", "find-hanging")).GetRawText());
 
         await JsonAsync("transactions", "abort", "--transactional-id", "held-id");
-        await open.StandardInput.WriteLineAsync();
+        await open.Input.WriteLineAsync();
 
-        Assert.Equal("""{"fenced": true, "values": []}""", (await open.StandardOutput.ReadToEndAsync()).Trim());
+        Assert.Equal("""{"fenced": true, "values": []}""", await open.ReadLineAsync());
     }
 
     private async Task<string> PythonAsync(string scenario) =>
@@ -69,7 +69,7 @@ public sealed class TransactionRestartTests
 {
     private const string Topic = "whole";
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     [Trait("Suite", "Long")]
     public async Task After_kill_9_in_the_middle_of_transactions_only_whole_ones_are_seen()
     {
@@ -79,15 +79,15 @@ public sealed class TransactionRestartTests
 
         for (var kill = 0; kill < 3; kill++)
         {
-            using var writer = ClientScript.StartPython(
-                "transactions.py", "write", platform.BootstrapServers, Topic, "writer", $"{kill * 1_000_000}");
+            await using var writer = ClientScript.Python(
+                "transactions.py", "write", platform.BootstrapServers, Topic, "writer", $"{kill * 1_000_000}").Start();
             for (var round = 0; round < 25; round++)
             {
-                Assert.StartsWith("committed", await writer.StandardOutput.ReadLineAsync(), StringComparison.Ordinal);
+                Assert.StartsWith("committed", await writer.ReadLineAsync(), StringComparison.Ordinal);
                 committed++;
             }
             await platform.KillAsync();
-            writer.Kill();
+            await writer.KillAsync();
             await platform.RestartAsync();
         }
         // Who comes next aborts what the killed one left open.

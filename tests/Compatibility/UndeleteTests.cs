@@ -6,9 +6,7 @@ namespace Platform.Compatibility;
 [Trait("Suite", "Slow")]
 public sealed class UndeleteTests
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
-
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Java_consumer_groups_continue_without_a_gap_after_an_undelete()
     {
         using var data = new TemporaryDirectory();
@@ -17,30 +15,20 @@ public sealed class UndeleteTests
         await platform.StartAsync();
         await RunAsync(platform, "topics", "create", "orders", "--partitions", "3");
         using var program = await JavaProgram.CompileAsync("undelete");
-        using var clients = program.Start("ContinuousGroups", platform.BootstrapServers, "orders");
-        using var timeout = new CancellationTokenSource(Timeout);
-        try
-        {
-            Assert.Equal("running", await clients.StandardOutput.ReadLineAsync(timeout.Token));
+        await using var clients = program.Start("ContinuousGroups", platform.BootstrapServers, "orders");
+        Assert.Equal("running", await clients.ReadLineAsync());
 
-            await JavaTool.RunAsync("TopicCommand", null, "--bootstrap-server", platform.BootstrapServers, "--delete", "--topic", "orders");
-            // Without an assignment, a consumer forgets its positions and depends on the group's committed offsets.
-            Assert.Equal("unassigned", await clients.StandardOutput.ReadLineAsync(timeout.Token));
-            await RunAsync(platform, "topics", "undelete", "orders");
-            await clients.StandardInput.WriteLineAsync("finish");
-            await clients.StandardInput.FlushAsync(timeout.Token);
+        await JavaTool.RunAsync("TopicCommand", null, "--bootstrap-server", platform.BootstrapServers, "--delete", "--topic", "orders");
+        // Without an assignment, a consumer forgets its positions and depends on the group's committed offsets.
+        Assert.Equal("unassigned", await clients.ReadLineAsync());
+        await RunAsync(platform, "topics", "undelete", "orders");
+        await clients.Input.WriteLineAsync("finish");
 
-            Assert.Equal("classic missed 0\nconsumer missed 0\n", await clients.StandardOutput.ReadToEndAsync(timeout.Token));
-        }
-        finally
-        {
-            clients.Kill();
-        }
+        Assert.Equal("classic missed 0", await clients.ReadLineAsync());
+        Assert.Equal("consumer missed 0", await clients.ReadLineAsync());
+        Assert.Null(await clients.ReadLineAsync());
     }
 
-    private static async Task RunAsync(BrokerProcess platform, params string[] arguments)
-    {
-        var (exitCode, _, errors) = await ClientScript.PlatformAsync([.. arguments, "--bootstrap-server", platform.BootstrapServers]);
-        Assert.True(exitCode == 0, errors);
-    }
+    private static Task RunAsync(BrokerProcess platform, params string[] arguments) =>
+        TestCommand.Platform([.. arguments, "--bootstrap-server", platform.BootstrapServers]).SucceedAsync();
 }

@@ -1,5 +1,4 @@
 using Confluent.Kafka.Admin;
-using Platform.Compatibility;
 
 namespace Platform.ConfluentClient;
 

@@ -4,18 +4,15 @@ using Avro.Generic;
 using Confluent.Kafka.Admin;
 using Confluent.SchemaRegistry;
 using Confluent.SchemaRegistry.Serdes;
-using Platform.Compatibility;
 
 namespace Platform.ConfluentClient;
 
 /// <summary>Confluent's registry client and serializers, where the registry asks who is there.</summary>
 public sealed partial class CallerTests : IAsyncLifetime
 {
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
-
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("platform-callers-");
     private readonly BrokerProcess _broker;
-    private Process? _api;
+    private TestProcess? _api;
     private string _registry = "";
 
     public CallerTests() => _broker = new BrokerProcess($"log.dirs={Path.Combine(_folder.FullName, "data")}",
@@ -41,8 +38,8 @@ public sealed partial class CallerTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        _api?.Kill();
-        _api?.Dispose();
+        if (_api is not null)
+            await _api.DisposeAsync();
         await _broker.DisposeAsync();
         _folder.Delete(recursive: true);
     }
@@ -109,10 +106,8 @@ public sealed partial class CallerTests : IAsyncLifetime
             registry.port=0
             rest.port=0
             """);
-        _api = Process.Start(new ProcessStartInfo("dotnet", [PlatformProcess.Binary, "api", settings]) { RedirectStandardOutput = true })!;
-        var ready = await _api.StandardOutput.ReadLineAsync().WaitAsync(StartLimit);
-        _registry = Ready().Match(ready ?? "") is { Success: true } match ? match.Groups[1].Value
-            : throw new InvalidOperationException($"platform api: {ready}");
+        _api = TestCommand.Platform("api", settings).Start();
+        _registry = Ready().Match(await _api.UntilReadyAsync()).Groups[1].Value;
     }
 
     [GeneratedRegex("^ready: registry (.+?),")]

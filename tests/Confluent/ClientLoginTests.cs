@@ -1,11 +1,10 @@
 using System.Globalization;
 using System.Text;
-using Platform.Compatibility;
-using Platform.Testing;
 
 namespace Platform.ConfluentClient;
 
 /// <summary>Each client logs in in each way that it knows, and docs/reference/compatibility.md says so; run with REWRITE=1 to write the page again.</summary>
+[Requires(Need.Kcat, Need.Node, Need.Python)]
 public sealed class ClientLoginTests(SecuredBroker broker) : IClassFixture<SecuredBroker>
 {
     private const string Kcat = "kcat";
@@ -28,7 +27,7 @@ public sealed class ClientLoginTests(SecuredBroker broker) : IClassFixture<Secur
         // kafkajs hides a refused token unless it is told in the way of RFC 7628.
         Assert.Contains("invalid_token", results["kafkajs"][right.Count + right.FindIndex(way => way.Mechanism == Tokens)], StringComparison.Ordinal);
         var page = Page(right, results);
-        Assert.Equal(page, Repository.CommittedSection("compatibility.md", page));
+        Manual.AssertSection("compatibility.md", page);
     }
 
     [Fact, Against(Attempt.OddNameAndPassword)]
@@ -106,7 +105,7 @@ public sealed class ClientLoginTests(SecuredBroker broker) : IClassFixture<Secur
             The table lists the authentication mechanisms that each client supports. Every build tests them on a real node, with and without TLS.
             The test also verifies that the node rejects wrong passwords, tokens from another identity provider and certificates from another CA.
             Separate tests cover Kerberos with kcat and kafka-python.
-            [Security](security.md) describes the configs.
+            [Security](../operations/security.md) describes the configs.
 
 
             """);

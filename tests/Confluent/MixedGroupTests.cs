@@ -1,7 +1,4 @@
-using System.Collections.Concurrent;
 using Confluent.Kafka.Admin;
-using Platform.Compatibility;
-using Platform.Testing;
 using Verdict = Platform.ConfluentClient.ShareConsumer.Verdict;
 
 namespace Platform.ConfluentClient;
@@ -14,9 +11,10 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
     private const int Partitions = 14;
     private const string Modern = "Confluent.Kafka (.NET)";
     private const string Platformatic = "@platformatic/kafka";
-    private readonly ConcurrentDictionary<string, ConcurrentBag<string>> _read = new();
+    private readonly Dictionary<string, TestProcess> _members = [];
+    private readonly List<string> _readByModern = [];
 
-    [Fact]
+    [Fact, Requires(Need.Kcat, Need.Node, Need.Python)]
     public async Task Clients_of_every_age_share_one_group_and_librdkafka_works_off_a_queue()
     {
         var kinds = await ShareOneGroupAsync();
@@ -24,30 +22,29 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
         kinds.Add(("librdkafka (C)", "share"));
 
         var section = Section(kinds);
-        Assert.Equal(section, Repository.CommittedSection("compatibility.md", section));
+        Manual.AssertSection("compatibility.md", section);
     }
 
     private async Task<List<(string Client, string Kind)>> ShareOneGroupAsync()
     {
         var topic = await Fixture.NewTopicAsync(Partitions);
         var (group, servers) = (Fixture.NewName("mixed"), Fixture.Process.BootstrapServers);
-        var members = new[]
-        {
-            Start("kcat", ClientScript.Start("kcat", ["-G", group, topic, "-b", servers, "-u", "-q", "-X", "auto.offset.reset=earliest"])),
-            Start("kafkajs", ClientScript.StartNode("member.mjs", "kafkajs", servers, topic, group)),
-            Start("kafka-python", ClientScript.StartPython("member.py", "kafka-python", servers, topic, group)),
-            Start("confluent-kafka (Python)", ClientScript.StartPython("member.py", "confluent", servers, topic, group)),
-            Start(Platformatic, ClientScript.StartNode("member.mjs", "platformatic", servers, topic, group)),
-        };
+        await using var kcat = Start("kcat",
+            new TestCommand("kcat", "-G", group, topic, "-b", servers, "-u", "-q", "-X", "auto.offset.reset=earliest"));
+        await using var kafkaJs = Start("kafkajs", ClientScript.Node("member.mjs", "kafkajs", servers, topic, group));
+        await using var python = Start("kafka-python", ClientScript.Python("member.py", "kafka-python", servers, topic, group));
+        await using var confluent = Start("confluent-kafka (Python)", ClientScript.Python("member.py", "confluent", servers, topic, group));
+        await using var platformatic = Start(Platformatic, ClientScript.Node("member.mjs", "platformatic", servers, topic, group));
         var modern = NewConsumer(config => (config.GroupId, config.GroupProtocol, config.EnableAutoCommit) = (group, GroupProtocol.Consumer, true));
         modern.Subscribe(topic);
         using var producer = Fixture.NewProducer();
         var written = new HashSet<string>();
 
-        while (members.Any(member => _read[member.Client].IsEmpty) || !_read.ContainsKey(Modern))
+        var idle = _members.Keys.Where(client => _members[client].Output.Lines.Length == 0);
+        while (idle.Any() || _readByModern.Count == 0)
         {
-            Assert.Empty(members.Where(static member => member.Process.HasExited).Select(static member => member.Client));
-            Assert.True(written.Count < 200_000, $"only {string.Join(", ", _read.Where(client => !client.Value.IsEmpty).Select(client => client.Key))} read");
+            Assert.All(_members.Values, member => Assert.True(member.IsRunning, member.Log));
+            Assert.True(written.Count < 200_000, $"These clients read nothing: {string.Join(", ", idle)}");
             for (var partition = 0; partition < Partitions; partition++)
             {
                 producer.Produce(new TopicPartition(topic, partition), new Message<string, string> { Value = $"{written.Count}" });
@@ -59,13 +56,18 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
         await PlatformFixture.EventuallyAsync(() =>
         {
             Take(modern);
-            Assert.Empty(written.Except(_read.Values.SelectMany(static values => values)));
+            Assert.Empty(written.Except(_readByModern).Except(_members.Values.SelectMany(member => member.Output.Lines)));
             return Task.CompletedTask;
         });
 
-        foreach (var (_, process) in members)
-            await StopAsync(process);
-        return [.. _read.Keys.Select(static client => (client, client is Modern or Platformatic ? "consumer" : "classic"))];
+        // The scripts leave the group at the end of their input. kcat does not read its input.
+        await kcat.KillAsync();
+        foreach (var member in _members.Values)
+        {
+            await member.EndInputAsync();
+            await member.UntilExitAsync();
+        }
+        return [.. _members.Keys.Append(Modern).Select(static client => (client, client is Modern or Platformatic ? "consumer" : "classic"))];
     }
 
     private async Task WorkOffQueueAsync()
@@ -95,7 +97,7 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
         ## Groups
 
         A test runs the classic and consumer protocol clients in this table in one group, while the group migrates between protocols. The share consumer
-        accepts, releases and rejects records. [Groups and queues](groups.md) explains the group types.
+        accepts, releases and rejects records. [Groups and queues](../guides/groups.md) explains the group types.
 
         | client | group type |
         |--|--|
@@ -105,34 +107,12 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
 
         """;
 
+    private TestProcess Start(string client, TestCommand command) => _members[client] = command.Start();
+
     private void Take(IConsumer<string, string> consumer)
     {
         while (consumer.Consume(TimeSpan.FromMilliseconds(20)) is { } result)
             if (!result.IsPartitionEOF)
-                _read.GetOrAdd(Modern, static _ => []).Add(result.Message.Value);
-    }
-
-    private (string Client, Process Process) Start(string client, Process process)
-    {
-        var values = _read.GetOrAdd(client, static _ => []);
-        process.OutputDataReceived += (_, line) =>
-        {
-            if (line.Data is { Length: > 0 } value)
-                values.Add(value);
-        };
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        return (client, process);
-    }
-
-    // kcat does not read its input as a consumer.
-    private static async Task StopAsync(Process process)
-    {
-        process.StandardInput.Close();
-        if (process.ProcessName == "kcat")
-            process.Kill();
-        using var limit = new CancellationTokenSource(PlatformFixture.Limit);
-        await process.WaitForExitAsync(limit.Token);
-        process.Dispose();
+                _readByModern.Add(result.Message.Value);
     }
 }

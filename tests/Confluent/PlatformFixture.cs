@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Confluent.Kafka.Admin;
-using Platform.Compatibility;
 
 namespace Platform.ConfluentClient;
 
@@ -13,29 +12,28 @@ public sealed class PlatformCollection : ICollectionFixture<PlatformFixture>
 }
 
 /// <summary>`platform dev` with three brokers, and clients of it.</summary>
-public sealed class PlatformFixture : IAsyncLifetime
+public sealed class PlatformFixture : DevFixture
 {
     /// <summary>How long anything may take on a busy machine.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     private int _names;
 
-    /// <summary>The process.</summary>
-    public PlatformProcess Process { get; private set; } = null!;
-
     /// <summary>An admin client for all.</summary>
     public IAdminClient Admin { get; private set; } = null!;
 
-    public async Task InitializeAsync()
+    protected override int Brokers => 3;
+
+    public override async Task InitializeAsync()
     {
-        Process = await PlatformProcess.StartAsync(brokers: 3);
+        await base.InitializeAsync();
         Admin = new AdminClientBuilder(Configured(new AdminClientConfig())).Build();
     }
 
-    public async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
         Admin.Dispose();
-        await Process.DisposeAsync();
+        await base.DisposeAsync();
     }
 
     /// <summary>A name that no other test has.</summary>
@@ -71,21 +69,8 @@ public sealed class PlatformFixture : IAsyncLifetime
     }
 
     /// <summary>Checks until it holds: any broker may answer, and they learn of a change one after the other.</summary>
-    public static async Task EventuallyAsync(Func<Task> check)
-    {
-        for (var end = DateTime.UtcNow + Limit; ;)
-        {
-            try
-            {
-                await check();
-                return;
-            }
-            catch (Exception error) when (error is KafkaException or Xunit.Sdk.XunitException && DateTime.UtcNow < end)
-            {
-                // The next answer may come from a broker that knows more.
-            }
-        }
-    }
+    public static Task EventuallyAsync(Func<Task> check) =>
+        Eventually.SucceedAsync(check, error => error is KafkaException or Xunit.Sdk.XunitException);
 
     /// <summary>Settings that lead to this platform.</summary>
     public T Configured<T>(T config) where T : ClientConfig

@@ -1,5 +1,3 @@
-using Platform.Compatibility;
-
 namespace Platform.ConfluentClient;
 
 /// <summary>Clients tell their metrics to whoever subscribes (KIP-714).</summary>
@@ -8,10 +6,10 @@ public sealed class TelemetryTests(PlatformFixture platform)
 {
     private static readonly HttpClient Http = new();
 
-    [Fact]
+    [Fact, Requires(Need.Prometheus)]
     public async Task Metrics_of_a_producer_that_somebody_subscribed_to_stand_at_metrics()
     {
-        await ClientScript.RunAsync("dotnet", [PlatformProcess.Binary, "configs", "alter", "--client-metrics", "of-the-shop",
+        await ClientScript.RunAsync(Tools.Dotnet, [Artifacts.Binary, "configs", "alter", "--client-metrics", "of-the-shop",
             "--set", "metrics=org.apache.kafka.producer.", "--set", "interval.ms=200", "--set", "match=client_id=shop-.*",
             "--bootstrap-server", platform.Process.BootstrapServers], input: null);
         var topic = await platform.NewTopicAsync();

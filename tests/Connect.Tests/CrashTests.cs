@@ -17,7 +17,7 @@ public sealed class CrashTests(KafkaFixture kafka, ITestOutputHelper output) : I
     [Fact, Trait("Suite", "Long")]
     public Task An_exactly_once_source_survives_fifty_kills() => KillRepeatedlyAsync(kills: 50);
 
-    [Fact, Trait("Suite", "Slow")]
+    [Fact, Trait("Suite", "Slow"), Requires(Need.Linux)]
     public async Task A_frozen_worker_loses_its_tasks_and_writes_nothing_twice_when_it_wakes_up()
     {
         var cluster = ExactlyOnceCluster();
@@ -28,14 +28,14 @@ public sealed class CrashTests(KafkaFixture kafka, ITestOutputHelper output) : I
         await frozen.TasksAsync(_name, "RUNNING");
         await ProgressAsync();
 
-        await frozen.SignalAsync("STOP");
+        frozen.Process.Send(Signal.Stop);
         var clock = Stopwatch.StartNew();
         await using var successor = await TestWorker.StartAsync(cluster);
         await ProgressAsync();
         var produced = (await kafka.ReadAllAsync(_name)).Count;
         await Eventually.AssertAsync(async () => Assert.True(File.Exists(file) && (await File.ReadAllLinesAsync(file)).Length > produced));
         output.WriteLine($"The source and the sink processed records again after {clock.ElapsedMilliseconds} ms.");
-        await frozen.SignalAsync("CONT");
+        frozen.Process.Send(Signal.Continue);
 
         await Eventually.AssertAsync(() => frozen.GetAsync("/health"));
         await frozen.TasksAsync("source", "RUNNING");
@@ -57,7 +57,7 @@ public sealed class CrashTests(KafkaFixture kafka, ITestOutputHelper output) : I
             await Eventually.AssertAsync(async () =>
                 Assert.Contains(await victim.TasksAsync("source", "RUNNING", "RUNNING"), task => (string?)task!["worker_id"] == victim.Id));
             await ProgressAsync();
-            await victim.KillAsync();
+            await victim.Process.KillAsync();
             await victim.RestartAsync();
         }
         await first.TasksAsync("source", "RUNNING", "RUNNING");

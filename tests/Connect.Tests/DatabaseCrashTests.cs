@@ -14,7 +14,7 @@ public sealed class DatabaseCrashTests(KafkaFixture files, ITestOutputHelper out
     private static readonly TimeSpan Duration = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan KillInterval = TimeSpan.FromSeconds(6);
 
-    [Fact]
+    [Fact, Requires(Need.Databases)]
     public async Task The_tables_end_up_equal()
     {
         await using var postgres = await PostgresServer.StartAsync();
@@ -24,7 +24,8 @@ public sealed class DatabaseCrashTests(KafkaFixture files, ITestOutputHelper out
         await postgres.CreateDatabaseAsync($"create table orders {Table}", "shop");
         await mariaDb.CreateDatabaseAsync($"create table payments {Table}", "shop");
         await target.CreateDatabaseAsync($"create table orders {Table}; create table payments {Table}", "shop");
-        await using var broker = await KafkaProcess.StartPlatformAsync(files.PathOf("killed"));
+        await using var broker = new KafkaProcess(Implementation.Platform);
+        await broker.StartAsync();
         var cluster = files.NewCluster(("bootstrap.servers", broker.BootstrapServers), ("session.timeout.ms", "6000"), ("offset.flush.interval.ms", "2000"),
             ("value.converter.replace.null.with.default", "false"));
         await using var first = await WorkerProcess.StartAsync(cluster, files.PathOf("workers"));
@@ -67,7 +68,7 @@ public sealed class DatabaseCrashTests(KafkaFixture files, ITestOutputHelper out
 
     private static async Task CrashAsync(WorkerProcess worker)
     {
-        await worker.KillAsync();
+        await worker.Process.KillAsync();
         await worker.RestartAsync();
     }
 

@@ -1,5 +1,3 @@
-using Platform.Connectors.Tests.Http;
-
 namespace Platform.Connect.Tests;
 
 public sealed class HttpReporterTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>

@@ -18,10 +18,11 @@ public sealed class MirrorTests : IAsyncLifetime
     [Fact]
     public Task Records_partitions_configs_and_group_offsets_arrive_in_the_target() => MirrorAsync(_first.BootstrapServers, _second.BootstrapServers, "a");
 
-    [JavaFact, Trait("Suite", "Slow")]
+    [Fact, Requires(Need.ApacheKafka), Trait("Suite", "Slow")]
     public async Task The_same_holds_from_and_to_Apache_Kafka()
     {
-        await using var apache = await KafkaProcess.StartApacheAsync(_first.PathOf("apache"));
+        await using var apache = new KafkaProcess(Implementation.ApacheKafka);
+        await apache.StartAsync();
 
         await MirrorAsync(_first.BootstrapServers, apache.BootstrapServers, "platform");
         await MirrorAsync(apache.BootstrapServers, _second.BootstrapServers, "apache");

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Platform.Cluster.Configuration;
 using Platform.Hosting;
 using Platform.Testing.Servers;
@@ -13,7 +12,7 @@ public sealed class PostgresGuideTests : IDisposable
 
     public void Dispose() => _home.Delete(recursive: true);
 
-    [Fact]
+    [Fact, Requires(Need.Bash, Need.Databases)]
     public async Task Five_commands_lead_from_an_empty_PostgreSQL_to_changes_in_a_topic()
     {
         var commands = Assert.Single(Manual.Blocks("connect-databases.md", "bash")).Replace("\\\n", "", StringComparison.Ordinal).TrimEnd().Split('\n');
@@ -36,24 +35,13 @@ public sealed class PostgresGuideTests : IDisposable
         Assert.Contains("\"after\":{\"id\":1,\"item\":\"book\"}", output, StringComparison.Ordinal);
     }
 
-    private async Task<string> RunAsync(PostgresServer postgres, string script)
+    private Task<string> RunAsync(PostgresServer postgres, string script)
     {
-        var start = new ProcessStartInfo("bash", ["-ec", $"exec 2>&1; platform() {{ timeout 120 dotnet '{Artifacts.Binary}' \"$@\"; }}\n{script}"])
-        {
-            RedirectStandardOutput = true,
-            Environment =
-            {
-                ["XDG_CONFIG_HOME"] = _home.FullName,
-                ["PGHOST"] = "127.0.0.1",
-                ["PGPORT"] = $"{postgres.Port}",
-                ["PGUSER"] = postgres.User,
-                ["PGPASSWORD"] = DatabaseServer.Password,
-            },
-        };
-        using var shell = Process.Start(start)!;
-        var output = await shell.StandardOutput.ReadToEndAsync();
-        await shell.WaitForExitAsync();
-        Assert.True(shell.ExitCode == 0, output);
-        return output;
+        string[] variables =
+        [
+            $"XDG_CONFIG_HOME={_home.FullName}", "PGHOST=127.0.0.1", $"PGPORT={postgres.Port}",
+            $"PGUSER={postgres.User}", $"PGPASSWORD={DatabaseServer.Password}",
+        ];
+        return (TestCommand.Bash($"exec 2>&1\n{script}") with { Variables = variables }).SucceedAsync();
     }
 }

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Platform.Connect.Rest;
-using Platform.Connectors.Tests;
 
 namespace Platform.Connect.Tests;
 
@@ -10,7 +9,7 @@ public sealed partial class PublishedConfigTests(KafkaFixture kafka) : IClassFix
 {
     private static readonly string[] BuiltIn = ["file-", "datagen-", "debezium-", "jdbc-", "mirror-", "s3-", "search-", "http-"];
 
-    [ContractFact, Trait("Suite", "Slow")]
+    [Fact, Requires(Need.ConnectRecordings), Trait("Suite", "Slow")]
     public async Task Each_config_starts_unless_it_names_a_Java_class_that_is_not_built_in()
     {
         var directory = Directory.CreateDirectory(kafka.PathOf("files")).FullName;

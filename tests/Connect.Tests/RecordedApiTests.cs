@@ -1,11 +1,9 @@
-using Platform.Connectors.Tests;
-
 namespace Platform.Connect.Tests;
 
 /// <summary>Replays requests that were sent to Apache Kafka's worker. The adjustments are the differences that docs/guides/connect.md lists.</summary>
 public sealed class RecordedApiTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
 {
-    [ContractFact]
+    [Fact, Requires(Need.ConnectRecordings)]
     public async Task Responses_and_internal_topics_equal_those_of_Apache_Kafka()
     {
         // The recording was made with exactly-once support. Its sink offsets would then depend on how two transactions interleave.

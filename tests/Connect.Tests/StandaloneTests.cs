@@ -6,7 +6,7 @@ namespace Platform.Connect.Tests;
 /// <summary>A worker with an offset file, and the connector files on its command line.</summary>
 public sealed class StandaloneTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
 {
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task The_file_pipeline_of_Kafka_s_quickstart_continues_after_a_restart()
     {
         var directory = Directory.CreateDirectory(kafka.PathOf("quickstart")).FullName;
@@ -19,7 +19,7 @@ public sealed class StandaloneTests(KafkaFixture kafka) : IClassFixture<KafkaFix
         await using var worker = await WorkerProcess.StartAsync(config, directory, In("source.properties"), In("sink.json"));
         await Eventually.LinesAsync(In("out.txt"), 2);
 
-        Assert.Equal(0, await worker.TerminateAsync());
+        Assert.Equal(0, await worker.Process.TerminateAsync());
         await File.AppendAllTextAsync(In("in.txt"), "three\n");
         await worker.RestartAsync();
 

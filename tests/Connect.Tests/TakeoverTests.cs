@@ -1,4 +1,3 @@
-using Platform.Connectors.Tests;
 using static Platform.Connect.Tests.Support.WorkerApi;
 
 namespace Platform.Connect.Tests;
@@ -7,7 +6,7 @@ namespace Platform.Connect.Tests;
 [Trait("Suite", "Slow")]
 public sealed class TakeoverTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
 {
-    [ContractFact]
+    [Fact, Requires(Need.ConnectRecordings)]
     public async Task Connectors_states_and_offsets_pass_from_Java_workers_to_ours_and_back()
     {
         var cluster = kafka.NewCluster(("exactly.once.source.support", "enabled"), ("session.timeout.ms", "10000"), ("heartbeat.interval.ms", "500"));
@@ -20,7 +19,7 @@ public sealed class TakeoverTests(KafkaFixture kafka) : IClassFixture<KafkaFixtu
         await Eventually.AssertAsync(() => java.CallAsync("PUT", "/connectors/idle/stop"));
         await java.OffsetsAsync("source", """{"n":10}""", """{"n":10}""");
         await Eventually.LinesAsync(file, 20);
-        await java.TerminateAsync();
+        await java.Process.TerminateAsync();
 
         await using (var ours = await TestWorker.StartAsync(cluster))
         {

@@ -1,9 +1,7 @@
-using Platform.Compatibility;
-using Platform.Testing;
-
 namespace Platform.Install;
 
 /// <summary>Platform on a machine without its source: every way to install it, into temporary folders.</summary>
+[Trait("Suite", "Long"), Requires(Need.Bash, Need.Kcat)]
 public sealed class InstallTests : IDisposable
 {
     private static readonly string Script = Path.Combine(Repository.Root, "deploy", "install.sh");
@@ -22,13 +20,12 @@ public sealed class InstallTests : IDisposable
     }
 
     [Fact]
-    [Trait("Suite", "Long")]
     public async Task The_script_builds_what_git_has_and_upgrades_it_by_a_package()
     {
         var prefix = Path.Combine(_folder, "with blank");
         var command = Path.Combine(prefix, "bin", "platform");
 
-        await Shell.BuildAsync(Script, $"file://{Repository.Root}#HEAD", "--prefix", prefix);
+        await Shell.RunAsync(Script, $"file://{Repository.Root}#HEAD", "--prefix", prefix);
         await ServesAsync(command);
         var before = File.ResolveLinkTarget(command, returnFinalTarget: true)!.FullName;
         await Shell.RunAsync(Script, await PackAsync("Platform"), "--prefix", prefix);
@@ -76,7 +73,7 @@ public sealed class InstallTests : IDisposable
     public async Task An_xunit_project_with_the_test_host_package_passes_the_example_of_the_manual()
     {
         var packages = await PackAsync("Testing.Host", "Serialization", "Client", "Protocol");
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides", "testing.md"));
+        var page = Manual.Read("testing.md");
         foreach (var (index, block) in page.Split("```csharp\n").Skip(1).Index())
             await File.WriteAllTextAsync(Path.Combine(_folder, $"Example{index}.cs"), block.Split("```")[0]);
         await File.WriteAllTextAsync(Path.Combine(_folder, "sample.csproj"), page.Split("```xml\n")[1].Split("```")[0]);
@@ -116,7 +113,7 @@ public sealed class InstallTests : IDisposable
     [Fact]
     public async Task The_debian_package_runs_a_service_whose_records_outlive_upgrade_and_removal()
     {
-        await Shell.BuildAsync(Path.Combine(Repository.Root, "deploy", "deb.sh"), _folder);
+        await Shell.RunAsync(Path.Combine(Repository.Root, "deploy", "deb.sh"), _folder);
         var package = Directory.GetFiles(_folder, "platform_*.deb").Single();
 
         var said = await Shell.RunAsync("bash", Path.Combine(Repository.Root, "tests", "Install", "debian.sh"), package);
@@ -135,17 +132,16 @@ public sealed class InstallTests : IDisposable
 
     private async Task<string> PackAsync(params string[] projects)
     {
-        var configuration = Path.GetFileName(AppContext.BaseDirectory.TrimEnd('/'));
         var packages = Path.Combine(_folder, "packages");
         foreach (var project in projects)
-            await Shell.RunAsync("dotnet", "pack", Path.Combine(Repository.Root, "src", project), "--no-build", "-c", configuration, "-o", packages);
+            await Shell.RunAsync("dotnet", "pack", Path.Combine(Repository.Root, "src", project), "-c", Artifacts.Configuration, "-o", packages);
         return packages;
     }
 
     // In an empty folder, as PlatformProcess starts it.
     private static async Task ServesAsync(string command)
     {
-        await using var platform = await PlatformProcess.StartInstalledAsync(command);
+        await using var platform = await PlatformProcess.StartAsync(new TestCommand(command));
         await Shell.TryAsync("hello\n", "kcat", "-P", "-b", platform.BootstrapServers, "-t", "greetings");
         Assert.Equal("hello\n", await Shell.RunAsync("kcat", "-C", "-b", platform.BootstrapServers, "-t", "greetings", "-e", "-q"));
         await HasItsFilesAsync(platform.Dashboard);

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Platform.Testing;
 
 namespace Platform.Tests;
 
@@ -20,7 +19,7 @@ public sealed partial class AlertTests
     [Fact]
     public async Task The_manual_explains_every_alert()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "operations", "operations.md"));
+        var page = Manual.Read("operations.md");
 
         Assert.All(Alert().Matches(Rules), alert => Assert.Contains($"\n| {alert.Groups[1].Value} | ", page));
     }

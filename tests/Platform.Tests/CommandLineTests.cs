@@ -2,7 +2,6 @@ using System.CommandLine;
 using Platform.Client;
 using Platform.Commands;
 using Platform.Protocol;
-using Platform.Testing;
 
 namespace Platform.Tests;
 

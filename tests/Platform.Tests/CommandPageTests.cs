@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text;
 using Platform.Commands;
-using Platform.Testing;
 
 namespace Platform.Tests;
 
@@ -15,7 +14,7 @@ public sealed class CommandPageTests
     {
         var page = Page();
 
-        Assert.Equal(page, await Repository.CommittedPageAsync("commands.md", page));
+        Manual.AssertPage("commands.md", page);
     }
 
     [Fact]

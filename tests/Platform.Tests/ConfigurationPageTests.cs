@@ -1,7 +1,6 @@
 using System.Text;
 using Platform.Cluster.Configuration;
 using Platform.Hosting;
-using Platform.Testing;
 
 namespace Platform.Tests;
 
@@ -23,7 +22,7 @@ public sealed class ConfigurationPageTests
     {
         var page = Page();
 
-        Assert.Equal(page, await Repository.CommittedPageAsync("configuration.md", page));
+        Manual.AssertPage("configuration.md", page);
     }
 
     [Fact]
@@ -62,7 +61,7 @@ public sealed class ConfigurationPageTests
             precedence. `KAFKA_NUM_PARTITIONS` sets `num.partitions`: `_` stands for a dot, `__` for an underscore and `___` for a dash. Bitnami's
             `KAFKA_CFG_*` variables also work. Files are read as UTF-8, whereas Kafka reads ISO 8859-1; `\u00e4` means the same to both.
             A dynamic config overrides all three, and the broker then logs a warning when it starts.
-            To keep secrets out of config files, use [config providers](config-providers.md).
+            To keep secrets out of config files, use [config providers](../operations/config-providers.md).
 
             A topic or group that does not set a config uses the broker config that it inherits. The *Update* column shows whether a config
             requires a restart, or can be changed dynamically for the whole cluster or per broker.

@@ -4,7 +4,6 @@ using Platform.Connect;
 using Platform.Connect.Configuration;
 using Platform.Connect.Plugins;
 using Platform.Hosting;
-using Platform.Testing;
 
 namespace Platform.Tests;
 
@@ -19,7 +18,7 @@ public sealed class ConnectConfigurationPageTests
 
             *Generated from the keys by `ConnectConfigurationPageTests`. Run it with `REWRITE=1` after a change.*
 
-            [Kafka Connect](connect.md) explains how to use these configs. A worker also takes Kafka's client configs, and these of the
+            [Kafka Connect](../guides/connect.md) explains how to use these configs. A worker also takes Kafka's client configs, and these of the
             [other HTTP APIs](configuration.md#http-api-and-dashboard-configs):
             {string.Join(", ", ConnectSettings.SharedKeys.Select(key => $"`{key.Name}`"))}.
 
@@ -35,7 +34,7 @@ public sealed class ConnectConfigurationPageTests
         foreach (var plugin in plugins)
             AddSection(page, plugin.Name.Split('$')[0], plugin.Create().ConfigKeys);
 
-        Assert.Equal(page.ToString(), await Repository.CommittedPageAsync("connect-configuration.md", page.ToString()));
+        Manual.AssertPage("connect-configuration.md", page.ToString());
     }
 
     private static void AddSection(StringBuilder page, string title, IEnumerable<ConfigKey> keys)

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Hosting;
-using Platform.Testing;
 
 namespace Platform.Tests;
 

@@ -10,7 +10,6 @@ using Platform.Dashboard;
 using Platform.Dashboard.Hosting;
 using Platform.Protocol;
 using Platform.Sql.Engine;
-using Platform.Testing;
 
 namespace Platform.Tests;
 
@@ -39,7 +38,7 @@ public sealed class MetricsPageTests : IDisposable
     {
         var page = Page(await MetricsAsync());
 
-        Assert.Equal(page, await Repository.CommittedPageAsync("metrics.md", page));
+        Manual.AssertPage("metrics.md", page);
     }
 
     // With remote storage, which has metrics of its own.
@@ -83,12 +82,12 @@ public sealed class MetricsPageTests : IDisposable
 
             *Generated from the instruments in the `*Metrics` classes by `MetricsPageTests`. Run it with `REWRITE=1` after a change.*
 
-            `/metrics` serves these metrics in the Prometheus text format, on the ports listed in [Operations](operations.md#monitoring). Metrics that
+            `/metrics` serves these metrics in the Prometheus text format, on the ports listed in [Operations](../operations/operations.md#monitoring). Metrics that
             also exist in Kafka have the names from its JMX exporter, so existing dashboards and alerts keep working. A histogram has `_bucket`, `_sum`
             and `_count` series, and a summary has one series per quantile and a `_count`. `platform dev` exports all metrics on every port.
 
             `/metrics?name[]=NAME` returns only the series of that name. A metric with more than 20,000 series is exported only in this way. The
-            [Grafana dashboards](operations.md#grafana-dashboards) and [alert rules](operations.md#alerts) use these metrics.
+            [Grafana dashboards](../operations/operations.md#grafana-dashboards) and [alert rules](../operations/operations.md#alerts) use these metrics.
 
             """.ReplaceLineEndings("\n"));
         Section(page, "Nodes", metrics.Where(IsOfNode));

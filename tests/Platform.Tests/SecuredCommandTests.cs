@@ -6,7 +6,6 @@ using Platform.Client.Observability;
 using Platform.Cluster.Configuration;
 using Platform.Commands;
 using Platform.Protocol;
-using Platform.Testing;
 
 namespace Platform.Tests;
 

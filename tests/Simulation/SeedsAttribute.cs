@@ -14,7 +14,7 @@ public sealed class SeedsAttribute : DataAttribute
     /// <summary>Seeds that are the same in every run.</summary>
     public int Fixed { get; init; } = 5;
 
-    /// <summary>Seeds that are new in every run.</summary>
+    /// <summary>Seeds that are new in every run of the long tier. Other runs must give the same result each time.</summary>
     public int Random { get; init; } = 3;
 
     /// <summary>False for a simulation that is younger than the seeds that failed, to which they say nothing.</summary>
@@ -33,7 +33,8 @@ public sealed class SeedsAttribute : DataAttribute
             return [one];
         if (Number("SIM_SEEDS") is { } many)
             return Fresh(Random > 0 ? (int)many : 0).Concat(Numbered());
-        return (RunsFailed ? Seeds.ThatFailed : Failed).Concat(Numbered()).Concat(Fresh(Random));
+        var fresh = TestSelection.Current.Tiers.HasFlag(Tier.Long) ? Random : 0;
+        return (RunsFailed ? Seeds.ThatFailed : Failed).Concat(Numbered()).Concat(Fresh(fresh));
     }
 
     private IEnumerable<ulong> Numbered() => Enumerable.Range(100, Fixed).Select(seed => (ulong)seed);

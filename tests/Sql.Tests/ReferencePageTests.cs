@@ -11,7 +11,7 @@ public sealed class ReferencePageTests
     public async Task The_page_lists_all_properties_and_functions()
     {
         var page = new StringBuilder(
-            "# SQL reference\n\nThis page is generated. [SQL](sql.md) is the guide, and `DESCRIBE FUNCTION` shows each variant of a function.\n");
+            "# SQL reference\n\nThis page is generated. [SQL](../guides/sql.md) is the guide, and `DESCRIBE FUNCTION` shows each variant of a function.\n");
         page.Append("\n## Properties\n\n| Name | Default | Meaning |\n|---|---|---|\n");
         foreach (var setting in SqlSettings.All)
             page.Append($"| `{setting.Name}` | {(setting.Default.Length == 0 ? "empty" : $"`{setting.Default}`")} | {setting.Description} |\n");
@@ -26,6 +26,6 @@ public sealed class ReferencePageTests
             }
         }
 
-        Assert.Equal(page.ToString(), await Repository.CommittedPageAsync("sql-reference.md", page.ToString()));
+        Manual.AssertPage("sql-reference.md", page.ToString());
     }
 }

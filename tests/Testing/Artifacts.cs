@@ -7,9 +7,8 @@ public static class Artifacts
     public static string Binary { get; } = Path.Combine(Environment.GetEnvironmentVariable("TEST_PUBLISHED") ?? DirectoryOf("Platform"), "platform.dll");
 
     /// <summary>The output directory of a project.</summary>
-    public static string DirectoryOf(string project)
-    {
-        var own = new DirectoryInfo(AppContext.BaseDirectory.TrimEnd('/'));
-        return Path.Combine(own.Parent!.Parent!.FullName, project, own.Name);
-    }
+    public static string DirectoryOf(string project) => Repository.PathOf("artifacts", "bin", project, Configuration);
+
+    /// <summary>"debug" or "release".</summary>
+    public static string Configuration => new DirectoryInfo(AppContext.BaseDirectory).Name;
 }

@@ -5,7 +5,7 @@ namespace Platform.Testing;
 
 /// <summary>A file or directory of <see cref="MemoryFileSystem"/>: what processes see, and what the disk
 /// holds.</summary>
-internal sealed class MemoryNode(bool isDirectory)
+public sealed class MemoryNode(bool isDirectory)
 {
     private byte[] _bytes = [];
     private byte[] _durable = [];
@@ -86,7 +86,7 @@ internal sealed class MemoryNode(bool isDirectory)
 }
 
 /// <summary>An open file of <see cref="MemoryFileSystem"/>.</summary>
-internal sealed class MemoryFile(MemoryFileSystem owner, string path, MemoryNode node, long generation) : IStorageFile
+public sealed class MemoryFile(MemoryFileSystem owner, string path, MemoryNode node, long generation) : IStorageFile
 {
     private bool _closed;
 

@@ -1,7 +1,7 @@
 namespace Platform.Testing;
 
 /// <summary>Names of files and directories, found by path and by the directory that they lie in.</summary>
-internal sealed class NameTable
+public sealed class NameTable
 {
     private readonly Dictionary<string, MemoryNode> _nodes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SortedSet<string>> _children = new(StringComparer.Ordinal);

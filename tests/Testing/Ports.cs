@@ -28,13 +28,19 @@ public static class Ports
     /// <summary>As many as are wanted.</summary>
     public static int[] Free(int count) => [.. Enumerable.Range(0, count).Select(_ => Free())];
 
-    // An abstract Unix socket is a name that only one process can have, and that ends with it.
+    public static async Task<bool> IsListeningAsync(int port)
+    {
+        using var client = new TcpClient();
+        return await Record.ExceptionAsync(() => client.ConnectAsync(IPAddress.Loopback, port)) is null;
+    }
+
+    // Only one process can hold the UDP port of the same number, and the system releases it when that process ends.
     private static bool TryClaim(int port)
     {
-        var claim = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        var claim = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         lock (Claims)
             Claims.Add(claim);
-        return TryBind(claim, new UnixDomainSocketEndPoint($"\0platform-test-port-{port}"));
+        return TryBind(claim, new IPEndPoint(IPAddress.Loopback, port));
     }
 
     private static bool IsUnused(int port)
@@ -50,8 +56,10 @@ public static class Ports
             socket.Bind(address);
             return true;
         }
-        catch (SocketException error) when (error.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        catch (SocketException error)
+            when (error.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
         {
+            // Windows denies access to the ports that Hyper-V reserves.
             return false;
         }
     }

@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Platform.Api.Tests.Browser;
 
 /// <summary>A person opens Swagger UI at a port and tries calls, with what the page has filled in.</summary>
-[Collection(BrowserCollection.Name)]
+[Collection(BrowserCollection.Name), Requires(Need.Browser)]
 [Trait("Suite", "Slow")]
 public sealed class SwaggerTests(Chromium chromium, ClusterFixture cluster) : IClassFixture<ClusterFixture>
 {

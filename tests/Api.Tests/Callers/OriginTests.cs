@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Platform.Api.Hosting;
 using Platform.Api.Http;
-using Platform.Testing;
 
 namespace Platform.Api.Tests.Callers;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Platform.Api.Http;
 using Platform.Api.Security;
-using Platform.Testing;
 
 namespace Platform.Api.Tests.Callers;
 

@@ -2,12 +2,9 @@ using System.Net.Http.Headers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Platform.Api.Hosting;
-using Platform.Broker.Hosting;
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Cluster.Configuration;
 using Platform.Protocol;
-using Platform.Storage.FileSystem;
 
 namespace Platform.Api.Tests.Callers;
 
@@ -19,8 +16,7 @@ public class SecuredCluster : IAsyncLifetime
 {
     public const string Alices = "alice:wonder", Bobs = "bob:builder", Admins = "admin:all";
 
-    private readonly string _directory = Directory.CreateTempSubdirectory("platform-callers-").FullName;
-    private BrokerHost? _broker;
+    private TestCluster _nodes = null!;
     private WebApplication? _app;
 
     /// <summary>The inside of the API.</summary>
@@ -30,7 +26,7 @@ public class SecuredCluster : IAsyncLifetime
     public AdminClient Admin { get; private set; } = null!;
 
     /// <summary>Path of the cluster in v3.</summary>
-    public string Cluster => $"/v3/clusters/{_broker!.ClusterId}";
+    public string Cluster => $"/v3/clusters/{_nodes.Running[1].ClusterId}";
 
     /// <summary>The provider whose tokens the broker takes.</summary>
     internal TokenProvider Tokens { get; } = new();
@@ -41,7 +37,7 @@ public class SecuredCluster : IAsyncLifetime
     /// <summary>Settings of the API: it logs in as the user "api".</summary>
     public ApiOptions Options => new()
     {
-        BootstrapServers = _broker!.BootstrapServers,
+        BootstrapServers = _nodes.Running[1].BootstrapServers,
         Security = ClientSecurity.FromSettings(new Dictionary<string, string>
         {
             ["security.protocol"] = "SASL_PLAINTEXT",
@@ -59,26 +55,18 @@ public class SecuredCluster : IAsyncLifetime
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        var config = BrokerConfig.Parse(overrides: new Dictionary<string, string>(Tokens.Settings)
+        _nodes = await TestCluster.StartBrokersAsync(1, new(Tokens.Settings)
         {
-            ["process.roles"] = "broker,controller",
-            ["node.id"] = "1",
-            ["log.dirs"] = _directory,
             ["listeners"] = "CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
             ["listener.security.protocol.map"] = "CLIENT:SASL_PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT",
             ["inter.broker.listener.name"] = "INTERNAL",
-            ["controller.listener.names"] = "CONTROLLER",
-            ["controller.quorum.voters"] = "1@127.0.0.1:9093",
             ["sasl.enabled.mechanisms"] = "SCRAM-SHA-512,OAUTHBEARER",
             ["connection.failed.authentication.delay.ms"] = "1",
             ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             ["super.users"] = "User:ANONYMOUS;User:admin",
-            ["group.initial.rebalance.delay.ms"] = "0",
             ["delegation.token.secret.key"] = "of-this-test",
         });
-        StorageFormatter.Format(new PosixFileSystem(), config.Node, Uuid.Random().ToString());
-        _broker = await BrokerHost.StartAsync(config, new BrokerHostOptions());
-        var inner = _broker.EndPoints[1];
+        var inner = _nodes.Running[1].EndPoints[1];
         Admin = new AdminClient(new ClientOptions { BootstrapServers = $"{inner.Host}:{inner.Port}" });
         await Admin.SetScramPasswordAsync("admin", "all");
         await Admin.SetScramPasswordAsync("api", "proxy");
@@ -107,9 +95,8 @@ public class SecuredCluster : IAsyncLifetime
     {
         await _app!.DisposeAsync();
         await Admin.DisposeAsync();
-        await _broker!.DisposeAsync();
+        await _nodes.DisposeAsync();
         Tokens.Dispose();
-        Directory.Delete(_directory, recursive: true);
     }
 
     /// <summary>A client of the REST proxy.</summary>

@@ -7,7 +7,6 @@ using Platform.Api.Http;
 using Platform.Api.Security;
 using Platform.Client.Admin;
 using Platform.Cluster.Security;
-using Platform.Testing;
 
 namespace Platform.Api.Tests.Callers;
 

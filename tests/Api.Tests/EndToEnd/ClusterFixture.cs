@@ -1,17 +1,11 @@
 using Microsoft.AspNetCore.Builder;
 using Platform.Api.Hosting;
-using Platform.Broker.Hosting;
-using Platform.Cluster.Configuration;
-using Platform.Protocol;
-using Platform.Storage.FileSystem;
 
 namespace Platform.Api.Tests.EndToEnd;
 
 /// <summary>A broker on a free port with a directory of its own, and the API in front of it.</summary>
-public class ClusterFixture : IAsyncLifetime
+public class ClusterFixture : BrokerFixture
 {
-    private readonly string _directory = Directory.CreateTempSubdirectory("platform-api-").FullName;
-    private BrokerHost? _broker;
     private WebApplication? _app;
 
     public HttpClient Registry { get; private set; } = new();
@@ -21,58 +15,18 @@ public class ClusterFixture : IAsyncLifetime
     /// <summary>The inside of the API, for what would take too long to bring about from outside.</summary>
     public IServiceProvider Services => _app!.Services;
 
-    public string ClusterId => _broker!.ClusterId;
-
-    public string BootstrapServers => _broker!.BootstrapServers;
+    public string ClusterId => Broker.ClusterId;
 
     /// <summary>Path of the cluster in v3.</summary>
     public string Cluster => $"/v3/clusters/{ClusterId}";
 
-    /// <summary>Settings of the broker, besides those that every test needs.</summary>
-    protected virtual IReadOnlyDictionary<string, string> Settings { get; } = new Dictionary<string, string>();
-
-    /// <summary>Other brokers can join only if this is not 0.</summary>
-    protected virtual int ControllerPort => 0;
-
-    private string Voters => $"1@127.0.0.1:{(ControllerPort == 0 ? 9093 : ControllerPort)}";
-
     /// <summary>Settings of the API besides those that every test needs.</summary>
     protected virtual ApiOptions Configure(ApiOptions options) => options;
 
-    public async Task InitializeAsync()
+    public override async Task InitializeAsync()
     {
-        var config = BrokerConfig.Parse(overrides: new Dictionary<string, string>(Settings)
-        {
-            ["process.roles"] = "broker,controller",
-            ["node.id"] = "1",
-            ["log.dirs"] = _directory,
-            ["listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:{ControllerPort}",
-            ["controller.listener.names"] = "CONTROLLER",
-            ["controller.quorum.voters"] = Voters,
-            ["group.initial.rebalance.delay.ms"] = "0",
-        });
-        StorageFormatter.Format(new PosixFileSystem(), config.Node, Uuid.Random().ToString());
-        _broker = await BrokerHost.StartAsync(config, new BrokerHostOptions());
+        await base.InitializeAsync();
         await StartApiAsync();
-    }
-
-    /// <summary>Starts another broker and stops it again, which leaves it registered.</summary>
-    public async Task RegisterStoppedBrokerAsync(int id)
-    {
-        var directory = Directory.CreateTempSubdirectory("platform-api-");
-        var config = BrokerConfig.Parse(overrides: new Dictionary<string, string>
-        {
-            ["process.roles"] = "broker",
-            ["node.id"] = $"{id}",
-            ["log.dirs"] = directory.FullName,
-            ["listeners"] = "PLAINTEXT://127.0.0.1:0",
-            ["controller.listener.names"] = "CONTROLLER",
-            ["controller.quorum.voters"] = Voters,
-        });
-        StorageFormatter.Format(new PosixFileSystem(), config.Node, ClusterId);
-        var broker = await BrokerHost.StartAsync(config, new BrokerHostOptions());
-        await broker.DisposeAsync();
-        directory.Delete(recursive: true);
     }
 
     /// <summary>Stops the API and starts another one on the same cluster.</summary>
@@ -82,7 +36,7 @@ public class ClusterFixture : IAsyncLifetime
         await StartApiAsync();
     }
 
-    public async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
         Registry.Dispose();
         Rest.Dispose();
@@ -92,8 +46,7 @@ public class ClusterFixture : IAsyncLifetime
         }
         finally
         {
-            await _broker!.DisposeAsync();
-            Directory.Delete(_directory, recursive: true);
+            await base.DisposeAsync();
         }
     }
 
@@ -115,15 +68,13 @@ public class ClusterFixture : IAsyncLifetime
     {
         _app = CheckedApi.Build(Configure(new ApiOptions
         {
-            BootstrapServers = _broker!.BootstrapServers,
+            BootstrapServers = Broker.BootstrapServers,
             RegistryPort = 0,
             RestPort = 0,
         }));
         await _app.StartAsync();
         Registry = new HttpClient { BaseAddress = _app.Addresses().Registry };
         Rest = new HttpClient { BaseAddress = _app.Addresses().Rest };
-        // The registry holds a request back until the schemas are read, so this loop does not spin.
-        while ((await Registry.CallAsync(HttpMethod.Get, "/subjects")).Status == 503)
-            continue;
+        await Eventually.TrueAsync(async () => (await Registry.CallAsync(HttpMethod.Get, "/subjects")).Status != 503);
     }
 }

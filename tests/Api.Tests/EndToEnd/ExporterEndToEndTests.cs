@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Platform.Api.Hosting;
 
 namespace Platform.Api.Tests.EndToEnd;
@@ -18,8 +17,6 @@ public sealed class ExportingCluster : ClusterFixture
 public sealed class ExporterEndToEndTests(ExportingCluster source, ApiFixture destination)
     : IClassFixture<ExportingCluster>, IClassFixture<ApiFixture>
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
     private string Url => destination.Registry.BaseAddress!.ToString();
 
     private Task<(int Status, JsonElement Body)> Call(string method, string path, string? body = null) =>
@@ -60,25 +57,12 @@ public sealed class ExporterEndToEndTests(ExportingCluster source, ApiFixture de
     private async Task UntilCopiedAsync(string name)
     {
         var expected = await VersionsAsync(source.Registry, "", name);
-        await UntilAsync(() => VersionsAsync(destination.Registry, $":.{name}:", name), found => found == expected);
+        await Eventually.MatchAsync(() => VersionsAsync(destination.Registry, $":.{name}:", name), found => found == expected);
     }
 
-    private Task<string> UntilStatusAsync(string name, string state) => UntilAsync(
+    private Task<string> UntilStatusAsync(string name, string state) => Eventually.MatchAsync(
         async () => (await Call("GET", $"/{name}/status")).Body.GetRawText(),
         status => status.Contains($"\"{state}\"", StringComparison.Ordinal));
-
-    private static async Task<string> UntilAsync(Func<Task<string>> ask, Func<string, bool> isMet)
-    {
-        var clock = Stopwatch.StartNew();
-        while (true)
-        {
-            var answer = await ask();
-            if (isMet(answer))
-                return answer;
-            Assert.True(clock.Elapsed < Limit, $"still: {answer}");
-            await Task.Delay(50);
-        }
-    }
 
     [Fact]
     public async Task Schemas_arrive_with_their_ids_and_further_ones_after_a_pause_and_after_a_restart()
@@ -168,7 +152,7 @@ public sealed class ExporterEndToEndTests(ExportingCluster source, ApiFixture de
             {"name":"own","contextType":"CUSTOM","context":"own","subjects":[":*:own-*"],
              "config":{"schema.registry.url":"{{source.Registry.BaseAddress}}"} }
             """);
-        Task UntilThere(string subject) => UntilAsync(
+        Task UntilThere(string subject) => Eventually.MatchAsync(
             async () => (await source.Registry.CallAsync(HttpMethod.Get, "/subjects?subjectPrefix=:.own:")).Body.GetRawText(),
             subjects => subjects.Contains(subject, StringComparison.Ordinal));
         await UntilThere("own-address");

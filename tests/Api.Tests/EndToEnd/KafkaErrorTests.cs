@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Platform.Api.Hosting;
 using Platform.Api.SchemaRegistry.Leadership;
 using Platform.Api.Tests.SchemaRegistry.Storage;
-using Platform.Client.Tests.Fakes;
+using Platform.Testing.Fakes;
 using Platform.Protocol;
 
 namespace Platform.Api.Tests.EndToEnd;

@@ -59,10 +59,7 @@ public sealed class RegistryTopicsTests(ClusterFixture cluster) : IClassFixture<
         return answer.Body.GetProperty("id").GetInt32();
     }
 
-    private async Task WhenForgottenAsync(string subject)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while ((await cluster.Registry.CallAsync(HttpMethod.Get, $"/subjects/{subject}/versions")).Status != 404)
-            await Task.Delay(50, limit.Token);
-    }
+    private Task WhenForgottenAsync(string subject) =>
+        Eventually.TrueAsync(async () =>
+            (await cluster.Registry.CallAsync(HttpMethod.Get, $"/subjects/{subject}/versions")).Status == 404);
 }

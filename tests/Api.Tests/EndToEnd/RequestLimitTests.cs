@@ -60,7 +60,7 @@ public sealed class RequestLimitTests(ClusterFixture cluster) : IClassFixture<Cl
     [InlineData("subscription", InstanceState.MaxBytes)]
     [InlineData("references of a schema", SchemaLimits.MaxReferences)]
     [InlineData("nested references", SchemaLimits.MaxReferenceDepth)]
-    public void The_manual_lists_the_limit(string name, int limit) => Assert.Contains(File.ReadLines(DocsFolder.File("http.md")), line =>
+    public void The_manual_lists_the_limit(string name, int limit) => Assert.Contains(File.ReadLines(Manual.PathOf("http.md")), line =>
         line.Contains(name, StringComparison.OrdinalIgnoreCase) && line.Contains(FormattableString.Invariant($"| {limit:N0} "), StringComparison.Ordinal));
 
     private async Task AssertRejectedAsync(string path, string body, int limit, string name)

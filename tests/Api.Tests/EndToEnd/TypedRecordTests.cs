@@ -53,7 +53,7 @@ public sealed class TypedRecordTests(ClusterFixture cluster) : IClassFixture<Clu
 
         await ProduceAsync(topic, """{"value":{"data":"not an address"}}""");
 
-        Assert.Contains("`format` is not checked", await File.ReadAllTextAsync(DocsFolder.File("http.md")), StringComparison.Ordinal);
+        Assert.Contains("`format` is not checked", Manual.Read("http.md"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -222,9 +222,8 @@ public sealed class V3ExtrasEndToEndTests(ClusterFixture cluster) : IClassFixtur
     {
         if (!path.Contains("group=", StringComparison.Ordinal))
             return;
-        while ((await cluster.GetAsync(Cluster + "/consumer-groups/streaming/lag-summary")) is not (200, var summary)
-            || summary.GetProperty("total_lag").GetInt64() != 0)
-            continue;
+        await Eventually.MatchAsync(() => cluster.GetAsync(Cluster + "/consumer-groups/streaming/lag-summary"),
+            summary => summary.Status == 200 && summary.Body.GetProperty("total_lag").GetInt64() == 0);
     }
 
     private async Task CommittedAsync(string group, string topic, long offset)

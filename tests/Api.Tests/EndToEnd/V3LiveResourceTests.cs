@@ -1,16 +1,9 @@
 using Platform.Api.Http;
-using Platform.Testing;
 
 namespace Platform.Api.Tests.EndToEnd;
 
-/// <summary>A cluster that further brokers can join.</summary>
-public sealed class JoinableClusterFixture : ClusterFixture
-{
-    protected override int ControllerPort { get; } = Ports.Free();
-}
-
 /// <summary>Resources of v3 that exist only while a consumer or a partition reassignment is running.</summary>
-public sealed class V3LiveResourceTests(JoinableClusterFixture cluster) : IClassFixture<JoinableClusterFixture>
+public sealed class V3LiveResourceTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>
 {
     [Fact]
     public async Task A_group_member_is_described_with_its_assignments()
@@ -38,7 +31,8 @@ public sealed class V3LiveResourceTests(JoinableClusterFixture cluster) : IClass
     {
         await cluster.CreateTopicAsync("moved", 1);
         // A stopped broker never catches up, so the reassignment stays in progress.
-        await cluster.RegisterStoppedBrokerAsync(2);
+        await cluster.Nodes.AddBrokerAsync(2);
+        await cluster.Nodes.StopAsync(2);
         var path = $"{cluster.Cluster}/topics/moved/partitions/0/reassignment";
 
         var started = await cluster.Rest.CallAsync(HttpMethod.Put, path, """{"replicas":[1,2]}""");

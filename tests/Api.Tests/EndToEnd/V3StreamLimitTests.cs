@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Platform.Api.Hosting;
 using Platform.Api.RestProxy.V3.Records;
-using Platform.Client.Tests.Fakes;
+using Platform.Testing.Fakes;
 
 namespace Platform.Api.Tests.EndToEnd;
 
@@ -14,7 +14,7 @@ public sealed class V3StreamLimitTests(ClusterFixture cluster) : IClassFixture<C
         "{\"error_code\":408,\"message\":\"Streaming connection open for longer than allowed: Connection will be closed.\"}\r\n";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeClock _time = new();
 
     [Fact]
     public async Task A_stream_is_told_that_its_time_is_up_and_closed_after_the_grace_period()

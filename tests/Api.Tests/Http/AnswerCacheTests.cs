@@ -8,7 +8,7 @@ public sealed class AnswerCacheTests
 {
     private const int AnswerBytes = 1_000;
 
-    private readonly ManualTime _time = new();
+    private readonly FakeClock _time = new();
 
     [Fact]
     public void An_answer_is_kept_for_its_lifetime_and_not_longer()

@@ -11,7 +11,7 @@ public sealed class RateLimitTests
     [Fact]
     public async Task Beyond_its_limit_a_client_gets_429_until_the_next_second_and_others_are_not_disturbed()
     {
-        var time = new ManualTime();
+        var time = new FakeClock();
         await using var app = CheckedApi.Build(
             new ApiOptions
             {

@@ -29,10 +29,10 @@ public sealed class CoordinatorTimeTests
     public void Offsets_are_kept_for_a_week_whatever_becomes_of_the_clock(double setByDays)
     {
         var host = new GroupCoordinatorHost();
-        host.Clock.SetBy(TimeSpan.FromDays(20));
+        host.Clock.Skew += TimeSpan.FromDays(20);
         host.CommitOffsetAsync(7);
 
-        host.Clock.SetBy(TimeSpan.FromDays(setByDays));
+        host.Clock.Skew += TimeSpan.FromDays(setByDays);
         host.Advance(1);
         host.Advance((long)TimeSpan.FromDays(6.9).TotalMilliseconds);
         var before = OffsetOf(host.FetchOffsetAsync());

@@ -31,7 +31,7 @@ internal sealed class GroupCoordinatorHost
 
     public FakeCoordinatorLog Log { get; }
 
-    public CoordinatorClock Clock { get; } = new();
+    public FakeClock Clock { get; } = new();
 
     public GroupCoordinator Coordinator { get; }
 

@@ -50,7 +50,7 @@ public sealed class InternalTopicCreationTests
 
     private static async Task<int> AskedReplicasAsync(ControllerInMemory controller, VoterSet voters, int afterMs = 0)
     {
-        var (asked, clock) = (0, new CoordinatorClock());
+        var (asked, clock) = (0, new FakeClock());
         var topics = new InternalTopicCreation(controller.Config, () => controller.Image, () => voters, topic =>
         {
             asked = topic.ReplicationFactor;

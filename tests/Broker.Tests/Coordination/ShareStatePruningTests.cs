@@ -10,7 +10,7 @@ public sealed class ShareStatePruningTests
 {
     private static readonly Uuid Topic = new(1, 2);
     private readonly FakeCoordinatorLog _log = new();
-    private readonly CoordinatorClock _clock = new();
+    private readonly FakeClock _clock = new();
 
     [Fact]
     public async Task What_newer_states_replace_is_deleted()

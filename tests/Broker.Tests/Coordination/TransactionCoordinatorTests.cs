@@ -95,7 +95,7 @@ public sealed class TransactionCoordinatorTests : IAsyncLifetime
         MetadataImage image, Action<int, int, WriteTransactionMarkers> writeMarkers) => new(
         _controller.Config, _log, () => image,
         new ProducerIdManager(static () => new(new ProducerIdBlock(1000, 1000)), TimeProvider.System),
-        static () => TransactionVersion.Latest, writeMarkers, new CoordinatorClock(), static load => load(),
+        static () => TransactionVersion.Latest, writeMarkers, new FakeClock(), static load => load(),
         NullLogger<TransactionCoordinator>.Instance);
 
     private async Task CreateAsync(string topic)

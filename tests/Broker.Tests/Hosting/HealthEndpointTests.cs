@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -35,7 +34,7 @@ public sealed class HealthEndpointTests
         Assert.Contains($"cannot listen on platform.http.listener={other.LocalEndpoint}", error.Message);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task Brokers_and_controllers_are_not_ready_while_the_quorum_is_lost()
     {
         var port = Ports.Free();
@@ -58,17 +57,9 @@ public sealed class HealthEndpointTests
         await UntilHealthAsync(4, port, "ready");
     }
 
-    private static async Task UntilHealthAsync(int nodeId, int port, string expectedStart)
+    private static Task UntilHealthAsync(int nodeId, int port, string expectedStart) => Eventually.AssertAsync(async () =>
     {
-        var elapsed = Stopwatch.StartNew();
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
-        while (await poll.WaitForNextTickAsync())
-        {
-            using var response = await Http.GetAsync($"http://127.0.0.{nodeId}:{port}/health/ready");
-            var health = await response.Content.ReadAsStringAsync();
-            if (health.StartsWith(expectedStart, StringComparison.Ordinal))
-                return;
-            Assert.True(elapsed.Elapsed < TimeSpan.FromSeconds(60), $"node {nodeId} reports '{health}' instead of '{expectedStart}'");
-        }
-    }
+        using var response = await Http.GetAsync($"http://127.0.0.{nodeId}:{port}/health/ready");
+        Assert.StartsWith(expectedStart, await response.Content.ReadAsStringAsync());
+    });
 }

@@ -14,7 +14,6 @@ namespace Platform.Broker.Tests.Hosting;
 public sealed class LiveSettingsTests : IAsyncLifetime
 {
     private const string Topic = "live";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private TestCluster _cluster = null!;
     private KafkaProducer _producer = null!;
 
@@ -53,9 +52,9 @@ public sealed class LiveSettingsTests : IAsyncLifetime
             var before = property.GetValue(Log.Config);
             // Another value than the default, which a setting of the same name may have.
             await AlterAsync((string)row[0], (string)row[1]);
-            await UntilAsync(() => !Equals(property.GetValue(Log.Config), before), (string)row[0]);
+            await Eventually.TrueAsync(() => !Equals(property.GetValue(Log.Config), before), (string)row[0]);
             await AlterAsync((string)row[0], null);
-            await UntilAsync(() => Equals(property.GetValue(Log.Config), before), (string)row[0]);
+            await Eventually.TrueAsync(() => Equals(property.GetValue(Log.Config), before), (string)row[0]);
         }
     }
 
@@ -65,7 +64,7 @@ public sealed class LiveSettingsTests : IAsyncLifetime
         await SendAsync(new string('x', 5000));
 
         await AlterAsync("max.message.bytes", "1000");
-        await UntilAsync(() => Log.Config.MaxMessageBytes == 1000, "max.message.bytes");
+        await Eventually.TrueAsync(() => Log.Config.MaxMessageBytes == 1000, "max.message.bytes");
 
         var refused = await Assert.ThrowsAsync<KafkaException>(() => SendAsync(new string('x', 5000)));
         Assert.Equal(ErrorCode.MessageTooLarge, refused.Code);
@@ -77,15 +76,15 @@ public sealed class LiveSettingsTests : IAsyncLifetime
         await AlterAsync("segment.bytes", "1048576");
         for (var i = 0; i < 30; i++)
             await SendAsync(new string('x', 100_000));
-        await UntilAsync(() => Log.SegmentCount > 2, "segment.bytes");
+        await Eventually.TrueAsync(() => Log.SegmentCount > 2, "segment.bytes");
         Assert.Equal(0, Log.LogStartOffset);
 
         await AlterAsync("retention.bytes", "1500000");
 
-        await UntilAsync(() => Log.LogStartOffset > 0, "retention.bytes");
+        await Eventually.TrueAsync(() => Log.LogStartOffset > 0, "retention.bytes");
         Assert.InRange(Log.SizeInBytes, 1_000_000, 3_000_000);
         await AlterAsync("retention.ms", "1");
-        await UntilAsync(() => Log.LogStartOffset == Log.LogEndOffset, "retention.ms");
+        await Eventually.TrueAsync(() => Log.LogStartOffset == Log.LogEndOffset, "retention.ms");
     }
 
     [Fact]
@@ -93,7 +92,7 @@ public sealed class LiveSettingsTests : IAsyncLifetime
     {
         await AlterAsync("compression.type", "zstd");
         await AlterAsync("message.timestamp.type", "LogAppendTime");
-        await UntilAsync(() => Log.Config is { CompressionType: CompressionType.Zstd, TimestampType: TimestampType.LogAppendTime }, "both");
+        await Eventually.TrueAsync(() => Log.Config is { CompressionType: CompressionType.Zstd, TimestampType: TimestampType.LogAppendTime }, "both");
 
         await SendAsync(new string('x', 1000), timestamp: 12345);
 
@@ -112,7 +111,7 @@ public sealed class LiveSettingsTests : IAsyncLifetime
         await SendAsync("old", timestamp: 1000);
 
         await AlterAsync("message.timestamp.before.max.ms", "60000");
-        await UntilAsync(() => Log.Config.MessageTimestampBeforeMaxMs == 60000, "message.timestamp.before.max.ms");
+        await Eventually.TrueAsync(() => Log.Config.MessageTimestampBeforeMaxMs == 60000, "message.timestamp.before.max.ms");
 
         var refused = await Assert.ThrowsAsync<KafkaException>(() => SendAsync("old", timestamp: 1000));
         Assert.Equal(ErrorCode.InvalidTimestamp, refused.Code);
@@ -125,10 +124,10 @@ public sealed class LiveSettingsTests : IAsyncLifetime
         Assert.Equal(0, Log.RecoveryPoint);
 
         await AlterAsync("flush.ms", "1");
-        await UntilAsync(() => Log.RecoveryPoint == Log.LogEndOffset, "flush.ms");
+        await Eventually.TrueAsync(() => Log.RecoveryPoint == Log.LogEndOffset, "flush.ms");
         await AlterAsync("flush.ms", null);
         await AlterAsync("flush.messages", "1");
-        await UntilAsync(() => Log.Config is { FlushMessages: 1, FlushMs: long.MaxValue }, "flush.messages");
+        await Eventually.TrueAsync(() => Log.Config is { FlushMessages: 1, FlushMs: long.MaxValue }, "flush.messages");
         await SendAsync("flushed");
 
         Assert.Equal(Log.LogEndOffset, Log.RecoveryPoint);
@@ -143,7 +142,7 @@ public sealed class LiveSettingsTests : IAsyncLifetime
 
         await AlterAsync("producer.id.expiration.ms", "1", ConfigResource.BrokerDefaults);
 
-        await UntilAsync(() => Log.DescribeProducers().Count == 0, "producer.id.expiration.ms");
+        await Eventually.TrueAsync(() => Log.DescribeProducers().Count == 0, "producer.id.expiration.ms");
     }
 
     [Fact]
@@ -152,7 +151,7 @@ public sealed class LiveSettingsTests : IAsyncLifetime
         await AlterAsync("max.connections.per.ip", "1", ConfigResource.BrokerDefaults);
 
         // Those of the clients above are open still.
-        await UntilAsync(IsTurnedAway, "max.connections.per.ip");
+        await Eventually.TrueAsync(IsTurnedAway, "max.connections.per.ip");
     }
 
     [Fact]
@@ -160,7 +159,7 @@ public sealed class LiveSettingsTests : IAsyncLifetime
     {
         await AlterAsync("max.connections.per.ip.overrides", "127.0.0.1:1", ConfigResource.BrokerDefaults);
 
-        await UntilAsync(IsTurnedAway, "max.connections.per.ip.overrides");
+        await Eventually.TrueAsync(IsTurnedAway, "max.connections.per.ip.overrides");
     }
 
     private bool IsTurnedAway()
@@ -188,15 +187,5 @@ public sealed class LiveSettingsTests : IAsyncLifetime
             [resource ?? ConfigResource.Topic(Topic)] = [value is null ? AlterConfig.Delete(name) : AlterConfig.Set(name, value)],
         });
         Assert.Equal(ErrorCode.None, altered[0].Error);
-    }
-
-    private static async Task UntilAsync(Func<bool> condition, string what)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!condition())
-        {
-            Assert.False(patience.IsCancellationRequested, $"{what} has had no effect");
-            await Task.Yield();
-        }
     }
 }

@@ -14,7 +14,7 @@ public sealed class ServedApisPageTests
 
         var page = Page(await ServedAsync(BrokerEndpoint.Parse(cluster.BootstrapServers)), await ServedAsync(new(controller.Host, controller.Port)));
 
-        Assert.Equal(page, await Repository.CommittedPageAsync("apis.md", page));
+        Manual.AssertPage("apis.md", page);
     }
 
     private static async Task<Dictionary<short, string>> ServedAsync(BrokerEndpoint endpoint)
@@ -32,7 +32,7 @@ public sealed class ServedApisPageTests
             *Generated from a node's ApiVersions response by `ServedApisPageTests`. Run it with `REWRITE=1` after a change.*
 
             The table lists the API versions that a node advertises on its broker and controller listeners. Clients negotiate versions
-            automatically. [protocol.md](protocol.md) describes each API.
+            automatically. [protocol.md](../internals/protocol.md) describes each API.
 
             | key | API | broker | controller |
             |--:|--|--|--|

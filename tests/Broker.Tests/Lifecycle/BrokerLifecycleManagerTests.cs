@@ -45,17 +45,16 @@ public sealed class BrokerLifecycleManagerTests
     [Fact]
     public async Task A_broker_that_stood_still_is_in_touch_again_once_it_has_had_time_to_get_the_metadata()
     {
-        var (controller, time, session) = (new Controller(ErrorCode.None), new ManualTimers(), TimeSpan.FromSeconds(6));
+        var (controller, time, session) = (new Controller(ErrorCode.None), new FakeClock(), TimeSpan.FromSeconds(6));
         var broker = Broker(controller, time);
         await broker.StartAsync(default).WaitAsync(Patience);
         Assert.True(broker.IsInTouch(session));
 
-        time.Now += TimeSpan.FromSeconds(9);
+        time.Advance(TimeSpan.FromSeconds(9));
         Assert.False(broker.IsInTouch(session));
-        time.Tick();
-        Assert.True(SpinWait.SpinUntil(() => controller.Heartbeats == 2, Patience));
+        Assert.True(SpinWait.SpinUntil(() => controller.Heartbeats >= 2, Patience));
         Assert.False(broker.IsInTouch(session));
-        time.Now += HeartbeatInterval;
+        time.Advance(HeartbeatInterval);
 
         Assert.True(SpinWait.SpinUntil(() => broker.IsInTouch(session), Patience));
         await broker.StopBeatingAsync();

@@ -5,7 +5,7 @@ namespace Platform.Broker.Tests.Lifecycle;
 /// <summary>A broker that cannot tell of a failed directory within log.dir.failure.timeout.ms stops.</summary>
 public sealed class OfflineDirectoryReportTests
 {
-    private readonly ManualTimers _timers = new();
+    private readonly FakeClock _timers = new();
     private readonly List<Uuid> _offline = [];
     private readonly List<Exception> _given = [];
     private readonly OfflineDirectoryReport _report;
@@ -23,7 +23,7 @@ public sealed class OfflineDirectoryReportTests
     {
         Fail(new Uuid(6, 1));
 
-        _timers.Tick();
+        _timers.Advance(TimeSpan.FromSeconds(30));
 
         var error = Assert.IsType<BrokerStartException>(Assert.Single(_given));
         Assert.Contains("log.dir.failure.timeout.ms", error.Message, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public sealed class OfflineDirectoryReportTests
         Fail(new Uuid(6, 1));
 
         _report.OnHeard([new Uuid(6, 1)]);
-        _timers.Tick();
+        _timers.Advance(TimeSpan.FromSeconds(30));
 
         Assert.Empty(_given);
     }
@@ -47,7 +47,7 @@ public sealed class OfflineDirectoryReportTests
         Fail(new Uuid(6, 2));
 
         _report.OnHeard([new Uuid(6, 1)]);
-        _timers.Tick();
+        _timers.Advance(TimeSpan.FromSeconds(30));
 
         Assert.Single(_given);
     }

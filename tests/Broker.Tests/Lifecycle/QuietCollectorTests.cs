@@ -6,7 +6,7 @@ namespace Platform.Broker.Tests.Lifecycle;
 public sealed class QuietCollectorTests : IDisposable
 {
     private readonly CountingHeap _heap = new();
-    private readonly ManualTimers _time = new();
+    private readonly FakeClock _time = new();
     private readonly QuietCollector _collector;
 
     public QuietCollectorTests() => _collector = new QuietCollector(_heap, _time);
@@ -76,7 +76,7 @@ public sealed class QuietCollectorTests : IDisposable
     private void Allocate(long bytes)
     {
         _heap.AllocatedBytes += bytes;
-        _time.Tick();
+        _time.Advance(QuietCollector.Interval);
     }
 
     private sealed class CountingHeap : IGarbageHeap

@@ -11,7 +11,7 @@ namespace Platform.Broker.Tests.Lifecycle;
 public sealed class ScrubWorkerTests
 {
     private readonly MemoryFileSystem _files = new();
-    private readonly ManualTimers _time = new();
+    private readonly FakeClock _time = new();
     private readonly LogManager _logs;
 
     public ScrubWorkerTests()
@@ -26,19 +26,19 @@ public sealed class ScrubWorkerTests
     }
 
     [Fact]
-    public void A_round_begins_some_time_after_the_start_and_again_after_the_interval()
+    public async Task A_round_begins_some_time_after_the_start_and_again_after_the_interval()
     {
         using var worker = Worker(new() { ["platform.scrub.interval.ms"] = "3600000" });
 
-        Pass(ScrubWorker.InitialDelay - ScrubWorker.TickInterval);
+        _time.Advance(ScrubWorker.InitialDelay - ScrubWorker.TickInterval);
         Assert.Equal(0, _logs.Scrubber.BytesRead);
-        Pass(ScrubWorker.TickInterval);
-        Wait(() => worker.Rounds == 1);
+        _time.Advance(ScrubWorker.TickInterval);
+        await Eventually.TrueAsync(() => worker.Rounds == 1);
         Assert.Single(_logs.Scrubber.Corrupt);
-        Pass(TimeSpan.FromMinutes(59));
+        _time.Advance(TimeSpan.FromMinutes(59));
         Assert.Equal(1, worker.Rounds);
-        Pass(TimeSpan.FromMinutes(1));
-        Wait(() => worker.Rounds == 2);
+        _time.Advance(TimeSpan.FromMinutes(1));
+        await Eventually.TrueAsync(() => worker.Rounds == 2);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class ScrubWorkerTests
     {
         using var worker = Worker(new() { ["platform.scrub.max.bytes.per.second"] = "0" });
 
-        Pass(TimeSpan.FromDays(30));
+        _time.Advance(TimeSpan.FromDays(30));
 
         Assert.Equal(0, _logs.Scrubber.BytesRead);
     }
@@ -56,12 +56,4 @@ public sealed class ScrubWorkerTests
         var config = LoneNode.Config(settings);
         return new ScrubWorker(_logs.Scrubber, () => config, _time, NullLogger.Instance);
     }
-
-    private void Pass(TimeSpan time)
-    {
-        _time.Now += time;
-        _time.Tick();
-    }
-
-    private static void Wait(Func<bool> condition) => Assert.True(SpinWait.SpinUntil(condition, TimeSpan.FromSeconds(30)));
 }

@@ -266,5 +266,5 @@ public sealed class UndeleteTests
         return Assert.Single((await admin.ListDeletedTopicsAsync(name)).Topics);
     }
 
-    private static Task WhenAsync(Func<bool> condition, string what) => TieredTopic.WhenAsync(() => Task.FromResult(condition()), what);
+    private static Task WhenAsync(Func<bool> condition, string what) => Eventually.TrueAsync(() => Task.FromResult(condition()), what);
 }

@@ -6,7 +6,7 @@ namespace Platform.Broker.Tests.Network;
 public sealed class ClosingLogTests
 {
     private readonly LogLines _log = new();
-    private readonly SweepClock _time = new();
+    private readonly FakeClock _time = new();
     private readonly ClosingLog _closing;
 
     public ClosingLogTests() => _closing = new ClosingLog(_log, _time);
@@ -20,7 +20,7 @@ public sealed class ClosingLogTests
         _closing.TellHeld();
         Assert.Equal(2, _log.Lines.Count);
 
-        _time.Pass(10_000);
+        _time.Advance(10_000);
         _closing.TellHeld();
 
         Assert.Equal("Closed 99 more connections from 10.0.0.1 on CLIENT: wrong user or password", _log.Lines.Last());

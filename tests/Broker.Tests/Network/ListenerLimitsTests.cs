@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Platform.Broker.Network;
-using Platform.Client.Tests.Fakes;
+using Platform.Testing.Fakes;
 using Platform.Cluster.Configuration;
 
 namespace Platform.Broker.Tests.Network;
@@ -32,8 +32,8 @@ public sealed class ListenerLimitsTests
     public void A_listener_pauses_once_its_creation_rate_is_exceeded()
     {
         var config = BrokerConfig.Parse(NodeProperties.Combined + "listener.name.plaintext.max.connection.creation.rate=2");
-        var limited = new ListenerLimits(() => new ListenerSettings(config, "PLAINTEXT"), new ManualTimeProvider());
-        var other = new ListenerLimits(() => new ListenerSettings(config, "CONTROLLER"), new ManualTimeProvider());
+        var limited = new ListenerLimits(() => new ListenerSettings(config, "PLAINTEXT"), new FakeClock());
+        var other = new ListenerLimits(() => new ListenerSettings(config, "CONTROLLER"), new FakeClock());
 
         Assert.Equal([0, 0, 500], Enumerable.Range(0, 3).Select(_ => limited.RecordAccept()));
         Assert.Equal([0, 0, 0], Enumerable.Range(0, 3).Select(_ => other.RecordAccept()));

@@ -8,7 +8,7 @@ namespace Platform.Broker.Tests.Observability;
 /// <summary>Times of requests by API, under the names that dashboards made for Kafka know.</summary>
 public sealed class RequestMetricsTests : IDisposable
 {
-    private readonly CoordinatorClock _time = new();
+    private readonly FakeClock _time = new();
     private readonly Meter _meter = new("Platform.RequestMetricsTests");
     private readonly PrometheusExporter _exporter = new();
     private readonly RequestMetrics _metrics;

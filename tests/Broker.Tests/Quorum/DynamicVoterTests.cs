@@ -46,7 +46,7 @@ public sealed class DynamicVoterTests
         Assert.Equal([2], back.Voters.Select(voter => voter.Id));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task Controllers_join_by_themselves_also_with_a_new_disk()
     {
         // Each node has an address of its own, so that one free port will do for all.
@@ -199,76 +199,34 @@ public sealed class DynamicVoterTests
     }
 
     // Voters tell a new leader of themselves a moment after they follow it.
-    private static async Task UpgradeAsync(AdminClient admin, short level, bool isDryRun = false)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (true)
-        {
-            try
-            {
-                await admin.UpdateFeaturesAsync(new Dictionary<string, short> { ["kraft.version"] = level },
-                    FeatureUpgradeType.Upgrade, isDryRun);
-                return;
-            }
-            catch (KafkaException error) when (error.Code == ErrorCode.InvalidUpdateVersion)
-            {
-                limit.Token.ThrowIfCancellationRequested();
-            }
-        }
-    }
+    private static Task UpgradeAsync(AdminClient admin, short level, bool isDryRun = false) =>
+        Eventually.SucceedAsync(
+            () => admin.UpdateFeaturesAsync(new Dictionary<string, short> { ["kraft.version"] = level },
+                    FeatureUpgradeType.Upgrade, isDryRun),
+            error => error is KafkaException { Code: ErrorCode.InvalidUpdateVersion });
 
     // A controller registers a moment after it has started.
-    private static async Task WhenRegisteredAsync(Func<Task> unregister)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (true)
-        {
-            try
-            {
-                await unregister();
-                return;
-            }
-            catch (KafkaException error) when (error.Code == ErrorCode.ControllerIdNotRegistered)
-            {
-                await Task.Delay(20, limit.Token);
-            }
-        }
-    }
+    private static Task WhenRegisteredAsync(Func<Task> unregister) =>
+        Eventually.SucceedAsync(
+            () => unregister(),
+            error => error is KafkaException { Code: ErrorCode.ControllerIdNotRegistered });
 
     // Refused until it has caught up.
     private static async Task AddAsync(AdminClient admin, TestCluster cluster, int id)
     {
         var place = cluster.Controllers.Find(id)!.Value;
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (true)
-        {
-            try
-            {
-                await admin.AddRaftVoterAsync(id, cluster.DirectoryIdOf(id), [("CONTROLLER", place.Host, place.Port)]);
-                return;
-            }
-            catch (KafkaException error) when (error.Code == ErrorCode.RequestTimedOut)
-            {
-                limit.Token.ThrowIfCancellationRequested();
-            }
-        }
+        await Eventually.SucceedAsync(
+            () => admin.AddRaftVoterAsync(id, cluster.DirectoryIdOf(id), [("CONTROLLER", place.Host, place.Port)]),
+            error => error is KafkaException { Code: ErrorCode.RequestTimedOut });
     }
 
     private static async Task<QuorumDescription> WhenAsync(AdminClient admin, Func<QuorumDescription, bool> condition)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (true)
-        {
-            try
-            {
-                var quorum = await admin.DescribeQuorumAsync(limit.Token);
-                if (condition(quorum))
-                    return quorum;
-            }
-            catch (KafkaException) when (!limit.IsCancellationRequested)
-            {
-                // No leader for the moment.
-            }
-        }
+        QuorumDescription quorum = null!;
+        // The request fails during an election.
+        await Eventually.SucceedAsync(
+            async () => quorum = await Eventually.MatchAsync(() => admin.DescribeQuorumAsync(), condition),
+            error => error is KafkaException);
+        return quorum;
     }
 }

@@ -98,9 +98,7 @@ public sealed class SnapshotTests
             new Client.ClientOptions { BootstrapServers = cluster.Running[3].BootstrapServers });
         Assert.Equal(20, (await returned.ListTopicsAsync()).Count);
         // One that was in time for the whole log writes its own, in the background.
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (cluster.FilesOf(3, "__cluster_metadata-0/*.checkpoint").Count == 0)
-            await Task.Delay(20, limit.Token);
+        await Eventually.TrueAsync(() => cluster.FilesOf(3, "__cluster_metadata-0/*.checkpoint").Count != 0);
     }
 
     private static async Task CreateTopicsAsync(TestCluster cluster, int from, int to)

@@ -10,14 +10,14 @@ public sealed class UnreachableVotersTests
     public void An_unreachable_voter_is_logged_once_a_minute_and_once_when_it_responds_again()
     {
         var log = new LogLines { MinLevel = LogLevel.Information };
-        var time = new SweepClock();
+        var time = new FakeClock();
         var voters = new UnreachableVoters(time, log);
 
         voters.OnResponse(2);
         for (var passedMs = 0; passedMs <= UnreachableVoters.WarningIntervalMs; passedMs += 100)
         {
             voters.OnFailure(2, "connection refused");
-            time.Pass(100);
+            time.Advance(100);
         }
         voters.OnResponse(2);
         voters.OnResponse(2);

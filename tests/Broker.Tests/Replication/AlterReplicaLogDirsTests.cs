@@ -59,7 +59,7 @@ public sealed class AlterReplicaLogDirsTests
         await ThrottleAsync(cluster, bytesPerSecond: 1);
 
         await AlterAsync(cluster, Orders, to);
-        var copy = await WhenAsync(cluster, replica => replica.IsFuture && replica.OffsetLag > 0);
+        var copy = await Eventually.TrueAsync(cluster, replica => replica.IsFuture && replica.OffsetLag > 0);
         await cluster.KillAsync(Mover);
         Assert.Contains(_disks[Mover].List(to), entry => entry.Name.EndsWith("-future", StringComparison.Ordinal));
         await ThrottleAsync(cluster, bytesPerSecond: 1 << 30);
@@ -82,7 +82,7 @@ public sealed class AlterReplicaLogDirsTests
         var (from, to) = Directories(cluster, Orders);
         await ThrottleAsync(cluster, bytesPerSecond: 1);
         await AlterAsync(cluster, Orders, to);
-        await WhenAsync(cluster, replica => replica.IsFuture);
+        await Eventually.TrueAsync(cluster, replica => replica.IsFuture);
 
         Assert.Equal(ErrorCode.None, await AlterAsync(cluster, Orders, from));
 
@@ -103,7 +103,7 @@ public sealed class AlterReplicaLogDirsTests
         Break(to, DiskOperation.Write, DiskOperation.Flush);
 
         await AlterAsync(cluster, moved, to);
-        await WhenAsync(() => DirectoryIn(cluster, to).Failure is not null && cluster.Running[Mover].Logs.Futures.Count == 0);
+        await Eventually.TrueAsync(() => DirectoryIn(cluster, to).Failure is not null && cluster.Running[Mover].Logs.Futures.Count == 0);
         await topic.SendAsync(producer, 10, 10, moved.Partition);
 
         Assert.Equal(from, cluster.Running[Mover].Logs.Get(moved)!.LogDirectory.Path);
@@ -168,7 +168,7 @@ public sealed class AlterReplicaLogDirsTests
 
         Break(from, DiskOperation.Move);
         await AlterAsync(cluster, moved, to);
-        await WhenAsync(() => DirectoryIn(cluster, from).Failure is not null);
+        await Eventually.TrueAsync(() => DirectoryIn(cluster, from).Failure is not null);
         await topic.WhenAsync(partition => partition.LeaderId >= 0 && partition.LeaderId != Mover, moved.Partition);
         await topic.SendAsync(producer, 100, 100, moved.Partition);
 
@@ -213,7 +213,7 @@ public sealed class AlterReplicaLogDirsTests
         var (from, to) = Directories(cluster, Orders);
 
         await SetAsync(admin, ConfigResource.Broker(Mover), "cordoned.log.dirs", to);
-        await WhenAsync(() => DirectoryIn(cluster, to).IsCordoned);
+        await Eventually.TrueAsync(() => DirectoryIn(cluster, to).IsCordoned);
         var topic = await ReplicatedTopic.CreateAsync(cluster, "later", partitions: 4, replicas: 2);
         await topic.WhenAllInSyncAsync(3);
 
@@ -232,7 +232,7 @@ public sealed class AlterReplicaLogDirsTests
         var (from, to) = Directories(cluster, moved);
         await ThrottleAsync(cluster, bytesPerSecond: 1);
         await AlterAsync(cluster, moved, to);
-        await WhenAsync(cluster, replica => replica.IsFuture && replica.OffsetLag > 0);
+        await Eventually.TrueAsync(cluster, replica => replica.IsFuture && replica.OffsetLag > 0);
         return (from, to);
     }
 
@@ -270,7 +270,7 @@ public sealed class AlterReplicaLogDirsTests
     private void Break(string directory, params DiskOperation[] operations) => _disks[Mover].Fault = (operation, path) =>
         operations.Contains(operation) && path.StartsWith(directory + "/orders", StringComparison.Ordinal) ? new IOException("EIO") : null;
 
-    private static Task WhenToldAsync(TestCluster cluster, string text) => WhenAsync(() =>
+    private static Task WhenToldAsync(TestCluster cluster, string text) => Eventually.TrueAsync(() =>
         cluster.Events.After(0).Any(told => told.Event.Kind == ClusterEventKind.LogDirectoryMove && told.Event.Text == text));
 
     private static KafkaConsumer Consumer(TestCluster cluster, TopicPartition partition)
@@ -295,9 +295,9 @@ public sealed class AlterReplicaLogDirsTests
         cluster.Running[Mover].Logs.Directories.Single(directory => directory.Path == path);
 
     private static Task WhenLogIsInAsync(TestCluster cluster, TopicPartition partition, string directory) =>
-        WhenAsync(() => cluster.Running[Mover].Logs.Get(partition)?.LogDirectory.Path == directory);
+        Eventually.TrueAsync(() => cluster.Running[Mover].Logs.Get(partition)?.LogDirectory.Path == directory);
 
-    private static async Task<(string Directory, ReplicaInfo Replica)> WhenAsync(
+    private static async Task<(string Directory, ReplicaInfo Replica)> Eventually.TrueAsync(
         TestCluster cluster, Func<ReplicaInfo, bool> condition)
     {
         await using var admin = cluster.Admin();
@@ -309,15 +309,5 @@ public sealed class AlterReplicaLogDirsTests
                     return (directory.Path, replica);
         }
         throw new TimeoutException("no such replica is described");
-    }
-
-    private static async Task WhenAsync(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        while (!condition())
-        {
-            Assert.False(limit.IsCancellationRequested, "it does not happen");
-            await Task.Yield();
-        }
     }
 }

@@ -9,7 +9,6 @@ public sealed class LogDirectoryTests
 {
     private const int Partitions = 4;
     private const int Broken = 2;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly string[] Nodes = ["controller", "broker", "broker"];
 
     private readonly Dictionary<int, MemoryFileSystem> _disks =
@@ -181,13 +180,6 @@ public sealed class LogDirectoryTests
 
     private static IEnumerable<ClusterEvent> Told(TestCluster cluster) => cluster.Events.After(0).Select(told => told.Event);
 
-    private static async Task WhenToldAsync(TestCluster cluster, string text)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        while (!Told(cluster).Any(told => told.Text.Contains(text, StringComparison.Ordinal)))
-        {
-            Assert.False(limit.IsCancellationRequested, $"nobody told of '{text}'");
-            await Task.Yield();
-        }
-    }
+    private static Task WhenToldAsync(TestCluster cluster, string text) =>
+        Eventually.TrueAsync(() => Told(cluster).Any(told => told.Text.Contains(text, StringComparison.Ordinal)));
 }

@@ -12,7 +12,6 @@ public sealed class MissingDirectoryTests
     private const int Partitions = 4;
     private const int Broker = 2;
     private const string Both = "/first,/second";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Dictionary<int, MemoryFileSystem> _disks =
         Enumerable.Range(1, 3).ToDictionary(id => id, _ => new MemoryFileSystem());
@@ -207,13 +206,7 @@ public sealed class MissingDirectoryTests
             Assert.Equal(Enumerable.Range(0, 10), (await topic.ReadAsync(10, partition)).Select(record => record.Value));
     }
 
-    private static async Task WhenToldAsync(TestCluster cluster, string text)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        while (!cluster.Events.After(0).Any(told => told.Event.Text.Contains(text, StringComparison.Ordinal)))
-        {
-            Assert.False(limit.IsCancellationRequested, $"nobody told of '{text}'");
-            await Task.Yield();
-        }
-    }
+    private static Task WhenToldAsync(TestCluster cluster, string text) =>
+        Eventually.TrueAsync(() =>
+            cluster.Events.After(0).Any(told => told.Event.Text.Contains(text, StringComparison.Ordinal)));
 }

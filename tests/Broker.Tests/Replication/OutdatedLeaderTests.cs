@@ -9,7 +9,6 @@ public sealed class OutdatedLeaderTests
     private const int Controller = 1;
     private const int Broker = 2;
     private const int Gap = 7;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     /// <summary>librdkafka gives up for good on OUT_OF_ORDER_SEQUENCE_NUMBER, and Java's producer writes again what was in
     /// flight.</summary>
@@ -73,12 +72,8 @@ public sealed class OutdatedLeaderTests
     }
 
     // Each question waits for its answer.
-    private static async Task WhenAnsweredAsync(KafkaCluster client, Uuid topic, ErrorCode expected, int sequence = Gap)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        while (await ProduceAsync(client, topic, sequence) != expected)
-            limit.Token.ThrowIfCancellationRequested();
-    }
+    private static Task WhenAnsweredAsync(KafkaCluster client, Uuid topic, ErrorCode expected, int sequence = Gap) =>
+        Eventually.TrueAsync(async () => await ProduceAsync(client, topic, sequence) == expected);
 
     private static async Task<ErrorCode> ProduceAsync(KafkaCluster client, Uuid topic, int sequence)
     {

@@ -18,7 +18,7 @@ public sealed class RebalanceTests
 
         await target.CordonAsync(2, isCordoned: true, default);
         await RunAsync(target, new RebalanceSettings { DrainOnly = true }, drained: 2);
-        await UntilAsync(async () => await TryCreateAsync(admin, 3) == ErrorCode.InvalidReplicationFactor);
+        await Eventually.TrueAsync(async () => await TryCreateAsync(admin, 3) == ErrorCode.InvalidReplicationFactor);
         var drained = await target.ReadAsync([], default);
 
         Assert.True(drained.Brokers.Single(broker => broker.Id == 2).IsDrained);
@@ -30,7 +30,7 @@ public sealed class RebalanceTests
 
         Assert.Empty(end.Failed);
         Assert.All(even.Before, load => Assert.Equal((4, 2), (load.Replicas, load.Leaders)));
-        await UntilAsync(async () => (await admin.DescribeTopicAsync("orders"))
+        await Eventually.TrueAsync(async () => (await admin.DescribeTopicAsync("orders"))
             .Partitions.All(partition => partition.LeaderId == partition.Replicas[0]));
     }
 
@@ -42,7 +42,7 @@ public sealed class RebalanceTests
         await admin.CreateTopicsAsync([new NewTopic("orders", 6, 2)]).ThrowIfAnyFailed();
         var target = new AdminRebalanceCluster(admin, TimeProvider.System);
         await cluster.StopAsync(3);
-        await UntilAsync(async () => (await admin.DescribeClusterAsync()).Brokers.Count == 2);
+        await Eventually.TrueAsync(async () => (await admin.DescribeClusterAsync()).Brokers.Count == 2);
 
         var isTold = await target.CordonAsync(3, isCordoned: true, default);
         await RunAsync(target, new RebalanceSettings { DrainOnly = true }, drained: 3);
@@ -74,12 +74,12 @@ public sealed class RebalanceTests
         // A byte per second: after the first batch there is debt for an hour.
         await target.ThrottleAsync([move], 1, default);
         await target.BeginAsync([move], default).ThrowIfAnyFailed();
-        await UntilAsync(async () => await SizeAsync(admin, 2) > 0);
+        await Eventually.TrueAsync(async () => await SizeAsync(admin, 2) > 0);
         var held = await SizeAsync(admin, 2);
         var moving = await target.MovesAsync(default);
         var throttles = await target.ThrottlesAsync(default);
         await target.UnthrottleAsync(default);
-        await UntilAsync(async () => (await admin.ListPartitionReassignmentsAsync()).Count == 0);
+        await Eventually.TrueAsync(async () => (await admin.ListPartitionReassignmentsAsync()).Count == 0);
 
         Assert.InRange(held, 1, 40_000);
         Assert.Equal([new(1, 1), new(2, 1), new(3, 1)], throttles);
@@ -105,12 +105,4 @@ public sealed class RebalanceTests
     private static async Task<long> SizeAsync(AdminClient admin, int broker) =>
         (await admin.DescribeLogDirsAsync(broker)).SelectMany(directory => directory.Replicas)
             .Where(replica => replica.Partition == Orders).Sum(replica => replica.SizeInBytes);
-
-    // Each question waits for its answer.
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!await condition())
-            limit.Token.ThrowIfCancellationRequested();
-    }
 }

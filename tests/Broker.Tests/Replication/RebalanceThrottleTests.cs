@@ -24,7 +24,7 @@ public sealed class RebalanceThrottleTests
     private string _written = Quick;
     private bool _hasGivenWay;
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task The_throttle_goes_down_while_producers_wait_and_up_again_afterwards()
     {
         using var metrics = new PrometheusExporter();

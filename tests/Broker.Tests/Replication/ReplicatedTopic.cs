@@ -36,17 +36,9 @@ internal sealed class ReplicatedTopic(TestCluster cluster, string name)
     }
 
     /// <summary>Asks again and again until a partition is as wanted; each question waits for its answer.</summary>
-    public async Task<PartitionMetadata> WhenAsync(Func<PartitionMetadata, bool> condition, int partition = 0)
-    {
-        using var limit = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            var now = await TryDescribeAsync(partition);
-            if (now is not null && condition(now))
-                return now;
-            Assert.False(limit.IsCancellationRequested, $"{Name}-{partition} is {now} after {Patience.TotalSeconds} s");
-        }
-    }
+    public async Task<PartitionMetadata> WhenAsync(Func<PartitionMetadata, bool> condition, int partition = 0) =>
+        (await Eventually.MatchAsync(
+            () => TryDescribeAsync(partition), now => now is not null && condition(now), $"{Name}-{partition}"))!;
 
     public Task<PartitionMetadata> WhenAllInSyncAsync(int partition = 0) =>
         WhenAsync(p => p.LeaderId >= 0 && p.InSyncReplicas.Count == p.Replicas.Count, partition);

@@ -7,8 +7,6 @@ namespace Platform.Broker.Tests.Replication;
 /// <summary>Directories of partitions that a broker hosts no more, because of what happened while it was down.</summary>
 public sealed class StrayLogTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task A_log_of_a_topic_that_does_not_exist_is_set_aside_with_its_records()
     {
@@ -72,14 +70,9 @@ public sealed class StrayLogTests
 
     private static async Task<UnifiedLog> WhenHostedAsync(TestCluster cluster, string topic)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            if (cluster.Running[1].Logs.Get(new TopicPartition(topic, 0)) is { } log)
-                return log;
-            Assert.False(patience.IsCancellationRequested, $"{topic} was not made");
-            await Task.Yield();
-        }
+        var partition = new TopicPartition(topic, 0);
+        await Eventually.TrueAsync(() => cluster.Running[1].Logs.Get(partition) is not null);
+        return cluster.Running[1].Logs.Get(partition)!;
     }
 
     private static void Copy(string from, string to)

@@ -1,12 +1,12 @@
 using Platform.Broker.Replication;
-using Platform.Client.Tests.Fakes;
+using Platform.Testing.Fakes;
 
 namespace Platform.Broker.Tests.Replication;
 
 /// <summary>Deadlines of requests that wait.</summary>
 public sealed class TimingWheelTests : IDisposable
 {
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeClock _time = new();
     private readonly TimingWheel _wheel;
 
     public TimingWheelTests() => _wheel = new TimingWheel(_time);

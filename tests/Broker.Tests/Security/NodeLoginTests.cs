@@ -47,8 +47,8 @@ public sealed class NodeLoginTests : IAsyncLifetime
 
         var starting = _cluster.StartAsync(2, enough.Token);
         await log.UntilAsync("rejected authentication with PLAIN as node: Authentication failed: wrong user or password");
-        while (log.Lines.Count(static line => line.Contains("got no response", StringComparison.Ordinal)) < 5)
-            await Task.Delay(10, limit.Token);
+        await Eventually.TrueAsync(() =>
+            log.Lines.Count(static line => line.Contains("got no response", StringComparison.Ordinal)) >= 5);
         await enough.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => starting);

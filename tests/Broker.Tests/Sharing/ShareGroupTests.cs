@@ -159,7 +159,7 @@ public sealed class ShareGroupTests : IAsyncLifetime
         await using var anna = await JoinAsync();
         await AskAsync(new CreatePartitionsRequest { Topics = [new() { Name = "jobs", Count = 2, Assignments = null }], TimeoutMs = 30_000 });
 
-        await TieredTopic.WhenAsync(
+        await Eventually.TrueAsync(
             async () => (await anna.HeartbeatAsync()).Assignment?.TopicPartitions[0].Partitions.Count == 2, "the added partition is assigned");
 
         var described = await AskAsync(new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = Group, Topics = null }] });

@@ -25,9 +25,7 @@ internal sealed class ShareMember(TestCluster cluster, string group, string topi
     public static async Task<ShareMember> JoinAsync(TestCluster cluster, string group, string topic)
     {
         var member = new ShareMember(cluster, group, topic);
-        using var limit = new CancellationTokenSource(Patience);
-        while ((await member.HeartbeatAsync()).Assignment?.TopicPartitions is not [_])
-            Assert.False(limit.IsCancellationRequested, $"{group} gives no partition");
+        await Eventually.MatchAsync(() => member.HeartbeatAsync(), beat => beat.Assignment?.TopicPartitions is [_]);
         return member;
     }
 
@@ -137,18 +135,12 @@ internal sealed class ShareMember(TestCluster cluster, string group, string topi
         }
     }
 
-    private async Task<int> FindCoordinatorAsync()
+    private Task<int> FindCoordinatorAsync() => Eventually.MatchAsync(async () =>
     {
-        using var limit = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            using var any = await ConnectAsync(cluster.Running.Keys.First());
-            var found = (await any.SendAsync(new FindCoordinatorRequest { CoordinatorKeys = [group] })).Coordinators[0];
-            if (found.ErrorCode == ErrorCode.None && cluster.Running.ContainsKey(found.NodeId))
-                return found.NodeId;
-            Assert.False(limit.IsCancellationRequested, $"{group} has no coordinator: {found.ErrorMessage}");
-        }
-    }
+        using var any = await ConnectAsync(cluster.Running.Keys.First());
+        var found = (await any.SendAsync(new FindCoordinatorRequest { CoordinatorKeys = [group] })).Coordinators[0];
+        return found.ErrorCode == ErrorCode.None ? found.NodeId : -1;
+    }, cluster.Running.ContainsKey, $"a coordinator of {group}");
 
     private Task<BrokerConnection> ConnectAsync(int broker) =>
         BrokerConnection.ConnectAsync(BrokerEndpoint.Parse(cluster.Running[broker].BootstrapServers), new ClientOptions { BootstrapServers = "unused:1" });

@@ -119,7 +119,7 @@ public sealed class CachedRemoteStorageManagerTests
             await ReadAsync(storage, i * Chunk, 10);
             // Readers do not wait for the disk, but the order of what it forgets is that of what it wrote.
             var written = Math.Min(i + 1, 5) * (Chunk + 4);
-            await WaitForAsync(() => _files.FileExists($"{Directory}/{NameOf(i)}") && disk.Bytes == written);
+            await Eventually.TrueAsync(() => _files.FileExists($"{Directory}/{NameOf(i)}") && disk.Bytes == written);
         }
 
         Assert.Equal((3 * Chunk, 5 * (Chunk + 4)), (memory.Bytes, disk.Bytes));
@@ -192,7 +192,7 @@ public sealed class CachedRemoteStorageManagerTests
         await ReadAsync(storage, 0, Chunk / 2);
         Assert.Equal(1, _remote.Fetches);
         await ReadAsync(storage, Chunk / 2, 10);
-        await WaitForAsync(() => _remote.Fetches == 3);
+        await Eventually.TrueAsync(() => _remote.Fetches == 3);
         await ReadAsync(storage, Chunk, Chunk / 2);
         await ReadAsync(storage, 2 * Chunk, Chunk / 2);
 
@@ -207,7 +207,7 @@ public sealed class CachedRemoteStorageManagerTests
         _remote.Before = _ => throw new RemoteStorageException("gone");
 
         await ReadAsync(storage, Chunk / 2, Chunk / 2);
-        await WaitForAsync(() => _remote.Fetches == 2);
+        await Eventually.TrueAsync(() => _remote.Fetches == 2);
         _remote.Before = _ => Task.CompletedTask;
 
         Assert.Equal(_records[Chunk..(Chunk + 10)], await ReadAsync(storage, Chunk, 10));
@@ -256,7 +256,7 @@ public sealed class CachedRemoteStorageManagerTests
         var storage = Cached();
         _remote.Before = token => Task.Delay(Timeout.Infinite, token);
         var reader = ReadAsync(storage, 0, 10);
-        await WaitForAsync(() => _remote.Fetches == 1);
+        await Eventually.TrueAsync(() => _remote.Fetches == 1);
 
         await storage.DisposeAsync();
 
@@ -285,12 +285,5 @@ public sealed class CachedRemoteStorageManagerTests
         var read = new byte[count];
         Assert.Equal(count, await storage.FetchLogSegmentAsync(_segment, position, read, default));
         return read;
-    }
-
-    private static async Task WaitForAsync(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (!condition())
-            await Task.Delay(1, limit.Token);
     }
 }

@@ -18,6 +18,7 @@ public sealed class S3Fixture : IAsyncLifetime
 }
 
 /// <summary>A segment in memory, and stores over buckets of a real service.</summary>
+[Requires(Need.S3)]
 public abstract class S3TestBase(S3Fixture fixture) : IClassFixture<S3Fixture>
 {
     internal const int PartSize = 5 * 1024 * 1024;

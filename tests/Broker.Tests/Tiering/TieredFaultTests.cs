@@ -22,7 +22,7 @@ public sealed class TieredFaultTests
         await using var cluster = await TieredTopic.StartClusterAsync(storage);
         var topic = await TieredTopic.CreateAsync(cluster);
         await topic.SendAsync(0, Count);
-        await TieredTopic.WhenAsync(() => Task.FromResult(storage.Copies > 5), "several copies were tried");
+        await Eventually.TrueAsync(() => Task.FromResult(storage.Copies > 5), "several copies were tried");
 
         var log = (await topic.LeaderLogAsync())!;
         Assert.Equal((0L, 0L, -1L), (log.LocalLogStartOffset, log.LogStartOffset, log.HighestOffsetInRemoteStorage));
@@ -93,7 +93,7 @@ public sealed class TieredFaultTests
         var start = (int)(await topic.OffsetAsync(OffsetSpec.Earliest)).Offset;
         Assert.Equal(state == "delete started", start > 0);
         Assert.Equal(Enumerable.Range(start, Count - start), await topic.ReadAsync(Count - start, start));
-        await TieredTopic.WhenAsync(() => Task.FromResult(IsDense(storage.Segments, start)), "nothing is left behind");
+        await Eventually.TrueAsync(() => Task.FromResult(IsDense(storage.Segments, start)), "nothing is left behind");
     }
 
     [Fact]

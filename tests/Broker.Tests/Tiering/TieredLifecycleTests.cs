@@ -19,7 +19,7 @@ public sealed class TieredLifecycleTests
         var before = storage.Segments.Sum(s => s.SegmentSizeInBytes);
 
         await SetAsync(cluster, topic, ("retention.bytes", "6000"));
-        await TieredTopic.WhenAsync(
+        await Eventually.TrueAsync(
             () => Task.FromResult(storage.Segments.Sum(s => s.SegmentSizeInBytes) <= 6000), "the oldest copies are gone");
 
         Assert.True(before > 10_000);
@@ -38,7 +38,7 @@ public sealed class TieredLifecycleTests
         // Records are an hour old. What is still local is closed, copied and deleted, too.
         await SetAsync(cluster, topic, ("retention.ms", "1000"));
 
-        await TieredTopic.WhenAsync(async () => (await topic.OffsetAsync(OffsetSpec.Earliest)).Offset == Count
+        await Eventually.TrueAsync(async () => (await topic.OffsetAsync(OffsetSpec.Earliest)).Offset == Count
             && storage.Segments.Count == 0, "everything is gone");
     }
 
@@ -52,7 +52,7 @@ public sealed class TieredLifecycleTests
 
         await using (var admin = cluster.Admin())
             await admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [topic.Partition] = border });
-        await TieredTopic.WhenAsync(
+        await Eventually.TrueAsync(
             () => Task.FromResult(storage.Segments.All(s => s.EndOffset >= border)), "two copies are gone");
 
         Assert.Equal(border, (await topic.OffsetAsync(OffsetSpec.Earliest)).Offset);
@@ -69,7 +69,7 @@ public sealed class TieredLifecycleTests
         await using (var admin = cluster.Admin())
             await admin.DeleteTopicsPermanentlyAsync([topic.Partition.Topic]);
 
-        await TieredTopic.WhenAsync(() => Task.FromResult(storage.Segments.Count == 0), "all copies are gone");
+        await Eventually.TrueAsync(() => Task.FromResult(storage.Segments.Count == 0), "all copies are gone");
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class TieredLifecycleTests
         Assert.NotEmpty(storage.Segments);
         await cluster.StartAsync(1);
 
-        await TieredTopic.WhenAsync(() => Task.FromResult(storage.Segments.Count == 0), "all copies are gone");
+        await Eventually.TrueAsync(() => Task.FromResult(storage.Segments.Count == 0), "all copies are gone");
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class TieredLifecycleTests
 
         var refused = await TrySetAsync(cluster, topic, ("remote.storage.enable", "false"));
         await SetAsync(cluster, topic, ("remote.storage.enable", "false"), ("remote.log.delete.on.disable", "true"));
-        await TieredTopic.WhenAsync(() => Task.FromResult(storage.Segments.Count == 0), "all copies are gone");
+        await Eventually.TrueAsync(() => Task.FromResult(storage.Segments.Count == 0), "all copies are gone");
 
         Assert.Equal(ErrorCode.InvalidConfig, refused);
         Assert.Equal(local, (await topic.OffsetAsync(OffsetSpec.Earliest)).Offset);

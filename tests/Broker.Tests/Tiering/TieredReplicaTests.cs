@@ -70,7 +70,7 @@ public sealed class TieredReplicaTests
         await topic.WhenTieredAsync();
         var local = (await topic.OffsetAsync(OffsetSpec.EarliestLocal)).Offset;
 
-        await TieredTopic.WhenAsync(() => Task.FromResult(cluster.Running.Values.All(
+        await Eventually.TrueAsync(() => Task.FromResult(cluster.Running.Values.All(
             node => node.Logs.Get(topic.Partition) is { } log && log.LocalLogStartOffset == local && log.LogStartOffset == 0)),
             "all replicas have the newest segment only");
     }

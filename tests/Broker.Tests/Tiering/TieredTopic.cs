@@ -11,7 +11,6 @@ internal sealed class TieredTopic(TestCluster cluster, string name)
     private const int SegmentBytes = 2_000;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
     private static readonly long FirstTimestamp = DateTimeOffset.UtcNow.AddHours(-1).ToUnixTimeMilliseconds();
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     public TopicPartition Partition { get; } = new(name, 0);
 
@@ -104,7 +103,7 @@ internal sealed class TieredTopic(TestCluster cluster, string name)
     }
 
     /// <summary>Waits until everything but the newest segment is remote, and nothing else is local.</summary>
-    public Task WhenTieredAsync() => WhenAsync(async () =>
+    public Task WhenTieredAsync() => Eventually.TrueAsync(async () =>
     {
         var pending = await OffsetAsync(OffsetSpec.EarliestPendingUpload);
         var local = await OffsetAsync(OffsetSpec.EarliestLocal);
@@ -118,15 +117,5 @@ internal sealed class TieredTopic(TestCluster cluster, string name)
         await using var admin = cluster.Admin();
         var leader = (await admin.DescribeTopicAsync(Partition.Topic)).Partition(0)!.LeaderId;
         return cluster.Running.GetValueOrDefault(leader)?.Logs.Get(Partition);
-    }
-
-    public static async Task WhenAsync(Func<Task<bool>> condition, string what)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!await condition())
-        {
-            Assert.False(patience.IsCancellationRequested, $"not within {Patience.TotalSeconds} s: {what}");
-            await Task.Delay(Pause);
-        }
     }
 }

@@ -1,5 +1,4 @@
 using Platform.Client.Admin;
-using Platform.Testing;
 
 namespace Platform.Chaos.Nodes;
 
@@ -148,7 +147,7 @@ public sealed class ChaosCluster : IAsyncDisposable
     {
         var disk = new NodeDisk(_folder, id, Shape.Disk);
         var settings = string.Join(' ', Settings(id, disk).Select(setting => $"--override '{setting.Key}={setting.Value}'"));
-        var command = $"{Network.Prefix(id)}dotnet {Artifacts.Binary} broker {settings}";
+        var command = $"{Network.Prefix(id)}dotnet '{Artifacts.Binary}' broker {settings}";
         return new ChaosNode(id, command, disk, Path.Combine(_folder, $"node-{id}.log"), _recorder)
         {
             Environment = { ["CLUSTER_ID"] = ClusterId },

@@ -1,7 +1,6 @@
 using Platform.Chaos.Checks;
 using Platform.Chaos.Faults;
 using Platform.Chaos.Scenarios;
-using Xunit;
 
 namespace Platform.Chaos.Tests;
 

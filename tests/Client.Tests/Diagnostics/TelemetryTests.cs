@@ -106,7 +106,7 @@ public sealed class TelemetryTests : IAsyncLifetime
     [Fact]
     public async Task A_failed_connection_and_a_failed_callback_are_logged()
     {
-        var log = new ListLogger();
+        var log = new LogLines { ShowsLevels = true };
         _cluster.Interfere<ApiVersionsRequest>(1, _ => new Reaction.Disconnect());
         await using var producer = new KafkaProducer<string, string>(Options with { LoggerFactory = log });
 

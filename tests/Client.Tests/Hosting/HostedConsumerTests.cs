@@ -20,7 +20,7 @@ public sealed class HostedConsumerTests : IAsyncLifetime
     private static readonly HostedConsumerOptions Policy = new() { Topics = ["orders"], GroupId = "workers", MaxRetries = 2, RetryBackoffMs = 1 };
 
     private readonly FakeCluster _cluster = new FakeCluster().WithTopic("orders").WithTopic("failed");
-    private readonly ListLogger _log = new();
+    private readonly LogLines _log = new() { ShowsLevels = true };
     private readonly ConcurrentQueue<int> _attempts = new();
 
     public Task InitializeAsync() => Task.CompletedTask;

@@ -77,7 +77,7 @@ public sealed class BrokerConnectionTests
         await using var cluster = new FakeCluster();
         var asked = new TaskCompletionSource();
         cluster.Interfere<MetadataRequest>(1, _ => Noting(asked, new Reaction.Ignore()));
-        var time = new ManualTimeProvider();
+        var time = new FakeClock();
         using var connection = await ConnectAsync(cluster, time);
         var request = connection.SendAsync(new MetadataRequest()).AsTask();
         await asked.Task;

@@ -6,7 +6,7 @@ namespace Platform.Client.Tests.Producing;
 public sealed class BufferMemoryTests
 {
     private readonly BufferMemory _memory = new(limit: 100);
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeClock _time = new();
 
     private Task ReserveAsync(int bytes) =>
         _memory.ReserveAsync(bytes, TimeSpan.FromSeconds(1), _time, CancellationToken.None);

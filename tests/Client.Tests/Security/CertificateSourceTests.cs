@@ -1,13 +1,12 @@
 using System.Security.Cryptography.X509Certificates;
 using Platform.Client.Security;
-using Platform.Testing;
 
 namespace Platform.Client.Tests.Security;
 
 /// <summary>Certificates that are replaced on disk while they are in use.</summary>
 public sealed class CertificateSourceTests : IDisposable
 {
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeClock _time = new();
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("certificates");
     private readonly List<CertificateChange> _changes = [];
     private readonly TestAuthority _authority;
@@ -55,7 +54,7 @@ public sealed class CertificateSourceTests : IDisposable
         Assert.Contains("expired at", Assert.Single(_changes).Error);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public void A_link_to_a_folder_that_is_swapped_counts_as_a_new_file()
     {
         var (first, second) = (_folder.CreateSubdirectory("first"), _folder.CreateSubdirectory("second"));

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Platform.Client.Security;
-using Platform.Testing;
 
 namespace Platform.Client.Tests.Security;
 

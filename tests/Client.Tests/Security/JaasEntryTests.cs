@@ -1,5 +1,4 @@
 using Platform.Client.Security;
-using Platform.Testing;
 
 namespace Platform.Client.Tests.Security;
 

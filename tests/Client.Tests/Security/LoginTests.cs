@@ -65,7 +65,7 @@ public sealed class LoginTests
     [Fact]
     public async Task A_session_is_renewed_before_it_ends_while_requests_wait_in_order()
     {
-        var time = new ManualTimeProvider();
+        var time = new FakeClock();
         var login = Login("SCRAM-SHA-512");
         login.SessionLifetimeMs = 60_000;
         await using var cluster = Cluster(login);

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Platform.Client.Security;
-using Platform.Testing;
 
 namespace Platform.Client.Tests.Security;
 

@@ -2,7 +2,6 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Platform.Client.Network;
 using Platform.Client.Security;
-using Platform.Testing;
 
 namespace Platform.Client.Tests.Security;
 

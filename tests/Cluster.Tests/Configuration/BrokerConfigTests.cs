@@ -1,5 +1,3 @@
-using Platform.Testing;
-
 namespace Platform.Cluster.Tests.Configuration;
 
 public sealed class BrokerConfigTests

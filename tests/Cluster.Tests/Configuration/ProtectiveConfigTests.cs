@@ -1,5 +1,4 @@
 using Platform.Cluster.Configuration;
-using Platform.Testing;
 
 namespace Platform.Cluster.Tests.Configuration;
 

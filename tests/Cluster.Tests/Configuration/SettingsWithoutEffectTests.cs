@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace Platform.Cluster.Tests.Configuration;
@@ -42,12 +41,9 @@ public sealed partial class SettingsWithoutEffectTests
         where field.FieldType.IsSubclassOf(typeof(ConfigKey))
         select (field.Name, (ConfigKey)field.GetValue(null)!);
 
-    private static HashSet<string> NamesReadInSource([CallerFilePath] string file = "")
+    private static HashSet<string> NamesReadInSource()
     {
-        var root = new DirectoryInfo(Path.GetDirectoryName(file)!);
-        while (!File.Exists(Path.Combine(root.FullName, "Platform.sln")))
-            root = root.Parent!;
-        return Directory.EnumerateFiles(Path.Combine(root.FullName, "src"), "*.cs", SearchOption.AllDirectories)
+        return Directory.EnumerateFiles(Repository.PathOf("src"), "*.cs", SearchOption.AllDirectories)
             .SelectMany(path => Reading().Matches(File.ReadAllText(path)))
             .Select(match => match.Groups[1].Value).ToHashSet(StringComparer.Ordinal);
     }

@@ -1,5 +1,3 @@
-using Platform.Testing;
-
 namespace Platform.Cluster.Tests.Controller;
 
 /// <summary>A controller in memory: runs an operation on the newest image and replays what it returns.</summary>

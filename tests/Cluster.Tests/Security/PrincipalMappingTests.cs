@@ -1,5 +1,4 @@
 using Platform.Cluster.Security;
-using Platform.Testing;
 
 namespace Platform.Cluster.Tests.Security;
 

@@ -11,7 +11,7 @@ public sealed class ComposeCluster : IAsyncDisposable
     private readonly ContainerNetwork _network;
     private readonly Dictionary<string, Service> _services;
     private readonly Dictionary<string, Container> _containers = [];
-    private readonly Dictionary<string, ContainerProcess> _processes = [];
+    private readonly Dictionary<string, TestProcess> _processes = [];
 
     private ComposeCluster(ContainerNetwork network, Dictionary<string, Service> services)
     {
@@ -56,7 +56,7 @@ public sealed class ComposeCluster : IAsyncDisposable
     }
 
     /// <summary>The main process of a service.</summary>
-    public ContainerProcess ProcessOf(string service) => _processes[service];
+    public TestProcess ProcessOf(string service) => _processes[service];
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _network.DisposeAsync();
@@ -74,9 +74,9 @@ public sealed class ComposeCluster : IAsyncDisposable
     // docker-compose validates the file. The values are read from the file itself, because versions of it print them differently.
     private static async Task<Dictionary<string, Service>> ReadAsync(string file)
     {
-        var path = Path.Combine(ClientScript.Folder, "..", "..", file);
+        var path = Repository.PathOf(file);
         await ClientScript.RunAsync("docker-compose", ["-f", path, "config", "--quiet"], input: null);
-        var json = await ClientScript.RunAsync("/usr/bin/python3",
+        var json = await ClientScript.RunAsync(Tools.Python,
             ["-c", "import json, sys, yaml; print(json.dumps(yaml.safe_load(sys.stdin)['services']))"], await File.ReadAllTextAsync(path));
         return JsonSerializer.Deserialize<Dictionary<string, Service>>(json, JsonSerializerOptions.Web)!;
     }

@@ -1,6 +1,7 @@
 namespace Platform.Compatibility.Containers;
 
 /// <summary>docker-compose.yml as shipped, used through its published ports.</summary>
+[Requires(Need.Compose)]
 public sealed class ComposeTests
 {
     private const string File = "docker-compose.yml";
@@ -10,7 +11,7 @@ public sealed class ComposeTests
     public async Task Docker_compose_finds_nothing_wrong() =>
         Assert.Equal(["api", "connect", "dashboard", "kafka-1", "kafka-2", "kafka-3", "sql"], await ComposeCluster.ServiceNamesAsync(File));
 
-    [ContainerFact]
+    [Fact, Requires(Need.Root)]
     [Trait("Suite", "Slow")]
     public async Task The_services_form_one_cluster_whose_dashboard_decodes_Avro_through_the_registry()
     {
@@ -40,7 +41,7 @@ public sealed class ComposeTests
         Assert.DoesNotContain("warning:", cluster.ProcessOf("kafka-1").Log);
     }
 
-    [ContainerFact]
+    [Fact, Requires(Need.Root, Need.Kcat)]
     [Trait("Suite", "Slow")]
     public async Task A_killed_node_loses_no_acknowledged_record_and_appears_in_the_events()
     {

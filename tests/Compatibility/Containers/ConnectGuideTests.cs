@@ -5,11 +5,11 @@ public sealed class ConnectGuideTests
 {
     private static readonly string[] Scripts =
     [
-        .. File.ReadAllText(Path.Combine(ClientScript.Folder, "..", "..", "docs", "guides", "connect.md")).Split("```bash\n").Skip(1)
+        .. Manual.Read("connect.md").Split("```bash\n").Skip(1)
             .Select(rest => rest.Split("```")[0]),
     ];
 
-    [ContainerFact]
+    [Fact, Requires(Need.Root)]
     public async Task The_first_connector_runs_and_continues_after_a_crash_of_platform_dev()
     {
         await using var network = await ContainerNetwork.CreateAsync();
@@ -28,7 +28,7 @@ public sealed class ConnectGuideTests
         Assert.Equal("hello\nagain\n", await host.ShellAsync("platform consume lines --from-beginning -n 2"));
     }
 
-    [ContainerFact]
+    [Fact, Requires(Need.Root)]
     public async Task A_secured_platform_dev_protects_Connect_and_moves_it_if_another_service_has_its_port()
     {
         await using var network = await ContainerNetwork.CreateAsync();

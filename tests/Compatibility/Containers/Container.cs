@@ -3,17 +3,14 @@ namespace Platform.Compatibility.Containers;
 /// <summary>One host of a <see cref="ContainerNetwork"/>. The command <c>platform</c> in it is the binary under test.</summary>
 public sealed class Container : IAsyncDisposable
 {
-    private readonly Process _namespaces;
-    private readonly List<ContainerProcess> _processes = [];
+    private readonly TestProcess _namespaces;
+    private readonly List<TestProcess> _processes = [];
 
-    private Container(Process namespaces, string address)
+    private Container(TestProcess namespaces, string address)
     {
         _namespaces = namespaces;
         Address = address;
     }
-
-    /// <summary>Why this machine cannot run containers; null when it can.</summary>
-    public static string? WhyUnavailable { get; } = CanCreateNamespaces() ? null : "needs root, to create network and mount namespaces";
 
     /// <summary>Its IP address.</summary>
     public string Address { get; }
@@ -25,9 +22,9 @@ public sealed class Container : IAsyncDisposable
     public Dictionary<string, string> Variables { get; } = [];
 
     /// <summary>Starts a command that keeps running. The container kills it at the end.</summary>
-    public ContainerProcess Start(IEnumerable<string> command)
+    public TestProcess Start(IEnumerable<string> command)
     {
-        var process = new ContainerProcess(ClientScript.Start("nsenter", Enter(command)));
+        var process = new TestCommand("nsenter", Enter(command)).Start();
         _processes.Add(process);
         return process;
     }
@@ -45,34 +42,25 @@ public sealed class Container : IAsyncDisposable
     /// <summary>Repeats a command until it succeeds.</summary>
     /// <param name="command">The command.</param>
     /// <param name="service">The process that the command waits for; the wait fails with its log if it exits.</param>
-    public async Task UntilSucceedsAsync(IReadOnlyList<string> command, ContainerProcess service)
-    {
-        await service.UntilAsync($"'{string.Join(' ', command)}' to succeed", async () =>
-        {
-            await using var attempt = new ContainerProcess(ClientScript.Start("nsenter", Enter(command)));
-            return await attempt.ExitCodeAsync() == 0;
-        });
-    }
+    public Task UntilSucceedsAsync(IReadOnlyList<string> command, TestProcess service) => service.UntilAsync(
+        async () => (await new TestCommand("nsenter", Enter(command)).RunAsync()).ExitCode == 0,
+        $"'{string.Join(' ', command)}' to succeed");
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         foreach (var process in _processes)
             await process.DisposeAsync();
-        _namespaces.StandardInput.Close();
-        await _namespaces.WaitForExitAsync();
-        _namespaces.Dispose();
+        await _namespaces.EndInputAsync();
+        await _namespaces.UntilExitAsync();
     }
 
     internal static async Task<Container> CreateAsync(string hostName, string address, string root, string hostsFile, IEnumerable<string> mounts)
     {
-        var script = Path.Combine(ClientScript.Folder, "Containers", "container.sh");
-        var repository = Path.GetFullPath(Path.Combine(ClientScript.Folder, "..", ".."));
-        var namespaces = ClientScript.Start("unshare",
-            ["--mount", "--net", "--uts", "bash", script, root, hostName, hostsFile, repository, PlatformProcess.Binary, .. mounts]);
-        if (await namespaces.StandardOutput.ReadLineAsync() != "ready")
-            Assert.Fail($"cannot create the container {hostName}: {await namespaces.StandardError.ReadToEndAsync()}");
-        return new Container(namespaces, address);
+        var script = Repository.PathOf("tests/Compatibility/Containers/container.sh");
+        var unshare = new TestCommand("unshare",
+            ["--mount", "--net", "--uts", "bash", script, root, hostName, hostsFile, Repository.Root, Artifacts.Binary, .. mounts]);
+        return new Container(await unshare.StartServerAsync(), address);
     }
 
     private string[] Enter(IEnumerable<string> command) =>
@@ -81,13 +69,4 @@ public sealed class Container : IAsyncDisposable
         "env", $"PATH=/product:{Environment.GetEnvironmentVariable("PATH")}", "no_proxy=*",
         .. Variables.Select(variable => $"{variable.Key}={variable.Value}"), .. command,
     ];
-
-    private static bool CanCreateNamespaces()
-    {
-        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
-            return false;
-        using var probe = ClientScript.Start("unshare", ["--mount", "--net", "--uts", "true"]);
-        probe.WaitForExit();
-        return probe.ExitCode == 0;
-    }
 }

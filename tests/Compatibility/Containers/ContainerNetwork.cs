@@ -95,17 +95,3 @@ public sealed class ContainerNetwork : IAsyncDisposable
         return container;
     }
 }
-
-/// <summary>A test that creates network and mount namespaces, which needs root.</summary>
-public sealed class ContainerFactAttribute : FactAttribute
-{
-    /// <summary>Skips the test without that right.</summary>
-    public ContainerFactAttribute() => Skip = Container.WhyUnavailable;
-}
-
-/// <summary>As <see cref="ContainerFactAttribute"/>, for a test with parameters.</summary>
-public sealed class ContainerTheoryAttribute : TheoryAttribute
-{
-    /// <summary>Skips the test without that right.</summary>
-    public ContainerTheoryAttribute() => Skip = Container.WhyUnavailable;
-}

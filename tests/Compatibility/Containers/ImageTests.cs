@@ -4,12 +4,12 @@ namespace Platform.Compatibility.Containers;
 [Trait("Suite", "Slow")]
 public sealed class ImageTests
 {
-    [ContainerFact]
+    [Fact, Requires(Need.Root, Need.Compose)]
     public async Task The_image_builds_for_both_architectures_and_runs_without_root_on_a_read_only_file_system()
     {
-        var script = Path.Combine(ClientScript.Folder, "Containers", "image.sh");
-        var repository = Path.GetFullPath(Path.Combine(ClientScript.Folder, "..", ".."));
-        var published = Path.GetDirectoryName(PlatformProcess.Binary)!;
+        var script = Repository.PathOf("tests/Compatibility/Containers/image.sh");
+        var repository = Repository.Root;
+        var published = Path.GetDirectoryName(Artifacts.Binary)!;
 
         var report = await ClientScript.RunAsync("unshare",
             ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", "bash", script, repository, published],

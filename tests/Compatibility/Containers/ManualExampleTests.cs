@@ -24,7 +24,6 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
 
         """;
 
-    private static readonly string Docs = Path.Combine(ClientScript.Folder, "..", "..", "docs");
     private ContainerNetwork _network = null!;
     private Container _host = null!;
 
@@ -58,15 +57,15 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
         _host.Variables["KRB5RCACHEDIR"] = "/run";
         _host.Variables["SSL_CERT_FILE"] = "/etc/platform/ca.pem";
         _host.Variables["ADMIN_PASSWORD"] = "admin-secret";
-        await _host.Start(["bash", Path.Combine(ClientScript.Folder, "Containers", "manual-host.sh")]).UntilReadyAsync();
+        await _host.Start(["bash", Repository.PathOf("tests/Compatibility/Containers/manual-host.sh")]).UntilReadyAsync();
     }
 
     public async Task DisposeAsync() => await _network.DisposeAsync();
 
-    [ContainerTheory, MemberData(nameof(NodeExamples))]
+    [Theory, Requires(Need.Root), MemberData(nameof(NodeExamples))]
     public async Task A_node_starts(string page, int index)
     {
-        var example = Blocks(page, "properties")[index];
+        var example = Manual.Blocks(page, "properties")[index];
         var needsListener = example.Contains("sasl.", StringComparison.Ordinal) && !example.Contains("listeners=", StringComparison.Ordinal);
 
         var node = await StartNodeAsync((needsListener ? SaslListener + MechanismFor(example) : "") + example);
@@ -74,7 +73,7 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
         Assert.DoesNotContain("warning:", node.Log);
     }
 
-    [ContainerTheory, MemberData(nameof(ClientExamples))]
+    [Theory, Requires(Need.Root), MemberData(nameof(ClientExamples))]
     public async Task A_client_authenticates(string page, int index)
     {
         await StartNodeAsync(SaslListener + """
@@ -84,7 +83,7 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
               useKeyTab=true storeKey=true keyTab="/etc/platform/kafka.keytab" principal="kafka/node1.example.com@EXAMPLE.COM";
             """);
         await _host.ShellAsync("echo ... | platform users set alice && platform topics create orders");
-        await _host.WriteFileAsync("client.properties", Blocks(page, "properties")[index]);
+        await _host.WriteFileAsync("client.properties", Manual.Blocks(page, "properties")[index]);
 
         var output = await _host.ShellAsync("platform topics list -b node1.example.com:9094 --command-config client.properties 2>&1");
 
@@ -92,7 +91,7 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
         Assert.DoesNotContain("warning:", output);
     }
 
-    [ContainerTheory, MemberData(nameof(ApiExamples))]
+    [Theory, Requires(Need.Root, Need.Curl), MemberData(nameof(ApiExamples))]
     public async Task The_HTTP_APIs_serve_an_authenticated_caller(string page, int index)
     {
         await StartNodeAsync("""
@@ -103,7 +102,7 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
         await _host.ShellAsync("for user in api alice; do echo secret | platform users set $user -b node1:9094; done");
         await _host.WriteFileAsync("/etc/platform/client.properties",
             "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\nsasl.username=api\nsasl.password=secret");
-        await _host.WriteFileAsync("http.properties", Blocks(page, "properties")[index]);
+        await _host.WriteFileAsync("http.properties", Manual.Blocks(page, "properties")[index]);
 
         var api = _host.Start(["platform", "api", "http.properties"]);
 
@@ -111,11 +110,11 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
         Assert.DoesNotContain("warning:", api.Log);
     }
 
-    [ContainerTheory, MemberData(nameof(DashboardExamples))]
+    [Theory, Requires(Need.Root, Need.Curl), MemberData(nameof(DashboardExamples))]
     public async Task The_dashboard_starts(string page, int index)
     {
         await StartNodeAsync("");
-        await _host.WriteFileAsync("dashboard.properties", Blocks(page, "properties")[index]);
+        await _host.WriteFileAsync("dashboard.properties", Manual.Blocks(page, "properties")[index]);
 
         var dashboard = _host.Start(["platform", "dashboard", "dashboard.properties"]);
 
@@ -123,41 +122,41 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
         Assert.DoesNotContain("warning:", dashboard.Log);
     }
 
-    [ContainerTheory, MemberData(nameof(TopicExamples))]
+    [Theory, Requires(Need.Root), MemberData(nameof(TopicExamples))]
     public async Task A_topic_is_created(string page, int index)
     {
-        await StartNodeAsync(Blocks("tiered-storage.md", "properties")[0]);
-        var configs = Blocks(page, "properties")[index].Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => line[0] != '#');
+        await StartNodeAsync(Manual.Blocks("tiered-storage.md", "properties")[0]);
+        var configs = Manual.Blocks(page, "properties")[index].Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => line[0] != '#');
 
         var output = await _host.RunAsync(["platform", "topics", "create", "orders", .. configs.Select(config => $"--config={config}")]);
 
         Assert.Contains("orders", output);
     }
 
-    [ContainerFact]
+    [Fact, Requires(Need.Root)]
     public async Task The_tiered_storage_walkthrough_reads_back_what_it_wrote()
     {
-        var script = _host.Start(["bash", "-c", Blocks("tiered-storage.md", "sh")[0] + "echo ready-to-compare; wait"]);
+        var script = _host.Start(["bash", "-c", Manual.Blocks("tiered-storage.md", "sh")[0] + "echo ready-to-compare; wait"]);
 
-        await script.UntilAsync("the end of the script", () => Task.FromResult(script.Log.Contains("ready-to-compare", StringComparison.Ordinal)));
+        await script.UntilLineAsync("ready-to-compare");
 
         var checksums = Checksum().Matches(script.Log).Select(match => match.Value).ToList();
         Assert.Equal([checksums[0], checksums[0]], checksums);
         Assert.Contains("remote/", script.Log);
     }
 
-    [ContainerFact]
+    [Fact, Requires(Need.Root)]
     public async Task Prometheus_accepts_the_scrape_configs()
     {
-        var blocks = Blocks("operations.md", "yaml");
+        var blocks = Manual.Blocks("operations.md", "yaml");
         await _host.WriteFileAsync("prometheus.yml", blocks[0]);
         await _host.WriteFileAsync("partitions.yml", "scrape_configs:\n" + blocks[1]);
-        await _host.WriteFileAsync("alerts.yml", await File.ReadAllTextAsync(Path.Combine(Docs, "..", "deploy", "alerts.yml")));
+        await _host.WriteFileAsync("alerts.yml", await File.ReadAllTextAsync(Repository.PathOf("deploy/alerts.yml")));
 
         Assert.Contains("SUCCESS", await _host.ShellAsync("promtool check config prometheus.yml partitions.yml"));
     }
 
-    private async Task<ContainerProcess> StartNodeAsync(string configs)
+    private async Task<TestProcess> StartNodeAsync(string configs)
     {
         await _host.WriteFileAsync("server.properties", Node + configs);
         var node = _host.Start(["env", "CLUSTER_ID=5L6g3nShT-eMCtK--X86sw", "platform", "broker", "server.properties"]);
@@ -167,16 +166,16 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
 
     // An example that sets only a JAAS entry builds on the one before it, which enables the mechanism.
     private static string MechanismFor(string example) => example.Contains("OAuthBearerLoginModule", StringComparison.Ordinal)
-        ? Blocks("security.md", "properties").First(block => block.Contains("jwks.endpoint.url", StringComparison.Ordinal))
+        ? Manual.Blocks("security.md", "properties").First(block => block.Contains("jwks.endpoint.url", StringComparison.Ordinal))
         : "sasl.enabled.mechanisms=PLAIN\n";
 
     private static TheoryData<string, int> Examples(Kind kind)
     {
         var examples = new TheoryData<string, int>();
         // Connect.Tests runs the examples for workers and connectors.
-        foreach (var page in Directory.GetFiles(Docs, "*.md").Except(Directory.GetFiles(Docs, "connect*.md")).Select(path => Path.GetFileName(path)))
+        foreach (var page in Manual.Find("*.md").Except(Manual.Find("connect*.md")).Select(path => Path.GetFileName(path)))
         {
-            foreach (var (index, _) in Blocks(page, "properties").Index().Where(block => KindOf(block.Item) == kind))
+            foreach (var (index, _) in Manual.Blocks(page, "properties").Index().Where(block => KindOf(block.Item) == kind))
                 examples.Add(page, index);
         }
         return examples;
@@ -192,9 +191,6 @@ public sealed partial class ManualExampleTests : IAsyncLifetime
             return Kind.Client;
         return DashboardConfig().IsMatch(example) ? Kind.Dashboard : Kind.Node;
     }
-
-    private static string[] Blocks(string page, string language) =>
-        [.. File.ReadAllText(Path.Combine(Docs, page)).Split($"```{language}\n").Skip(1).Select(rest => rest.Split("```")[0])];
 
     [GeneratedRegex(@"^(dashboard\.|clusters=|masking=)", RegexOptions.Multiline)]
     private static partial Regex DashboardConfig();

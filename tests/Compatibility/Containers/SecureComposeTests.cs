@@ -7,7 +7,7 @@ public sealed class SecureComposeTests
     private const string AsAdmin = "-b localhost:19092 --command-config /certificates/admin.properties";
     private const string AsAlice = $"-F alice.properties -b localhost:9092,localhost:9094,localhost:9096 {ComposeCluster.KcatOverIPv4}";
 
-    [ContainerFact]
+    [Fact, Requires(Need.Root, Need.Compose, Need.Kcat)]
     public async Task A_secured_cluster_loses_a_node_and_no_record()
     {
         await using var cluster = await ComposeCluster.CreateAsync("docker-compose.secure.yml");

@@ -11,10 +11,10 @@ public sealed partial class TutorialTests
     /// <summary>The script starts about 25 processes, and takes a minute on an idle machine.</summary>
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
 
-    [ContainerFact]
+    [Fact, Requires(Need.Root)]
     public async Task Every_step_succeeds_and_prints_what_the_page_shows()
     {
-        var page = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "getting-started", "tutorial.md"));
+        var page = Manual.Read("tutorial.md");
         var steps = Step().Matches(page);
         await using var network = await ContainerNetwork.CreateAsync();
         var host = await network.AddAsync("laptop");

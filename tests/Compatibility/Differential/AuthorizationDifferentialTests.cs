@@ -1,5 +1,3 @@
-using Platform.Testing;
-
 namespace Platform.Compatibility.Differential;
 
 /// <summary>Users with few ACLs make every Admin API call, produce, consume and run transactions, against Apache Kafka and
@@ -9,7 +7,7 @@ public sealed class AuthorizationDifferentialTests
 {
     private const string MainClass = "AuthorizationMatrix";
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Every_call_of_every_user_has_the_same_outcome_as_in_Apache_Kafka()
     {
         using var program = await JavaProgram.CompileAsync("authorization");
@@ -32,7 +30,7 @@ public sealed class AuthorizationDifferentialTests
     // Returns the outcomes by "user | call".
     private static async Task<Dictionary<string, string>> RunAsync(Implementation implementation, JavaProgram program, string[] users)
     {
-        await using var node = new ComparedNode(implementation);
+        await using var node = new KafkaProcess(implementation);
         var adminPort = Ports.Free();
         await node.StartAsync(Configs(node, adminPort, users));
         var lines = await program.RunAsync(MainClass, node.BootstrapServers, $"127.0.0.1:{adminPort}");
@@ -40,7 +38,7 @@ public sealed class AuthorizationDifferentialTests
     }
 
     // Users authenticate on CLIENT, and on the controller listener ADMIN. The node itself uses the other two listeners.
-    private static string[] Configs(ComparedNode node, int adminPort, string[] users)
+    private static string[] Configs(KafkaProcess node, int adminPort, string[] users)
     {
         var passwords = string.Join(' ', users.Append("root").Select(user => $"user_{user}=\"secret\""));
         var jaas = $"org.apache.kafka.common.security.plain.PlainLoginModule required {passwords};";

@@ -8,7 +8,6 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
 {
     private const string CrashRequest = "CRASH";
     private const string Failed = "FAILED";
-    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(10);
 
     // docs/reference/compatibility.md explains each of these.
     private static readonly Dictionary<string, (string Kafka, string Platform)> IntendedDifferences = new()
@@ -46,17 +45,17 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
         "log.cleaner.dedupe.buffer.size=8388608",
     ];
 
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task Share_consumer_and_streams_groups_have_the_outcomes_that_they_have_on_Apache_Kafka()
     {
         var seed = Environment.GetEnvironmentVariable("SEED") ?? "1";
         using var program = await JavaProgram.CompileAsync("groups");
-        await using var kafka = new ComparedNode(Implementation.ApacheKafka) { PluginPaths = [program.Classes] };
-        await using var platform = new ComparedNode(Implementation.Platform);
+        await using var kafka = new KafkaProcess(Implementation.ApacheKafka) { JavaOptions = program.ClassPathOption };
+        await using var platform = new KafkaProcess(Implementation.Platform);
         await Task.WhenAll(
             StartKafkaAsync(kafka),
             platform.StartAsync(
-                [.. Configs, "remote.log.storage.manager.class.name=directory", $"rsm.config.directory.path={platform.Folder}/remote"]));
+                [.. Configs, "remote.log.storage.manager.class.name=directory", $"rsm.config.directory.path={platform.Folder.Path}/remote"]));
 
         var outcomes = await RunAsync(program, seed, ".*", kafka, platform);
         await RepeatKafkasFailuresAsync(program, seed, outcomes);
@@ -72,8 +71,8 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
         });
     }
 
-    private static Task StartKafkaAsync(ComparedNode kafka) =>
-        kafka.StartAsync([.. Configs, .. KafkaConfigs, $"rsm.config.directory.path={kafka.Folder}/remote"]);
+    private static Task StartKafkaAsync(KafkaProcess kafka) =>
+        kafka.StartAsync([.. Configs, .. KafkaConfigs, $"rsm.config.directory.path={kafka.Folder.Path}/remote"]);
 
     // On a busy machine, Apache Kafka sometimes times out and yields no outcome to compare with. Platform gets no second attempt.
     private async Task RepeatKafkasFailuresAsync(
@@ -84,49 +83,32 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
             .Select(static outcome => outcome.Key.Scenario).ToList();
         if (failed.Count == 0)
             return;
-        await using var kafka = new ComparedNode(Implementation.ApacheKafka) { PluginPaths = [program.Classes] };
+        await using var kafka = new KafkaProcess(Implementation.ApacheKafka) { JavaOptions = program.ClassPathOption };
         await StartKafkaAsync(kafka);
         foreach (var (key, outcome) in await RunAsync(program, seed, string.Join('|', failed), kafka))
             outcomes[key] = outcome;
     }
 
     private async Task<Dictionary<(Implementation Implementation, string Scenario), string>> RunAsync(
-        JavaProgram program, string seed, string scenarioPattern, params ComparedNode[] nodes)
+        JavaProgram program, string seed, string scenarioPattern, params KafkaProcess[] nodes)
     {
         var brokers = nodes.Select(static node => $"{node.Implementation}={node.BootstrapServers}");
-        using var java = program.Start("GroupScenarios", [seed, Path.Combine(nodes[0].Folder, "streams"), scenarioPattern, .. brokers]);
-        using var timeout = new CancellationTokenSource(RunTimeout);
-        var errors = java.StandardError.ReadToEndAsync();
+        await using var java = program.Start("GroupScenarios", [seed, nodes[0].Folder.PathOf("streams"), scenarioPattern, .. brokers]);
         var outcomes = new Dictionary<(Implementation, string), string>();
-        try
+        while (await java.ReadLineAsync() is { } line)
         {
-            while (await java.StandardOutput.ReadLineAsync(timeout.Token) is { } line)
+            output.WriteLine(line);
+            if (line == CrashRequest)
             {
-                output.WriteLine(line);
-                if (line == CrashRequest)
-                {
-                    await Task.WhenAll(nodes.Select(CrashAsync));
-                    await java.StandardInput.WriteLineAsync();
-                    await java.StandardInput.FlushAsync();
-                }
-                else if (line.Split('\t') is [var implementation, var scenario, var outcome])
-                {
-                    outcomes.Add((Enum.Parse<Implementation>(implementation), scenario), outcome);
-                }
+                await Task.WhenAll(nodes.Select(node => node.CrashAndRestartAsync()));
+                await java.Input.WriteLineAsync();
             }
-            await java.WaitForExitAsync(timeout.Token);
+            else if (line.Split('\t') is [var implementation, var scenario, var outcome])
+            {
+                outcomes.Add((Enum.Parse<Implementation>(implementation), scenario), outcome);
+            }
         }
-        finally
-        {
-            java.Kill();
-        }
-        Assert.True(java.ExitCode == 0, $"The scenarios exited with code {java.ExitCode}:\n{await errors}");
+        Assert.True(await java.ExitCodeAsync() == 0, $"The scenarios exited with code {java.ExitCode}:\n{java.Errors.Text}");
         return outcomes;
-    }
-
-    private static async Task CrashAsync(ComparedNode node)
-    {
-        await node.KillAsync();
-        await node.RestartAsync();
     }
 }

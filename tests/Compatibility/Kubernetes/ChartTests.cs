@@ -7,10 +7,10 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
     private const string Tls = "tls.enabled=true,tls.secretName=tls";
     private const string Auth = $"{Tls},auth.enabled=true,auth.secretName=users,auth.nodePrincipal=CN=platform";
 
-    [KubernetesFact]
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
     public Task The_chart_passes_the_linter() => cluster.Host.RunAsync(["helm", "lint", "--strict", ControlPlane.Chart]);
 
-    [KubernetesFact]
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
     public async Task The_chart_has_the_version_of_the_product()
     {
         var version = typeof(ChartTests).Assembly.GetName().Version!.ToString(3);
@@ -18,7 +18,7 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
         Assert.Contains($"appVersion: {version}\n", await cluster.Host.ShellAsync($"helm show chart {ControlPlane.Chart}"));
     }
 
-    [KubernetesTheory]
+    [Theory, Requires(Need.Root, Need.Kubernetes)]
     [InlineData("broker.replicas=4", "'broker' not allowed")]
     [InlineData("brokers.replicas=0", "/brokers/replicas")]
     [InlineData("brokers.storage.size=big", "/brokers/storage/size")]
@@ -39,7 +39,7 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
     public async Task Invalid_values_are_rejected_with_their_name(string values, string message) =>
         Assert.Contains(message, await cluster.Host.ShellAsync($"! helm install invalid {ControlPlane.Chart} --set '{values}' 2>&1"));
 
-    [KubernetesFact]
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
     public async Task Adding_a_broker_changes_no_pod_and_the_quorum_cannot_change()
     {
         const string Template = "kubectl get statefulset small-broker -o jsonpath={.spec.template}";
@@ -53,7 +53,7 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
         Assert.Contains("cannot change after the installation", error);
     }
 
-    [KubernetesFact]
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
     public async Task A_number_that_helm_would_round_must_be_quoted()
     {
         var render = $"helm template large {ControlPlane.Chart} -f - 2>&1";
@@ -65,7 +65,7 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
         Assert.Contains($"log.flush.interval.messages={long.MaxValue}\n", quoted);
     }
 
-    [KubernetesFact]
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
     public async Task An_upgrade_that_cannot_work_changes_nothing_and_volumes_grow_as_the_manual_says()
     {
         await cluster.Host.ShellAsync($"helm install grown {ControlPlane.Chart}");
@@ -80,7 +80,7 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
         Assert.Contains("storage: 50Gi", await cluster.Host.ShellAsync("kubectl get statefulset grown-broker -o yaml"));
     }
 
-    [KubernetesFact]
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
     public async Task With_every_feature_enabled_all_pods_pass_the_restricted_security_profile()
     {
         await cluster.Host.WriteFileAsync("full.yaml", """

@@ -10,14 +10,8 @@ public sealed class ControlPlane : IAsyncLifetime
     private const string Token = "test-token";
     private const string ServingCertificate = "/workdir/pki/apiserver.crt";
 
-    /// <summary>A conda environment with Helm, kubectl and the control plane.</summary>
-    public static string? Tools { get; } = Environment.GetEnvironmentVariable("TEST_KUBERNETES");
-
-    /// <summary>Why the tests cannot run; null when they can.</summary>
-    public static string? WhyUnavailable => Tools is null ? "needs TEST_KUBERNETES, which test.sh --all sets" : Container.WhyUnavailable;
-
     /// <summary>The chart's directory.</summary>
-    public static string Chart { get; } = Path.GetFullPath(Path.Combine(ClientScript.Folder, "..", "..", "deploy", "helm", "platform"));
+    public static string Chart { get; } = Repository.PathOf("deploy", "helm", "platform");
 
     /// <summary>The network of the control plane and the pods.</summary>
     public ContainerNetwork Network { get; private set; } = null!;
@@ -28,10 +22,8 @@ public sealed class ControlPlane : IAsyncLifetime
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        if (WhyUnavailable is not null)
-            return;
         Network = await ContainerNetwork.CreateAsync();
-        Host.Variables["PATH"] = $"/product:{Environment.GetEnvironmentVariable("PATH")}:{Tools}/bin";
+        Host.Variables["PATH"] = $"/product:{Environment.GetEnvironmentVariable("PATH")}:{Tools.Kubernetes}/bin";
         Host.Variables["KUBECONFIG"] = "/workdir/kubeconfig";
         Host.Variables["HOME"] = "/workdir";
         await Host.ShellAsync($"""
@@ -79,18 +71,4 @@ public sealed class ControlPlane : IAsyncLifetime
 
     private static string[] Curl(string method, string path) =>
         ["curl", "-sS", "--fail-with-body", "--cacert", ServingCertificate, "-H", $"Authorization: Bearer {Token}", "-X", method, Server + path];
-}
-
-/// <summary>A test that needs a <see cref="ControlPlane"/>.</summary>
-public sealed class KubernetesFactAttribute : FactAttribute
-{
-    /// <summary>Skips the test without the tools.</summary>
-    public KubernetesFactAttribute() => Skip = ControlPlane.WhyUnavailable;
-}
-
-/// <summary>As <see cref="KubernetesFactAttribute"/>, for a test with parameters.</summary>
-public sealed class KubernetesTheoryAttribute : TheoryAttribute
-{
-    /// <summary>Skips the test without the tools.</summary>
-    public KubernetesTheoryAttribute() => Skip = ControlPlane.WhyUnavailable;
 }

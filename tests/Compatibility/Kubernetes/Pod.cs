@@ -17,7 +17,7 @@ public sealed partial class Pod
     private readonly ControlPlane _cluster;
     private readonly JsonNode _pod;
     private readonly List<string[]> _commands = [];
-    private readonly List<ContainerProcess> _processes = [];
+    private readonly List<TestProcess> _processes = [];
     private readonly StringBuilder _earlierLogs = new();
     private DateTime? _killAt;
     private DateTime _nextSync;
@@ -98,7 +98,7 @@ public sealed partial class Pod
         {
             _killAt = DateTime.UtcNow.AddSeconds((int)Spec["terminationGracePeriodSeconds"]!);
             foreach (var process in _processes.Where(process => process.ExitCode is null))
-                await process.TerminateAsync();
+                process.Send(Signal.Terminate);
         }
         Assert.True(DateTime.UtcNow < _killAt, $"{Name} did not stop within its grace period");
         return _processes.TrueForAll(process => process.ExitCode is not null);

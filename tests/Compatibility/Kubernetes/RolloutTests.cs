@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Platform.Compatibility.Kubernetes;
 
 /// <summary>The chart's pods as processes. Kubernetes' StatefulSet controller performs the updates.</summary>
-[Trait("Suite", "Long")]
+[Trait("Suite", "Long"), Requires(Need.Python)]
 public sealed class RolloutTests : IAsyncLifetime
 {
     private const string Domain = "default.svc.cluster.local";
@@ -30,7 +30,7 @@ public sealed class RolloutTests : IAsyncLifetime
         }
     }
 
-    [KubernetesFact]
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
     public async Task The_default_cluster_survives_a_rolling_update_and_a_scale_out_under_load()
     {
         await HelmAsync("install", "");
@@ -58,7 +58,7 @@ public sealed class RolloutTests : IAsyncLifetime
         Assert.Equal("none\n", await ShellAsync($"platform topics list --under-replicated -b {Bootstrap}"));
     }
 
-    [KubernetesFact]
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
     public async Task The_secured_example_of_the_manual_serves_external_clients_through_a_rolling_update()
     {
         await InstallSecuredAsync();
@@ -91,7 +91,7 @@ public sealed class RolloutTests : IAsyncLifetime
 
     private async Task InstallSecuredAsync()
     {
-        var manual = await File.ReadAllTextAsync(Path.Combine(ClientScript.Folder, "..", "..", "docs", "operations", "kubernetes.md"));
+        var manual = Manual.Read("kubernetes.md");
         await _cluster.Host.WriteFileAsync("secure.yaml", Regex.Match(manual, "# secure.yaml\n[^`]*").Value);
         await ShellAsync($"""
             key='-newkey rsa:2048 -nodes'
@@ -110,8 +110,8 @@ public sealed class RolloutTests : IAsyncLifetime
 
     private async Task UnderLoadAsync(string clientConfigs, Func<Task> change)
     {
-        var script = Path.Combine(ClientScript.Folder, "clients", "python", "steady_load.py");
-        var load = _cluster.Host.Start(["/usr/bin/python3", "-u", script, "load", .. clientConfigs.Split(' ')]);
+        var script = ClientScript.PathOf("python", "steady_load.py");
+        var load = _cluster.Host.Start([Tools.Python, "-u", script, "load", .. clientConfigs.Split(' ')]);
         await load.UntilReadyAsync();
 
         await change();

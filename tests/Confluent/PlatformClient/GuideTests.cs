@@ -7,7 +7,6 @@ using Platform.Client.Producing;
 using Platform.Client.Serialization;
 using Platform.Serialization.Registry;
 using Platform.Serialization.Serializers;
-using Platform.Testing;
 
 /// <summary>Runs the samples of docs/guides/dotnet-client.md and docs/reference/serialization.md.</summary>
 [Collection(PlatformCollection.Name)]
@@ -27,7 +26,7 @@ public sealed class GuideTests(PlatformFixture platform) : IDisposable
     public void Every_sample_of_a_page_is_in_the_samples_file_unchanged(string page)
     {
         var source = Trimmed(File.ReadLines(Path.Combine(Repository.Root, "tests", "Confluent", "PlatformClient", "GuideSamples.cs")));
-        var blocks = BlocksOf(page, "csharp");
+        var blocks = Manual.Blocks(page, "csharp");
 
         Assert.NotEmpty(blocks);
         foreach (var lines in blocks.Select(block => block.Split('\n')))
@@ -75,7 +74,7 @@ public sealed class GuideTests(PlatformFixture platform) : IDisposable
         await using (var producer = new KafkaProducer<string, Order>(ProducerOptions.From(NewGroup()), null, RegistrySerdes.Avro<Order>(registry)))
             await producer.SendAsync(new("orders", "ada", new Order(7, "Ada", 12.5m)) { Partition = 0 });
         var folder = Directory.CreateTempSubdirectory("platform-guide-");
-        await File.WriteAllTextAsync(Path.Combine(folder.FullName, "appsettings.json"), BlocksOf("dotnet-client.md", "json").Single());
+        await File.WriteAllTextAsync(Path.Combine(folder.FullName, "appsettings.json"), Manual.Blocks("dotnet-client.md", "json").Single());
 
         var host = NewSamples(new(_ => { })).RunHostAsync(
         [
@@ -113,9 +112,6 @@ public sealed class GuideTests(PlatformFixture platform) : IDisposable
 
         Assert.Equal(["7 12.50"], console.Lines);
     }
-
-    private static List<string> BlocksOf(string page, string language) =>
-        [.. File.ReadAllText(Path.Combine(Repository.Root, "docs", page)).Split($"```{language}\n").Skip(1).Select(rest => rest.Split("```")[0])];
 
     private static string Trimmed(IEnumerable<string> lines) =>
         string.Concat(lines.Select(line => line.Trim()).Where(line => line.Length > 0).Select(line => $"\n{line}")) + "\n";

@@ -77,11 +77,11 @@ public sealed class TypedClientTests(PlatformFixture platform) : IDisposable
         await Task.WhenAll(Enumerable.Range(0, Records).Select(number => producer.SendAsync(topic, number, number).AsTask()));
 
         await first.StartAsync();
-        await UntilAsync(() => !handled.IsEmpty);
+        await Eventually.TrueAsync(() => !handled.IsEmpty);
         await second.StartAsync();
-        await UntilAsync(() => handled.Count >= Records / 2);
+        await Eventually.TrueAsync(() => handled.Count >= Records / 2);
         await first.StopAsync();
-        await UntilAsync(() => handled.Distinct().Count() == Records);
+        await Eventually.TrueAsync(() => handled.Distinct().Count() == Records);
         await second.StopAsync();
 
         Assert.Equal(Enumerable.Range(0, Records), handled.Order());
@@ -94,12 +94,6 @@ public sealed class TypedClientTests(PlatformFixture platform) : IDisposable
         builder.Services.AddSingleton(handled).AddKafka(properties).AddAdminClient().AddProducer<int, int>()
             .AddConsumer<int, int, SlowHandler>(new() { Topics = [topic] });
         return builder.Build();
-    }
-
-    private async Task UntilAsync(Func<bool> condition)
-    {
-        while (!condition())
-            await Task.Delay(5, _timeout.Token);
     }
 
     // Slow enough that the rebalances happen while records are being handled.

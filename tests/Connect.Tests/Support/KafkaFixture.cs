@@ -1,18 +1,12 @@
-using Platform.Broker.Hosting;
 using Platform.Client.Producing;
-using Platform.Cluster.Configuration;
-using Platform.Storage.FileSystem;
 
 namespace Platform.Connect.Tests.Support;
 
 /// <summary>A broker in this process. The tests of a class share it, and each has its own Connect cluster and topics.</summary>
-public class KafkaFixture : IAsyncLifetime
+public class KafkaFixture : BrokerFixture
 {
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("platform-connect-");
-    private BrokerHost? _broker;
+    private readonly TemporaryDirectory _directory = new();
     private int _names;
-
-    public string BootstrapServers => AddressOf(listener: 0);
 
     /// <summary>A client that may do everything.</summary>
     public AdminClient Admin { get; private set; } = null!;
@@ -21,40 +15,29 @@ public class KafkaFixture : IAsyncLifetime
 
     private ClientOptions Client => new() { BootstrapServers = AddressOf(listener: 1) };
 
-    public virtual async Task InitializeAsync()
+    protected override IReadOnlyDictionary<string, string> Settings => new Config(
+        ("listeners", "CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0"),
+        ("listener.security.protocol.map", "CLIENT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT"),
+        ("inter.broker.listener.name", "INTERNAL"), ("group.min.session.timeout.ms", "1000"),
+        ("offsets.topic.num.partitions", "1"), ("transaction.state.log.num.partitions", "1")).With(Security).Values;
+
+    public override async Task InitializeAsync()
     {
-        var configs = new Dictionary<string, string>
-        {
-            ["process.roles"] = "broker,controller",
-            ["node.id"] = "1",
-            ["log.dirs"] = PathOf("broker"),
-            ["listeners"] = "CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
-            ["listener.security.protocol.map"] = "CLIENT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT",
-            ["inter.broker.listener.name"] = "INTERNAL",
-            ["controller.listener.names"] = "CONTROLLER",
-            ["controller.quorum.voters"] = "1@127.0.0.1:9093",
-            ["group.initial.rebalance.delay.ms"] = "0",
-            ["group.min.session.timeout.ms"] = "1000",
-            ["offsets.topic.num.partitions"] = "1",
-            ["transaction.state.log.num.partitions"] = "1",
-        };
-        var config = BrokerConfig.Parse(overrides: new Config(configs).With(Security).Values);
-        StorageFormatter.Format(new PosixFileSystem(), config.Node, Uuid.Random().ToString());
-        _broker = await BrokerHost.StartAsync(config, new BrokerHostOptions());
+        await base.InitializeAsync();
         Admin = new AdminClient(Client);
     }
 
-    public async Task DisposeAsync()
+    public override async Task DisposeAsync()
     {
         await Admin.DisposeAsync();
-        await _broker!.DisposeAsync();
-        _directory.Delete(recursive: true);
+        await base.DisposeAsync();
+        _directory.Dispose();
     }
 
     /// <summary>A name that no other test on this broker uses.</summary>
     public string NewName(string prefix) => $"{prefix}-{Interlocked.Increment(ref _names)}";
 
-    public string PathOf(string name) => Path.Combine(_directory.FullName, name);
+    public string PathOf(string name) => _directory.PathOf(name);
 
     /// <summary>The configs of the workers of a new Connect cluster.</summary>
     public Config NewCluster(params (string Name, string Value)[] overrides)
@@ -83,6 +66,4 @@ public class KafkaFixture : IAsyncLifetime
     }
 
     public Task<List<TextRecord>> ReadAllAsync(string topic) => TextRecord.ReadAllAsync(Client, topic);
-
-    private string AddressOf(int listener) => $"{_broker!.EndPoints[listener].Host}:{_broker.EndPoints[listener].Port}";
 }

@@ -5,12 +5,12 @@ using Platform.Testing.Servers;
 
 namespace Platform.Connectors.Tests.ChangeCapture;
 
-[Collection(DatabaseServers.Name)]
+[Collection(DatabaseServers.Name), Requires(Need.Databases)]
 public sealed class MySqlCaptureTests(DatabaseServers servers)
 {
     private const string Items = "create table items (id int primary key); insert into items values (1);";
 
-    [ContractFact]
+    [Fact, Requires(Need.ConnectRecordings)]
     public async Task Records_equal_those_of_Debezium()
     {
         var recording = new Recording("mariadb-types");

@@ -3,12 +3,12 @@ using Platform.Connectors.Tests.Databases;
 
 namespace Platform.Connectors.Tests.ChangeCapture;
 
-[Collection(DatabaseServers.Name)]
+[Collection(DatabaseServers.Name), Requires(Need.Databases)]
 public sealed class PostgresCaptureTests(DatabaseServers servers)
 {
     private const string Items = "create table items (id int primary key, name text); insert into items values (1, 'one');";
 
-    [ContractTheory]
+    [Theory, Requires(Need.ConnectRecordings)]
     [InlineData("postgres-types", "postgres")]
     [InlineData("postgres-types-string-connect", "postgres")]
     [InlineData("postgres-types-double-isostring", "postgres")]

@@ -4,7 +4,7 @@ using Platform.Testing.S3;
 
 namespace Platform.Connectors.Tests.ChangeCapture;
 
-[Collection(DatabaseServers.Name)]
+[Collection(DatabaseServers.Name), Requires(Need.Databases)]
 public sealed class PostgresRecoveryTests(DatabaseServers servers)
 {
     private const string Items = "create table items (id int primary key); insert into items values (1);";

@@ -67,7 +67,7 @@ public sealed class ConverterTests
 
         Assert.Equal("""{"status":"new"}"""u8, replacing.Serialize(Samples.NullWithDefault)!.Value.Span);
         Assert.Equal("""{"status":null}"""u8, keeping.Serialize(Samples.NullWithDefault)!.Value.Span);
-        Assert.Contains("replace.null.with.default=false", Assert.Single(log));
+        Assert.Contains("replace.null.with.default=false", Assert.Single(log.Lines));
     }
 
     [Theory]

@@ -5,7 +5,7 @@ namespace Platform.Connectors.Tests.Converters;
 /// <summary>Compares converters and transformations with recordings of Apache Kafka and Debezium.</summary>
 public sealed class RecordingTests
 {
-    [ContractFact]
+    [Fact, Requires(Need.ConnectRecordings)]
     public void Converters_equal_those_of_Apache_except_that_they_reject_json_that_Apache_changes()
     {
         var differences = RecordedPipeline.Differences(ConnectContract.PathOf("oracle/examples/converters")).ToList();
@@ -23,15 +23,15 @@ public sealed class RecordingTests
         Assert.All(differences, difference => Assert.Equal("VALUE_CONVERTER", difference.Actual));
     }
 
-    [ContractFact]
+    [Fact, Requires(Need.ConnectRecordings)]
     public void Transformations_equal_those_of_Apache_except_that_ReplaceField_honors_blacklist_and_whitelist() => Assert.Equal(
         ["23 ReplaceField$Value struct", "23 ReplaceField$Value map", "24 ReplaceField$Value struct", "24 ReplaceField$Value map"],
         RecordedPipeline.Differences(ConnectContract.PathOf("oracle/examples/transforms")).Select(difference => difference.Case));
 
-    [ContractFact]
+    [Fact, Requires(Need.ConnectRecordings)]
     public void Transformations_equal_those_of_Debezium() => Assert.Empty(RecordedPipeline.Differences(ConnectContract.PathOf("debezium/transforms")));
 
-    [ContractFact]
+    [Fact, Requires(Need.ConnectRecordings)]
     public void The_converters_and_transformations_of_published_configs_accept_their_configs()
     {
         var configured = 0;

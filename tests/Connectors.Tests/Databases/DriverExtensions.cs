@@ -5,22 +5,8 @@ internal static class DriverExtensions
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Starts a task and retries as the worker does. A server may need a moment to notice that the previous task has gone.</summary>
-    public static async Task RestartAsync(this SourceTaskDriver driver)
-    {
-        using var timeout = new CancellationTokenSource(Timeout);
-        while (true)
-        {
-            try
-            {
-                await driver.StartAsync();
-                return;
-            }
-            catch (RetriableException) when (!timeout.IsCancellationRequested)
-            {
-                await Task.Yield();
-            }
-        }
-    }
+    public static Task RestartAsync(this SourceTaskDriver driver) =>
+        Eventually.SucceedAsync(() => driver.StartAsync(), error => error is RetriableException);
 
     /// <summary>Reads each number of records, commits exactly those, and kills the task.</summary>
     public static async Task<List<SourceRecord>> ReadWithKillsAsync(this SourceTaskDriver driver, params int[] counts)

@@ -7,7 +7,7 @@ using Platform.Testing.Servers;
 namespace Platform.Connectors.Tests.Databases;
 
 /// <summary>Configs from public repositories, with the addresses and users of the test's servers.</summary>
-[Collection(DatabaseServers.Name)]
+[Collection(DatabaseServers.Name), Requires(Need.Databases)]
 [Trait("Suite", "Slow")]
 public sealed partial class PublishedDatabaseConfigTests(DatabaseServers servers) : IDisposable
 {
@@ -17,7 +17,7 @@ public sealed partial class PublishedDatabaseConfigTests(DatabaseServers servers
 
     public void Dispose() => _files.Delete(recursive: true);
 
-    [ContractTheory]
+    [Theory, Requires(Need.ConnectRecordings)]
     [InlineData("debezium-postgres", "postgres", typeof(PostgresConnector))]
     [InlineData("debezium-mysql", "mariadb", typeof(MySqlCaptureConnector))]
     public async Task Change_capture_configs_start(string family, string kind, Type connector)
@@ -33,7 +33,7 @@ public sealed partial class PublishedDatabaseConfigTests(DatabaseServers servers
         }
     }
 
-    [ContractTheory]
+    [Theory, Requires(Need.ConnectRecordings)]
     [InlineData("jdbc-sink")]
     [InlineData("jdbc-source")]
     public async Task JDBC_configs_start_unless_they_name_another_database(string family)

@@ -5,7 +5,7 @@ using Platform.Testing.Servers;
 
 namespace Platform.Connectors.Tests.Jdbc;
 
-[Collection(DatabaseServers.Name)]
+[Collection(DatabaseServers.Name), Requires(Need.Databases)]
 public sealed class JdbcSinkTests(DatabaseServers servers)
 {
     private static readonly Schema Item = Schema.Struct("item", new("id", Schema.Int32), new("name", Schema.String.Optional()));

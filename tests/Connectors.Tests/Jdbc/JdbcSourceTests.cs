@@ -5,7 +5,7 @@ using Platform.Testing.Servers;
 
 namespace Platform.Connectors.Tests.Jdbc;
 
-[Collection(DatabaseServers.Name)]
+[Collection(DatabaseServers.Name), Requires(Need.Databases)]
 public sealed class JdbcSourceTests(DatabaseServers servers)
 {
     private const string Events = """

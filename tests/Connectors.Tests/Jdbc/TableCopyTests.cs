@@ -9,7 +9,7 @@ using Platform.Connectors.Tests.Registry;
 namespace Platform.Connectors.Tests.Jdbc;
 
 /// <summary>Copies tables with change capture, a converter and the JDBC sink.</summary>
-[Collection(DatabaseServers.Name)]
+[Collection(DatabaseServers.Name), Requires(Need.Databases)]
 public sealed class TableCopyTests(DatabaseServers servers) : IDisposable
 {
     private const string Large = """
@@ -111,7 +111,7 @@ public sealed class TableCopyTests(DatabaseServers servers) : IDisposable
         await AssertEqualAsync(origin, copy, "t");
     }
 
-    [ContractTheory]
+    [Theory, Requires(Need.ConnectRecordings)]
     [InlineData(typeof(JsonConverter))]
     [InlineData(typeof(AvroConverter))]
     public async Task Every_recorded_type_arrives_unchanged(Type converter)

@@ -29,7 +29,7 @@ public sealed class RegistryConverterTests : IDisposable
         """;
 
     private readonly FakeRegistry _registry = new();
-    private readonly LogLines _log = [];
+    private readonly LogLines _log = new();
 
     public void Dispose() => _registry.Dispose();
 
@@ -74,7 +74,7 @@ public sealed class RegistryConverterTests : IDisposable
 
         Assert.Equal("new", replaced.Value["status"].AsString());
         Assert.True(kept.Value["status"].IsNull);
-        Assert.Contains("ignore.default.for.nullables=true", Assert.Single(_log));
+        Assert.Contains("ignore.default.for.nullables=true", Assert.Single(_log.Lines));
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class RegistryConverterTests : IDisposable
 
         Assert.Equal("{id_0: {name: null, number: 0}, kind: A, count: 0, at: 1970-01-01T00:00:01.002Z, note: {value: n}, took: {seconds: 1, nanos: 500000000}}",
             data.Value.ToString());
-        Assert.Contains("milliseconds", Assert.Single(_log));
+        Assert.Contains("milliseconds", Assert.Single(_log.Lines));
         Assert.Equal(data.Value, (await RoundTripAsync(typeof(ProtobufConverter), data, configs)).Value);
     }
 

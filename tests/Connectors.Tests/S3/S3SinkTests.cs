@@ -9,7 +9,7 @@ using Platform.Testing.S3;
 
 namespace Platform.Connectors.Tests.S3;
 
-[Trait("Suite", "Slow"), Collection(S3Fixture.Collection)]
+[Trait("Suite", "Slow"), Collection(S3Fixture.Collection), Requires(Need.S3)]
 public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
 {
     private const string Partitioners = "io.confluent.connect.storage.partitioner.";
@@ -21,7 +21,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
 
     private readonly Dictionary<TopicPartition, OffsetAndMetadata> _offsets = [];
     private readonly List<SinkTaskDriver> _drivers = [];
-    private readonly Clock _clock = new();
+    private readonly FakeClock _clock = new();
     private string _bucket = "";
 
     public async Task InitializeAsync() => _bucket = await s3.CreateBucketAsync();
@@ -133,7 +133,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
         zombie.IsFenced = true;
         var successor = await StartAsync(("rotate.schedule.interval.ms", "1000"));
         await successor.PutAsync(Orders(0, 31));
-        _clock.Now += TimeSpan.FromSeconds(1);
+        _clock.Advance(TimeSpan.FromSeconds(1));
         await successor.PutAsync();
 
         await Assert.ThrowsAsync<RetriableException>(() => zombie.PutAsync());
@@ -155,7 +155,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
         };
         var zombie = await StartAsync([.. configs, ("store.url", wire.Endpoint.ToString())]);
         await zombie.PutAsync(Orders(0, 21));
-        _clock.Now += TimeSpan.FromHours(1);
+        _clock.Advance(TimeSpan.FromHours(1));
         var upload = zombie.PutAsync();
         await hangs.Task;
         zombie.IsFenced = true;
@@ -165,7 +165,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
         await successor.CommitAsync();
         await successor.StartAsync();
         await successor.PutAsync(Orders(0, 31));
-        _clock.Now += TimeSpan.FromSeconds(1);
+        _clock.Advance(TimeSpan.FromSeconds(1));
         await successor.PutAsync();
         wakes.SetResult();
         await upload;
@@ -239,7 +239,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
     public async Task A_config_that_would_have_no_effect_is_rejected(string name, string value) =>
         Assert.Equal(name, (await Assert.ThrowsAsync<ConfigException>(() => StartAsync((name, value)))).Key);
 
-    [ContractFact]
+    [Fact, Requires(Need.ConnectRecordings)]
     public async Task Published_configs_start()
     {
         foreach (var published in PublishedConfigs.Read("s3-sink"))
@@ -302,12 +302,5 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
         public DateTime At { get; set; }
 
         public decimal Small { get; set; }
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; } = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
-        public override DateTimeOffset GetUtcNow() => Now;
     }
 }

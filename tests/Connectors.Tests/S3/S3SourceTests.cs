@@ -3,7 +3,7 @@ using Platform.Connectors.S3;
 
 namespace Platform.Connectors.Tests.S3;
 
-[Trait("Suite", "Slow"), Collection(S3Fixture.Collection)]
+[Trait("Suite", "Slow"), Collection(S3Fixture.Collection), Requires(Need.S3)]
 public sealed class S3SourceTests(S3Fixture s3) : IAsyncLifetime
 {
     private static readonly Schema Item = Schema.Struct("Item", new("name", Schema.String), new("sizes", Schema.Array(Schema.Int32)));

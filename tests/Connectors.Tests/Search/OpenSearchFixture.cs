@@ -3,28 +3,20 @@ using Platform.Testing.Servers;
 
 namespace Platform.Connectors.Tests.Search;
 
-/// <summary>A test that is skipped where OpenSearch is not installed.</summary>
-public sealed class OpenSearchFactAttribute : FactAttribute
-{
-    public OpenSearchFactAttribute() => Skip = OpenSearchServer.SkipReason;
-}
-
 /// <summary>One OpenSearch node for a class of tests.</summary>
-public sealed class OpenSearchFixture : IAsyncLifetime, IDisposable
+public sealed class OpenSearchFixture : IAsyncLifetime
 {
     private readonly OpenSearchServer _server = new();
     private readonly HttpClient _http = new();
 
     public Uri Address => _server.Address;
 
-    public Task InitializeAsync() => OpenSearchServer.SkipReason is null ? _server.StartAsync() : Task.CompletedTask;
+    public Task InitializeAsync() => _server.StartAsync();
 
-    public Task DisposeAsync() => Task.CompletedTask;
-
-    public void Dispose()
+    public async Task DisposeAsync()
     {
         _http.Dispose();
-        _server.Dispose();
+        await _server.DisposeAsync();
     }
 
     public async Task<JsonNode> SendAsync(string method, string path, string? json = null)

@@ -7,7 +7,7 @@ namespace Platform.Connectors.Tests.Search;
 [Trait("Suite", "Slow")]
 public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<OpenSearchFixture>
 {
-    [OpenSearchFact]
+    [Fact, Requires(Need.OpenSearch)]
     public async Task Keys_are_ids_and_a_record_that_is_delivered_again_does_not_replace_a_later_one()
     {
         await using var sink = await StartAsync(("behavior.on.null.values", "delete"));
@@ -20,7 +20,7 @@ public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<Op
         Assert.Equal(["""a {"n":2}""", "b\"\n {}"], await search.DocumentsAsync("keyed"));
     }
 
-    [OpenSearchFact]
+    [Fact, Requires(Need.OpenSearch)]
     public async Task A_schema_becomes_the_mapping_so_that_dates_and_decimals_can_be_searched()
     {
         var schema = Schema.Struct("Order", new("day", Schema.Date), new("price", Schema.Decimal(2)), new("tags", Schema.Array(Schema.String)),
@@ -35,7 +35,7 @@ public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<Op
             await search.DocumentsAsync("typed", "day:[2024-02-29 TO 2024-03-01] AND price:>12.2 AND tags.keyword:x AND names.key:1"));
     }
 
-    [OpenSearchFact]
+    [Fact, Requires(Need.OpenSearch)]
     public async Task An_upsert_merges_fields()
     {
         await using var sink = await StartAsync(("index.write.method", "upsert"), ("topic.index.map", "t:merged"));
@@ -45,7 +45,7 @@ public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<Op
         Assert.Equal(["""a {"x":1,"y":2}"""], await search.DocumentsAsync("merged"));
     }
 
-    [OpenSearchFact]
+    [Fact, Requires(Need.OpenSearch)]
     public async Task Each_bad_record_is_reported_and_the_others_are_indexed()
     {
         await using var sink = await StartAsync(("errors.tolerance", "all"));
@@ -58,7 +58,7 @@ public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<Op
         Assert.Equal(["""a {"n":1}""", """f {"n":2}"""], await search.DocumentsAsync("mixed"));
     }
 
-    [OpenSearchFact]
+    [Fact, Requires(Need.OpenSearch)]
     public async Task A_blocked_or_closed_index_skips_no_records_even_if_errors_are_tolerated()
     {
         await search.SendAsync("PUT", "blocked", """{"settings":{"index.blocks.read_only_allow_delete":true}}""");
@@ -75,7 +75,7 @@ public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<Op
         Assert.Empty(sink.Errors);
     }
 
-    [OpenSearchFact]
+    [Fact, Requires(Need.OpenSearch)]
     public async Task A_data_stream_gets_each_record_once_with_a_timestamp_after_a_node_was_unreachable()
     {
         await search.SendAsync("PUT", "_index_template/logs", """{"index_patterns":["logs-*"],"data_stream":{}}""");

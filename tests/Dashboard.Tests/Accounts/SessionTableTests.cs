@@ -5,7 +5,7 @@ namespace Platform.Dashboard.Tests.Accounts;
 
 public sealed class SessionTableTests
 {
-    private readonly ManualTimeProvider _clock = new();
+    private readonly FakeClock _clock = new();
     private readonly SessionTable _sessions;
     private readonly Session _session;
 

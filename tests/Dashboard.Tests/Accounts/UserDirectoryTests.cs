@@ -11,7 +11,7 @@ public sealed class UserDirectoryTests : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public void A_user_is_removed_when_Kubernetes_swaps_the_directory_behind_a_symlink()
     {
         var data = Path.Combine(_folder, "..data");

@@ -8,7 +8,7 @@ namespace Platform.Dashboard.Tests.Actions;
 public sealed class ClusterCommandsTests : IAsyncDisposable
 {
     private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1);
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeClock _time = new();
     private readonly AdminClient _admin = new(new ClientOptions { BootstrapServers = "127.0.0.1:1" });
     private readonly ClusterMonitor _monitor;
     private readonly ClusterCommands _commands;

@@ -5,7 +5,7 @@ namespace Platform.Dashboard.Tests.Actions;
 
 public sealed class SharedAnswerTests : IAsyncDisposable
 {
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeClock _time = new();
     private readonly AdminClient _admin = new(new ClientOptions { BootstrapServers = "127.0.0.1:1" });
     private readonly ClusterCommands _commands;
     private readonly SharedAnswer<string> _answer;

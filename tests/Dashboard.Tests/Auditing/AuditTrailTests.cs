@@ -4,7 +4,6 @@ using Platform.Client.Consuming;
 using Platform.Dashboard.Accounts;
 using Platform.Dashboard.Auditing;
 using Platform.Dashboard.Tests.Live;
-using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.Auditing;
 

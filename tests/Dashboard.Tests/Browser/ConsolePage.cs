@@ -5,7 +5,7 @@ using Platform.Dashboard.Hosting;
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>A dashboard of a cluster that a test makes up, and a person in front of a browser.</summary>
-[Collection(BrowserCollection.Name)]
+[Collection(BrowserCollection.Name), Requires(Need.Browser)]
 public abstract class ConsolePage(Chromium chromium) : IAsyncLifetime
 {
     protected static readonly LocatorAssertionsToContainTextOptions Patient = new() { Timeout = 30_000 };

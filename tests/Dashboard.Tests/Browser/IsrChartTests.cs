@@ -1,9 +1,9 @@
-using Platform.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>An operator has the overview open while a broker fails and returns.</summary>
+[Requires(Need.Linux)]
 public sealed class IsrChartTests(Chromium chromium) : PlatformPage(chromium)
 {
     protected override int Brokers => 2;

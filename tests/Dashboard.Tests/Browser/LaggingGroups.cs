@@ -1,13 +1,11 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Platform.Broker.Tests.Hosting;
 using Platform.Client.Consuming;
 using Platform.Client.Consuming.Assignors;
 using Platform.Client.Metadata;
 using Platform.Client.Observability;
 using Platform.Client.Producing;
 using Platform.Dashboard.Hosting;
-using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.Browser;
 

@@ -13,8 +13,7 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         await WithTopicAsync("orders", messages: 8, partitions: 4);
         await Admin.AlterPartitionReassignmentsAsync(
             Enumerable.Range(0, 4).ToDictionary(index => new TopicPartition("orders", index), IReadOnlyList<int>? (_) => [1])).ThrowIfAnyFailed();
-        while ((await Admin.ListPartitionReassignmentsAsync()).Count > 0)
-            await Task.Yield();
+        await Eventually.TrueAsync(async () => (await Admin.ListPartitionReassignmentsAsync()).Count == 0);
 
         await Page.OpenAsync("/c/local/moves?why=balance");
         await Expect(Page.Locator("[data-why=holds-most]")).ToContainTextAsync("Broker 1 hosts 4 of 4 replicas, and broker 2 hosts none", Patient);
@@ -34,8 +33,7 @@ public sealed class MovePageTests(Chromium chromium) : PlatformPage(chromium)
         await WithTopicAsync("orders", messages: 3, partitions: 3);
         var moves = Enumerable.Range(0, 3).ToDictionary(index => new TopicPartition("orders", index), IReadOnlyList<int>? (_) => [1]);
         await Admin.AlterPartitionReassignmentsAsync(moves).ThrowIfAnyFailed();
-        while ((await Admin.ListPartitionReassignmentsAsync()).Count > 0)
-            await Task.Yield();
+        await Eventually.TrueAsync(async () => (await Admin.ListPartitionReassignmentsAsync()).Count == 0);
         // To a broker that is away they take for ever.
         await Nodes.StopAsync(2);
         await Admin.AlterPartitionReassignmentsAsync(moves.Keys.ToDictionary(partition => partition, IReadOnlyList<int>? (_) => [1, 2])).ThrowIfAnyFailed();

@@ -7,7 +7,7 @@ namespace Platform.Dashboard.Tests.Browser;
 /// What operators do most, from the overview on, in as few clicks as can be. No other console says how many it needs, so each limit is strict: one
 /// for each page or form that has to be seen, and one for what changes something. To choose from a list are two; what is typed costs none.
 /// </summary>
-[Collection(BrowserCollection.Name)]
+[Collection(BrowserCollection.Name), Requires(Need.Browser)]
 [Trait("Suite", "Slow")]
 public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixture<Shop>, IAsyncLifetime
 {

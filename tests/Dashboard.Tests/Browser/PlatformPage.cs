@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Playwright;
-using Platform.Broker.Tests.Hosting;
 using Platform.Client.Network;
 using Platform.Client.Observability;
 using Platform.Client.Producing;
@@ -9,7 +8,7 @@ using Platform.Dashboard.Hosting;
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>Brokers and the dashboard in this process, and a person in front of a browser.</summary>
-[Collection(PlatformCollection.Name)]
+[Collection(PlatformCollection.Name), Requires(Need.Browser)]
 public abstract class PlatformPage(Chromium chromium) : IAsyncLifetime
 {
     protected static readonly LocatorAssertionsToContainTextOptions Patient = new() { Timeout = 30_000 };

@@ -1,27 +1,25 @@
-using System.Diagnostics;
-using System.Net.Sockets;
 using Microsoft.Playwright;
 using Platform.Dashboard.Tests.SignIn;
-using Platform.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>The dashboard behind nginx, configured with the manual's example, on a port other than 80 and with sign-in.</summary>
-[Collection(BrowserCollection.Name)]
-public sealed class ReverseProxyTests(Chromium chromium) : IDisposable
+[Collection(BrowserCollection.Name), Requires(Need.Browser, Need.Nginx)]
+public sealed class ReverseProxyTests(Chromium chromium) : IAsyncLifetime
 {
     private static readonly string Example =
-        File.ReadAllText(Path.Combine(Repository.Root, "docs", "operations", "dashboard.md")).Split("```nginx\n")[1].Split("```")[0];
+        Manual.Read("dashboard.md").Split("```nginx\n")[1].Split("```")[0];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("platform-nginx-");
-    private Process? _nginx;
+    private TestProcess? _nginx;
 
-    public void Dispose()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
-        _nginx?.Kill();
-        _nginx?.WaitForExit();
-        _nginx?.Dispose();
+        if (_nginx is not null)
+            await _nginx.DisposeAsync();
         _directory.Delete(recursive: true);
     }
 
@@ -88,24 +86,8 @@ public sealed class ReverseProxyTests(Chromium chromium) : IDisposable
                 server { listen 127.0.0.1:{{port}}; {{location}} }
             }
             """);
-        _nginx = Process.Start("/usr/sbin/nginx", ["-p", _directory.FullName, "-c", "nginx.conf", "-e", "stderr"]);
-        while (!await IsListeningAsync(port))
-            Assert.False(_nginx.HasExited, "nginx did not start");
+        _nginx = new TestCommand("/usr/sbin/nginx", ["-p", _directory.FullName, "-c", "nginx.conf", "-e", "stderr"]).Start();
+        await _nginx.UntilListeningAsync(port);
         return new Uri($"http://127.0.0.1:{port}");
-    }
-
-    private static async Task<bool> IsListeningAsync(int port)
-    {
-        using var client = new TcpClient();
-        try
-        {
-            await client.ConnectAsync("127.0.0.1", port);
-            return true;
-        }
-        catch (SocketException)
-        {
-            await Task.Delay(10);
-            return false;
-        }
     }
 }

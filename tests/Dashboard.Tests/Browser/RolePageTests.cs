@@ -1,5 +1,4 @@
 using Microsoft.Playwright;
-using Platform.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;

@@ -4,7 +4,7 @@ using Platform.Dashboard.Tests.SignIn;
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>A console with a user for each role, and a person in front of a browser.</summary>
-[Collection(BrowserCollection.Name)]
+[Collection(BrowserCollection.Name), Requires(Need.Browser)]
 public abstract class SecuredPage(Chromium chromium) : IAsyncLifetime
 {
     private SecuredConsole _console = null!;

@@ -1,5 +1,4 @@
 using Microsoft.Playwright;
-using Platform.Broker.Tests.Hosting;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;

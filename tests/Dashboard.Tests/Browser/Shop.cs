@@ -2,12 +2,10 @@ using System.Globalization;
 using Microsoft.AspNetCore.Builder;
 using Platform.Api;
 using Platform.Api.Hosting;
-using Platform.Broker.Tests.Hosting;
 using Platform.Client.Metadata;
 using Platform.Client.Producing;
 using Platform.Dashboard.Hosting;
 using Platform.Serialization.Registry;
-using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.Browser;
 

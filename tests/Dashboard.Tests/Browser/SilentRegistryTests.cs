@@ -7,7 +7,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>A schema registry that hangs, or none at all, costs the pages of schemas and nothing else.</summary>
-[Collection(BrowserCollection.Name)]
+[Collection(BrowserCollection.Name), Requires(Need.Browser)]
 [Trait("Suite", "Slow")]
 public sealed class SilentRegistryTests(Chromium chromium)
 {

@@ -157,9 +157,8 @@ public sealed class SqlPageTests(Chromium chromium) : PlatformPage(chromium)
 
     private async Task UntilNoPushQueryAsync()
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while ((await _sql.RunAsync("SHOW QUERIES;")).Contains("PUSH", StringComparison.Ordinal))
-            await Task.Delay(100, limit.Token);
+        await Eventually.TrueAsync(async () =>
+            !(await _sql.RunAsync("SHOW QUERIES;")).Contains("PUSH", StringComparison.Ordinal));
     }
 
     private async Task ProduceAsync(string page, long timestamp)

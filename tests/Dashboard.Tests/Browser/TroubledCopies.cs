@@ -1,10 +1,8 @@
 using Microsoft.AspNetCore.Builder;
-using Platform.Broker.Tests.Hosting;
 using Platform.Client.Balancing;
 using Platform.Client.Producing;
 using Platform.Dashboard.Hosting;
 using Platform.Storage;
-using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.Browser;
 
@@ -89,12 +87,9 @@ public sealed class TroubledCopies : IAsyncLifetime
         await producer.SendAsync(new ProducerRecord(topic, value) { Partition = 0 });
     }
 
-    private async Task UntilFollowerIsDroppedAsync(string topic)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while ((await _admin.DescribeTopicAsync(topic)).Partition(0)!.InSyncReplicas is not [Well])
-            await Task.Delay(10, limit.Token);
-    }
+    private Task UntilFollowerIsDroppedAsync(string topic) =>
+        Eventually.TrueAsync(async () =>
+            (await _admin.DescribeTopicAsync(topic)).Partition(0)!.InSyncReplicas is [Well]);
 
     private Task ThrottleAsync(string topic, long bytesPerSecond) => _admin.IncrementalAlterConfigsAsync(
         new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>

@@ -1,11 +1,10 @@
 using Platform.Client.Producing;
-using Platform.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>What is wrong with the cluster as a whole stands on top of the overview, with what to do. On real brokers.</summary>
-[Collection(BrokerMetricsCollection.Name)]
+[Collection(BrokerMetricsCollection.Name), Requires(Need.Linux)]
 public sealed class VerdictTests(Chromium chromium) : PlatformPage(chromium)
 {
     private const int MostBytes = 1_000;

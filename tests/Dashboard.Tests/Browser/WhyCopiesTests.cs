@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>"Why is a copy missing?", on real brokers that are in trouble.</summary>
-[Collection(BrowserCollection.Name)]
+[Collection(BrowserCollection.Name), Requires(Need.Browser)]
 [Trait("Suite", "Slow")]
 public sealed class WhyCopiesTests(Chromium chromium, TroubledCopies cluster) : IClassFixture<TroubledCopies>, IAsyncLifetime
 {

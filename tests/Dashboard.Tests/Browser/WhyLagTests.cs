@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>"Why does this group lag?", on real brokers and for reasons that are really there. The right one comes first.</summary>
-[Collection(BrowserCollection.Name)]
+[Collection(BrowserCollection.Name), Requires(Need.Browser)]
 public sealed class WhyLagTests(Chromium chromium, LaggingGroups groups) : IClassFixture<LaggingGroups>, IAsyncLifetime
 {
     private IPage _page = null!;

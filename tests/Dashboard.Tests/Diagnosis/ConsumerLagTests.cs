@@ -9,7 +9,7 @@ public sealed class ConsumerLagTests : IDisposable
     private const long HourMs = 3_600_000;
 
     private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1).WithTopic("orders", partitions: 3);
-    private readonly SteppedClock _clock = new();
+    private readonly FakeClock _clock = new();
     private readonly ClusterMonitor _monitor;
     private readonly List<Finding> _everReported = [];
     private int _second;
@@ -26,7 +26,7 @@ public sealed class ConsumerLagTests : IDisposable
     public async Task Time_lag_is_the_age_of_the_oldest_unconsumed_record_from_the_first_sample_on()
     {
         _cluster.At("orders", 0, 0, 100).WithGroup("billing", "Stable", 1, "orders", 10);
-        _cluster.RecordAt = position => Record(position, SteppedClock.StartMs - 3 * HourMs);
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs - 3 * HourMs);
 
         await WatchAsync(seconds: 10);
 
@@ -121,7 +121,7 @@ public sealed class ConsumerLagTests : IDisposable
     [InlineData(180)]
     public async Task Consumers_that_use_assign_are_healthy_until_they_stop_committing(int commitSeconds)
     {
-        _cluster.RecordAt = position => Record(position, SteppedClock.StartMs + position.Offset * 10);
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs + position.Offset * 10);
 
         await WatchAsync(seconds: 900, second => Flow(produced: second * 100, members: 0, committed: (second - second % commitSeconds) * 100));
         Assert.True(Billing.HasConsumers);
@@ -198,7 +198,7 @@ public sealed class ConsumerLagTests : IDisposable
     [Fact]
     public async Task One_sample_reads_a_bounded_number_of_topics_and_later_samples_read_the_rest()
     {
-        _cluster.RecordAt = position => Record(position, SteppedClock.StartMs);
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs);
         for (var index = 0; index < 10; index++)
             _cluster.WithTopic($"topic-{index}").At($"topic-{index}", 0, 0, 9).WithGroup($"app-{index}", "Stable", 1, $"topic-{index}", 0);
 
@@ -214,7 +214,7 @@ public sealed class ConsumerLagTests : IDisposable
     [InlineData(true, true)]
     public async Task A_burst_to_one_partition_is_blamed_on_a_key_only_if_the_records_have_keys(bool hasKey, bool isHot)
     {
-        _cluster.RecordAt = position => Record(position, SteppedClock.StartMs) with { HasKey = hasKey };
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs) with { HasKey = hasKey };
         _cluster.At("orders", 1, 0, 50_000).At("orders", 2, 0, 50_000);
 
         await WatchAsync(seconds: 30, second => _cluster.At("orders", 0, 0, 50_000 + second * 100)
@@ -233,19 +233,10 @@ public sealed class ConsumerLagTests : IDisposable
         for (var step = 0; step < seconds; step++)
         {
             _second++;
-            _clock.NowMs += 1_000;
+            _clock.Advance(1_000);
             change?.Invoke(_second);
             await _monitor.SampleAsync(default);
             _everReported.AddRange(_monitor.Current.Findings.Select(active => active.Finding));
         }
-    }
-
-    private sealed class SteppedClock : TimeProvider
-    {
-        public const long StartMs = 1_800_000_000_000;
-
-        public long NowMs { get; set; } = StartMs;
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(NowMs);
     }
 }

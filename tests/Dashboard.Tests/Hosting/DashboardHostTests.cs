@@ -2,7 +2,6 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Platform.Dashboard.Hosting;
-using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.Hosting;
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,7 +16,7 @@ public sealed class RestartTests
         await using (var before = await StartAsync())
             await GetAsync(before, cookies);
         await using var after = await StartAsync();
-        var logged = new Logged();
+        var logged = new LogLines { MinLevel = LogLevel.Warning };
         after.Services.GetRequiredService<ILoggerFactory>().AddProvider(logged);
 
         var page = await GetAsync(after, cookies);
@@ -40,28 +39,5 @@ public sealed class RestartTests
     {
         using var http = new HttpClient(new HttpClientHandler { CookieContainer = cookies });
         return await http.GetAsync(new Uri(DashboardHost.AddressOf(app), "/c/test"));
-    }
-
-    private sealed class Logged : ILoggerProvider, ILogger
-    {
-        public ConcurrentQueue<string> Lines { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (IsEnabled(logLevel))
-                Lines.Enqueue(formatter(state, exception));
-        }
-
-        public void Dispose()
-        {
-        }
     }
 }

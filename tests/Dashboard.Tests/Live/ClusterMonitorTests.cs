@@ -73,7 +73,7 @@ public sealed class ClusterMonitorTests : IDisposable
     public async Task Whoever_comes_to_look_gets_a_new_round_at_once()
     {
         using var monitor = new ClusterMonitor(
-            _cluster, new DashboardOptions { TimeProvider = new ManualTimeProvider() }, NullLogger<ClusterMonitor>.Instance);
+            _cluster, new DashboardOptions { TimeProvider = new FakeClock() }, NullLogger<ClusterMonitor>.Instance);
         var (first, second) = (new TaskCompletionSource(), new TaskCompletionSource());
         using var rounds = monitor.OnRound(() => first.TrySetResult());
         await monitor.StartAsync(CancellationToken.None);

@@ -5,7 +5,7 @@ namespace Platform.Dashboard.Tests.Live;
 
 public sealed class GroupMetricsTests : IDisposable
 {
-    private readonly ManualTimeProvider _clock = new();
+    private readonly FakeClock _clock = new();
     private readonly PrometheusExporter _exporter = new();
     private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1).WithTopic("metered").At("metered", 0, 0, 100);
     private readonly ClusterMonitor _monitor;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Platform.Broker.Tests.Hosting;
 
 namespace Platform.Dashboard.Tests.Live;
 

@@ -1,5 +1,5 @@
 using Platform.Client.Network;
-using Brokers = Platform.Client.Tests.Fakes.FakeCluster;
+using Brokers = Platform.Testing.Fakes.FakeCluster;
 
 namespace Platform.Dashboard.Tests.Monitoring;
 
@@ -179,7 +179,7 @@ public sealed class KafkaClusterSourceTests : IAsyncLifetime
     [Fact]
     public async Task A_question_without_an_answer_ends_at_its_limit()
     {
-        var clock = new ManualTimeProvider();
+        var clock = new FakeClock();
         var asked = new LimitedQuestions(clock).TryAsync(
             async limited => { await Task.Delay(Timeout.Infinite, limited); return ""; }, CancellationToken.None);
 

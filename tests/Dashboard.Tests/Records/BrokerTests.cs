@@ -1,4 +1,3 @@
-using Platform.Broker.Tests.Hosting;
 using Platform.Client.Network;
 using Platform.Client.Producing;
 using Platform.Dashboard.Records.Decoding;

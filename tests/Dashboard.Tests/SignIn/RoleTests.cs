@@ -4,7 +4,6 @@ using Platform.Dashboard.Accounts;
 using Platform.Dashboard.Auditing;
 using Platform.Dashboard.Features.Topics;
 using Platform.Dashboard.Shared;
-using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.SignIn;
 

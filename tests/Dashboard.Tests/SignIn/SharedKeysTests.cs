@@ -1,6 +1,5 @@
 using System.Net;
 using Platform.Dashboard.Hosting;
-using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.SignIn;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Http.Headers;
 using Microsoft.Extensions.DependencyInjection;
 using Platform.Dashboard.Auditing;
-using Platform.Testing;
 
 namespace Platform.Dashboard.Tests.SignIn;
 

@@ -1,7 +1,6 @@
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Producing;
-using Platform.Connect.Tests.Support;
 using Platform.Protocol;
 using Platform.Tests.Cli;
 using static Platform.Tests.Cli.CliCluster;
@@ -13,11 +12,12 @@ namespace Platform.Tests.Backups;
 [Trait("Suite", "Slow")]
 public sealed class ApacheKafkaTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
 {
-    [JavaFact]
+    [Fact, Requires(Need.ApacheKafka)]
     public async Task A_java_group_continues_in_platform_where_it_was_in_kafka()
     {
-        await using (var kafka = await KafkaProcess.StartApacheAsync($"{Folder}-kafka"))
+        await using (var kafka = new KafkaProcess(Implementation.ApacheKafka))
         {
+            await kafka.StartAsync();
             var client = new ClientOptions { BootstrapServers = kafka.BootstrapServers };
             await using var admin = new AdminClient(client);
             await admin.CreateTopicsAsync([new NewTopic(Topic, 1, 1)]).ThrowIfAnyFailed();
@@ -26,7 +26,7 @@ public sealed class ApacheKafkaTests(CliCluster cli, ClusterPair clusters) : Bac
             foreach (var value in new[] { "read", "aborted", "next", "aborted", "last" })
             {
                 producer.BeginTransaction();
-                await producer.SendAsync(TestCluster.Record(Topic, 0, value));
+                await producer.SendAsync(BackupCluster.Record(Topic, 0, value));
                 await (value == "aborted" ? producer.AbortTransactionAsync() : producer.CommitTransactionAsync());
                 if (value == "next")
                     await SucceedAsync($"backup create {Folder} -b {kafka.BootstrapServers}");
@@ -42,10 +42,9 @@ public sealed class ApacheKafkaTests(CliCluster cli, ClusterPair clusters) : Bac
 
         await RestoreAsync();
 
-        var home = Environment.GetEnvironmentVariable("KAFKA_HOME");
-        var output = await RunProgramAsync("java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-cp", $"{home}/libs/*:{home}/lib/*",
+        var output = await JavaTool.Java(
             "org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", Target.Servers, "--topic", Topic, "--group", Topic,
-            "--isolation-level", "read_committed", "--max-messages", "2");
+            "--isolation-level", "read_committed", "--max-messages", "2").SucceedAsync();
         Assert.EndsWith("next\nlast\n", output);
         // The consumer may or may not have passed the last marker.
         Assert.InRange(Assert.Single(await Target.Admin.ListGroupOffsetsAsync(Topic)).Value.Offset, 9, 10);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Platform.Tests.Cli;
 
 namespace Platform.Tests.Backups;
@@ -8,9 +7,9 @@ public abstract class BackupTestBase(CliCluster cli, ClusterPair clusters) : ICl
 {
     protected CliCluster Cli { get; } = cli;
 
-    protected TestCluster Source => clusters.Source;
+    protected BackupCluster Source => clusters.Source;
 
-    protected TestCluster Target => clusters.Target;
+    protected BackupCluster Target => clusters.Target;
 
     protected string Topic { get; } = cli.NewName();
 
@@ -18,28 +17,22 @@ public abstract class BackupTestBase(CliCluster cli, ClusterPair clusters) : ICl
 
     protected string[] RecordFiles => [.. Directory.GetFiles(Path.Combine(Folder, "records"), "*", SearchOption.AllDirectories).Order()];
 
-    protected Task<CliResult> TryCreateAsync(string options = "") =>
+    protected Task<CommandResult> TryCreateAsync(string options = "") =>
         CliCluster.RunAsync($"backup create {Folder} --topic {Topic} -b {Source.Servers} {options}");
 
-    protected Task<CliResult> TryRestoreAsync(string options = "") => CliCluster.RunAsync($"backup restore {Folder} -b {Target.Servers} {options}");
+    protected Task<CommandResult> TryRestoreAsync(string options = "") => CliCluster.RunAsync($"backup restore {Folder} -b {Target.Servers} {options}");
 
-    protected async Task<CliResult> CreateAsync(string options = "") => Succeeded(await TryCreateAsync(options));
+    protected async Task<CommandResult> CreateAsync(string options = "") => Succeeded(await TryCreateAsync(options));
 
-    protected async Task<CliResult> RestoreAsync(string options = "") => Succeeded(await TryRestoreAsync(options));
+    protected async Task<CommandResult> RestoreAsync(string options = "") => Succeeded(await TryRestoreAsync(options));
 
-    protected Task SendAsync(params string[] values) => Source.SendAsync([.. values.Select(value => TestCluster.Record(Topic, 0, value))]);
+    protected Task SendAsync(params string[] values) => Source.SendAsync([.. values.Select(value => BackupCluster.Record(Topic, 0, value))]);
 
     /// <summary>Runs another Kafka client, which must succeed, and returns its output.</summary>
-    protected static async Task<string> RunProgramAsync(params string[] command)
-    {
-        using var process = Process.Start(new ProcessStartInfo("timeout", ["120", .. command]) { RedirectStandardOutput = true })!;
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        Assert.Equal(0, process.ExitCode);
-        return output;
-    }
+    protected static Task<string> RunProgramAsync(string program, params string[] arguments) =>
+        new TestCommand(program, arguments).SucceedAsync();
 
-    private static CliResult Succeeded(CliResult result)
+    private static CommandResult Succeeded(CommandResult result)
     {
         Assert.True(result.ExitCode == 0, result.Errors);
         return result;

@@ -28,11 +28,11 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
     [Fact]
     public async Task Three_nodes_under_transactional_load_are_restored_onto_one_node_and_onto_five()
     {
-        await using (var source = await TestCluster.StartAsync(3))
+        await using (var source = await BackupCluster.StartAsync(3))
             await BackUpUnderLoadAsync(source);
         Assert.StartsWith("backup 2 is valid", await SucceedAsync($"backup verify {_folder}"));
 
-        await using (var one = await TestCluster.StartAsync(1))
+        await using (var one = await BackupCluster.StartAsync(1))
         {
             var restore = await RunAsync($"backup restore {_folder} -b {one.Servers}");
             Assert.True(restore.ExitCode == 0, restore.Errors);
@@ -41,13 +41,13 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
             await CheckAsync(one, laterRegistry, replicas: 1);
         }
 
-        await using var five = await TestCluster.StartAsync(5);
+        await using var five = await BackupCluster.StartAsync(5);
         using var runningRegistry = await five.StartRegistryAsync();
         await SucceedAsync($"backup restore {_folder} -b {five.Servers}");
         await CheckAsync(five, runningRegistry, replicas: 3);
     }
 
-    private async Task BackUpUnderLoadAsync(TestCluster source)
+    private async Task BackUpUnderLoadAsync(BackupCluster source)
     {
         await source.CreateTopicAsync(Topic, Partitions, "min.insync.replicas=2", "retention.ms=86400000");
         using var registry = await source.StartRegistryAsync();
@@ -78,7 +78,7 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
     }
 
     // Each transaction writes to every partition, and commits the offset after its record in partition 0 for its group.
-    private async Task ProduceAsync(TestCluster source, int index, CancellationToken stop)
+    private async Task ProduceAsync(BackupCluster source, int index, CancellationToken stop)
     {
         await using var producer = source.Producer($"producer-{index}");
         await producer.InitTransactionsAsync(CancellationToken.None);
@@ -86,7 +86,7 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
         {
             producer.BeginTransaction();
             var sent = await Task.WhenAll(Enumerable.Range(0, Partitions).Select(partition =>
-                producer.SendAsync(TestCluster.Record(Topic, partition, $"{number}", key: $"{index}"), CancellationToken.None).AsTask()));
+                producer.SendAsync(BackupCluster.Record(Topic, partition, $"{number}", key: $"{index}"), CancellationToken.None).AsTask()));
             var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [sent[0].TopicPartition] = new(sent[0].Offset + 1, 0, $"{number}") };
             await producer.SendOffsetsToTransactionAsync(offsets, new ConsumerGroupMetadata($"group-{index}", -1, "", null), CancellationToken.None);
             if (number % AbortEvery == 0)
@@ -102,12 +102,12 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
     private async Task CommittedMoreAsync(Task load)
     {
         var goal = _lastCommitted.Max() + (2 * AbortEvery);
-        await TestCluster.UntilAsync(() => Task.FromResult(load.IsFaulted || _lastCommitted.Min() >= goal));
+        await Eventually.TrueAsync(() => Task.FromResult(load.IsFaulted || _lastCommitted.Min() >= goal));
         if (load.IsFaulted)
             await load;
     }
 
-    private async Task CheckAsync(TestCluster target, SchemaRegistryClient registry, int replicas)
+    private async Task CheckAsync(BackupCluster target, SchemaRegistryClient registry, int replicas)
     {
         // Even without read_committed, a consumer sees only whole, committed transactions.
         var restored = await target.ReadAsync(Topic, IsolationLevel.ReadUncommitted);
@@ -121,9 +121,9 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
             Assert.Equal(($"{index}", committed.Metadata, -1), (consumed.Key, consumed.Value, committed.LeaderEpoch));
         }
         Assert.All((await target.Admin.DescribeTopicAsync(Topic)).Partitions, partition => Assert.Equal(replicas, partition.InSyncReplicas.Count));
-        await TestCluster.UntilAsync(async () => await target.OwnConfigsAsync(Topic) == _configs);
+        await Eventually.TrueAsync(async () => await target.OwnConfigsAsync(Topic) == _configs);
         Assert.Equal(_access, await AccessAsync(target));
-        await TestCluster.UntilAsync(async () => await SchemasAsync(registry) == _schemas);
+        await Eventually.TrueAsync(async () => await SchemasAsync(registry) == _schemas);
         Assert.Equal(4, await registry.RegisterAsync("new", Schema("double")));
 
         // The new cluster assigns the producer ids of the old one again.
@@ -131,7 +131,7 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
         await using var producer = target.Producer("producer-0");
         await producer.InitTransactionsAsync();
         producer.BeginTransaction();
-        Assert.Equal(end, (await producer.SendAsync(TestCluster.Record(Topic, 0, "new"))).Offset);
+        Assert.Equal(end, (await producer.SendAsync(BackupCluster.Record(Topic, 0, "new"))).Offset);
         await producer.CommitTransactionAsync();
         Assert.Equal(restored.Count + 1, (await target.ReadAsync(Topic, IsolationLevel.ReadCommitted)).Count);
     }
@@ -140,7 +140,7 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
 
     private static SchemaDraft Schema(string type) => new($"\"{type}\"", "AVRO", []);
 
-    private static async Task<string> AccessAsync(TestCluster cluster) =>
+    private static async Task<string> AccessAsync(BackupCluster cluster) =>
         string.Join('\n', (await cluster.Admin.DescribeAclsAsync(new AclBindingFilter())).Select(acl => $"{acl}").Order())
         + await SucceedAsync($"quotas list -b {cluster.Servers}");
 

@@ -1,7 +1,7 @@
 using Platform.Client.Admin;
 using Platform.Protocol;
 using Platform.Tests.Cli;
-using static Platform.Tests.Backups.TestCluster;
+using static Platform.Tests.Backups.BackupCluster;
 using static Platform.Tests.Cli.CliCluster;
 
 namespace Platform.Tests.Backups;
@@ -74,7 +74,7 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
         Assert.Equal("0:a 1:b", await Target.ValuesAsync(Topic));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Python)]
     public async Task A_key_whose_tombstone_was_compacted_between_two_runs_stays_deleted()
     {
         await Source.CreateTopicAsync(Topic, 1, "cleanup.policy=compact", "delete.retention.ms=0", "segment.ms=1", "min.cleanable.dirty.ratio=0");
@@ -96,7 +96,7 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
         // This client would deliver a marker as a record, so the gaps of a compacted topic must not have any.
         var reader = $"import kafka; c = kafka.KafkaConsumer('{Topic}', bootstrap_servers='{Target.Servers}', auto_offset_reset='earliest'); "
             + $"print(*[next(c).offset for _ in range({restored.Count})])";
-        Assert.Equal(string.Join(' ', restored.Select(record => record.Offset)) + "\n", await RunProgramAsync("/usr/bin/python3", "-c", reader));
+        Assert.Equal(string.Join(' ', restored.Select(record => record.Offset)) + "\n", await RunProgramAsync(Tools.Python, "-c", reader));
         Assert.Equal(await Source.OffsetsAsync(Topic, OffsetSpec.Latest), await Target.OffsetsAsync(Topic, OffsetSpec.Latest));
     }
 
@@ -127,7 +127,7 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
     {
         await Source.CreateTopicAsync(Topic);
         await Source.CreateTopicAsync($"{Topic}-other");
-        await Source.SendAsync(TestCluster.Record($"{Topic}-other", 0, "kept"));
+        await Source.SendAsync(BackupCluster.Record($"{Topic}-other", 0, "kept"));
         await CreateAsync($"--topic {Topic}-other");
 
         await CreateAsync("--keep 1");

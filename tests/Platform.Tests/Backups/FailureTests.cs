@@ -53,7 +53,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         await Source.CreateTopicAsync(Topic, 2);
         await SendAsync("a");
         await CreateAsync();
-        await Source.SendAsync(TestCluster.Record(Topic, 0, "b"), TestCluster.Record(Topic, 1, "c"));
+        await Source.SendAsync(BackupCluster.Record(Topic, 0, "b"), BackupCluster.Record(Topic, 1, "c"));
         using (var store = new InterceptedStore(Folder) { BeforeCommit = FillUpAsync })
         {
             using var progress = new BackupProgress();
@@ -76,7 +76,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         {
             if (!name.Contains($"{Topic}/1-", StringComparison.Ordinal))
                 return;
-            await ServerProcess.UntilAsync(() => RecordFiles.Count(file => Path.GetExtension(file) == ".batches") == 2);
+            await Eventually.TrueAsync(() => RecordFiles.Count(file => Path.GetExtension(file) == ".batches") == 2);
             throw new IOException("No space left on device");
         }
     }
@@ -121,7 +121,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         Assert.Equal([2], await Target.OffsetsAsync(Topic, OffsetSpec.Latest));
         await using var producer = Target.Producer();
         await producer.TopicAsync(Topic);
-        var early = producer.SendAsync(TestCluster.Record(Topic, 0, "early")).AsTask();
+        var early = producer.SendAsync(BackupCluster.Record(Topic, 0, "early")).AsTask();
 
         Assert.Contains("belongs to another unfinished restore (backup-2-", (await TryRestoreAsync("--backup 1")).Errors);
         await RestoreAsync();
@@ -153,7 +153,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
 
         Assert.Equal("0:early", await Target.ValuesAsync(Topic));
 
-        ProducerRecord RecordAt(int hours, string value) => TestCluster.Record(Topic, 0, value, timestamp: now.AddHours(-hours).ToUnixTimeMilliseconds());
+        ProducerRecord RecordAt(int hours, string value) => BackupCluster.Record(Topic, 0, value, timestamp: now.AddHours(-hours).ToUnixTimeMilliseconds());
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         await nodes.CreateTopicAsync("orders", 1);
         await nodes.CreateTopicAsync("offline", 2);
         await nodes[2].StopAsync();
-        await TestNodes.UntilAsync(async () => (await nodes.AdminAsync(admin => admin.DescribeTopicsAsync(["offline"])))[0].Partitions[0].LeaderId < 0);
+        await Eventually.TrueAsync(async () => (await nodes.AdminAsync(admin => admin.DescribeTopicsAsync(["offline"])))[0].Partitions[0].LeaderId < 0);
         var config = Cli.Write("default.api.timeout.ms=2000\nrequest.timeout.ms=2000");
 
         var failed = await RunAsync($"backup create {Folder} -b {nodes[1].BrokerAddress} --command-config", config);
@@ -178,16 +178,16 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
     public async Task A_backup_and_a_restore_follow_new_leaders()
     {
         const int Partitions = 16;
-        await using var cluster = await TestCluster.StartAsync(4, "offsets.topic.replication.factor=1");
+        await using var cluster = await BackupCluster.StartAsync(4, "offsets.topic.replication.factor=1");
         await cluster.CreateTopicAsync(Topic, Partitions);
-        await cluster.SendAsync([.. Enumerable.Range(0, Partitions).Select(partition => TestCluster.Record(Topic, partition, $"{partition}"))]);
+        await cluster.SendAsync([.. Enumerable.Range(0, Partitions).Select(partition => BackupCluster.Record(Topic, partition, $"{partition}"))]);
         var scope = new BackupScope([], [], []);
         using var progress = new BackupProgress();
 
         // The leaders are known by then, and most partitions have not started.
         using (var store = new InterceptedStore(Folder) { BeforeCommit = Once(cluster.StopNodeAsync) })
             await new BackupRun(cluster.Admin, store, new BackupOptions(scope, "_schemas"), progress).RunAsync(default);
-        await TestCluster.UntilAsync(async () => (await cluster.Admin.DescribeClusterAsync()).Brokers.Count == 3);
+        await Eventually.TrueAsync(async () => (await cluster.Admin.DescribeClusterAsync()).Brokers.Count == 3);
         var options = new RestoreOptions(scope) { NewNames = new Dictionary<string, string> { [Topic] = "copy" } };
         using (var store = new InterceptedStore(Folder) { BeforeSecondRead = Once(cluster.StopNodeAsync) })
             await new RestoreRun(cluster.Admin, store, options, progress).RunAsync(default);
@@ -200,7 +200,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
     public async Task A_topic_that_is_created_again_during_a_backup_is_left_out()
     {
         await Source.CreateTopicAsync(Topic, 8);
-        await Source.SendAsync([.. Enumerable.Range(0, 8).Select(partition => TestCluster.Record(Topic, partition, "old"))]);
+        await Source.SendAsync([.. Enumerable.Range(0, 8).Select(partition => BackupCluster.Record(Topic, partition, "old"))]);
         using var store = new InterceptedStore(Folder) { BeforeCommit = Once(CreateAgainAsync) };
         using var progress = new BackupProgress();
 
@@ -215,7 +215,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         }
     }
 
-    [Fact]
+    [Fact, Requires(Need.S3)]
     public async Task Backups_in_S3_are_incremental_and_can_be_restored()
     {
         await using var s3 = await S3Server.StartAsync();
@@ -241,7 +241,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         {
             await using var process = new ServerProcess($"backup {command} --s3-endpoint {s3.Endpoint}",
                 $"AWS_ACCESS_KEY_ID={s3.AccessKeyId}", $"AWS_SECRET_ACCESS_KEY={secret}", "AWS_EC2_METADATA_DISABLED=true");
-            return (await process.ExitCodeAsync(), string.Join('\n', process.Errors));
+            return (await process.ExitCodeAsync(), string.Join('\n', process.Errors.Lines));
         }
     }
 

@@ -5,7 +5,7 @@ using Platform.Protocol;
 using Platform.Protocol.Records;
 using Platform.Serialization.Registry;
 using Platform.Tests.Cli;
-using static Platform.Tests.Backups.TestCluster;
+using static Platform.Tests.Backups.BackupCluster;
 using static Platform.Tests.Cli.CliCluster;
 
 namespace Platform.Tests.Backups;
@@ -31,7 +31,7 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         Assert.Equal(await Source.ReadAsync(Topic), await Target.ReadAsync(Topic));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Kcat)]
     public async Task Other_clients_skip_the_offsets_of_aborted_and_open_transactions()
     {
         await Source.CreateTopicAsync(Topic);

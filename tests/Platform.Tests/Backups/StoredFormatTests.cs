@@ -1,6 +1,5 @@
 using Platform.Client.Admin;
 using Platform.Protocol;
-using Platform.Testing;
 using Platform.Tests.Cli;
 using static Platform.Tests.Cli.CliCluster;
 
@@ -14,7 +13,7 @@ public sealed class StoredFormatTests
     public async Task A_backup_of_format_1_is_restored()
     {
         var folder = Path.Combine(Repository.Root, "tests", "Platform.Tests", "Backups", "Format1");
-        await using var cluster = await TestCluster.StartAsync();
+        await using var cluster = await BackupCluster.StartAsync();
 
         await SucceedAsync($"backup verify {folder} --backup 1");
         var result = await RunAsync($"backup restore {folder} -b {cluster.Servers}");

@@ -10,9 +10,6 @@ using Platform.Hosting;
 
 namespace Platform.Tests.Cli;
 
-/// <summary>The result of a command.</summary>
-public sealed record CliResult(int ExitCode, string Output, string Errors);
-
 /// <summary>Commands run in this process and replace its console, so no other test may run beside them.</summary>
 [CollectionDefinition(nameof(CliCluster), DisableParallelization = true)]
 public sealed class CliCollection : ICollectionFixture<CliCluster>;
@@ -45,7 +42,7 @@ public sealed class CliCluster : IAsyncLifetime
     {
         Environment.SetEnvironmentVariable(ConfigHome, Folder);
         var ports = new Dictionary<string, string> { ["registry.port"] = "0", ["rest.port"] = "0", ["dashboard.port"] = "0" };
-        var options = new DevOptions(Path.Combine(Folder, "data"), 1, 0, ProcessConfig.Parse(HttpConfigs.Group, "", ports)) { ConnectPort = 0 };
+        var options = new DevOptions(Path.Combine(Folder, "data"), 1, 0, ProcessConfig.Parse(HttpConfigs.Group, "", ports)) { ConnectPort = 0, SqlPort = 0 };
         _host = await DevHost.StartAsync(options, default);
         Admin = new AdminClient(Client);
         await SucceedAsync($"profiles set test -b {Servers} --schema-registry {Registry} --connect {Connect}");
@@ -61,18 +58,18 @@ public sealed class CliCluster : IAsyncLifetime
     }
 
     /// <summary>Runs the words of <paramref name="command"/>, followed by arguments that may contain spaces.</summary>
-    public static async Task<CliResult> RunAsync(string command, params string[] more)
+    public static async Task<CommandResult> RunAsync(string command, params string[] more)
     {
         var (formerOutput, formerErrors) = (Console.Out, Console.Error);
-        await using var output = new StringWriter();
-        await using var errors = new StringWriter();
+        await using var output = new StringWriter { NewLine = "\n" };
+        await using var errors = new StringWriter { NewLine = "\n" };
         Console.SetOut(output);
         Console.SetError(errors);
         try
         {
             var exitCode = await CommandLine.Parse(Root, [.. command.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. more])
                 .InvokeAsync().WaitAsync(TimeSpan.FromSeconds(60));
-            return new CliResult(exitCode, output.ToString(), errors.ToString());
+            return new CommandResult(exitCode, output.ToString(), errors.ToString());
         }
         finally
         {
@@ -114,10 +111,10 @@ public sealed class CliCluster : IAsyncLifetime
         return name;
     }
 
-    public Task<CliResult> ProduceAsync(string arguments, string input) => RunAsync($"produce {arguments}", "--file", Write(input));
+    public Task<CommandResult> ProduceAsync(string arguments, string input) => RunAsync($"produce {arguments}", "--file", Write(input));
 
     /// <summary>Runs `consume --to-end` and returns what it printed.</summary>
-    public async Task<CliResult> ConsumeAsync(string arguments, params string[] more)
+    public async Task<CommandResult> ConsumeAsync(string arguments, params string[] more)
     {
         var path = Path.Combine(Folder, NewName());
         var result = await RunAsync($"consume {arguments} --to-end", ["--output", path, .. more]);

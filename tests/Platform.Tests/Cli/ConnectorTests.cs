@@ -7,8 +7,6 @@ namespace Platform.Tests.Cli;
 [Collection(nameof(CliCluster))]
 public sealed class ConnectorTests(CliCluster cluster)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task A_failed_sink_shows_its_cause_record_and_lag_and_continues_after_a_fix()
     {
@@ -66,10 +64,6 @@ public sealed class ConnectorTests(CliCluster cluster)
         Assert.Equal(exitCode, result.ExitCode);
     }
 
-    private async Task UntilAsync(string command, string text)
-    {
-        using var timeout = new CancellationTokenSource(Timeout);
-        while (!(await SucceedAsync(command)).Contains(text, StringComparison.Ordinal))
-            await Task.Delay(50, timeout.Token);
-    }
+    private Task UntilAsync(string command, string text) =>
+        Eventually.TrueAsync(async () => (await SucceedAsync(command)).Contains(text, StringComparison.Ordinal));
 }

@@ -59,9 +59,7 @@ public sealed class ConsumeTests(CliCluster cluster)
         string[] keys = ["a", "b", "b", "b", "b", "b", "c"];
         await cluster.SendAsync([.. keys.Select((key, index) => Record(topic, $"{index}", index) with { Key = Encoding.UTF8.GetBytes(key) })]);
 
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while ((await cluster.ConsumeAsync(topic)).Output != "0\n5\n6\n")
-            await Task.Delay(200, timeout.Token);
+        await Eventually.TrueAsync(async () => (await cluster.ConsumeAsync(topic)).Output == "0\n5\n6\n");
 
         Assert.Equal("0\n5\n6\n", (await cluster.ConsumeAsync($"{topic} --last 3")).Output);
         Assert.Equal("5\n6\n", (await cluster.ConsumeAsync($"{topic} -o -3")).Output);

@@ -1,10 +1,8 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Broker.Hosting;
 using Platform.Cluster.Configuration;
-using Platform.Testing;
 using static Platform.Tests.Cli.CliCluster;
 
 namespace Platform.Tests.Cli;
@@ -92,18 +90,14 @@ public sealed class RollingRestartTests(CliCluster cli) : IAsyncLifetime
         return BrokerHost.StartAsync(BrokerConfig.Parse(properties, [], [], []), new BrokerHostOptions { LoggerFactory = NullLoggerFactory.Instance });
     }
 
-    private async Task<(HttpStatusCode Status, string Body)> UntilAsync(int id, string check, string pattern)
+    private Task<(HttpStatusCode Status, string Body)> UntilAsync(int id, string check, string pattern)
     {
-        var elapsed = Stopwatch.StartNew();
-        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
-        while (true)
+        return Eventually.MatchAsync(GetAsync, health => Regex.IsMatch(health.Body, pattern), pattern);
+
+        async Task<(HttpStatusCode Status, string Body)> GetAsync()
         {
             using var response = await Http.GetAsync($"http://127.0.0.1:{_ports[id].Http}/health/{check}");
-            var body = await response.Content.ReadAsStringAsync();
-            if (Regex.IsMatch(body, pattern))
-                return (response.StatusCode, body);
-            Assert.True(elapsed.Elapsed < TimeSpan.FromSeconds(60), $"/health/{check} of node {id} returns {body}");
-            await poll.WaitForNextTickAsync();
+            return (response.StatusCode, await response.Content.ReadAsStringAsync());
         }
     }
 }

@@ -123,7 +123,7 @@ public sealed class UndoTests(CliCluster cluster)
         await SucceedAsync($"groups reset-offsets {name} --to latest");
         await using var consumer = new KafkaConsumer(new ConsumerOptions { BootstrapServers = cluster.Servers, GroupId = name });
         consumer.Subscribe([name]);
-        await TestNodes.UntilAsync(async () => (await consumer.PollAsync(TimeSpan.FromMilliseconds(50))).Count == 0 && consumer.Assignment.Count > 0);
+        await Eventually.TrueAsync(async () => (await consumer.PollAsync(TimeSpan.FromMilliseconds(50))).Count == 0 && consumer.Assignment.Count > 0);
 
         Assert.Contains("stop its members first", (await RunAsync($"groups undo {name}")).Errors);
         Assert.Equal(1, (await RunAsync($"groups delete {name}")).ExitCode);
@@ -240,7 +240,7 @@ public sealed class UndoTests(CliCluster cluster)
         await using var consumer = new KafkaShareConsumer(new ConsumerOptions { BootstrapServers = cluster.Servers, GroupId = name });
         consumer.Subscribe([name]);
         IReadOnlyList<SharedRecord> records = [];
-        await TestNodes.UntilAsync(async () => (records = await consumer.PollAsync(TimeSpan.FromMilliseconds(200))).Count > 0);
+        await Eventually.TrueAsync(async () => (records = await consumer.PollAsync(TimeSpan.FromMilliseconds(200))).Count > 0);
         foreach (var (index, record) in records.Index())
             consumer.Acknowledge(record, index == 0 ? AcknowledgeType.Release : AcknowledgeType.Accept);
         await consumer.CommitAsync();

@@ -23,7 +23,7 @@ public sealed class QuorumRecoveryTests
         nodes.ExtraConfigs = "broker.session.timeout.ms=2500";
         await nodes.FormatAndStartAsync(isStatic);
         await nodes.CreateTopicAsync("orders", 4);
-        await TestNodes.UntilAsync(async () => await nodes.QuorumAsync() is var quorum
+        await Eventually.TrueAsync(async () => await nodes.QuorumAsync() is var quorum
             && quorum.Voters.All(voter => voter.LogEndOffset >= quorum.HighWatermark));
         await nodes[1].StopAsync();
 
@@ -64,7 +64,7 @@ public sealed class QuorumRecoveryTests
     {
         await using var nodes = new TestNodes(TestNode.Combined, "controller", "controller");
         await nodes.FormatAndStartAsync();
-        await TestNodes.UntilAsync(async () => await nodes.QuorumAsync() is var quorum
+        await Eventually.TrueAsync(async () => await nodes.QuorumAsync() is var quorum
             && quorum.Voters.All(voter => voter.LogEndOffset >= quorum.HighWatermark));
         await TestNodes.StopAsync(nodes.All);
         await SucceedAsync("quorum recover --execute -c", nodes[1].Properties);
@@ -169,7 +169,7 @@ public sealed class QuorumRecoveryTests
     private static Task<long> NewProducerIdAsync(TestNodes nodes) => nodes.AdminAsync(async admin =>
     {
         var response = new InitProducerIdResponse();
-        await TestNodes.UntilAsync(async () =>
+        await Eventually.TrueAsync(async () =>
         {
             response = await admin.Cluster.SendAsync(new InitProducerIdRequest { TransactionalId = null }, Destination.Any);
             return response.ErrorCode == ErrorCode.None;

@@ -3,7 +3,6 @@ using Platform.Cluster.Configuration;
 using Platform.Protocol;
 using Platform.Storage.Directories;
 using Platform.Storage.FileSystem;
-using Platform.Testing;
 
 namespace Platform.Tests.Recovery;
 

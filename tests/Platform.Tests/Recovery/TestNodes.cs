@@ -39,13 +39,6 @@ public sealed class TestNodes : IAsyncDisposable
 
     public static Task StopAsync(params IEnumerable<TestNode> nodes) => Task.WhenAll(nodes.Select(node => node.StopAsync()));
 
-    public static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var limit = new CancellationTokenSource(Limit);
-        while (!await condition())
-            await Task.Delay(100, limit.Token);
-    }
-
     public static async Task<List<string>> ReadAsync(string servers, string topic, int count)
     {
         await using var consumer = new KafkaConsumer(new ConsumerOptions { BootstrapServers = servers, AutoOffsetReset = AutoOffsetReset.Earliest });
@@ -100,13 +93,13 @@ public sealed class TestNodes : IAsyncDisposable
 
     public Task<QuorumDescription> QuorumAsync() => AdminAsync(admin => admin.DescribeQuorumAsync());
 
-    public Task UntilObserverAsync(TestNode node) => UntilAsync(async () =>
+    public Task UntilObserverAsync(TestNode node) => Eventually.TrueAsync(async () =>
     {
         var quorum = await QuorumAsync();
         return quorum.Observers.Any(observer => observer.Id == node.Id && observer.LogEndOffset >= quorum.HighWatermark);
     });
 
-    public Task UntilInSyncAsync(string topic, int replicas) => UntilAsync(async () =>
+    public Task UntilInSyncAsync(string topic, int replicas) => Eventually.TrueAsync(async () =>
         (await AdminAsync(admin => admin.DescribeTopicsAsync([topic])))[0].Partitions is [var partition] && partition.InSyncReplicas.Count == replicas);
 
     public async ValueTask DisposeAsync()

@@ -26,7 +26,7 @@ public sealed class FailoverScenario(CliCluster dev) : RunbookScenario(dev)
         await primary.AdminAsync(admin => admin.AlterGroupOffsetsAsync(group, offsets).ThrowIfAnyFailed());
 
         await RunBlockAsync(1);
-        await TestNodes.UntilAsync(async () => (await Dev.Admin.ListGroupOffsetsAsync(group)).ContainsKey(partition));
+        await Eventually.TrueAsync(async () => (await Dev.Admin.ListGroupOffsetsAsync(group)).ContainsKey(partition));
         Assert.Equal(records, await TestNodes.ReadAsync(Dev.Servers, topic, records.Length));
         await primary[1].LoseDiskAsync();
         await RunBlockAsync(2);

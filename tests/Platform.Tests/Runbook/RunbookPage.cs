@@ -1,12 +1,11 @@
 using System.Text.RegularExpressions;
-using Platform.Testing;
 
 namespace Platform.Tests.Runbook;
 
 /// <summary>The sections of docs/operations/runbook.md and their commands.</summary>
 internal static partial class RunbookPage
 {
-    public static string Text { get; } = File.ReadAllText(Path.Combine(Repository.Root, "docs", "operations", "runbook.md"));
+    public static string Text { get; } = Manual.Read("runbook.md");
 
     /// <summary>The code blocks below each second-level heading, without the indentation of their list items.</summary>
     public static IReadOnlyDictionary<string, string[]> Sections { get; } =

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Reflection;
-using Platform.Testing;
 using Platform.Tests.Cli;
 using Platform.Tests.Recovery;
 
@@ -65,29 +63,13 @@ public abstract class RunbookScenario(CliCluster dev)
     protected async Task<string> RunBlockAsync(int number, TestNode? node = null)
     {
         var block = Blocks[number - 1];
-        var script = $"set -euo pipefail\nplatform() {{ dotnet \"$RUNBOOK_BINARY\" \"$@\"; }}\n{block}";
-        var start = new ProcessStartInfo("bash", ["-c", script])
+        var shell = TestCommand.Bash($"set -uo pipefail\n{block}") with
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
             WorkingDirectory = node?.Folder ?? _home,
-            Environment = { ["RUNBOOK_BINARY"] = Artifacts.Binary, [CliCluster.ConfigHome] = _home },
+            Variables = [$"{CliCluster.ConfigHome}={_home}"],
         };
-        foreach (var (name, value) in Variables)
-            start.Environment[name] = value;
-        using var shell = Process.Start(start)!;
-        var output = shell.StandardOutput.ReadToEndAsync();
-        var errors = shell.StandardError.ReadToEndAsync();
-        try
-        {
-            await shell.WaitForExitAsync().WaitAsync(TestNodes.Limit);
-        }
-        finally
-        {
-            shell.Kill(entireProcessTree: true);
-        }
-        Assert.True(shell.ExitCode == 0, $"{block}\n{await output}{await errors}");
+        var output = await shell.WithVariables(Variables).SucceedAsync();
         _blocksRun.Add(block);
-        return await output;
+        return output;
     }
 }

@@ -1,38 +1,30 @@
-using System.Diagnostics;
 using System.Text;
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Testing;
 
 namespace Platform.Tests.Servers;
 
 [Trait("Suite", "Slow")]
 public sealed class AdvertisedPortTests
 {
-    [Fact]
+    [Fact, Requires(Need.Socat)]
     public async Task Dev_starts_before_its_port_is_published_and_clients_use_the_published_port()
     {
         var (port, published) = (Ports.Free(), Ports.Free());
         await using var server = new ServerProcess($"{ServerProcess.Dev(port)} --advertised-port {published}");
-        await server.ReadyAsync();
+        await server.UntilReadyAsync();
         await Records.PostAsync(new Uri($"{server.AddressOf("rest")}/topics/orders"), Records.V2Body, traceParent: null);
         await Records.CreateTopicsAsync(server.AddressOf("internal"), new NewTopic("created-inside"));
 
-        using var forwarder = Process.Start("socat", [$"TCP-LISTEN:{published},bind=127.0.0.1,reuseaddr,fork", $"TCP:127.0.0.1:{port}"]);
-        try
-        {
-            var servers = server.AddressOf("kafka");
-            var value = await Records.ReadFirstAsync(servers, "orders", (_, record) => Encoding.UTF8.GetString(record.Value!.Value.Span));
-            await using var admin = new AdminClient(new ClientOptions { BootstrapServers = servers });
+        await using var forwarder = new TestCommand("socat",
+            [$"TCP-LISTEN:{published},bind=127.0.0.1,reuseaddr,fork", $"TCP:127.0.0.1:{port}"]).Start();
+        var servers = server.AddressOf("kafka");
+        var value = await Records.ReadFirstAsync(servers, "orders", (_, record) => Encoding.UTF8.GetString(record.Value!.Value.Span));
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = servers });
 
-            Assert.Equal($"127.0.0.1:{published}", servers);
-            Assert.Equal("\"hello\"", value);
-            Assert.Equal(published, Assert.Single((await admin.DescribeClusterAsync()).Brokers).Port);
-        }
-        finally
-        {
-            forwarder.Kill(entireProcessTree: true);
-        }
+        Assert.Equal($"127.0.0.1:{published}", servers);
+        Assert.Equal("\"hello\"", value);
+        Assert.Equal(published, Assert.Single((await admin.DescribeClusterAsync()).Brokers).Port);
     }
 
     [Theory]
@@ -43,6 +35,6 @@ public sealed class AdvertisedPortTests
         await using var server = new ServerProcess($"{ServerProcess.Dev()} {options}");
 
         Assert.Equal(2, await server.ExitCodeAsync());
-        Assert.Equal([message], server.Errors);
+        Assert.Equal([message], server.Errors.Lines);
     }
 }

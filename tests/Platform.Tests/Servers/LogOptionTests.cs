@@ -2,47 +2,46 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Hosting;
-using Platform.Testing;
 
 namespace Platform.Tests.Servers;
 
 [Trait("Suite", "Slow")]
 public sealed class LogOptionTests
 {
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task A_broker_logs_json_at_the_level_of_its_option_and_its_loggers_stay_dynamic()
     {
         var port = Ports.Free();
         await using var server = new ServerProcess(
             ServerProcess.Broker(port) + " --override num.partition=3 --log-level error", "PLATFORM_LOG_FORMAT=json", "PLATFORM_LOG_LEVEL=TRACE");
-        await server.ReadyAsync();
-        var warning = Assert.Single(server.Errors, line => line.Contains("num.partition"));
+        await server.UntilReadyAsync();
+        var warning = Assert.Single(server.Errors.Lines, line => line.Contains("num.partition"));
         Assert.Equal("WARN", Field(warning, "level"));
-        Assert.DoesNotContain(server.Errors, line => Field(line, "level") == "INFO");
+        Assert.DoesNotContain(server.Errors.Lines, line => Field(line, "level") == "INFO");
 
         await using var alter = new ServerProcess($"configs alter --broker-logger 1 --set root=INFO -b 127.0.0.1:{port}");
         Assert.Equal(0, await alter.ExitCodeAsync());
         await Records.CreateTopicsAsync($"127.0.0.1:{port}", new Client.Admin.NewTopic("orders"));
-        Assert.Equal(0, await server.StopAsync());
+        Assert.Equal(0, await server.TerminateAsync());
 
-        Assert.Contains("INFO", server.Errors.Select(line => Field(line, "level")).ToList());
+        Assert.Contains("INFO", server.Errors.Lines.Select(line => Field(line, "level")).ToList());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task All_components_of_dev_log_json_to_standard_error()
     {
         await using var server = new ServerProcess(ServerProcess.Dev() + " --log-format json", "PLATFORM_LOG_LEVEL=debug");
-        await server.ReadyAsync();
+        await server.UntilReadyAsync();
         // The HTTP APIs log each new client version at INFO.
         using var http = new HttpClient { DefaultRequestHeaders = { { "Confluent-Client-Version", "python/2.6" } } };
         await http.GetStringAsync($"{server.AddressOf("registry")}/subjects");
-        Assert.Equal(0, await server.StopAsync());
+        Assert.Equal(0, await server.TerminateAsync());
 
-        var loggers = server.Errors.Select(line => Field(line, "logger")).ToList();
+        var loggers = server.Errors.Lines.Select(line => Field(line, "logger")).ToList();
         Assert.Contains(loggers, logger => logger.StartsWith("Platform.Broker", StringComparison.Ordinal));
         Assert.Contains(loggers, logger => logger.StartsWith("Platform.Api", StringComparison.Ordinal));
-        Assert.StartsWith("kafka ", server.Output.First());
-        Assert.Equal("ready", server.Output.Last());
+        Assert.StartsWith("kafka ", server.Output.Lines.First());
+        Assert.Equal("ready", server.Output.Lines.Last());
     }
 
     [Theory]
@@ -57,7 +56,7 @@ public sealed class LogOptionTests
         await using var server = new ServerProcess($"{command} --log-level loud");
 
         Assert.Equal(2, await server.ExitCodeAsync());
-        Assert.Equal(["error: --log-level: 'loud' is not a log level. Use one of TRACE, DEBUG, INFO, WARN, ERROR, FATAL"], server.Errors);
+        Assert.Equal(["error: --log-level: 'loud' is not a log level. Use one of TRACE, DEBUG, INFO, WARN, ERROR, FATAL"], server.Errors.Lines);
     }
 
     [Fact]
@@ -66,7 +65,7 @@ public sealed class LogOptionTests
         await using var server = new ServerProcess("broker", "PLATFORM_LOG_FORMAT=xml");
 
         Assert.Equal(2, await server.ExitCodeAsync());
-        Assert.Equal(["error: PLATFORM_LOG_FORMAT: 'xml' is not a log format. Use text or json"], server.Errors);
+        Assert.Equal(["error: PLATFORM_LOG_FORMAT: 'xml' is not a log format. Use text or json"], server.Errors.Lines);
     }
 
     [Fact]
@@ -75,7 +74,7 @@ public sealed class LogOptionTests
         await using var server = new ServerProcess("broker absent.properties --log-format json");
 
         Assert.Equal(2, await server.ExitCodeAsync());
-        Assert.Equal("ERROR", Field(Assert.Single(server.Errors), "level"));
+        Assert.Equal("ERROR", Field(Assert.Single(server.Errors.Lines), "level"));
     }
 
     [Fact]

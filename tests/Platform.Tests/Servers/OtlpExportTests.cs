@@ -3,7 +3,6 @@ using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Platform.Client.Admin;
 using Platform.Client.Diagnostics;
-using Platform.Testing;
 
 namespace Platform.Tests.Servers;
 
@@ -15,12 +14,12 @@ public sealed class TracedProcess;
 [Trait("Suite", "Slow")]
 public sealed class OtlpExportTests
 {
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task A_receiver_sees_one_trace_from_an_http_produce_to_the_consumer()
     {
         await using var receiver = await OtlpReceiver.StartAsync();
         await using var server = new ServerProcess(ServerProcess.Dev(), $"OTEL_EXPORTER_OTLP_ENDPOINT={receiver.GrpcUrl}");
-        await server.ReadyAsync();
+        await server.UntilReadyAsync();
         var (kafka, rest) = (server.AddressOf("kafka"), server.AddressOf("rest"));
         await Records.CreateTopicsAsync(kafka, new NewTopic("orders"), new NewTopic("untraced"));
         using var http = new HttpClient();
@@ -31,7 +30,7 @@ public sealed class OtlpExportTests
         await Records.PostAsync(new Uri($"{rest}/topics/untraced"), Records.V2Body, traceParent: null);
         await ConsumeTracedAsync(kafka, "orders", receiver);
         var newTrace = Assert.Single(await Records.HeadersAsync(kafka, "untraced"));
-        Assert.Equal(0, await server.StopAsync());
+        Assert.Equal(0, await server.TerminateAsync());
 
         var request = Assert.Single(receiver.Spans, span => span is { Service: "platform-dev", TraceId: Records.TraceId });
         var process = Assert.Single(receiver.Spans, span => span.Service == "billing");
@@ -39,10 +38,10 @@ public sealed class OtlpExportTests
         Assert.Equal(("process orders", Records.TraceId, request.SpanId), (process.Name, process.TraceId, process.ParentId));
         Assert.Contains(receiver.Spans, span => newTrace == $"traceparent=00-{span.TraceId}-{span.SpanId}-01");
         Assert.All(receiver.Spans.Where(span => span.Service == "platform-dev"), span => Assert.StartsWith("POST /topics/{", span.Name));
-        Assert.DoesNotContain(server.Errors, line => line.Contains("OTLP"));
+        Assert.DoesNotContain(server.Errors.Lines, line => line.Contains("OTLP"));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task The_export_of_metrics_is_bounded_with_many_topics_and_partitions()
     {
         const int SeriesWithOverflow = 2_001;
@@ -50,10 +49,10 @@ public sealed class OtlpExportTests
         var port = Ports.Free();
         await using var server = new ServerProcess(ServerProcess.Broker(port), $"OTEL_EXPORTER_OTLP_METRICS_ENDPOINT={receiver.HttpUrl}/v1/metrics",
             "OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf", "OTEL_METRIC_EXPORT_INTERVAL=500", "OTEL_SERVICE_NAME=east");
-        await server.ReadyAsync();
+        await server.UntilReadyAsync();
 
         await Records.CreateTopicsAsync($"127.0.0.1:{port}", [.. Enumerable.Range(0, 2_100).Select(number => new NewTopic($"topic-{number}"))]);
-        await ServerProcess.UntilAsync(() => receiver.Metrics.Any(metric => metric.Series >= SeriesWithOverflow));
+        await Eventually.TrueAsync(() => receiver.Metrics.Any(metric => metric.Series >= SeriesWithOverflow));
 
         Assert.Contains(new ReceivedMetric("east", "kafka_server_replicamanager_underreplicatedpartitions", 1), receiver.Metrics);
         Assert.Equal(SeriesWithOverflow, receiver.Metrics.Max(metric => metric.Series));
@@ -61,29 +60,29 @@ public sealed class OtlpExportTests
         Assert.Contains("OpenTelemetry", server.MappedFiles);
     }
 
-    [Theory]
+    [Theory, Requires(Need.Linux)]
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=")]
     [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=unused", "OTEL_SDK_DISABLED=true")]
     public async Task OpenTelemetry_is_not_loaded_while_the_export_is_off(params string[] variables)
     {
         await using var server = new ServerProcess(ServerProcess.Broker(Ports.Free()), variables);
 
-        await server.ReadyAsync();
+        await server.UntilReadyAsync();
 
         Assert.Contains("Platform.Broker.dll", server.MappedFiles);
         Assert.DoesNotContain("OpenTelemetry", server.MappedFiles);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task A_failed_export_is_reported_and_the_server_keeps_running()
     {
         await using var server = new ServerProcess(
             ServerProcess.Broker(Ports.Free()), $"OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:{Ports.Free()}", "OTEL_METRIC_EXPORT_INTERVAL=200");
-        await server.ReadyAsync();
+        await server.UntilReadyAsync();
 
-        await ServerProcess.UntilAsync(() => server.Errors.Any(line => line.StartsWith("warning: OTLP export failed", StringComparison.Ordinal)));
+        await Eventually.TrueAsync(() => server.Errors.Lines.Any(line => line.StartsWith("warning: OTLP export failed", StringComparison.Ordinal)));
 
-        Assert.Equal(0, await server.StopAsync());
+        Assert.Equal(0, await server.TerminateAsync());
     }
 
     [Theory]
@@ -96,7 +95,7 @@ public sealed class OtlpExportTests
         await using var server = new ServerProcess("broker", variables);
 
         Assert.Equal(2, await server.ExitCodeAsync());
-        Assert.Contains(message, Assert.Single(server.Errors));
+        Assert.Contains(message, Assert.Single(server.Errors.Lines));
     }
 
     // As an application does it, with its own SDK.

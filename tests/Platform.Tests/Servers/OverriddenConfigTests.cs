@@ -1,5 +1,3 @@
-using Platform.Testing;
-
 namespace Platform.Tests.Servers;
 
 [Trait("Suite", "Slow")]
@@ -11,7 +9,7 @@ public sealed class OverriddenConfigTests : IDisposable
 
     public void Dispose() => _data.Delete(recursive: true);
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task A_broker_warns_when_its_min_insync_replicas_differs_from_the_one_stored_at_the_first_start()
     {
         var broker = $"{ServerProcess.Broker(Ports.Free())} --override log.dirs={_data.FullName}";
@@ -23,8 +21,8 @@ public sealed class OverriddenConfigTests : IDisposable
     private static async Task<string> LogOfAsync(string arguments)
     {
         await using var server = new ServerProcess(arguments);
-        await server.ReadyAsync();
-        Assert.Equal(0, await server.StopAsync());
-        return string.Join('\n', server.Errors);
+        await server.UntilReadyAsync();
+        Assert.Equal(0, await server.TerminateAsync());
+        return string.Join('\n', server.Errors.Lines);
     }
 }

@@ -36,7 +36,7 @@ internal static class Records
     {
         await using var consumer = new KafkaConsumer(new ConsumerOptions { BootstrapServers = servers, AutoOffsetReset = AutoOffsetReset.Earliest });
         consumer.Assign([new TopicPartition(topic, 0)]);
-        using var limit = new CancellationTokenSource(ServerProcess.Limit);
+        using var limit = new CancellationTokenSource(Eventually.Timeout);
         while (true)
         {
             if (await consumer.PollAsync(TimeSpan.FromSeconds(1), limit.Token) is [var first, ..])

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -17,7 +16,7 @@ public sealed class TestHostIsolationTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task A_host_ignores_the_configuration_of_the_application_and_deletes_its_data_at_exit()
     {
         // A host that read either Kestrel endpoint could not bind it.
@@ -26,19 +25,12 @@ public sealed class TestHostIsolationTests : IDisposable
         var url = $"http://{taken.LocalEndpoint}";
         await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "appsettings.json"),
             $$"""{ "AllowedHosts": "myapp.test", "Kestrel": { "Endpoints": { "A": { "Url": "{{url}}" } } } }""");
-        var start = new ProcessStartInfo("dotnet", [typeof(TestHostProcess).Assembly.Location, _folder.FullName])
+        var application = new TestCommand(Tools.Dotnet, typeof(TestHostProcess).Assembly.Location, _folder.FullName)
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            Environment = { ["TMPDIR"] = _folder.FullName, ["Kestrel__Endpoints__B__Url"] = url, ["ASPNETCORE_AllowedHosts"] = "myapp.test" },
+            Variables = [$"TMPDIR={_folder}", $"Kestrel__Endpoints__B__Url={url}", "ASPNETCORE_AllowedHosts=myapp.test"],
         };
 
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = await process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-
-        Assert.Equal((0, "", "[]\n1\n"), (process.ExitCode, errors, await output));
+        Assert.Equal(new CommandResult(0, "[]\n1\n", ""), await application.RunAsync());
         Assert.Empty(_folder.GetDirectories("platform-test-host-*"));
     }
 

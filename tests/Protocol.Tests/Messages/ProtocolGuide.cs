@@ -64,7 +64,7 @@ internal static class ProtocolGuide
         var text = new StringBuilder(Introduction);
         var apis = all.Where(s => s.Kind == SchemaKind.Api).OrderBy(s => s.Type).ToList();
         text.Append($"## The {apis.Count} APIs\n\n");
-        text.Append("[apis.md](apis.md) lists the APIs that brokers and controllers serve. A version in parentheses may\n");
+        text.Append("[apis.md](../reference/apis.md) lists the APIs that brokers and controllers serve. A version in parentheses may\n");
         text.Append("still change: brokers serve it only with `unstable.api.versions.enable`.\n\n");
         text.Append("| key | name | versions | flexible from | description |\n|---:|---|---|---|---|\n");
         foreach (var api in apis)

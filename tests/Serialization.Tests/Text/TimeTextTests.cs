@@ -24,7 +24,7 @@ public sealed class TimeTextTests
     [Fact]
     public void The_examples_in_the_manual_hold()
     {
-        var rows = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "serialization.md"))
+        var rows = File.ReadLines(Manual.PathOf("serialization.md"))
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
             .Where(cells => cells is [_, _, "accepted" or "rejected", _])
             .ToList();

@@ -1,5 +1,4 @@
 using Platform.Storage.Directories;
-using Platform.Testing;
 
 namespace Platform.Simulation.Nodes;
 

@@ -4,7 +4,6 @@ using Platform.Cluster.Configuration;
 using Platform.Storage.Checkpoints;
 using Platform.Storage.Directories;
 using Platform.Storage.Manager;
-using Platform.Testing;
 
 namespace Platform.Simulation.Nodes;
 

@@ -1,7 +1,6 @@
 using Platform.Cluster.Configuration;
 using Platform.Cluster.Controller;
 using Platform.Cluster.Metadata;
-using Platform.Testing;
 
 namespace Platform.Simulation.Replication;
 

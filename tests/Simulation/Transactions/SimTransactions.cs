@@ -4,7 +4,6 @@ using Platform.Storage;
 using Platform.Storage.Directories;
 using Platform.Storage.Logs;
 using Platform.Storage.Manager;
-using Platform.Testing;
 
 namespace Platform.Simulation.Transactions;
 

@@ -1,6 +1,5 @@
 using Platform.Storage;
 using Platform.Storage.Logs;
-using Platform.Testing;
 
 namespace Platform.Simulation.Transactions;
 

@@ -2,7 +2,6 @@ using Platform.Cluster.Configuration;
 using Platform.Cluster.Metadata;
 using Platform.Simulation.Raft;
 using Platform.Simulation.Replication;
-using Platform.Testing;
 
 namespace Platform.Simulation.Whole;
 

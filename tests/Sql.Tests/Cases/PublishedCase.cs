@@ -12,8 +12,6 @@ internal sealed record PublishedCase(string File, int Place, JsonElement Json)
 
     public static string? ContractDirectory { get; } = Environment.GetEnvironmentVariable("TEST_SQL_CONTRACT") is { Length: > 0 } path ? path : null;
 
-    public static string? SkipReason => ContractDirectory is null ? "TEST_SQL_CONTRACT does not name the directory with ksqlDB's published cases" : null;
-
     public string Name => Json.GetProperty("name").GetString()!;
 
     public string Id => $"{File}\t{Name}";

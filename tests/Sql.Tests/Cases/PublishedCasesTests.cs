@@ -3,16 +3,10 @@ using Xunit.Abstractions;
 
 namespace Platform.Sql.Tests.Cases;
 
-/// <summary>A test that is skipped without ksqlDB's published cases.</summary>
-public sealed class PublishedCasesFactAttribute : FactAttribute
-{
-    public PublishedCasesFactAttribute() => Skip = PublishedCase.SkipReason;
-}
-
 /// <summary>TEST_SQL_CASES may hold a regular expression that selects cases by file and name.</summary>
 public sealed class PublishedCasesTests(ITestOutputHelper output)
 {
-    [PublishedCasesFact]
+    [Fact, Requires(Need.SqlCases)]
     public async Task Only_the_known_cases_fail()
     {
         var filter = new Regex(Environment.GetEnvironmentVariable("TEST_SQL_CASES") ?? "");

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Platform.Connect.Tests.Support;
 
 namespace Platform.Sql.Tests.Server;
 
@@ -12,9 +11,9 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
         await AdministerAsync("users", "set", "ann", "--password-file", dev.PathOf("password"));
         await AdministerAsync("acls", "create", "--allow-principal", "User:ann", "--operation", "Read", "--topic", "open");
         await AdministerAsync("acls", "create", "--allow-principal", "User:ann", "--operation", "Describe", "--topic", "secret");
-        using var admin = new SqlApi(dev.Url, Regex.Match(dev.Process.Log, @"curl -s -u (\S+)").Groups[1].Value);
-        using var ann = new SqlApi(dev.Url, "ann:ann-secret");
-        using var anonymous = new SqlApi(dev.Url);
+        using var admin = new SqlApi(dev.SqlUrl, Regex.Match(dev.Process.Log, @"curl -s -u (\S+)").Groups[1].Value);
+        using var ann = new SqlApi(dev.SqlUrl, "ann:ann-secret");
+        using var anonymous = new SqlApi(dev.SqlUrl);
         await admin.RunAsync("""
             CREATE STREAM open (k STRING KEY, n INT) WITH (KAFKA_TOPIC='open', VALUE_FORMAT='JSON', PARTITIONS=1);
             CREATE STREAM secret (k STRING KEY, n INT) WITH (KAFKA_TOPIC='secret', VALUE_FORMAT='JSON', PARTITIONS=1);
@@ -23,9 +22,9 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
 
         Assert.Equal(40101, (await anonymous.ErrorOfAsync("SHOW STREAMS;")).Code);
         await Eventually.EqualAsync("""["a",1]""", () => ann.RowsAsync("SELECT * FROM open;"));
-        await File.WriteAllTextAsync(dev.PathOf("sql.properties"), $"sql.url={dev.Url}\nsql.basic.auth.user.info=ann:ann-secret\n");
+        await File.WriteAllTextAsync(dev.PathOf("sql.properties"), $"sql.url={dev.SqlUrl}\nsql.basic.auth.user.info=ann:ann-secret\n");
         Assert.Equal((0, "{\"K\":\"a\",\"N\":1}\n"),
-            await PlatformProcess.RunCommandAsync("sql", "--command-config", dev.PathOf("sql.properties"), "--json", "-e", "SELECT * FROM open;"));
+            await ClientScript.PlatformAsync("sql", "--command-config", dev.PathOf("sql.properties"), "--json", "-e", "SELECT * FROM open;"));
         foreach (var query in (string[])["SELECT * FROM secret;", "SELECT * FROM secret EMIT CHANGES;", "SELECT * FROM sums;", "PRINT 'secret';"])
             Assert.Equal((query, 40301), (query, (await ann.ErrorOfAsync(query, "/query")).Code));
         string[] statements =
@@ -42,7 +41,7 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
     private async Task AdministerAsync(params string[] arguments)
     {
         var config = Regex.Match(dev.Process.Log, @"is saved in (\S+)\. ").Groups[1].Value;
-        var (exitCode, output) = await PlatformProcess.RunCommandAsync([.. arguments, "-b", dev.Kafka, "--command-config", config]);
+        var (exitCode, output) = await ClientScript.PlatformAsync([.. arguments, "-b", dev.BootstrapServers, "--command-config", config]);
         Assert.True(exitCode == 0, output);
     }
 }

@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 using Platform.Client.Producing;
-using Platform.Connect.Tests.Support;
 
 namespace Platform.Sql.Tests.Server;
 
@@ -16,7 +15,7 @@ public sealed class ForeignProducerTests(DevFixture dev) : IClassFixture<DevFixt
     private static readonly string[] Keys = [.. Enumerable.Range(0, 12).Select(static index => $"key{index}")];
     private static readonly string[] MisplacedKeys = [.. Keys.Where(static key => Crc32Of(key) != Murmur2.Partition(Encoding.UTF8.GetBytes(key), Partitions))];
 
-    private readonly SqlApi _api = new(dev.Url);
+    private readonly SqlApi _api = new(dev.SqlUrl);
 
     public void Dispose() => _api.Dispose();
 
@@ -96,7 +95,7 @@ public sealed class ForeignProducerTests(DevFixture dev) : IClassFixture<DevFixt
 
     private async Task ProduceLikeLibrdkafkaAsync(string topic, int n)
     {
-        await using var producer = new KafkaProducer(new ProducerOptions { BootstrapServers = dev.Kafka });
+        await using var producer = new KafkaProducer(new ProducerOptions { BootstrapServers = dev.BootstrapServers });
         var value = Encoding.UTF8.GetBytes($$"""{"n":{{n}}}""");
         foreach (var key in Keys)
             await producer.SendAsync(new ProducerRecord(topic, value, Encoding.UTF8.GetBytes(key)) { Partition = Crc32Of(key) });

@@ -1,26 +1,25 @@
 using System.Net.Http.Json;
-using Platform.Connect.Tests.Support;
 using static Platform.Sql.Tests.Server.SqlApi;
 
 namespace Platform.Sql.Tests.Server;
 
 public sealed class HttpApiTests(DevFixture dev) : IClassFixture<DevFixture>, IDisposable
 {
-    private readonly SqlApi _api = new(dev.Url);
+    private readonly SqlApi _api = new(dev.SqlUrl);
 
     public void Dispose() => _api.Dispose();
 
-    [Fact]
+    [Fact, Requires(Need.Curl)]
     public async Task The_examples_of_the_guide_run()
     {
         await File.WriteAllTextAsync(dev.PathOf("first.sql"), Assert.Single(Manual.Blocks("sql.md", "sql")));
 
-        var (exitCode, output) = await PlatformProcess.RunCommandAsync("sql", dev.Url, "--file", dev.PathOf("first.sql"));
+        var (exitCode, output) = await ClientScript.PlatformAsync("sql", dev.SqlUrl, "--file", dev.PathOf("first.sql"));
 
         Assert.True(exitCode == 0, output);
         Assert.Contains("USER_ID        TOTAL_SPEND\nann            10.5\n", output);
-        var curl = Assert.Single(Manual.Blocks("sql.md", "bash")).Replace("http://127.0.0.1:8088", dev.Url);
-        await Eventually.AssertAsync(async () => Assert.EndsWith("[\"ann\",10.5]\n", (await PlatformProcess.RunAsync("bash", "-c", curl)).Output));
+        var curl = Assert.Single(Manual.Blocks("sql.md", "bash")).Replace("http://127.0.0.1:8088", dev.SqlUrl);
+        await Eventually.AssertAsync(async () => Assert.EndsWith("[\"ann\",10.5]\n", (await new TestCommand("bash", "-c", curl).RunAsync()).Output));
     }
 
     [Theory]
@@ -46,7 +45,7 @@ public sealed class HttpApiTests(DevFixture dev) : IClassFixture<DevFixture>, ID
     {
         await File.WriteAllTextAsync(dev.PathOf("bad.sql"), "\ufeffSHOW TYPES;\r\n-- next\r\n  DESCRIBE missing;\r\n");
 
-        var (exitCode, output) = await PlatformProcess.RunCommandAsync("sql", dev.Url, "--file", dev.PathOf("bad.sql"));
+        var (exitCode, output) = await ClientScript.PlatformAsync("sql", dev.SqlUrl, "--file", dev.PathOf("bad.sql"));
 
         Assert.Equal(1, exitCode);
         Assert.Contains("error: line 3:3: No stream or table is named `MISSING`.", output);
@@ -163,12 +162,12 @@ public sealed class HttpApiTests(DevFixture dev) : IClassFixture<DevFixture>, ID
         Assert.Equal(415, (int)(await _api.Http.SendAsync(request)).StatusCode);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Node)]
     public async Task The_npm_client_works_unchanged_over_cleartext_http2()
     {
         var script = Path.Combine(Repository.Root, "tests", "Compatibility", "clients", "ksqldb", "run.js");
 
-        var (exitCode, output) = await PlatformProcess.RunAsync("node", script, $"{new Uri(dev.Url).Port}");
+        var (exitCode, output) = await new TestCommand("node", script, $"{new Uri(dev.SqlUrl).Port}").RunAsync();
 
         Assert.True(exitCode == 0, output);
     }

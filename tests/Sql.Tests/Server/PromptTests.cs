@@ -1,9 +1,7 @@
-using Platform.Connect.Tests.Support;
-
 namespace Platform.Sql.Tests.Server;
 
 /// <summary>`platform sql` in a terminal of 60 columns, which tmux provides.</summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Slow"), Requires(Need.Tmux)]
 public sealed class PromptTests(DevFixture dev) : IClassFixture<DevFixture>, IAsyncLifetime
 {
     /// <summary>Other commands exit this long after Ctrl-C at the latest.</summary>
@@ -11,7 +9,7 @@ public sealed class PromptTests(DevFixture dev) : IClassFixture<DevFixture>, IAs
 
     public Task InitializeAsync() => TmuxAsync(
         "new-session", "-d", "-x", "60", "-y", "100",
-        $"export XDG_DATA_HOME='{dev.PathOf("home")}'; for run in 1 2; do dotnet '{Artifacts.Binary}' sql {dev.Url}; echo \"run $run: $?\"; done; cat");
+        $"export XDG_DATA_HOME='{dev.PathOf("home")}'; for run in 1 2; do dotnet '{Artifacts.Binary}' sql {dev.SqlUrl}; echo \"run $run: $?\"; done; cat");
 
     public Task DisposeAsync() => TmuxAsync("kill-server");
 
@@ -46,11 +44,11 @@ public sealed class PromptTests(DevFixture dev) : IClassFixture<DevFixture>, IAs
         await Eventually.AssertAsync(async () => Assert.Contains("FROM_UNIXTIME", await ScreenAsync()));
         await TmuxAsync("send-keys", "Enter");
         await ShowsAsync("SELECT FROM_UNIXTIME");
-        await dev.Process.DisposeAsync();
+        await dev.Process.KillAsync();
         await TypeAsync("(0) FROM notes; --", "Enter");
         await Eventually.AssertAsync(async () => Assert.Matches(@"(?s)error: the SQL server at .*\nsql>$", await ScreenAsync()));
 
-        await dev.RestartAsync();
+        await dev.Process.RestartAsync();
         await TmuxAsync("send-keys", "C-d");
         await Eventually.AssertAsync(async () => Assert.Matches(@"(?s)run 1: 0\nConnected.*\nsql>$", await ScreenAsync()));
         await TmuxAsync("send-keys", "Up");
@@ -77,7 +75,7 @@ public sealed class PromptTests(DevFixture dev) : IClassFixture<DevFixture>, IAs
 
     private async Task<string> TmuxAsync(params string[] arguments)
     {
-        var (exitCode, output) = await PlatformProcess.RunAsync("tmux", ["-u", "-f", "/dev/null", "-S", dev.PathOf("tmux"), .. arguments]);
+        var (exitCode, output) = await new TestCommand("tmux", ["-u", "-f", "/dev/null", "-S", dev.PathOf("tmux"), .. arguments]).RunAsync();
         Assert.True(exitCode == 0, output);
         return output;
     }

@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using Platform.Connect.Tests.Support;
 
 namespace Platform.Sql.Tests.Server;
 
@@ -7,7 +6,7 @@ namespace Platform.Sql.Tests.Server;
 [Trait("Suite", "Slow")]
 public sealed class QueryFailureTests(DevFixture dev) : IClassFixture<DevFixture>, IDisposable
 {
-    private readonly SqlApi _api = new(dev.Url);
+    private readonly SqlApi _api = new(dev.SqlUrl);
 
     public void Dispose() => _api.Dispose();
 
@@ -36,9 +35,9 @@ public sealed class QueryFailureTests(DevFixture dev) : IClassFixture<DevFixture
     public async Task A_push_query_beyond_the_limit_is_rejected_until_another_one_ends()
     {
         const string Query = "SELECT * FROM limited EMIT CHANGES LIMIT 1;";
-        await using var server = await PlatformProcess.StartAsync(
-            "sql-server", "-b", dev.Kafka, "--sql-port", "0", "--sql-state-dir", dev.PathOf("limited"), "--ksql-service-id", "limited_",
-            "--ksql-max-push-queries", "1");
+        await using var server = await TestCommand.Platform(
+            "sql-server", "-b", dev.BootstrapServers, "--sql-port", "0", "--sql-state-dir", dev.PathOf("limited"), "--ksql-service-id", "limited_",
+            "--ksql-max-push-queries", "1").StartServerAsync();
         using var api = new SqlApi(server.AddressOf("ready"));
         await api.RunAsync(SqlApi.Stream("limited"));
         var (_, first) = await api.SubscribeAsync(Query);
@@ -97,7 +96,7 @@ public sealed class QueryFailureTests(DevFixture dev) : IClassFixture<DevFixture
 
     private async Task DeleteTopicAsync(string topic)
     {
-        await using var admin = new Client.Admin.AdminClient(new Client.ClientOptions { BootstrapServers = dev.Kafka });
+        await using var admin = new Client.Admin.AdminClient(new Client.ClientOptions { BootstrapServers = dev.BootstrapServers });
         Assert.Equal(Protocol.ErrorCode.None, (await admin.DeleteTopicsAsync([topic]))[0].Error);
         await Eventually.EqualAsync(Protocol.ErrorCode.UnknownTopicOrPartition, async () => (await admin.DescribeTopicsAsync([topic]))[0].Error);
     }

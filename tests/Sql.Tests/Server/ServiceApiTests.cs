@@ -3,14 +3,13 @@ using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Platform.Connect.Tests.Support;
 
 namespace Platform.Sql.Tests.Server;
 
 [Trait("Suite", "Slow")]
 public sealed class ServiceApiTests(DevFixture dev) : IClassFixture<DevFixture>, IDisposable
 {
-    private readonly SqlApi _api = new(dev.Url);
+    private readonly SqlApi _api = new(dev.SqlUrl);
 
     public void Dispose() => _api.Dispose();
 
@@ -72,7 +71,7 @@ public sealed class ServiceApiTests(DevFixture dev) : IClassFixture<DevFixture>,
     {
         await _api.RunAsync($"{SqlApi.Stream("socket")} INSERT INTO socket VALUES ('a', 1);");
 
-        using var limited = await ConnectAsync("SELECT k, n FROM socket EMIT CHANGES LIMIT 1;", origin: dev.Url);
+        using var limited = await ConnectAsync("SELECT k, n FROM socket EMIT CHANGES LIMIT 1;", origin: dev.SqlUrl);
         using var wrong = await ConnectAsync("SELECT missing FROM socket;");
 
         Assert.Equal(["K", "N"], (await ReceiveAsync(limited))!.AsArray().Select(static field => (string)field!["name"]!));
@@ -110,7 +109,7 @@ public sealed class ServiceApiTests(DevFixture dev) : IClassFixture<DevFixture>,
         var socket = new ClientWebSocket();
         if (origin is not null)
             socket.Options.SetRequestHeader("Origin", origin);
-        await socket.ConnectAsync(new Uri($"ws{dev.Url["http".Length..]}/ws/query?request={Uri.EscapeDataString(request)}"), default);
+        await socket.ConnectAsync(new Uri($"ws{dev.SqlUrl["http".Length..]}/ws/query?request={Uri.EscapeDataString(request)}"), default);
         return socket;
     }
 

@@ -1,5 +1,3 @@
-using Platform.Connect.Tests.Support;
-
 namespace Platform.Sql.Tests.Server;
 
 public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixture>
@@ -45,7 +43,7 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
     [Fact]
     public async Task Definitions_and_queries_survive_a_crash_of_platform_dev()
     {
-        using (var before = new SqlApi(dev.Url))
+        using (var before = new SqlApi(dev.SqlUrl))
         {
             await before.RunAsync("""
                 CREATE STREAM views (n INT) WITH (KAFKA_TOPIC='views', VALUE_FORMAT='JSON', PARTITIONS=1);
@@ -54,10 +52,10 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
             await before.InsertAsync("views", Rows());
         }
 
-        await dev.Process.DisposeAsync();
+        await dev.Process.KillAsync();
         await dev.InitializeAsync();
 
-        using var after = new SqlApi(dev.Url);
+        using var after = new SqlApi(dev.SqlUrl);
         await after.InsertAsync("views", Rows());
         await Eventually.EqualAsync(Counts(2), () => after.RowsAsync("SELECT * FROM totals;"));
     }
@@ -65,7 +63,7 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
     [Fact]
     public async Task The_state_size_of_a_query_is_in_its_description_and_in_the_metrics()
     {
-        using var api = new SqlApi(dev.Url);
+        using var api = new SqlApi(dev.SqlUrl);
         await api.RunAsync("""
             CREATE STREAM texts (id INT KEY, text STRING) WITH (KAFKA_TOPIC='texts', VALUE_FORMAT='JSON', PARTITIONS=1);
             CREATE STREAM copies AS SELECT * FROM texts;
@@ -86,7 +84,7 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
 
     private static string Counts(int count) => string.Concat(Enumerable.Range(0, Keys).Select(key => $"[{key},{count}]").Order(StringComparer.Ordinal));
 
-    private Task<PlatformProcess> StartAsync(int port) => PlatformProcess.StartAsync(
-        "sql-server", "--bootstrap-servers", dev.Kafka, "--sql-port", $"{port}", "--sql-state-dir", dev.PathOf($"server-{port}"),
-        "--ksql-service-id", "several_", "--sql-property", "processing.guarantee=exactly_once_v2");
+    private Task<TestProcess> StartAsync(int port) => TestCommand.Platform(
+        "sql-server", "--bootstrap-servers", dev.BootstrapServers, "--sql-port", $"{port}", "--sql-state-dir", dev.PathOf($"server-{port}"),
+        "--ksql-service-id", "several_", "--sql-property", "processing.guarantee=exactly_once_v2").StartServerAsync();
 }

@@ -1,4 +1,3 @@
-using Platform.Connect.Tests.Support;
 using Platform.Sql.Parsing;
 using Platform.Sql.Planning.Statements;
 using Platform.Sql.Syntax;
@@ -14,7 +13,7 @@ public sealed class SyntaxPageTests(DevFixture dev) : IClassFixture<DevFixture>
     {
         await File.WriteAllTextAsync(dev.PathOf("examples.sql"), string.Concat(Manual.Blocks("sql-syntax.md", "sql")));
 
-        var (exitCode, output) = await PlatformProcess.RunCommandAsync("sql", dev.Url, "--file", dev.PathOf("examples.sql"));
+        var (exitCode, output) = await ClientScript.PlatformAsync("sql", dev.SqlUrl, "--file", dev.PathOf("examples.sql"));
 
         Assert.True(exitCode == 0, output);
         Assert.Matches(@"ann +Oslo +19\.90\n", output);
@@ -25,7 +24,7 @@ public sealed class SyntaxPageTests(DevFixture dev) : IClassFixture<DevFixture>
     [Fact]
     public void The_page_lists_all_properties_of_the_WITH_clause()
     {
-        var page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "reference", "sql-syntax.md"));
+        var page = Manual.Read("sql-syntax.md");
         var create = (CreateSource)StatementParser.Parse("CREATE STREAM s WITH (zzzzzzzzzzzz=1);", new Dictionary<string, SqlType>());
 
         var accepted = Assert.Throws<SqlException>(() => WithClause.Of(create)).Reason.Split("It accepts ")[1].TrimEnd('.').Split(", ");

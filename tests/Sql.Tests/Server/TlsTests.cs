@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Platform.Connect.Tests.Support;
 
 namespace Platform.Sql.Tests.Server;
 
@@ -15,12 +14,12 @@ public sealed class TlsTests(SecureDevFixture dev) : IClassFixture<SecureDevFixt
 
     private string Ca => dev.PathOf("trusted/ca.pem");
 
-    [Fact]
+    [Fact, Requires(Need.Curl)]
     public async Task Servers_forward_a_pull_query_with_the_credentials_of_its_caller()
     {
         await SucceedsAsync("certificates", "create", "--directory", dev.PathOf("trusted"), "sql");
         await File.WriteAllTextAsync(dev.PathOf("password"), "ann-secret");
-        await SucceedsAsync("users", "set", "ann", "--password-file", dev.PathOf("password"), "-b", dev.Kafka, "--command-config", AdminConfig);
+        await SucceedsAsync("users", "set", "ann", "--password-file", dev.PathOf("password"), "-b", dev.BootstrapServers, "--command-config", AdminConfig);
         await using var first = await StartAsync("first", Ca);
         await using var second = await StartAsync("second", Ca);
         var url = first.AddressOf("ready");
@@ -33,14 +32,14 @@ public sealed class TlsTests(SecureDevFixture dev) : IClassFixture<SecureDevFixt
 
         Assert.Contains("40301", await PullAsync(first, "ann:ann-secret"));
         await SucceedsAsync(
-            "acls", "create", "--allow-principal", "User:ann", "--operation", "Read", "--topic", "COUNTS", "-b", dev.Kafka, "--command-config", AdminConfig);
+            "acls", "create", "--allow-principal", "User:ann", "--operation", "Read", "--topic", "COUNTS", "-b", dev.BootstrapServers, "--command-config", AdminConfig);
         foreach (var version in (string[])["1.1", "2"])
         {
             await Eventually.AssertAsync(async () => Assert.Matches(
                 $"^{{.*}}\n(\\[\"\\d\",1\\]\n){{{Keys}}}HTTP/{version}$", await PullAsync(first, "ann:ann-secret", $"--http{version}")));
         }
         Assert.Contains("40101", await PullAsync(first, "ann:wrong"));
-        var (exitCode, output) = await PlatformProcess.RunCommandAsync("sql", url, "-e", "SHOW TABLES;");
+        var (exitCode, output) = await ClientScript.PlatformAsync("sql", url, "-e", "SHOW TABLES;");
         Assert.Equal(1, exitCode);
         Assert.Contains("Check the sql.ssl.* properties", output);
 
@@ -51,22 +50,22 @@ public sealed class TlsTests(SecureDevFixture dev) : IClassFixture<SecureDevFixt
 
     private static async Task SucceedsAsync(params string[] arguments)
     {
-        var (exitCode, output) = await PlatformProcess.RunCommandAsync(arguments);
+        var (exitCode, output) = await ClientScript.PlatformAsync(arguments);
         Assert.True(exitCode == 0, output);
     }
 
     // The table has two partitions, so each of two servers lacks one.
-    private Task EachRunsOneTaskAsync(PlatformProcess server) => Eventually.EqualAsync(2, async () =>
+    private Task EachRunsOneTaskAsync(TestProcess server) => Eventually.EqualAsync(2, async () =>
         Regex.Count(await CurlAsync(server, "/ksql", """{"ksql":"EXPLAIN CTAS_COUNTS_1;"}""", AdminLogin), "\"activeTasks\":1,"));
 
-    private Task<string> PullAsync(PlatformProcess server, string login, params string[] options) =>
+    private Task<string> PullAsync(TestProcess server, string login, params string[] options) =>
         CurlAsync(server, "/query-stream", """{"sql":"SELECT * FROM counts;"}""", login, options);
 
-    private async Task<string> CurlAsync(PlatformProcess server, string path, string body, string login, params string[] options) =>
-        (await PlatformProcess.RunAsync(
-            "curl", ["-sS", "--cacert", Ca, "-u", login, "-w", "HTTP/%{http_version}", "-d", body, server.AddressOf("ready") + path, .. options])).Output;
+    private async Task<string> CurlAsync(TestProcess server, string path, string body, string login, params string[] options) =>
+        (await new TestCommand(
+            "curl", ["-sS", "--cacert", Ca, "-u", login, "-w", "HTTP/%{http_version}", "-d", body, server.AddressOf("ready") + path, .. options]).RunAsync()).Output;
 
-    private Task<PlatformProcess> StartAsync(string name, string truststore) => PlatformProcess.StartAsync(
-        "sql-server", "-b", dev.Kafka, "--command-config", AdminConfig, "--sql-port", "0", "--sql-state-dir", dev.PathOf(name), "--ksql-service-id", "tls_",
-        "--authentication-method", "BASIC", "--ssl-keystore-location", dev.PathOf("trusted/sql.pem"), "--ssl-truststore-location", truststore);
+    private Task<TestProcess> StartAsync(string name, string truststore) => TestCommand.Platform(
+        "sql-server", "-b", dev.BootstrapServers, "--command-config", AdminConfig, "--sql-port", "0", "--sql-state-dir", dev.PathOf(name), "--ksql-service-id", "tls_",
+        "--authentication-method", "BASIC", "--ssl-keystore-location", dev.PathOf("trusted/sql.pem"), "--ssl-truststore-location", truststore).StartServerAsync();
 }

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Connect.Tests.Support;
 using Platform.Protocol;
 
 namespace Platform.Sql.Tests.Server;
@@ -10,8 +9,8 @@ namespace Platform.Sql.Tests.Server;
 [Trait("Suite", "Slow")]
 public sealed class UnwritableResultTests(DevFixture dev) : IClassFixture<DevFixture>, IAsyncLifetime
 {
-    private readonly SqlApi _api = new(dev.Url);
-    private readonly AdminClient _admin = new(new ClientOptions { BootstrapServers = dev.Kafka });
+    private readonly SqlApi _api = new(dev.SqlUrl);
+    private readonly AdminClient _admin = new(new ClientOptions { BootstrapServers = dev.BootstrapServers });
 
     public Task InitializeAsync() => _api.RunAsync("""
         CREATE STREAM IF NOT EXISTS log (logger STRING, message STRUCT<productionError STRUCT<errorMessage STRING, `offset` BIGINT>>)

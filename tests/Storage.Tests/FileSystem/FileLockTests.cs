@@ -1,10 +1,10 @@
-using System.Diagnostics;
 using Platform.Storage.FileSystem;
 
 namespace Platform.Storage.Tests.FileSystem;
 
 /// <summary>The lock of a log directory against other processes. Apache Kafka locks with fcntl (Python's lockf), and older releases
 /// with flock.</summary>
+[Requires(Need.Python)]
 public sealed class FileLockTests : IDisposable
 {
     private const string Locker = """
@@ -24,14 +24,14 @@ public sealed class FileLockTests : IDisposable
     public void Dispose() => File.Delete(_path);
 
     [Theory, InlineData("lockf"), InlineData("flock")]
-    public void A_lock_of_another_process_excludes_this_one(string call)
+    public async Task A_lock_of_another_process_excludes_this_one(string call)
     {
-        using var other = StartLocker(call);
-        Assert.Equal("locked", other.StandardOutput.ReadLine());
+        await using var other = StartLocker(call);
+        Assert.Equal("locked", await other.ReadLineAsync());
 
         var whileHeld = _files.TryLock(_path);
-        other.StandardInput.Close();
-        other.WaitForExit();
+        await other.EndInputAsync();
+        await other.UntilExitAsync();
         using var afterwards = _files.TryLock(_path);
 
         Assert.Null(whileHeld);
@@ -39,20 +39,16 @@ public sealed class FileLockTests : IDisposable
     }
 
     [Theory, InlineData("lockf"), InlineData("flock")]
-    public void This_process_excludes_another_one_even_after_a_second_attempt_of_its_own(string call)
+    public async Task This_process_excludes_another_one_even_after_a_second_attempt_of_its_own(string call)
     {
         using var held = _files.TryLock(_path);
         Assert.Null(_files.TryLock(_path));
 
-        using var other = StartLocker(call);
-        other.StandardInput.Close();
+        await using var other = StartLocker(call);
+        await other.EndInputAsync();
 
-        Assert.Equal("busy", other.StandardOutput.ReadLine());
+        Assert.Equal("busy", await other.ReadLineAsync());
     }
 
-    private Process StartLocker(string call) => Process.Start(new ProcessStartInfo("python3", ["-c", Locker, _path, call])
-    {
-        RedirectStandardInput = true,
-        RedirectStandardOutput = true,
-    })!;
+    private TestProcess StartLocker(string call) => new TestCommand(Tools.Python, "-c", Locker, _path, call).Start();
 }

@@ -55,7 +55,7 @@ public sealed class PosixFileSystemTests : IDisposable
         Assert.Equal(".topic-0", Assert.Single(_files.List(_directory)).Name);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public void A_path_that_cannot_be_examined_is_an_error_and_not_a_missing_file()
     {
         File.CreateSymbolicLink(At("loop"), At("loop"));
@@ -124,11 +124,9 @@ public sealed class PosixFileSystemTests : IDisposable
         Assert.Contains(At("none"), error.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public void A_full_device_is_told_from_other_errors()
     {
-        if (!File.Exists("/dev/full"))
-            return;
         using var file = _files.OpenFile("/dev/full", FileOpening.Existing);
 
         Assert.Throws<DiskFullException>(() => file.Write([1], 0));

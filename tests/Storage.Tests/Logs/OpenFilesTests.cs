@@ -28,7 +28,7 @@ public sealed class OpenFilesTests : IDisposable
         Directory.Delete(_root, recursive: true);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task Whatever_is_read_and_written_at_once_no_more_stay_open_than_may()
     {
         Assert.True(Directory.GetFiles(_log.DirectoryPath, "*.log").Length > 3 * Max);
@@ -43,7 +43,7 @@ public sealed class OpenFilesTests : IDisposable
         Assert.Equal(2 * Records, ReadAll(from: 0).Count);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public void What_nobody_uses_costs_no_file_and_opens_again()
     {
         _files.OpenFiles.CloseUnused();
@@ -55,7 +55,7 @@ public sealed class OpenFilesTests : IDisposable
         Assert.Equal(Records + 1, ReadAll(from: 0).Count);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public void What_is_being_sent_stays_open()
     {
         using var slice = Assert.IsType<FileRecordsSlice>(_log.Read(0, 5_000, FetchIsolation.LogEnd, minOneMessage: true).Records.Slice);
@@ -68,7 +68,7 @@ public sealed class OpenFilesTests : IDisposable
         Assert.False(stream.SafeFileHandle.IsClosed);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public void A_response_with_records_of_more_files_than_may_be_open_stays_within_the_limit()
     {
         var found = _log.LocalSegments.Select(segment => _log.Read(segment.BaseOffset, 5_000, FetchIsolation.LogEnd, true)).ToList();
@@ -89,7 +89,7 @@ public sealed class OpenFilesTests : IDisposable
         Assert.Throws<EndOfStreamException>(() => slice.CopyTo(new byte[slice.SizeInBytes]));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task All_files_of_a_directory_can_be_closed_for_a_rename_while_they_are_used()
     {
         var working = Task.WhenAll(Task.Run(() => Append(Records)), Task.Run(() => ReadAll(from: 0)));
@@ -106,7 +106,7 @@ public sealed class OpenFilesTests : IDisposable
         Assert.Equal(2 * Records, ReadAll(from: 0).Count);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public void A_file_that_is_closed_with_unflushed_data_stays_known_to_the_kernel_until_it_is_flushed()
     {
         bool IsPinned() => File.ReadAllText("/proc/self/maps").Contains(_log.DirectoryPath, StringComparison.Ordinal);
@@ -117,7 +117,7 @@ public sealed class OpenFilesTests : IDisposable
         Assert.False(IsPinned());
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public void While_files_are_scarce_a_response_holds_none_for_a_few_records()
     {
         ReadAll(from: 0);

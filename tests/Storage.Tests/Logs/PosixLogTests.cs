@@ -53,7 +53,7 @@ public sealed class PosixLogTests : IDisposable
         Assert.Equal(_log.SizeInBytes, segment.Length);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task Closed_segments_hold_one_file_open_each_however_they_are_read()
     {
         _log.Config = _log.Config with { SegmentBytes = 10_000 };

@@ -2,7 +2,7 @@ namespace Platform.Streams.Tests.Cluster;
 
 /// <summary>An exactly-once count whose local store or group membership is out of date.</summary>
 [Trait("Suite", "Slow")]
-public sealed class RecoveryTests(BrokerFixture broker) : IClassFixture<BrokerFixture>, IAsyncLifetime
+public sealed class RecoveryTests(StreamsBroker broker) : IClassFixture<StreamsBroker>, IAsyncLifetime
 {
     private const int Keys = 5;
 

@@ -1,7 +1,7 @@
 namespace Platform.Streams.Tests.Cluster;
 
 [Trait("Suite", "Slow")]
-public sealed class SinkTopicTests(BrokerFixture broker) : IClassFixture<BrokerFixture>, IAsyncLifetime
+public sealed class SinkTopicTests(StreamsBroker broker) : IClassFixture<StreamsBroker>, IAsyncLifetime
 {
     private readonly Deployment _deployment = new(broker.BootstrapServers);
 
@@ -44,7 +44,7 @@ public sealed class SinkTopicTests(BrokerFixture broker) : IClassFixture<BrokerF
         var limit = new Dictionary<string, string?> { ["max.message.bytes"] = "1000" };
         await _deployment.Admin.CreateTopicsAsync([new NewTopic(output, 1, 1) { Configs = limit }]).ThrowIfAnyFailed();
         topology.Stream<string, string>(input).To(output);
-        await _deployment.ProduceAsync(input, [("k", Random.Shared.GetHexString(10_000), null)]);
+        await _deployment.ProduceAsync(input, [("k", new Random(1).GetHexString(10_000), null)]);
 
         // Only the broker checks the size of compressed records.
         var instance = _deployment.Start(topology, _deployment.Options with

@@ -5,7 +5,7 @@ using Platform.Client.Hosting;
 
 namespace Platform.Streams.Tests.Cluster;
 
-public sealed class StreamAppTests(BrokerFixture broker) : IClassFixture<BrokerFixture>, IAsyncLifetime
+public sealed class StreamAppTests(StreamsBroker broker) : IClassFixture<StreamsBroker>, IAsyncLifetime
 {
     private const int Keys = 20;
 

@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using System.Net.Http.Headers;
-using System.Text.Json;
 
 namespace Platform.Testing.S3;
 
@@ -9,11 +7,10 @@ namespace Platform.Testing.S3;
 public sealed class S3Server : IAsyncDisposable
 {
     private const string Account = "platform:tester";
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);
 
     private readonly HttpClient _http = new();
     private readonly string _root;
-    private Process? _process;
+    private TestProcess? _process;
     private int _port;
 
     private S3Server(string root) => _root = root;
@@ -41,30 +38,13 @@ public sealed class S3Server : IAsyncDisposable
     /// <summary>Starts the service on the port and the disks that it had.</summary>
     public async Task StartAgainAsync()
     {
-        var start = new ProcessStartInfo("/usr/bin/python3",
-            ["-u", Script(), _root, Secret, _port.ToString(System.Globalization.CultureInfo.InvariantCulture)])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        _process = Process.Start(start)!;
-        var errors = _process.StandardError.ReadToEndAsync();
-        using var limit = new CancellationTokenSource(StartLimit);
-        var line = await _process.StandardOutput.ReadLineAsync(limit.Token)
-            ?? throw new InvalidOperationException($"Swift did not start: {await errors}");
-        _port = JsonSerializer.Deserialize<JsonElement>(line).GetProperty("port").GetInt32();
+        var script = Repository.PathOf("tests/Testing/S3/swift_s3.py");
+        _process = new TestCommand(Tools.Python, "-u", script, _root, Secret, $"{_port}").Start();
+        await _process.UntilAsync(() => _process.Output.Lines.Length > 0);
     }
 
     /// <summary>Ends it at once, in the middle of whatever it does.</summary>
-    public async Task KillAsync()
-    {
-        if (Interlocked.Exchange(ref _process, null) is not { } process)
-            return;
-        process.Kill(entireProcessTree: true);
-        await process.WaitForExitAsync();
-        process.Dispose();
-    }
+    public Task KillAsync() => _process!.KillAsync();
 
     /// <summary>Makes a bucket, by Swift's own interface.</summary>
     public Task CreateBucketAsync(string bucket) => SendAsync(HttpMethod.Put, bucket);
@@ -116,13 +96,5 @@ public sealed class S3Server : IAsyncDisposable
         request.Headers.Add("X-Auth-Token", answer.Headers.GetValues("X-Auth-Token").Single());
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("text/plain"));
         return request;
-    }
-
-    private static string Script()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-            if (File.Exists(Path.Combine(folder.FullName, "Platform.sln")))
-                return Path.Combine(folder.FullName, "tests", "Testing", "S3", "swift_s3.py");
-        throw new DirectoryNotFoundException("Platform.sln lies in no folder above the tests");
     }
 }

@@ -1,6 +1,3 @@
-using System.Diagnostics;
-using System.Text;
-
 namespace Platform.Testing.Servers;
 
 /// <summary>A database server on a free loopback port, with its data in a temporary directory.</summary>
@@ -48,18 +45,11 @@ public abstract class DatabaseServer : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    protected static async Task<string[]> RunProgramAsync(ProcessStartInfo start, string input = "")
+    protected static async Task<string[]> RunProgramAsync(TestCommand command, string input = "")
     {
-        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
-        start.StandardInputEncoding = start.StandardOutputEncoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEndAsync();
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException($"{start.FileName} failed: {await errors}{await output}");
-        return (await output).Split('\n')[..^1];
+        var (exitCode, output, errors) = await (command with { Input = input }).RunAsync();
+        if (exitCode != 0)
+            throw new InvalidOperationException($"{command.Program} failed: {errors}{output}");
+        return output.Split('\n')[..^1];
     }
 }

@@ -1,15 +1,10 @@
-using System.Diagnostics;
-using System.Text;
-
 namespace Platform.Testing.Servers;
 
 /// <summary>Debian's MariaDB with a binary log that has full rows and full metadata.</summary>
 public sealed class MariaDbServer : DatabaseServer
 {
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(120);
-
     private readonly string[] _options;
-    private Process? _process;
+    private TestProcess? _process;
 
     private MariaDbServer(string[] options)
         : base("mariadb") => _options = options;
@@ -23,7 +18,7 @@ public sealed class MariaDbServer : DatabaseServer
     public static async Task<MariaDbServer> StartAsync(params string[] options)
     {
         var server = new MariaDbServer(options);
-        await RunProgramAsync(new ProcessStartInfo("mariadb-install-db", [.. server.StorageOptions, "--skip-test-db", "--skip-name-resolve"]));
+        await RunProgramAsync(new TestCommand("mariadb-install-db", [.. server.StorageOptions, "--skip-test-db", "--skip-name-resolve"]));
         await File.WriteAllLinesAsync(Path.Combine(server.Root, "init.sql"),
         [
             "set sql_log_bin = 0;",
@@ -39,7 +34,7 @@ public sealed class MariaDbServer : DatabaseServer
     public override async Task<string[]> RunAsync(string database, string sql)
     {
         string[] arguments = ["--no-defaults", "-BNr", "--default-character-set=utf8mb4", "-h127.0.0.1", $"-P{Port}", $"-u{User}", $"-p{Password}", database];
-        return [.. (await RunProgramAsync(new ProcessStartInfo("mariadb", arguments), sql)).Select(row => row.Replace('\t', '|'))];
+        return [.. (await RunProgramAsync(new TestCommand("mariadb", arguments), sql)).Select(row => row.Replace('\t', '|'))];
     }
 
     public override async Task StartAgainAsync()
@@ -50,28 +45,9 @@ public sealed class MariaDbServer : DatabaseServer
             $"--init-file={Root}/init.sql", "--default-time-zone=+00:00", "--server-id=1", "--log-bin=bin", "--binlog-format=ROW",
             "--binlog-row-metadata=FULL", .. _options,
         ];
-        _process = Process.Start(new ProcessStartInfo("/usr/sbin/mariadbd", arguments) { RedirectStandardError = true })!;
-        using var timeout = new CancellationTokenSource(StartTimeout);
-        var log = new StringBuilder();
-        while (await _process.StandardError.ReadLineAsync(timeout.Token) is { } line)
-        {
-            log.AppendLine(line);
-            if (!line.Contains("ready for connections", StringComparison.Ordinal))
-                continue;
-            // A full pipe would block the server.
-            _ = _process.StandardError.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
-            return;
-        }
-        throw new InvalidOperationException($"MariaDB did not start: {log}");
+        _process = new TestCommand("/usr/sbin/mariadbd", arguments).Start();
+        await _process.UntilLineAsync("ready for connections");
     }
 
-    public override async Task KillAsync()
-    {
-        using var process = _process;
-        _process = null;
-        if (process is null)
-            return;
-        process.Kill();
-        await process.WaitForExitAsync();
-    }
+    public override Task KillAsync() => _process!.KillAsync();
 }

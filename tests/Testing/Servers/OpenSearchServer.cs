@@ -1,26 +1,19 @@
-using System.Diagnostics;
-using System.Text;
-
 namespace Platform.Testing.Servers;
 
 /// <summary>A single OpenSearch node on free loopback ports, with its data in a temporary directory.</summary>
-public sealed class OpenSearchServer : IDisposable
+public sealed class OpenSearchServer : IAsyncDisposable
 {
     public const int MaxRequestBytes = 100_000;
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(8);
-    private static readonly string? Prefix = Environment.GetEnvironmentVariable("TEST_OPENSEARCH") is { Length: > 0 } path ? path : null;
 
     private readonly string _home = Directory.CreateTempSubdirectory("opensearch-").FullName;
     private readonly int _port = Ports.Free();
-    private Process? _process;
-
-    /// <summary>Why tests that need the server are skipped, or null.</summary>
-    public static string? SkipReason => Prefix is null ? "TEST_OPENSEARCH does not name a conda environment with OpenSearch" : null;
+    private TestProcess? _process;
 
     public Uri Address => new($"http://127.0.0.1:{_port}");
 
-    private static string Installation => $"{Prefix}/libexec/opensearch";
+    private static string Installation => $"{Tools.OpenSearch}/libexec/opensearch";
 
     public async Task StartAsync()
     {
@@ -32,31 +25,19 @@ public sealed class OpenSearchServer : IDisposable
             "-Dlog4j2.disable.jmx=true", "-cp", $"{Installation}/lib/*", "org.opensearch.bootstrap.OpenSearch",
         ];
         // OpenSearch does not run as root.
-        _process = Process.Start(new ProcessStartInfo($"{Prefix}/bin/java", arguments)
+        _process = new TestCommand($"{Tools.OpenSearch}/bin/java", arguments)
         {
-            UserName = Environment.IsPrivilegedProcess ? "nobody" : "",
+            UserInsteadOfRoot = "nobody",
             WorkingDirectory = _home,
-            RedirectStandardOutput = true,
-        })!;
-        using var timeout = new CancellationTokenSource(StartTimeout);
-        var log = new StringBuilder();
-        while (await _process.StandardOutput.ReadLineAsync(timeout.Token) is { } line)
-        {
-            log.AppendLine(line);
-            if (line != "started")
-                continue;
-            // A full pipe would block the server.
-            _ = _process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
-            return;
-        }
-        throw new InvalidOperationException($"OpenSearch did not start: {log}");
+            Timeout = StartTimeout,
+        }.Start();
+        await _process.UntilAsync(() => _process.Output.Lines.Contains("started"));
     }
 
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
-        _process?.Kill();
-        _process?.WaitForExit();
-        _process?.Dispose();
+        if (_process is not null)
+            await _process.DisposeAsync();
         Directory.Delete(_home, recursive: true);
     }
 
@@ -77,9 +58,7 @@ public sealed class OpenSearchServer : IDisposable
             "appender.out.type=Console", "appender.out.name=out", "appender.out.layout.type=PatternLayout", "appender.out.layout.pattern=%m%n",
             "rootLogger.level=info", "rootLogger.appenderRef.out.ref=out",
         ]);
-        if (!Environment.IsPrivilegedProcess)
-            return;
-        using var chown = Process.Start("chown", ["-R", "nobody", _home]);
-        await chown.WaitForExitAsync();
+        if (Environment.IsPrivilegedProcess)
+            await new TestCommand("chown", "-R", "nobody", _home).SucceedAsync();
     }
 }

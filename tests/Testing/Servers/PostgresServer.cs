@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Platform.Testing.Servers;
 
 /// <summary>Debian's PostgreSQL with <c>wal_level=logical</c>.</summary>
@@ -28,7 +26,7 @@ public sealed class PostgresServer : DatabaseServer
         var passwordFile = Path.Combine(server.Root, "password");
         await File.WriteAllTextAsync(passwordFile, Password);
         if (Environment.IsPrivilegedProcess)
-            await RunProgramAsync(new ProcessStartInfo("chown", ["-R", Account, server.Root]));
+            await RunProgramAsync(new TestCommand("chown", ["-R", Account, server.Root]));
         await server.RunAsOwnerAsync("initdb", "-U", Account, "-A", "scram-sha-256", "--pwfile", passwordFile, "-E", "UTF8", "--no-locale", "--no-sync");
         await File.AppendAllLinesAsync(Path.Combine(server.Data, "postgresql.conf"),
         [
@@ -44,7 +42,7 @@ public sealed class PostgresServer : DatabaseServer
     public override Task<string[]> RunAsync(string database, string sql)
     {
         var target = $"host=127.0.0.1 port={Port} user={User} password={Password} client_encoding=UTF8 dbname={(database.Length > 0 ? database : Account)}";
-        return RunProgramAsync(new ProcessStartInfo(Path.Combine(Programs, "psql"), ["-XAtq", "-v", "ON_ERROR_STOP=1", "-P", "null=NULL", target]), sql);
+        return RunProgramAsync(new TestCommand(Path.Combine(Programs, "psql"), ["-XAtq", "-v", "ON_ERROR_STOP=1", "-P", "null=NULL", target]), sql);
     }
 
     public override async Task StartAgainAsync()
@@ -62,9 +60,9 @@ public sealed class PostgresServer : DatabaseServer
 
     // PostgreSQL does not run as root.
     private Task<string[]> RunAsOwnerAsync(string program, params string[] arguments) =>
-        RunProgramAsync(new ProcessStartInfo(Path.Combine(Programs, program), [.. arguments, "-D", Data])
+        RunProgramAsync(new TestCommand(Path.Combine(Programs, program), [.. arguments, "-D", Data])
         {
-            UserName = Environment.IsPrivilegedProcess ? Account : "",
+            UserInsteadOfRoot = Account,
             WorkingDirectory = Root,
         });
 }

@@ -1,12 +1,12 @@
 using Platform.Api.RestProxy.V3.Records;
-using Platform.Client.Tests.Fakes;
+using Platform.Testing.Fakes;
 
 namespace Platform.Api.Tests.RestProxy.V3;
 
 /// <summary>The time that one stream of records has.</summary>
 public sealed class StreamLifetimeTests
 {
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeClock _time = new();
 
     private StreamLifetime Begin(int graceMs = 500) =>
         new(new StreamLimits(_time, TimeSpan.FromHours(24), TimeSpan.FromMilliseconds(graceMs)));

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Platform.Api.SchemaRegistry.Tables;
 using Platform.Serialization.Languages;
-using Platform.Serialization.Tests;
 
 namespace Platform.Api.Tests.SchemaRegistry.Tables;
 

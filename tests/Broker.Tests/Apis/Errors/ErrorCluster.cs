@@ -103,14 +103,9 @@ public sealed class ErrorCluster : IAsyncLifetime
     // Brokers take a moment to lead, and to load what there is of groups.
     private static async Task<T> UntilAsync<T>(Func<Task<T>> ask, Func<T, ErrorCode> errorOf)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (true)
-        {
-            var answer = await ask();
-            if (errorOf(answer) == ErrorCode.None)
-                return answer;
-            Assert.True(errorOf(answer).IsRetriable() && !limit.IsCancellationRequested, $"{typeof(T).Name} says {errorOf(answer)}");
-        }
+        var response = await Eventually.MatchAsync(ask, response => !errorOf(response).IsRetriable());
+        Assert.Equal(ErrorCode.None, errorOf(response));
+        return response;
     }
 }
 

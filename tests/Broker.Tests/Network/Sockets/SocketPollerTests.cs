@@ -9,7 +9,7 @@ public sealed class SocketPollerTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    [LinuxFact]
+    [Fact, Requires(Need.Linux)]
     public async Task While_all_threads_are_stuck_others_are_served_and_the_extra_threads_end_later()
     {
         var poller = OneThread();
@@ -32,7 +32,7 @@ public sealed class SocketPollerTests
             await PingAsync(other).WaitAsync(timeout.Token);
     }
 
-    [LinuxFact]
+    [Fact, Requires(Need.Linux)]
     public async Task A_client_that_always_has_more_lets_others_have_their_turn()
     {
         const int requests = 1_000;
@@ -78,10 +78,5 @@ public sealed class SocketPollerTests
         var receiving = pair.Server.ReceiveAsync(new byte[2]);
         pair.Client.Send([1]);
         await receiving;
-    }
-
-    private sealed class LinuxFactAttribute : FactAttribute
-    {
-        public LinuxFactAttribute() => Skip = PortableIo.UsesLinuxCalls ? null : "needs epoll";
     }
 }

@@ -111,9 +111,7 @@ public sealed class OAuthLoginTests : IAsyncLifetime
     {
         Publish(NewKey("next"));
 
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while ((await LoginAsync(_first)).ErrorCode == ErrorCode.None)
-            await Task.Delay(100, limit.Token);
+        await Eventually.TrueAsync(async () => (await LoginAsync(_first)).ErrorCode != ErrorCode.None);
     }
 
     private async Task ListenAgainAsync(string keys, string configs)
@@ -131,17 +129,8 @@ public sealed class OAuthLoginTests : IAsyncLifetime
         sasl.oauthbearer.expected.audience=kafka
         """, usesTls: false, usesSasl: true);
 
-    private async Task<SaslAuthenticateResponse> UntilLetInAsync(SecurityKey key)
-    {
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (true)
-        {
-            var answer = await LoginAsync(key);
-            if (answer.ErrorCode == ErrorCode.None)
-                return answer;
-            limit.Token.ThrowIfCancellationRequested();
-        }
-    }
+    private Task<SaslAuthenticateResponse> UntilLetInAsync(SecurityKey key) =>
+        Eventually.MatchAsync(() => LoginAsync(key), response => response.ErrorCode == ErrorCode.None);
 
     private async Task<SaslAuthenticateResponse> LoginAsync(SecurityKey key)
     {

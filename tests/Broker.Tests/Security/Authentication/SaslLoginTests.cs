@@ -191,9 +191,7 @@ public sealed class SaslLoginTests : IAsyncLifetime
         var time = new SweepClock { Held = new() };
         await using var listener = new ProtectedListener(Users, usesTls: false, usesSasl: true, clock: time);
         var guesses = Enumerable.Range(0, Guesses).Select(_ => LoginAsync(listener.Port, "guess")).ToList();
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (time.Held.Count < Guesses)
-            await Task.Delay(10, limit.Token);
+        await Eventually.TrueAsync(() => time.Held.Count >= Guesses);
 
         Assert.Equal(ErrorCode.None, await LoginAsync(listener.Port, "wonder"));
         Assert.Equal(["User:alice"], listener.Served);

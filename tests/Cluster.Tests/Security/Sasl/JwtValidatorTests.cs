@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Org.BouncyCastle.Math.EC.Rfc8032;
 using Platform.Cluster.Security.Sasl;
-using Platform.Testing;
 
 namespace Platform.Cluster.Tests.Security.Sasl;
 

@@ -3,7 +3,6 @@ using System.Text;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 using Platform.Cluster.Security.Sasl;
-using Platform.Testing;
 
 namespace Platform.Cluster.Tests.Security.Sasl;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Platform.Cluster.Security.Sasl;
-using Platform.Testing;
 
 namespace Platform.Cluster.Tests.Security.Sasl;
 

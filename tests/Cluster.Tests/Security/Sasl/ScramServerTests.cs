@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Platform.Cluster.Security;
 using Platform.Cluster.Security.Sasl;
-using Platform.Testing;
 
 namespace Platform.Cluster.Tests.Security.Sasl;
 

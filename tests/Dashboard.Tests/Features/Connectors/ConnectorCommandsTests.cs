@@ -24,7 +24,7 @@ public sealed class ConnectorCommandsTests : IAsyncLifetime
     {
         _worker = await JavaWorkerStub.StartAsync();
         // The clock is manual, so no request times out on a busy machine.
-        _options = new DashboardOptions { Connect = () => _worker.ClientProperties, TimeProvider = new ManualTimeProvider() };
+        _options = new DashboardOptions { Connect = () => _worker.ClientProperties, TimeProvider = new FakeClock() };
         _connection = new ConnectConnection(_options);
         _watch = new ConnectorWatch(_connection, _options);
     }

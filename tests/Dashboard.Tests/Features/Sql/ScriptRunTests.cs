@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
-using Platform.Broker.Tests.Hosting;
 using Platform.Dashboard.Accounts;
 using Platform.Dashboard.Auditing;
 using Platform.Dashboard.Features.Sql;

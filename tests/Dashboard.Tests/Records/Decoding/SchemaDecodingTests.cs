@@ -113,15 +113,14 @@ public sealed class SchemaDecodingTests : IAsyncLifetime
     [Fact]
     public async Task A_registry_that_hangs_delays_one_record_and_is_asked_again_after_a_pause()
     {
-        var clock = new Platform.Client.Tests.Fakes.ManualTimeProvider();
+        var clock = new FakeClock();
         using var schemas = new SchemaCache(_registry.Options with { TimeProvider = clock });
         _registry.Hang = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         for (byte id = 1; id <= 5; id++)
             Append([0, 0, 0, 0, id, 2]);
 
         var reading = ReadAsync(schemas);
-        while (_registry.Asked.Count == 0)
-            await Task.Yield();
+        await Eventually.TrueAsync(() => _registry.Asked.Count != 0);
         clock.Advance(TimeSpan.FromSeconds(2));
         var rows = await reading;
         _registry.Hang.SetResult();

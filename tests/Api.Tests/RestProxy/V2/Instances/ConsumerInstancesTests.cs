@@ -12,7 +12,7 @@ namespace Platform.Api.Tests.RestProxy.V2.Instances;
 
 public sealed class ConsumerInstancesTests : IAsyncDisposable
 {
-    private readonly ManualTime _time = new();
+    private readonly FakeClock _time = new();
     private readonly WebApplication _app;
     private readonly ConsumerInstances _instances;
 

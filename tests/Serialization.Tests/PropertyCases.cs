@@ -1,9 +1,0 @@
-namespace Platform.Serialization.Tests;
-
-/// <summary>How many random pairs a property test tries.</summary>
-internal static class PropertyCases
-{
-    public static int Count { get; } = int.Parse(
-        Environment.GetEnvironmentVariable("COMPATIBILITY_CASES") ?? "10000",
-        System.Globalization.CultureInfo.InvariantCulture);
-}

@@ -1,0 +1,47 @@
+using System.Collections.Concurrent;
+using System.Collections.Specialized;
+using System.Net;
+
+namespace Platform.Testing;
+
+/// <summary>An HTTP server that keeps the requests to which it responded with success.</summary>
+public sealed class RecordingServer : IDisposable
+{
+    private readonly HttpListener _listener = new();
+    private readonly ConcurrentQueue<Request> _accepted = [];
+
+    public RecordingServer()
+    {
+        _listener.Prefixes.Add($"{Url}/");
+        _listener.Start();
+        _ = ServeAsync();
+    }
+
+    public string Url { get; } = $"http://127.0.0.1:{Ports.Free()}";
+
+    public Func<Request, (int Status, string Body)> Respond { get; set; } = _ => (200, "ok");
+
+    public IReadOnlyList<Request> Accepted => [.. _accepted];
+
+    public void Dispose() => _listener.Close();
+
+    private async Task ServeAsync()
+    {
+        while (_listener.IsListening)
+        {
+            var exchange = await _listener.GetContextAsync();
+            using var body = new StreamReader(exchange.Request.InputStream);
+            var request = new Request(exchange.Request.HttpMethod, exchange.Request.RawUrl!, await body.ReadToEndAsync(), exchange.Request.Headers);
+            var (status, text) = Respond(request);
+            if (status == 200)
+                _accepted.Enqueue(request);
+            exchange.Response.StatusCode = status;
+            exchange.Response.Close(Encoding.UTF8.GetBytes(text), willBlock: true);
+        }
+    }
+
+    public sealed record Request(string Method, string Path, string Body, NameValueCollection Headers)
+    {
+        public override string ToString() => $"{Method} {Path} {Body}".TrimEnd(' ');
+    }
+}

@@ -1,0 +1,66 @@
+# shellcheck shell=bash
+# The steps that test.sh and .ci/run share. Both source this file in the root of the repository.
+# The compilers end before profile-guided compilation pays off.
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0
+results=$(mktemp -d)
+trap 'rm -rf "$results"' EXIT
+
+fail() { echo "$1" >&2; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
+
+# The slow suites start the product hundreds of times. A published build is precompiled, so it starts faster.
+publish() {
+  export TEST_PUBLISHED=$PWD/artifacts/publish/tests
+  local runtime
+  runtime=$(dotnet msbuild src/Platform -getProperty:NETCoreSdkPortableRuntimeIdentifier)
+  dotnet publish src/Platform -r "$runtime" -o "$TEST_PUBLISHED" -v q || fail "publishing failed"
+}
+
+# run NAME TIERS COMMAND...: runs a `dotnet test` command. Prints its output at the end, so that two runs do not mix.
+run() {
+  local output=$results/$1.txt TIMEFORMAT="$1: %0R s elapsed, %0U s user, %0S s system"
+  # A test that hangs fails by name instead of blocking the run.
+  { time TEST_TIERS=$2 "${@:3}" --no-build --blame-hang-timeout "${hang_timeout:-10m}" --blame-hang-dump-type none \
+      --logger trx --results-directory "$results/$1"; } >"$output" 2>&1 || touch "$output.failed"
+  flock "$results" cat "$output"
+}
+
+# run_projects TIERS: two projects at a time, the longest first.
+run_projects() {
+  # The simulator has no real timeouts, so it can use the CPU time that the others leave idle.
+  hang_timeout=40m run Simulation "${simulation_tiers:-$1}" nice -n 12 dotnet test tests/Simulation &
+  local longest=(Compatibility Dashboard.Tests Platform.Tests Broker.Tests Connectors.Tests Connect.Tests Sql.Tests)
+  export -f run
+  export results hang_timeout
+  { printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | cut -d / -f 2; } \
+    | awk '!seen[$0]++ && $0 != "Simulation"' | xargs -P 2 -I '{}' bash -c "run {} $1 dotnet test tests/{}"
+  wait
+}
+
+# Repeats some tests with the I/O code that Windows and macOS use.
+run_portable() {
+  local test=(dotnet test --environment PLATFORM_PORTABLE_IO=1) tiers=sdk,programs,slow name=FullyQualifiedName
+  run PortableStorage $tiers "${test[@]}" tests/Storage.Tests
+  run PortableCodecs $tiers "${test[@]}" tests/Protocol.Tests --filter "$name~Compression"
+  run PortableNetwork $tiers "${test[@]}" tests/Broker.Tests --filter "$name~Tests.Network&$name!~SocketPollerTests"
+  run PortableClients $tiers "${test[@]}" tests/Compatibility \
+    --filter "$name~KcatTests|$name~RestartTests|$name~DevCommandTests"
+}
+
+count() {
+  cat "$results"/*/*.trx | grep -o '<Counters [^>]*' | grep -o " $1=\"[0-9]*" | awk -F '"' '{ n += $2 } END { print n + 0 }'
+}
+
+# Prints "N passed, N failed, N skipped", and fails unless all runs have passed.
+report() {
+  # Each failure again, because a CI service may keep only the end of the output.
+  grep -h -A 14 '^  Failed ' "$results"/*.txt | cut -c 1-400
+  [ -z "${TEST_RESULTS:-}" ] || cp -rT "$results" "$TEST_RESULTS"
+  local passed failed skipped
+  passed=$(count passed)
+  failed=$(count failed)
+  skipped=$(($(count total) - passed - failed))
+  # A test host that crashed leaves no counters.
+  [ "$failed" -gt 0 ] || failed=$(find "$results" -name '*.failed' | wc -l)
+  echo "$passed passed, $failed failed, $skipped skipped"
+  [ "$passed" -gt 0 ] && [ "$failed" -eq 0 ]
+}
