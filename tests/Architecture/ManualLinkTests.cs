@@ -6,11 +6,12 @@ namespace Platform.Architecture;
 public sealed partial class ManualLinkTests
 {
     private static readonly string Docs = Path.Combine(SourceTree.Root, "docs");
+    private static readonly string[] Pages = Directory.GetFiles(Docs, "*.md", SearchOption.AllDirectories);
 
     [Fact]
     public void Every_relative_link_has_a_target()
     {
-        var pages = Directory.GetFiles(Docs, "*.md", SearchOption.AllDirectories).Concat(Directory.GetFiles(SourceTree.Root, "*.md"));
+        var pages = Pages.Concat(Directory.GetFiles(SourceTree.Root, "*.md"));
 
         var broken = pages.SelectMany(page => LinksOf(page).Where(link => !HasTarget(page, link)).Select(link => $"{Path.GetFileName(page)}: {link}"));
 
@@ -18,8 +19,31 @@ public sealed partial class ManualLinkTests
     }
 
     [Fact]
-    public void The_index_lists_every_page() => Assert.Equal(["README.md"],
-        Directory.GetFiles(Docs, "*.md").Select(Path.GetFileName).Except(LinksOf(Path.Combine(Docs, "README.md"))));
+    public void The_index_lists_every_page()
+    {
+        var pages = Pages.Select(page => Path.GetRelativePath(Docs, page).Replace('\\', '/'))
+            .Where(page => !page.StartsWith("adr/", StringComparison.Ordinal));
+
+        Assert.Equal(["README.md"], pages.Except(LinksOf(Path.Combine(Docs, "README.md"))));
+    }
+
+    // The dashboard's routes have no folder.
+    [Fact]
+    public void Page_names_are_unique_across_folders() => Assert.Distinct(Pages.Select(Path.GetFileName));
+
+    [Theory]
+    [InlineData("src")]
+    [InlineData("deploy")]
+    public void Every_page_that_a_message_alert_or_chart_value_names_exists(string folder)
+    {
+        var mentions = (
+            from file in Directory.GetFiles(Path.Combine(SourceTree.Root, folder), "*", SearchOption.AllDirectories)
+            from mention in PagePath().Matches(File.ReadAllText(file))
+            select (File: file, Link: mention.Value)).ToList();
+
+        Assert.NotEmpty(mentions);
+        Assert.DoesNotContain(mentions, mention => !HasTarget(Path.Combine(SourceTree.Root, "README.md"), mention.Link));
+    }
 
     private static IEnumerable<string> LinksOf(string page) =>
         RelativeLink().Matches(InlineCode().Replace(File.ReadAllText(page), "code")).Select(link => link.Groups[1].Value);
@@ -38,6 +62,9 @@ public sealed partial class ManualLinkTests
 
     [GeneratedRegex(@"\]\(([\w./#-]+)\)")]
     private static partial Regex RelativeLink();
+
+    [GeneratedRegex(@"\bdocs/[\w/-]+\.md(#[\w-]+)?")]
+    private static partial Regex PagePath();
 
     [GeneratedRegex("`[^`\n]+`")]
     private static partial Regex InlineCode();
