@@ -3,38 +3,36 @@ using System.Text.RegularExpressions;
 
 namespace Platform.Api.Tests.EndToEnd;
 
-/// <summary>What docs/guides/http.md and docs/reference/compatibility-http.md tell people to paste into a shell.</summary>
+/// <summary>Runs the shell examples of the REST proxy and schema registry guides.</summary>
 public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>
 {
-    // Whatever curl is asked for, it tells the status besides.
-    private const string TellStatus =
-        """curl() { command curl -sS -w '%{stderr}\nstatus %{http_code} %{url_effective}\n' "$@"; }""";
+    // Logs each response to standard error, because the examples pipe standard output.
+    private const string LogResponses = """
+        curl() {
+          command curl -sS -w '%{stderr}status %{http_code} %{url_effective}\n' "$@" | tee body
+          { cat body; printf '\0'; } >&2
+        }
+        """;
 
-    [Fact]
-    public async Task Every_line_of_curl_on_the_page_works_in_order()
+    [Theory]
+    [InlineData("guides/http.md")]
+    [InlineData("guides/schema-registry.md")]
+    public async Task The_examples_of_a_guide_work_in_order(string name)
     {
-        var page = await File.ReadAllTextAsync(DocsFolder.File("compatibility-http.md"));
-        var lines = Commands().Matches(page).Select(line => line.Groups["command"].Value).ToList();
-        var script = string.Join('\n', [TellStatus, Preparation().Match(page).Groups["commands"].Value, .. lines]);
+        var page = await File.ReadAllTextAsync(DocsFolder.File(name));
+        var script = string.Concat(Blocks().Matches(page).Select(block => block.Groups["commands"].Value));
+        var requests = script.Split("curl ")[1..];
 
-        var answers = Statuses().Matches((await RunAsync(script)).Errors).Select(answer => answer.Value).ToList();
+        var responses = (await RunAsync($"{LogResponses}\n{script}")).Errors.Split('\0')[..^1];
 
-        // One line shows what an error looks like.
-        Assert.EndsWith("/subjects/missing/versions", Assert.Single(answers, one => one[7] != '2'), StringComparison.Ordinal);
-        Assert.True(answers.Count > lines.Count, $"{answers.Count} answers to {lines.Count} lines and those before them");
-    }
-
-    [Fact]
-    public async Task The_examples_of_the_guide_work_in_order()
-    {
-        var page = await File.ReadAllTextAsync(DocsFolder.File("http.md"));
-        var script = string.Join('\n', [TellStatus, .. Blocks().Matches(page).Select(block => block.Groups["commands"].Value)]);
-
-        var (output, errors) = await RunAsync(script);
-
-        Assert.All(Statuses().Matches(errors), status => Assert.StartsWith("status 2", status.Value, StringComparison.Ordinal));
-        Assert.Contains("""{"type":"STRING","data":"hello"}""", output, StringComparison.Ordinal);
-        Assert.Contains("""{"id":1,"amount":"12.50","at":"2026-01-31T08:30:00Z"}""", output, StringComparison.Ordinal);
+        Assert.NotEmpty(requests);
+        Assert.Equal(requests.Length, responses.Length);
+        foreach (var (request, response) in requests.Zip(responses))
+        {
+            // A request must succeed, unless the page shows its response.
+            var expected = ShownResponse().Match(request) is { Success: true } shown ? shown.Value : "status 2";
+            Assert.True(response.Contains(expected, StringComparison.Ordinal), $"curl {request}\n{response}");
+        }
     }
 
     private static string Address(HttpClient client) => client.BaseAddress!.ToString().TrimEnd('/');
@@ -59,12 +57,6 @@ public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IC
     [GeneratedRegex("^```sh\n(?<commands>.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex Blocks();
 
-    [GeneratedRegex("^```sh\n(?<commands>rest=.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
-    private static partial Regex Preparation();
-
-    [GeneratedRegex("`(?<command>curl [^`]+)`")]
-    private static partial Regex Commands();
-
-    [GeneratedRegex("status [0-9]{3} .+")]
-    private static partial Regex Statuses();
+    [GeneratedRegex("(?<=\n# => ).+")]
+    private static partial Regex ShownResponse();
 }
