@@ -8,6 +8,7 @@ FROM --platform=$BUILDPLATFORM $SDK_IMAGE AS build
 ARG TARGETARCH
 WORKDIR /source
 COPY . .
+ENV CustomAfterMicrosoftCommonTargets=/source/deploy/notices/Notices.targets
 RUN dotnet publish src/Platform -c Release -r "linux-$(echo "${TARGETARCH:-$(dpkg --print-architecture)}" | sed s/amd64/x64/)" -o /app
 
 FROM $RUNTIME_IMAGE

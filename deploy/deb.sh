@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Builds the Debian package, with the runtime in it: deb.sh [FOLDER, . by default] [amd64|arm64]
+# Builds the Debian package, with the runtime in it: deb.sh [FOLDER, . by default] [amd64|arm64] [PUBLISHED]
+# PUBLISHED is a self-contained build for that architecture, which is packaged instead of a new build.
 # DEBFULLNAME and DEBEMAIL are the maintainer, as for Debian's own tools.
 set -euo pipefail
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -7,6 +8,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p "${1:-.}"
 folder=$(cd "${1:-.}" && pwd)
 architecture=${2:-$(dpkg --print-architecture)}
+published=${3:+$(realpath -e "$3")}
 case $architecture in
   amd64) machine=linux-x64 ;;
   arm64) machine=linux-arm64 ;;
@@ -18,7 +20,13 @@ trap 'rm -rf "$root"' EXIT
 cd "$here/.."
 # Newer commits make newer packages, also between two versions.
 version=$(sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' Directory.Build.props)$(TZ=UTC git log -1 --date=format-local:%Y%m%d%H%M%S --format=+%cd.%h 2>/dev/null || true)
-dotnet publish src/Platform -c Release -r "$machine" --self-contained -o "$root/usr/lib/platform" -p:RunAnalyzers=false -v q
+if [ -n "$published" ]; then
+  mkdir -p "$root/usr/lib"
+  cp -R "$published" "$root/usr/lib/platform"
+else
+  CustomAfterMicrosoftCommonTargets=$here/notices/Notices.targets \
+    dotnet publish src/Platform -c Release -r "$machine" --self-contained -o "$root/usr/lib/platform" -v q
+fi
 
 chmod 755 "$root"
 install -d "$root/DEBIAN" "$root/usr/bin"
