@@ -22,13 +22,13 @@ command -v dpkg-query >/dev/null || fail "this script needs Debian. On other sys
 
 packages=(kcat python3-confluent-kafka python3-kafka python3-snappy python3-lz4 python3-yaml python3-protobuf python3-avro
   python3-jsonschema python3-requests python3-swift chromium-headless-shell prometheus docker-compose buildah socat
-  iproute2 curl libzstd1 nginx postgresql mariadb-server)
+  iproute2 curl libzstd1 nginx postgresql mariadb-server tmux nftables gcc libc6-dev e2fsprogs krb5-kdc
+  krb5-admin-server libsasl2-modules-gssapi-mit python3-gssapi)
 clients=(node encryption ksqldb)
 declare -A environments=()
 command -v npm >/dev/null || packages+=(nodejs npm)
 [ -z "${KAFKA_HOME:-}" ] || command -v javac >/dev/null || packages+=(default-jdk-headless)
 if [ -n "$extended" ]; then
-  packages+=(tmux nftables gcc libc6-dev e2fsprogs krb5-kdc krb5-admin-server libsasl2-modules-gssapi-mit python3-gssapi)
   clients+=(generated)
   [ -n "${TEST_OPENSEARCH:-}" ] || environments[opensearch]='opensearch=3'
   [ -n "${TEST_KUBERNETES:-}" ] \

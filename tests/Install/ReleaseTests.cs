@@ -1,11 +1,11 @@
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
-using Platform.Testing;
 
 namespace Platform.Install;
 
 /// <summary>deploy/release.sh, which builds the current commit and not the working tree.</summary>
+[Requires(Need.Bash)]
 public sealed class ReleaseTests : IDisposable
 {
     private const string Notices = "THIRD-PARTY-NOTICES.txt";
@@ -32,15 +32,13 @@ public sealed class ReleaseTests : IDisposable
         Assert.Empty(Directory.GetFileSystemEntries(_folder));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Kubernetes, Need.Kcat, Need.Root)]
     [Trait("Suite", "Long")]
     public async Task A_release_is_complete_and_its_archive_runs_the_demo_without_dotnet()
     {
-        var path = Environment.GetEnvironmentVariable("PATH");
-        if (Environment.GetEnvironmentVariable("TEST_KUBERNETES") is { } kubernetes)
-            path += $":{kubernetes}/bin";
+        var path = $"{Environment.GetEnvironmentVariable("PATH")}:{Tools.Kubernetes}/bin";
 
-        await Shell.BuildAsync("env", $"PATH={path}", Script, Version, "--targets", "linux-x64", "--output", _folder);
+        await Shell.RunAsync("env", $"PATH={path}", Script, Version, "--targets", "linux-x64", "--output", _folder);
 
         await AssertFilesAsync();
         var unpacked = Path.Combine(_folder, $"platform-{Version}-linux-x64");

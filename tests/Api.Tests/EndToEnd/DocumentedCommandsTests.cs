@@ -1,9 +1,9 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 
 namespace Platform.Api.Tests.EndToEnd;
 
 /// <summary>Runs the shell examples of the REST proxy and schema registry guides.</summary>
+[Requires(Need.Curl)]
 public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IClassFixture<ClusterFixture>
 {
     // Logs each response to standard error, because the examples pipe standard output.
@@ -15,11 +15,11 @@ public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IC
         """;
 
     [Theory]
-    [InlineData("guides/http.md")]
-    [InlineData("guides/schema-registry.md")]
+    [InlineData("http.md")]
+    [InlineData("schema-registry.md")]
     public async Task The_examples_of_a_guide_work_in_order(string name)
     {
-        var page = await File.ReadAllTextAsync(DocsFolder.File(name));
+        var page = Manual.Read(name);
         var script = string.Concat(Blocks().Matches(page).Select(block => block.Groups["commands"].Value));
         var requests = script.Split("curl ")[1..];
 
@@ -37,21 +37,12 @@ public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IC
 
     private static string Address(HttpClient client) => client.BaseAddress!.ToString().TrimEnd('/');
 
-    private async Task<(string Output, string Errors)> RunAsync(string script)
+    private async Task<CommandResult> RunAsync(string script)
     {
         script = script.Replace("http://localhost:8082", Address(cluster.Rest), StringComparison.Ordinal)
             .Replace("http://localhost:8081", Address(cluster.Registry), StringComparison.Ordinal);
-        var directory = Directory.CreateTempSubdirectory("platform-docs-");
-        using var shell = Process.Start(new ProcessStartInfo("bash", ["-c", script])
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-            WorkingDirectory = directory.FullName,
-        })!;
-        var output = shell.StandardOutput.ReadToEndAsync();
-        var errors = await shell.StandardError.ReadToEndAsync();
-        directory.Delete(recursive: true);
-        return (await output, errors);
+        using var directory = new TemporaryDirectory();
+        return await new TestCommand("bash", "-c", script) { WorkingDirectory = directory.Path }.RunAsync();
     }
 
     [GeneratedRegex("^```sh\n(?<commands>.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]

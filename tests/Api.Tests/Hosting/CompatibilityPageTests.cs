@@ -7,7 +7,7 @@ public sealed class CompatibilityPageTests(ApiFixture api) : IClassFixture<ApiFi
     public async Task Every_call_of_the_document_is_on_the_page()
     {
         var (_, document) = await api.Rest.CallAsync(HttpMethod.Get, "/openapi/v1.json");
-        var page = await File.ReadAllTextAsync(DocsFolder.File("reference/compatibility-http.md"));
+        var page = Manual.Read("compatibility-http.md");
 
         var missing = from path in document.GetProperty("paths").EnumerateObject()
                       where !path.Name.StartsWith("/health", StringComparison.Ordinal) && path.Name is not ("/" or "/metrics")

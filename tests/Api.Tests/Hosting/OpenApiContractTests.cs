@@ -48,7 +48,7 @@ public sealed class OpenApiContractTests
     [Fact]
     public void Every_test_builds_the_API_with_the_check()
     {
-        var files = Directory.EnumerateFiles(Path.Combine(DocsFolder.Path, "..", "tests", "Api.Tests"), "*.cs", SearchOption.AllDirectories);
+        var files = Directory.EnumerateFiles(Repository.PathOf("tests/Api.Tests"), "*.cs", SearchOption.AllDirectories);
 
         var direct = files.Where(file => File.ReadAllText(file).Contains("ApiHost" + ".Build(", StringComparison.Ordinal));
 
