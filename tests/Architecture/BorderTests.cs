@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -18,31 +19,46 @@ public sealed class BorderTests
         "File.ReadAllText", "File.WriteAllText", "Parallel.ForEach", "Uuid.Random", "RandomNumberGenerator.GetBytes",
     ];
 
+    private static readonly string[] Servers =
+    [
+        "src/Broker", "src/Api", "src/Api.Common", "src/Connect/Server", "src/Sql/Server", "src/Dashboard",
+        "src/Platform",
+    ];
+
+    public static TheoryData<string> Projects =>
+        [.. new DirectoryInfo(Path.Combine(SourceTree.Root, "src")).GetDirectories().Select(folder => folder.Name)];
+
     [Theory]
-    [InlineData("Protocol.Generator")]
-    [InlineData("Protocol", "Protocol.Generator")]
-    [InlineData("Storage", "Protocol")]
-    [InlineData("Cluster", "Protocol")]
-    [InlineData("Client", "Protocol")]
-    [InlineData("Broker", "Protocol", "Storage", "Cluster", "Client")]
-    [InlineData("Serialization", "Client")]
-    [InlineData("Connect.Abstractions", "Serialization")]
-    [InlineData("Connect", "Connect.Abstractions")]
-    [InlineData("Connectors", "Connect.Abstractions")]
-    [InlineData("Streams", "Client")]
-    [InlineData("Backup", "Client")]
-    [InlineData("Sql", "Streams", "Connectors")]
-    [InlineData("Api", "Client", "Serialization", "Connect", "Sql")]
-    [InlineData("Dashboard", "Client", "Cluster", "Serialization", "Connect", "Sql")]
-    [InlineData("Platform", "Broker", "Api", "Dashboard", "Client", "Serialization", "Connectors", "Sql", "Backup")]
-    [InlineData("Testing.Host", "Broker", "Api", "Client", "Serialization")]
-    public void A_project_references_only_what_the_design_allows(string project, params string[] allowed)
+    [MemberData(nameof(Projects))]
+    public void A_project_references_only_what_the_design_allows(string project)
     {
+        var row = File.ReadLines(Path.Combine(SourceTree.Root, "ARCHITECTURE.md"))
+            .Single(line => line.StartsWith($"| `src/{project}` |", StringComparison.Ordinal));
+        var allowed = row.Split('|')[^2].Split(',', StringSplitOptions.TrimEntries);
         var file = XDocument.Load(Path.Combine(SourceTree.Root, "src", project, project + ".csproj"));
 
         var referenced = file.Descendants("ProjectReference").Select(r => Path.GetFileNameWithoutExtension((string)r.Attribute("Include")!));
 
         Assert.Subset(allowed.ToHashSet(), referenced.ToHashSet());
+    }
+
+    // The last two cases show that the test finds these packages, including transitive ones.
+    [Theory]
+    [InlineData("Api")]
+    [InlineData("Dashboard")]
+    [InlineData("Testing.Host")]
+    [InlineData("Connect")]
+    [InlineData("Sql", "RocksDB")]
+    [InlineData("Connectors", "Npgsql", "MySql", "Sqlite")]
+    public void A_project_restores_only_the_databases_that_it_uses(string project, params string[] expected)
+    {
+        string[] databases = ["RocksDB", "Npgsql", "MySql", "Sqlite", "SqlClient", "DuckDB"];
+        var assets = Path.Combine(SourceTree.Root, "artifacts", "obj", project, "project.assets.json");
+
+        var restored = JsonNode.Parse(File.ReadAllText(assets))!["libraries"]!.AsObject();
+
+        Assert.Equal(expected, databases.Where(name =>
+            restored.Any(library => library.Key.Contains(name, StringComparison.OrdinalIgnoreCase))));
     }
 
     [Fact]
@@ -68,7 +84,7 @@ public sealed class BorderTests
     // A client that was forgotten would work until somebody secures the cluster.
     [Fact]
     public void Whoever_says_where_brokers_are_says_how_to_log_in_there() => Assert.Empty(
-        from file in SourceTree.Below("src/Broker", "src/Api", "src/Dashboard", "src/Platform")
+        from file in SourceTree.Below(Servers)
         from initializer in file.Syntax.DescendantNodes().OfType<InitializerExpressionSyntax>()
         let settings = initializer.Expressions.OfType<AssignmentExpressionSyntax>().ToDictionary(one => one.Left.ToString(), one => one.Right)
         where settings.GetValueOrDefault("BootstrapServers") is not (null or LiteralExpressionSyntax) && !settings.ContainsKey("Security")
@@ -77,7 +93,7 @@ public sealed class BorderTests
     [Fact]
     public void Settings_of_secured_clients_are_read_in_one_place_for_each_kind_of_client() => Assert.Equal(
         ["src/Broker/Security/NodeSecurity.cs", "src/Platform/Hosting/ClientProperties.cs", "src/Platform/Hosting/DevSecurity.cs"],
-        from file in SourceTree.Below("src/Broker", "src/Api", "src/Dashboard", "src/Platform")
+        from file in SourceTree.Below(Servers)
         where file.Syntax.DescendantNodes().OfType<MemberAccessExpressionSyntax>()
             .Any(access => access.ToString() is "ClientSecurity.FromProperties" or "ClientSecurity.FromSettings")
         select file.Path);

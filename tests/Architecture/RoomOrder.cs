@@ -9,7 +9,7 @@ internal sealed partial class RoomOrder(string project, IReadOnlyList<string> fo
     private const int Ground = -1;
 
     // The binary has the product's own name, which its namespaces do not repeat.
-    private readonly string _namespace = project == "Platform" ? "Platform." : $"Platform.{project}.";
+    private readonly string _namespace = project == "Platform" ? "Platform." : $"Platform.{project.Split('.')[0]}.";
 
     /// <summary>The project's folder below `src`.</summary>
     public string Project => project;

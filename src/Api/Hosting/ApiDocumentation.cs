@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http.Json;
-using Microsoft.AspNetCore.Mvc.ApiExplorer;
 using Microsoft.AspNetCore.OpenApi;
 using Platform.Api.Http;
 
@@ -15,9 +14,6 @@ internal static class ApiDocumentation
 {
     /// <summary>Everything in one document.</summary>
     public const string DocumentName = "v1";
-
-    /// <summary>Ends the name of a document in OpenAPI 3.0 instead of 3.1.</summary>
-    public const string OlderSuffix = "-3.0";
 
     /// <summary>Names of the documents, and the surface that each shows; null shows all.</summary>
     public static readonly IReadOnlyList<(string Name, Surface? Surface, string Title)> Documents =
@@ -63,13 +59,10 @@ internal static class ApiDocumentation
                 // By default the page sends the document's address to a validator on the internet.
                 page.EnableValidator("none");
                 foreach (var (name, _, title) in served)
-                    page.SwaggerEndpoint(".." + PathOf(name), title);
+                    page.SwaggerEndpoint(".." + OpenApiJson.PathOf(name), title);
             }));
         }
     }
-
-    /// <summary>Where a document is.</summary>
-    public static string PathOf(string document) => $"/openapi/{document}.json";
 
     private static void Describe(OpenApiOptions openApi)
     {
@@ -91,8 +84,4 @@ internal static class ApiDocumentation
             return Task.CompletedTask;
         });
     }
-
-    /// <summary>Whose endpoint it is; null for what belongs to none, such as health.</summary>
-    public static Surface? SurfaceOf(ApiDescription endpoint) =>
-        endpoint.ActionDescriptor.EndpointMetadata.OfType<SurfaceMetadata>().FirstOrDefault()?.Surface;
 }

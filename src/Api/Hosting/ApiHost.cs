@@ -3,9 +3,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
-using Microsoft.Extensions.Hosting;
 using Platform.Api.Http;
-using Platform.Api.Http.Idempotency;
 using Platform.Api.Http.Middleware;
 using Platform.Api.RestProxy.TopicSchemas;
 using Platform.Api.SchemaRegistry.Contexts;
@@ -22,46 +20,19 @@ public sealed record ApiAddresses(Uri Registry, Uri Rest);
 /// <summary>Builds the schema registry and the REST proxy as one web application with a port for each.</summary>
 public static class ApiHost
 {
-    /// <summary>Largest request line, which carries subject and topic names.</summary>
-    private const int MaxRequestLineBytes = 16 * 1024;
-
-    /// <summary>Connections beyond this are refused, so that they cannot use up file descriptors.</summary>
-    private const int MaxConnections = 10_000;
-
     /// <summary>Builds the application; <c>StartAsync</c> binds the ports, and fails when one is in use.</summary>
     public static WebApplication Build(ApiOptions options) => Build(options, _ => { });
 
     /// <summary>As <see cref="Build(ApiOptions)"/>; tests replace services by <paramref name="replace"/>.</summary>
     internal static WebApplication Build(ApiOptions options, Action<IServiceCollection> replace)
     {
-        var builder = CreateBuilder(options);
+        var builder = HttpHost.CreateBuilder(options);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options));
         builder.Services.AddApi(options);
         replace(builder.Services);
         var app = builder.Build();
-        app.UseMiddleware<MetricsMiddleware>();
-        app.UseMiddleware<ErrorMiddleware>();
-        app.UseMiddleware<PathCodingMiddleware>();
-        app.UseMiddleware<ClientVersionMiddleware>();
-        app.UseMiddleware<PublicAddressMiddleware>();
-        app.UseMiddleware<CrossOriginMiddleware>();
-        app.UseMiddleware<MethodMiddleware>();
-        app.UseMiddleware<PathSlashesMiddleware>();
-        if (options.PathPrefix is { Length: > 0 } prefix)
-            app.UsePathBase(prefix);
-        // Confluent Server serves v3 under /kafka/v3, and its Go client asks there.
-        app.UsePathBase("/kafka");
-        // Once more, for what follows a prefix.
-        app.UseMiddleware<PathSlashesMiddleware>();
-        app.UseMiddleware<ContextPathMiddleware>();
-        app.UseWebSockets();
-        app.UseRouting();
-        app.UseMiddleware<AuthenticationMiddleware>();
-        app.UseMiddleware<RateLimitMiddleware>();
-        app.UseApiDocumentation();
-        app.UseMiddleware<SurfaceMiddleware>();
-        app.UseMiddleware<BodyCodingMiddleware>();
-        app.UseMiddleware<IdempotencyMiddleware>();
+        app.UseSharedMiddleware(
+            documentation: () => app.UseApiDocumentation(), pathAliases: () => UsePathAliases(app, options));
         app.MapSchemaRegistry();
         app.MapRestProxy();
         app.MapHealth();
@@ -85,49 +56,15 @@ public static class ApiHost
         return new ApiAddresses(new Uri(addresses.First()), new Uri(addresses.Last()));
     }
 
-    /// <summary>Prepares a web application with the logging and the limits that all HTTP APIs share. The caller adds the listeners.</summary>
-    internal static WebApplicationBuilder CreateBuilder(ApiOptions options)
+    private static void UsePathAliases(IApplicationBuilder app, ApiOptions options)
     {
-        AuthenticationSettings.Check(options);
-        // Nothing is read from files, so that none is to be watched: least of all the working directory, which is the
-        // default and may hold a broker's logs.
-        var host = new WebApplicationOptions
-        {
-            ApplicationName = "Platform.Api",
-            ContentRootPath = AppContext.BaseDirectory,
-            Args = ["--hostBuilder:reloadConfigOnChange=false"],
-        };
-        var builder = options.IsEmbedded ? CreateIsolatedBuilder(host) : WebApplication.CreateSlimBuilder(host);
-        builder.Logging.SetMinimumLevel(options.LogLevel);
-        // Failures at the start are thrown to the caller, who reports them in a sentence.
-        builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
-        // Otherwise the host creates an activity and a scope for each request, which nobody reads: ErrorMiddleware logs errors,
-        // and the web server those that come too late for it.
-        builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
-        options.ConfigureLogging?.Invoke(builder.Logging);
-        // What is single may use what is scoped: see ApiServices.
-        builder.Host.UseDefaultServiceProvider(provider => provider.ValidateScopes = false);
-        builder.WebHost.ConfigureKestrel(kestrel => SetLimits(kestrel, options));
-        return builder;
-    }
-
-    // An empty builder has no configuration sources, and none of the middleware that they control, such as host filtering.
-    private static WebApplicationBuilder CreateIsolatedBuilder(WebApplicationOptions host)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(host);
-        builder.WebHost.UseKestrelCore();
-        builder.Services.AddRoutingCore();
-        return builder;
-    }
-
-    private static void SetLimits(KestrelServerOptions kestrel, ApiOptions options)
-    {
-        options.Admission?.Invoke(kestrel);
-        kestrel.AddServerHeader = false;
-        kestrel.Limits.MaxRequestLineSize = MaxRequestLineBytes;
-        kestrel.Limits.MaxConcurrentConnections = MaxConnections;
-        // Readers of a body check its size. The server itself would close the connection, which clients treat as a failure.
-        kestrel.Limits.MaxRequestBodySize = null;
+        if (options.PathPrefix is { Length: > 0 } prefix)
+            app.UsePathBase(prefix);
+        // Confluent Server serves v3 under /kafka/v3, and its Go client asks there.
+        app.UsePathBase("/kafka");
+        // Once more, for what follows a prefix.
+        app.UseMiddleware<PathSlashesMiddleware>();
+        app.UseMiddleware<ContextPathMiddleware>();
     }
 
     private static void Listen(KestrelServerOptions kestrel, ApiOptions options)

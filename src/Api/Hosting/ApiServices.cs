@@ -1,5 +1,4 @@
 using Platform.Api.Http;
-using Platform.Api.Http.Middleware;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.V2.Consumers;
 using Platform.Api.RestProxy.V2.Instances;
@@ -15,7 +14,6 @@ using Platform.Api.SchemaRegistry.Storage;
 using Platform.Api.SchemaRegistry.Subjects;
 using Platform.Api.Security;
 using Platform.Api.Serialization;
-using Platform.Client.Observability;
 
 namespace Platform.Api.Hosting;
 
@@ -25,23 +23,7 @@ namespace Platform.Api.Hosting;
 /// </summary>
 internal static class ApiServices
 {
-    /// <summary>Adds what every HTTP API needs: TLS, the authentication of callers, and metrics.</summary>
-    public static IServiceCollection AddCommon(this IServiceCollection services, ApiOptions options) => services
-        .AddSingleton(options)
-        .AddSingleton(options.Time)
-        .Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true)
-        .AddSingleton<ListenerTls>()
-        .AddSingleton<DelegatedLogins>()
-        .AddSingleton<BrokerLogins>()
-        .AddSingleton<CallerClients>()
-        .AddScoped<Caller>()
-        .AddScoped<CallerRights>()
-        .AddScoped(scope => new ClusterGateway(scope.GetRequiredService<Caller>().Options))
-        .AddSingleton<ApiMetrics>()
-        .AddMetrics(options.Metrics);
-
     public static IServiceCollection AddApi(this IServiceCollection services, ApiOptions options) => services
-        .AddCommon(options)
         .AddScoped<IBodyLimits, TopicBodyLimits>()
         .AddScoped(scope => new RecordProducer(scope.GetRequiredService<Caller>().Options))
         .AddScoped(scope => new TransactionalProducers(scope.GetRequiredService<Caller>().Options))
@@ -55,13 +37,8 @@ internal static class ApiServices
         .AddSingleton<InstanceRouter>()
         .AddHostedService<ConsumerSweeper>()
         .AddSingleton<Readiness>()
-        .AddSingleton<RateLimits>()
         .AddSchemaRegistry()
         .AddApiDocumentation();
-
-    // An exporter that was handed in belongs to somebody else, so it is not disposed with the services.
-    private static IServiceCollection AddMetrics(this IServiceCollection services, PrometheusExporter? shared) =>
-        shared is null ? services.AddSingleton<PrometheusExporter>() : services.AddSingleton(shared);
 
     private static IServiceCollection AddSchemaRegistry(this IServiceCollection services) => services
         .AddSingleton<SchemaStore>()

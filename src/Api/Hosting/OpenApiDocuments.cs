@@ -20,8 +20,8 @@ internal static class OpenApiDocuments
 
     private static async Task WriteAsync(HttpContext context, ClusterGateway gateway, EndpointDataSource endpoints, string documentName)
     {
-        var isOlder = documentName.EndsWith(ApiDocumentation.OlderSuffix, StringComparison.Ordinal);
-        var wanted = isOlder ? documentName[..^ApiDocumentation.OlderSuffix.Length] : documentName;
+        var isOlder = documentName.EndsWith(OpenApiJson.OlderSuffix, StringComparison.Ordinal);
+        var wanted = isOlder ? documentName[..^OpenApiJson.OlderSuffix.Length] : documentName;
         var (name, surface, title) = ApiDocumentation.Documents.FirstOrDefault(one => one.Name.Equals(wanted, StringComparison.OrdinalIgnoreCase));
         if (name is null)
             throw new ProblemException(StatusCodes.Status404NotFound, $"The OpenAPI document '{documentName}' does not exist. "

@@ -20,7 +20,7 @@ internal static class SharedParameters
             Add(operation, ParameterLocation.Query, ListPage.TokenName, JsonSchemaType.String,
                 "Token of the page to return, from metadata.next.");
         }
-        if (endpoint.HttpMethod == HttpMethods.Post && IdempotencyMiddleware.IsTakenBy(ApiDocumentation.SurfaceOf(endpoint)))
+        if (endpoint.HttpMethod == HttpMethods.Post && IdempotencyMiddleware.IsTakenBy(EndpointMetadata.SurfaceOf(endpoint)))
             Add(operation, ParameterLocation.Header, IdempotencyMiddleware.Header, JsonSchemaType.String,
                 "Requests with the same key are executed once, and all receive the response of the first.");
         if (endpoint.ActionDescriptor.EndpointMetadata.OfType<OwnMediaTypes>().Any(own => own.Types.Contains(ConsumeEndpoints.EventStream)))

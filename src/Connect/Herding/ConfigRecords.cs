@@ -1,14 +1,4 @@
-using System.Text.Json;
-
 namespace Platform.Connect.Herding;
-
-/// <summary>The state that a user wants a connector to have.</summary>
-internal enum TargetState
-{
-    Started,
-    Paused,
-    Stopped,
-}
 
 /// <summary>A request to restart a connector, some of its tasks, or both (KIP-745).</summary>
 /// <param name="Connector">The name of the connector.</param>

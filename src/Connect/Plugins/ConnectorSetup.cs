@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Platform.Connect.Configuration;
 using Platform.Connect.Herding;
 

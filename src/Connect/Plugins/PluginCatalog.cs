@@ -1,5 +1,4 @@
 using System.Reflection;
-using Microsoft.Extensions.Logging;
 using Platform.Client.Binding;
 
 namespace Platform.Connect.Plugins;

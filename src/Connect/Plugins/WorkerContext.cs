@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Platform.Connect.Configuration;
 
 namespace Platform.Connect.Plugins;

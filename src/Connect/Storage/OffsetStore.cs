@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Platform.Connect.Herding;
 
 namespace Platform.Connect.Storage;

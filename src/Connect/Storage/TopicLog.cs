@@ -1,5 +1,4 @@
 using System.Text;
-using Microsoft.Extensions.Logging;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Client.Producing;

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Connect.Configuration;

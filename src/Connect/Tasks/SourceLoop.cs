@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Platform.Client.Producing;
 using Platform.Connect.Herding;
 using Platform.Connect.Plugins;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Logging;
 using Platform.Client.Network;
 using Platform.Connect.Configuration;
 using Platform.Connect.Herding;

@@ -1,3 +1,5 @@
+using Platform.Connect.Mappings;
+
 namespace Platform.Connectors.Converters;
 
 /// <summary>Passes binary data through unchanged.</summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Converters;
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Converters;
 
@@ -8,7 +9,7 @@ namespace Platform.Connectors.Converters;
 internal sealed class JsonDataReader(NullDefaults defaults)
 {
     /// <summary>Jackson's limit.</summary>
-    public const int MaxDepth = 1000;
+    public const int MaxDepth = JsonInput.MaxDepth;
 
     private const int MaxCachedNameLength = 64;
 
@@ -20,10 +21,6 @@ internal sealed class JsonDataReader(NullDefaults defaults)
     private readonly string?[] _names = new string?[512];
 
     public static Utf8JsonReader Open(ReadOnlySpan<byte> json) => new(json, new JsonReaderOptions { MaxDepth = MaxDepth });
-
-    public static DataException Invalid(Exception error) => new(error is JsonException { BytePositionInLine: { } position, LineNumber: { } line }
-        ? $"The data is not valid JSON (line {line + 1}, byte {position + 1}) or is nested deeper than {MaxDepth} levels. Check that the topic holds JSON."
-        : "The data is not valid JSON, because a string is not valid Unicode. Check that the topic holds JSON in UTF-8.");
 
     /// <summary>Reads a whole document. Without a layout, the value is schemaless.</summary>
     public Value Read(JsonLayout? layout, ReadOnlySpan<byte> json)
@@ -41,7 +38,7 @@ internal sealed class JsonDataReader(NullDefaults defaults)
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw Invalid(error);
+            throw JsonInput.Invalid(error);
         }
     }
 

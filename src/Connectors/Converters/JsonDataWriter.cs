@@ -1,4 +1,5 @@
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Converters;
 

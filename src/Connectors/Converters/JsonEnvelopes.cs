@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Converters;
 
@@ -52,7 +53,7 @@ internal sealed class JsonEnvelopes(int cacheSize)
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw JsonDataReader.Invalid(error);
+            throw JsonInput.Invalid(error);
         }
         return schema is null || payload is null ? throw new DataException(NoEnvelope) : (schema.Value, payload.Value);
     }

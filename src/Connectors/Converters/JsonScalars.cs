@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
+using Platform.Connect.Mappings;
 using Platform.Serialization.Text;
 
 namespace Platform.Connectors.Converters;

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Converters;
 

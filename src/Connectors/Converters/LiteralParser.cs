@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Converters;
 

@@ -1,3 +1,5 @@
+using Platform.Connect.Mappings;
+
 namespace Platform.Connectors.Converters;
 
 /// <summary>The JSON that sinks write to other systems. It has no schema, and null is never replaced with a default.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Converters;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Unicode;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 
 namespace Platform.Connectors.Converters;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 
 namespace Platform.Connectors.Converters;
 

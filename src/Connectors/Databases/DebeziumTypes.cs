@@ -1,4 +1,5 @@
 using System.Numerics;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Databases;
 
@@ -21,7 +22,7 @@ internal static class DebeziumTypes
     public const string Interval = "io.debezium.time.Interval";
     public const string Year = "io.debezium.time.Year";
     public const string Bits = "io.debezium.data.Bits";
-    public const string Enum = "io.debezium.data.Enum";
+    public const string Enum = NullDefaults.DebeziumEnum;
     public const string EnumSet = "io.debezium.data.EnumSet";
     public const string Json = "io.debezium.data.Json";
     public const string Uuid = "io.debezium.data.Uuid";

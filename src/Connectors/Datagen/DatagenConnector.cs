@@ -1,4 +1,4 @@
-using Platform.Connectors.Registry;
+using Platform.Connect.Mappings;
 using Platform.Serialization.Avro;
 using Platform.Serialization.Codecs;
 using Platform.Serialization.Languages;

@@ -1,7 +1,6 @@
 using System.Numerics;
 using System.Text.Json;
-using Platform.Connectors.Converters;
-using Platform.Connectors.Registry;
+using Platform.Connect.Mappings;
 using Platform.Serialization.Avro;
 using Platform.Serialization.Mapping;
 

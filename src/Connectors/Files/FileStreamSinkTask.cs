@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 
 namespace Platform.Connectors.Files;
 

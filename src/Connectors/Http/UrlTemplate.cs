@@ -1,5 +1,5 @@
 using System.Text;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 
 namespace Platform.Connectors.Http;
 

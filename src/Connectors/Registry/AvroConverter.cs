@@ -1,3 +1,4 @@
+using Platform.Connect.Mappings;
 using Platform.Serialization.Avro;
 using Platform.Serialization.Codecs;
 using Platform.Serialization.Languages;

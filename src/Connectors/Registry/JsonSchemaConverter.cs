@@ -1,3 +1,4 @@
+using Platform.Connect.Mappings;
 using Platform.Connectors.Converters;
 using Platform.Serialization.Codecs;
 using Platform.Serialization.Json;

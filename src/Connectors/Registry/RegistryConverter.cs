@@ -1,4 +1,5 @@
 using System.Net;
+using Platform.Connect.Mappings;
 using Platform.Connectors.Converters;
 using Platform.Protocol.Records;
 using Platform.Serialization.Codecs;

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using System.IO.Hashing;
 using System.Text;
-using Platform.Connectors.Registry;
+using Platform.Connect.Mappings;
 using Platform.Serialization.Avro;
 using Platform.Serialization.Codecs;
 using Platform.Serialization.Languages;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Platform.Connect.Java;
 
 namespace Platform.Connectors.S3;
 
@@ -41,7 +42,7 @@ internal static class ObjectPaths
         if (timeMs < MinMs || timeMs > MaxMs)
             throw new DataException($"The timestamp {timeMs} is outside the years 1 to 9999. Check that its unit is milliseconds.");
         var local = timeMs + (long)zone.GetUtcOffset(DateTimeOffset.FromUnixTimeMilliseconds(timeMs)).TotalMilliseconds;
-        return local - Java.JavaCalendar.FloorModulo(local, durationMs);
+        return local - JavaCalendar.FloorModulo(local, durationMs);
     }
 
     public static long TimestampOf(SinkRecord record) =>

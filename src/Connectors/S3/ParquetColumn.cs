@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Parquet;
 using Parquet.Schema;
-using Platform.Connectors.Converters;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
+using Platform.Connect.Mappings;
 using Schema = Platform.Connect.Schema;
 using SchemaType = Platform.Connect.SchemaType;
 

@@ -1,6 +1,6 @@
 using Parquet;
 using Parquet.Schema;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 using Schema = Platform.Connect.Schema;
 
 namespace Platform.Connectors.S3;

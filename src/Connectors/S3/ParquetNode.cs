@@ -1,5 +1,5 @@
 using Parquet.Schema;
-using Platform.Connectors.Converters;
+using Platform.Connect.Mappings;
 using Schema = Platform.Connect.Schema;
 
 namespace Platform.Connectors.S3;

@@ -1,4 +1,4 @@
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 using Platform.Connectors.Transforms;
 
 namespace Platform.Connectors.S3;

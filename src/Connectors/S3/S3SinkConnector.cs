@@ -1,6 +1,6 @@
+using Platform.Connect.Mappings;
 using Platform.Connectors.Converters;
 using Platform.Connectors.Databases;
-using Platform.Connectors.Registry;
 
 namespace Platform.Connectors.S3;
 

@@ -1,6 +1,6 @@
 using System.Text;
+using Platform.Connect.Java;
 using Platform.Connectors.Converters;
-using Platform.Connectors.Java;
 
 namespace Platform.Connectors.Search;
 

@@ -1,6 +1,7 @@
 using System.Numerics;
+using Platform.Connect.Java;
+using Platform.Connect.Mappings;
 using Platform.Connectors.Converters;
-using Platform.Connectors.Java;
 
 namespace Platform.Connectors.Transforms;
 

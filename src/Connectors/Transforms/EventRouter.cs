@@ -1,5 +1,6 @@
+using Platform.Connect.Java;
+using Platform.Connect.Mappings;
 using Platform.Connectors.Converters;
-using Platform.Connectors.Java;
 using Platform.Serialization.Text;
 
 namespace Platform.Connectors.Transforms;

@@ -1,3 +1,4 @@
+using Platform.Connect.Mappings;
 using Platform.Connectors.Converters;
 
 namespace Platform.Connectors.Transforms;

@@ -1,4 +1,5 @@
 using System.Text;
+using Platform.Connect.Mappings;
 using Platform.Connectors.Converters;
 
 namespace Platform.Connectors.Transforms;

@@ -1,5 +1,5 @@
-using Platform.Connectors.Converters;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Transforms;
 

@@ -1,4 +1,4 @@
-using Platform.Connectors.Converters;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Transforms;
 

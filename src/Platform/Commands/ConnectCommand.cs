@@ -1,7 +1,7 @@
 using System.Net;
-using Platform.Api.Hosting;
 using Platform.Cluster.Configuration;
 using Platform.Connect.Rest;
+using Platform.Connect.Server;
 using Platform.Connect.Workers;
 using Platform.Hosting;
 

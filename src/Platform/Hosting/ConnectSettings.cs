@@ -1,11 +1,10 @@
 using System.Reflection;
 using Platform.Api;
-using Platform.Api.Connect;
-using Platform.Api.Hosting;
 using Platform.Broker.Hosting;
 using Platform.Client.Configuration;
 using Platform.Cluster.Configuration;
 using Platform.Connect.Configuration;
+using Platform.Connect.Server;
 using Platform.Connect.Workers;
 using ConnectConfig = Platform.Connect.Config;
 
@@ -24,7 +23,7 @@ internal sealed record ConnectSettings(WorkerConfig Worker, ConnectConfig Rest, 
     public static readonly IReadOnlyList<ConfigKey> SharedKeys =
     [
         HttpConfigs.Callers.Method, HttpConfigs.Callers.Realm, HttpConfigs.Callers.Proxies, HttpConfigs.Callers.PrincipalMappingRules,
-        HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes,
+        HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes, HttpConfigs.RequestsPerSecond,
     ];
 
     private static readonly IReadOnlyList<Connect.ConfigKey> RestKeyList = Connect.ConfigKey.DeclaredIn(typeof(RestKeys));

@@ -1,11 +1,10 @@
 using Microsoft.AspNetCore.Connections;
 using Platform.Api;
-using Platform.Api.Connect;
-using Platform.Api.Hosting;
 using Platform.Cluster.Configuration;
 using Platform.Connect;
 using Platform.Connect.Configuration;
 using Platform.Connect.Rest;
+using Platform.Connect.Server;
 
 namespace Platform.Hosting;
 

@@ -7,9 +7,11 @@ using Platform.Broker.Observability;
 using Platform.Broker.Quorum;
 using Platform.Client.Observability;
 using Platform.Cluster.Configuration;
+using Platform.Connect.Server;
 using Platform.Dashboard;
 using Platform.Dashboard.Hosting;
 using Platform.Demo;
+using Platform.Sql.Server;
 using Platform.Storage.FileSystem;
 
 namespace Platform.Hosting;

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Connections;
 using Platform.Api;
-using Platform.Api.Hosting;
 using Platform.Client;
 using Platform.Serialization.Registry;
 using Platform.Sql.Engine;
+using Platform.Sql.Server;
 
 namespace Platform.Hosting;
 

@@ -1,6 +1,6 @@
-using Platform.Api.Hosting;
 using Platform.Cluster.Configuration;
 using Platform.Sql.Engine;
+using Platform.Sql.Server;
 
 namespace Platform.Hosting;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Platform.Serialization.Values;
 
 namespace Platform.Serialization.Languages;
 
@@ -65,12 +66,9 @@ internal static class JavaNumber
     // 123.4 is the digits 1234 with exponent 2.
     private static (string Digits, int Exponent) Decompose(double value)
     {
-        var scientific = value.ToString("E16", CultureInfo.InvariantCulture);
-        var shortest = value.ToString("R", CultureInfo.InvariantCulture);
-        var exponent = int.Parse(scientific.AsSpan(scientific.IndexOf('E', StringComparison.Ordinal) + 1),
-            CultureInfo.InvariantCulture);
-        var mantissa = shortest.Split('E')[0].Replace(".", "", StringComparison.Ordinal).TrimStart('0').TrimEnd('0');
-        return (mantissa, exponent);
+        var shortest = BigDecimal.Parse(value.ToString("R", CultureInfo.InvariantCulture));
+        var digits = shortest.Unscaled.ToString(CultureInfo.InvariantCulture);
+        return (digits.TrimEnd('0'), digits.Length - 1 - shortest.Scale);
     }
 
     private static StringBuilder AppendWithPoint(StringBuilder text, string digits, int whole)

@@ -1,6 +1,5 @@
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Protocol;
 using Platform.Serialization.Registry;
 using Platform.Sql.Planning;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Platform.Sql.Catalog;
 
 namespace Platform.Sql.Engine;

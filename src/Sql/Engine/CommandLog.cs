@@ -1,12 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text;
-using System.Text.Json;
-using Microsoft.Extensions.Logging;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Client.Producing;
-using Platform.Protocol;
 
 namespace Platform.Sql.Engine;
 

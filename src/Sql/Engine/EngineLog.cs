@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Platform.Sql.Engine;
 
 internal static partial class EngineLog

@@ -1,6 +1,5 @@
 using Platform.Client;
 using Platform.Client.Producing;
-using Platform.Protocol;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning.Topologies;
 using Platform.Streams.Records;

@@ -1,7 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
-using Microsoft.Extensions.Logging;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Producing;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;

@@ -1,4 +1,3 @@
-using Platform.Protocol;
 using Platform.Sql.Catalog;
 
 namespace Platform.Sql.Engine;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Platform.Client;
-using Platform.Protocol;
 using Platform.Sql.Catalog;
 
 namespace Platform.Sql.Engine;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Platform.Client.Producing;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;

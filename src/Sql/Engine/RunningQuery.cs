@@ -1,5 +1,4 @@
 using Platform.Client;
-using Platform.Protocol;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
 using Platform.Sql.Planning.Rows;

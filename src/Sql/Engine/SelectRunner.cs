@@ -1,5 +1,4 @@
 using Platform.Client.Consuming;
-using Platform.Protocol;
 using Platform.Sql.Parsing;
 using Platform.Sql.Planning;
 using Platform.Sql.Syntax;

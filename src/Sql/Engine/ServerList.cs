@@ -1,6 +1,5 @@
 using System.IO.Hashing;
 using System.Text;
-using Microsoft.Extensions.Logging;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;

@@ -1,6 +1,5 @@
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Protocol;
 
 namespace Platform.Sql.Engine;
 

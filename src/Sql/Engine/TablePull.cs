@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using Platform.Client.Producing;
-using Platform.Protocol;
 using Platform.Sql.Planning;
 using Platform.Sql.Planning.Rows;
 using Platform.Sql.Types;

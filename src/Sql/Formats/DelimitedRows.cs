@@ -1,5 +1,5 @@
 using System.Text;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 using Platform.Sql.Types;
 using Platform.Sql.Values;
 

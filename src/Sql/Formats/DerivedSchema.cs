@@ -1,5 +1,5 @@
 using Platform.Connect;
-using Platform.Connectors.Registry;
+using Platform.Connect.Mappings;
 using Platform.Serialization.Registry;
 using Platform.Serialization.Schemas;
 using Platform.Sql.Types;

@@ -1,5 +1,5 @@
 using Platform.Connect;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Formats;

@@ -1,5 +1,5 @@
 using Platform.Connect;
-using Platform.Connectors.Registry;
+using Platform.Connect.Mappings;
 using Platform.Sql.Parsing;
 using Platform.Sql.Types;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Formats;

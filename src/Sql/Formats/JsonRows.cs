@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text.Json;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Formats;

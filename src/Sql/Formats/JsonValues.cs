@@ -1,8 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
-using System.Text.Json;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 using Platform.Sql.Types;
 using Platform.Sql.Values;
 

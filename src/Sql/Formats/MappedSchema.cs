@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Platform.Connect;
-using Platform.Connectors.Registry;
+using Platform.Connect.Mappings;
 using Platform.Serialization.Avro;
 using Platform.Serialization.Codecs;
 using Platform.Serialization.Json;

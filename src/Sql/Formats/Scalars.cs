@@ -1,4 +1,4 @@
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 using Platform.Serialization.Text;
 using Platform.Sql.Parsing;
 using Platform.Sql.Types;

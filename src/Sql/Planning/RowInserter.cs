@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Platform.Client.Serialization;
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;

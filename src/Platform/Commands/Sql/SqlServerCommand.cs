@@ -1,12 +1,12 @@
 using System.Net;
 using Platform.Api;
-using Platform.Api.Hosting;
 using Platform.Broker.Hosting;
 using Platform.Cluster.Configuration;
 using Platform.Hosting;
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
 using Platform.Sql.Engine;
+using Platform.Sql.Server;
 using Platform.Sql.Types;
 using Platform.Streams;
 
@@ -23,6 +23,7 @@ internal static class SqlServerCommand
         [
             HttpConfigs.BootstrapServers, HttpConfigs.CommandConfig, HttpConfigs.Host, HttpConfigs.AdvertisedHost, .. HttpConfigs.Sql.All,
             HttpConfigs.SchemaRegistry, HttpConfigs.Connect.Url, HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes, .. HttpConfigs.Callers.Options,
+            HttpConfigs.RequestsPerSecond,
         ]);
         command.SetServer((parsed, token) => ServeAsync(settings(parsed), token));
         return command;

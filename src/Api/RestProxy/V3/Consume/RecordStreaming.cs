@@ -35,7 +35,7 @@ internal static class RecordStreaming
             }
             using var socket = await context.WebSockets.AcceptWebSocketAsync();
             using var left = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-            var closing = WhenClosedAsync(socket, left);
+            var closing = socket.WhenClosedAsync(left);
             using var messages = new Messages(socket, serializer, query);
             await PumpAsync(reader, serializer, messages, left.Token);
             await closing;
@@ -63,27 +63,6 @@ internal static class RecordStreaming
                 sink.WriteSignOfLife();
             await sink.FlushAsync(cancellation);
             await reader.DeliveredAsync(cancellation);
-        }
-    }
-
-    // Nothing is expected from the client but that it closes.
-    public static async Task WhenClosedAsync(WebSocket socket, CancellationTokenSource left)
-    {
-        var buffer = new byte[1024];
-        try
-        {
-            while ((await socket.ReceiveAsync(buffer, left.Token)).MessageType != WebSocketMessageType.Close)
-                continue;
-            await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, CancellationToken.None);
-        }
-        catch (Exception error) when (error is OperationCanceledException or WebSocketException)
-        {
-            // It is gone without a word.
-            return;
-        }
-        finally
-        {
-            await left.CancelAsync();
         }
     }
 
