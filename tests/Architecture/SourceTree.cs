@@ -7,7 +7,7 @@ namespace Platform.Architecture;
 internal static class SourceTree
 {
     // ANTLR writes this folder from the SQL grammar.
-    private const string GeneratedParser = "/src/Sql/Parsing/Generated/";
+    private const string GeneratedParser = "/src/Sql.Client/Parsing/Generated/";
 
     private static readonly Lazy<IReadOnlyList<SourceFile>> Files = new(Read);
 

@@ -1,8 +1,8 @@
 using System.Text;
-using Platform.Api.Connect;
 using Platform.Connect;
 using Platform.Connect.Configuration;
 using Platform.Connect.Plugins;
+using Platform.Connect.Server;
 using Platform.Hosting;
 using Platform.Testing;
 

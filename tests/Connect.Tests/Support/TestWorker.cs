@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Platform.Api.Hosting;
+using Platform.Connect.Server;
 using Platform.Hosting;
 
 namespace Platform.Connect.Tests.Support;

@@ -1,5 +1,5 @@
+using Platform.Connect.Java;
 using Platform.Connectors.Converters;
-using Platform.Connectors.Java;
 
 namespace Platform.Connectors.Tests.Converters;
 

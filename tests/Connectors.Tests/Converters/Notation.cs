@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Platform.Connectors.Converters;
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
+using Platform.Connect.Mappings;
 
 namespace Platform.Connectors.Tests.Converters;
 

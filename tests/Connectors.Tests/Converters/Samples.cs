@@ -1,4 +1,4 @@
-using Platform.Connectors.Java;
+using Platform.Connect.Java;
 
 namespace Platform.Connectors.Tests.Converters;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Platform.Connect.Mappings;
 using Platform.Connectors.Registry;
 using Platform.Connectors.Tests.Converters;
 using Platform.Serialization.Codecs;

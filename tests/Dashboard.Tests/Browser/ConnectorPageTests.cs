@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Microsoft.Playwright;
 using Platform.Api;
-using Platform.Api.Hosting;
 using Platform.Client.Producing;
 using Platform.Connect;
 using Platform.Connect.Configuration;
 using Platform.Connect.Rest;
+using Platform.Connect.Server;
 using Platform.Connect.Workers;
 using static Microsoft.Playwright.Assertions;
 

@@ -1,9 +1,9 @@
 using Platform.Api;
-using Platform.Api.Hosting;
 using Platform.Dashboard.Features.Sql;
 using Platform.Sql.Catalog;
 using Platform.Sql.Engine;
 using Platform.Sql.Remote;
+using Platform.Sql.Server;
 
 namespace Platform.Dashboard.Tests.Features.Sql;
 
