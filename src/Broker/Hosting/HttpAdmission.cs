@@ -2,7 +2,9 @@ using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using Platform.Broker.Network;
 using Platform.Storage.FileSystem;
 
@@ -34,5 +36,23 @@ public static class HttpAdmission
             connection.Abort();
             return Task.CompletedTask;
         }));
+        ListenWhileBinding(kestrel.ApplicationServices.GetRequiredService<IOptions<SocketTransportOptions>>().Value);
     }
+
+    // On Linux, two processes can bind one port, and the second one to listen fails. Kestrel reports a conflict with
+    // the address, as an AddressInUseException, only if it occurs in this callback.
+    private static void ListenWhileBinding(SocketTransportOptions sockets) => sockets.CreateBoundListenSocket = address =>
+    {
+        var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(address);
+        try
+        {
+            socket.Listen(sockets.Backlog);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    };
 }

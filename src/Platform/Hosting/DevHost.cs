@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
 using Platform.Api;
 using Platform.Api.Hosting;
 using Platform.Broker.Hosting;
@@ -41,6 +42,8 @@ internal sealed record DevOptions(string DataDir, int Brokers, int KafkaPort, Pr
 /// <summary>Brokers, HTTP APIs and dashboard in one process, on loopback unless told otherwise.</summary>
 internal sealed class DevHost : IAsyncDisposable
 {
+    private const int HttpPortAttempts = 5;
+
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
 
     private readonly LogLevels _logging = ConsoleLogging.Create(LogLevel.Warning);
@@ -160,13 +163,30 @@ internal sealed class DevHost : IAsyncDisposable
     {
         var first = DevConfig.Broker(options, DevConfig.Controller);
         var clusterId = StorageFormatter.ClusterIdOf(_files, first.Node) ?? Uuid.Random().ToString();
-        _brokers.Add(await StartBrokerAsync(first, clusterId, cancellation));
+        _brokers.Add(await StartBrokerAsync(options, DevConfig.Controller, clusterId, cancellation));
         var others = Enumerable.Range(DevConfig.Controller + 1, options.Brokers - 1)
-            .Select(nodeId => StartBrokerAsync(DevConfig.Broker(options, nodeId), clusterId, cancellation));
+            .Select(nodeId => StartBrokerAsync(options, nodeId, clusterId, cancellation));
         _brokers.AddRange(await Task.WhenAll(others));
         if (options.Security is { } security)
             await security.CreateUserAsync(
                 Servers(static broker => broker.EndPoints[DevConfig.NodeListener]), InnerServers.Split(','), cancellation);
+    }
+
+    private async Task<BrokerHost> StartBrokerAsync(
+        DevOptions options, int nodeId, string clusterId, CancellationToken cancellation)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await StartBrokerAsync(DevConfig.Broker(options, nodeId), clusterId, cancellation);
+            }
+            catch (BrokerStartException error)
+                when (error.InnerException?.InnerException is AddressInUseException && attempt < HttpPortAttempts)
+            {
+                // Another socket took the HTTP port after DevConfig found it free. The broker has opened nothing else.
+            }
+        }
     }
 
     private Task<BrokerHost> StartBrokerAsync(BrokerConfig config, string clusterId, CancellationToken cancellation)
