@@ -19,9 +19,9 @@ public sealed class ConsumerFailoverTests(ITestOutputHelper output) : IDisposabl
     public void Dispose() => _http.Dispose();
 
     [Theory, Requires(Need.Linux)]
-    [InlineData("KILL")]
-    [InlineData("STOP")]
-    public async Task What_was_committed_does_not_come_again_and_nothing_is_lost_when_the_owner_dies_or_hangs(string signal)
+    [InlineData(Signal.Kill)]
+    [InlineData(Signal.Stop)]
+    public async Task What_was_committed_does_not_come_again_and_nothing_is_lost_when_the_owner_dies_or_hangs(Signal signal)
     {
         await using var cluster = await ReplicatedRegistry.StartAsync();
         var (a, b) = (RestOf(cluster.Registries[0]), RestOf(cluster.Registries[1]));
@@ -36,15 +36,15 @@ public sealed class ConsumerFailoverTests(ITestOutputHelper output) : IDisposabl
             read.AddRange(await ReadAsync(through, path));
             await PostAsync(through, path + "/offsets", null);
             if (read.Count == Records / 2)
-                await cluster.SignalAsync(cluster.Registries[0], signal);
+                cluster.Send(cluster.Registries[0], signal);
         }
-        if (signal == "STOP")
-            await cluster.SignalAsync(cluster.Registries[0], "CONT");
+        if (signal == Signal.Stop)
+            cluster.Send(cluster.Registries[0], Signal.Continue);
         await ProduceAsync(b, Records, 1);
 
         Assert.Equal(Enumerable.Range(0, Records), read);
         // One that was only asleep finds out that it does not own the instance any more.
-        Assert.Equal([Records], await ReadAsync(signal == "STOP" ? a : b, path));
+        Assert.Equal([Records], await ReadAsync(signal == Signal.Stop ? a : b, path));
         output.WriteLine($"{signal}: {read.Count} records, each once");
     }
 

@@ -10,7 +10,7 @@ public sealed class SecuredKafkaTests(SecuredKafka kafka) : IClassFixture<Secure
         {
             var properties = Login(mechanism, module, "a word");
 
-            Assert.Equal((0, $"created topic {mechanism}\n", ""), await RunAsync(kafka.SaslSsl, properties, "topics", "create", mechanism));
+            Assert.Equal(new CommandResult(0, $"created topic {mechanism}\n", ""), await RunAsync(kafka.SaslSsl, properties, "topics", "create", mechanism));
             Assert.Contains(mechanism, (await RunAsync(kafka.SaslSsl, properties, "topics", "list")).Output);
         }
     }

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Platform.Api;
 using Platform.Api.Hosting;
+using Platform.Broker;
 using Platform.Broker.Hosting;
 using Platform.Broker.Observability;
 using Platform.Broker.Quorum;

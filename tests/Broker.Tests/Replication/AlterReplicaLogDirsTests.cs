@@ -59,7 +59,7 @@ public sealed class AlterReplicaLogDirsTests
         await ThrottleAsync(cluster, bytesPerSecond: 1);
 
         await AlterAsync(cluster, Orders, to);
-        var copy = await Eventually.TrueAsync(cluster, replica => replica.IsFuture && replica.OffsetLag > 0);
+        var copy = await WhenAsync(cluster, replica => replica.IsFuture && replica.OffsetLag > 0);
         await cluster.KillAsync(Mover);
         Assert.Contains(_disks[Mover].List(to), entry => entry.Name.EndsWith("-future", StringComparison.Ordinal));
         await ThrottleAsync(cluster, bytesPerSecond: 1 << 30);
@@ -82,7 +82,7 @@ public sealed class AlterReplicaLogDirsTests
         var (from, to) = Directories(cluster, Orders);
         await ThrottleAsync(cluster, bytesPerSecond: 1);
         await AlterAsync(cluster, Orders, to);
-        await Eventually.TrueAsync(cluster, replica => replica.IsFuture);
+        await WhenAsync(cluster, replica => replica.IsFuture);
 
         Assert.Equal(ErrorCode.None, await AlterAsync(cluster, Orders, from));
 
@@ -232,7 +232,7 @@ public sealed class AlterReplicaLogDirsTests
         var (from, to) = Directories(cluster, moved);
         await ThrottleAsync(cluster, bytesPerSecond: 1);
         await AlterAsync(cluster, moved, to);
-        await Eventually.TrueAsync(cluster, replica => replica.IsFuture && replica.OffsetLag > 0);
+        await WhenAsync(cluster, replica => replica.IsFuture && replica.OffsetLag > 0);
         return (from, to);
     }
 
@@ -297,7 +297,7 @@ public sealed class AlterReplicaLogDirsTests
     private static Task WhenLogIsInAsync(TestCluster cluster, TopicPartition partition, string directory) =>
         Eventually.TrueAsync(() => cluster.Running[Mover].Logs.Get(partition)?.LogDirectory.Path == directory);
 
-    private static async Task<(string Directory, ReplicaInfo Replica)> Eventually.TrueAsync(
+    private static async Task<(string Directory, ReplicaInfo Replica)> WhenAsync(
         TestCluster cluster, Func<ReplicaInfo, bool> condition)
     {
         await using var admin = cluster.Admin();

@@ -81,7 +81,7 @@ public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTe
         await Source.SendAsync(Record(Topic, 0, "1", "deleted"), Record(Topic, 0, "1", "kept"));
         await CreateAsync();
         await Source.SendAsync(Record(Topic, 0, null, "deleted"));
-        await UntilAsync(async () =>
+        await Eventually.TrueAsync(async () =>
         {
             await Source.SendAsync(Record(Topic, 0, "x", "other"));
             return (await Source.ReadAsync(Topic)).All(record => record.Key != "deleted");

@@ -47,7 +47,7 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         }
         await CreateAsync();
         await producer.CommitTransactionAsync();
-        await UntilAsync(async () => (await Source.OffsetsAsync(Topic, OffsetSpec.Latest))[0] == 7);
+        await Eventually.TrueAsync(async () => (await Source.OffsetsAsync(Topic, OffsetSpec.Latest))[0] == 7);
         await CreateAsync();
 
         await RestoreAsync("--backup 1");
@@ -160,7 +160,7 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
         var restored = await RunAsync($"backup restore {Folder} --topic {Topic} --rename {Topic}=copy -b {cluster.Servers}");
 
         Assert.EndsWith("configs of these subjects: removed\n", restored.Errors);
-        await UntilAsync(async () => (await http.GetStringAsync("config/removed?defaultToGlobal=true")).Contains("FULL", StringComparison.Ordinal));
+        await Eventually.TrueAsync(async () => (await http.GetStringAsync("config/removed?defaultToGlobal=true")).Contains("FULL", StringComparison.Ordinal));
         Assert.Contains("removed", await registry.ListSubjectsAsync());
         Assert.Contains("BACKWARD", await http.GetStringAsync("config/kept?defaultToGlobal=true"));
     }

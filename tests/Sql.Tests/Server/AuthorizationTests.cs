@@ -23,7 +23,7 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
         Assert.Equal(40101, (await anonymous.ErrorOfAsync("SHOW STREAMS;")).Code);
         await Eventually.EqualAsync("""["a",1]""", () => ann.RowsAsync("SELECT * FROM open;"));
         await File.WriteAllTextAsync(dev.PathOf("sql.properties"), $"sql.url={dev.SqlUrl}\nsql.basic.auth.user.info=ann:ann-secret\n");
-        Assert.Equal((0, "{\"K\":\"a\",\"N\":1}\n"),
+        Assert.Equal(new CommandResult(0, "{\"K\":\"a\",\"N\":1}\n", ""),
             await ClientScript.PlatformAsync("sql", "--command-config", dev.PathOf("sql.properties"), "--json", "-e", "SELECT * FROM open;"));
         foreach (var query in (string[])["SELECT * FROM secret;", "SELECT * FROM secret EMIT CHANGES;", "SELECT * FROM sums;", "PRINT 'secret';"])
             Assert.Equal((query, 40301), (query, (await ann.ErrorOfAsync(query, "/query")).Code));

@@ -119,7 +119,7 @@ public sealed class FakeCluster : IAsyncDisposable
         return Handle(exchange);
     }
 
-    internal IResponse? Handle(FakeExchange exchange)
+    public IResponse? Handle(FakeExchange exchange)
     {
         lock (_lock)
             return exchange.Request switch
@@ -136,7 +136,7 @@ public sealed class FakeCluster : IAsyncDisposable
             };
     }
 
-    internal ApiVersionsResponse ApiVersions() => new()
+    public ApiVersionsResponse ApiVersions() => new()
     {
         ApiKeys = [.. ApiKeys.All.Select(api => Versions is null
             ? new ApiVersionsResponse.ApiVersion { ApiKey = (short)api.Key, MinVersion = api.LowestVersion,

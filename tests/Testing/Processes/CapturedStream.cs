@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Platform.Testing;
 
 /// <summary>The text that a process has written to one stream so far.</summary>

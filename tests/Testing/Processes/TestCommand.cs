@@ -56,7 +56,7 @@ public sealed record TestCommand(string Program, params string[] Arguments)
     public override string ToString() => string.Join(' ', [Program, .. Arguments]);
 }
 
-public sealed record CommandResultCommandResult
+public sealed record CommandResult(int ExitCode, string Output, string Errors)
 {
     /// <summary>Gives standard output followed by standard error.</summary>
     public void Deconstruct(out int exitCode, out string text)

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Text;
 
 namespace Platform.Testing;
 
@@ -219,4 +218,4 @@ public partial class TestProcess : IAsyncDisposable
 }
 
 /// <summary>Linux's signal numbers. macOS has others for Continue and Stop.</summary>
-public enum Signal { Interrupt = 2, Terminate = 15, Continue = 18, Stop = 19 }
+public enum Signal { Interrupt = 2, Kill = 9, Terminate = 15, Continue = 18, Stop = 19 }
