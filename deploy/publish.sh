@@ -12,7 +12,8 @@ cd "$repository"
 grep -qsF "platform-$version.tgz" "$files/SHA256SUMS" \
   || fail "$files has no complete release $version; run deploy/release.sh $version"
 (cd "$files" && sha256sum --check --quiet SHA256SUMS)
-git rev-parse -q --verify "refs/tags/v$version" >/dev/null || fail "the tag v$version does not exist; create and push it"
+git rev-parse -q --verify "refs/tags/v$version" >/dev/null \
+  || fail "the tag v$version does not exist; create and push it"
 
 if [ -n "${REGISTRY_USER:-}" ]; then
   docker login "${image%%/*}" --username "$REGISTRY_USER" --password-stdin <<<"${REGISTRY_PASSWORD:?}"

@@ -54,18 +54,10 @@ build() {
     dotnet "$@" -c Release -v q -p:ContinuousIntegrationBuild=true
 }
 
-pack_nuget() {
-  for project in src/*/*.csproj; do
-    grep -q '<IsPackable>true' "$project" || continue
-    echo "packing $project"
-    build pack "$project" -o "$output"
-  done
-}
-
 pack_target() {
   local target=$1 name=platform-$version-$1
   echo "publishing $target"
-  # The libraries are the same for all targets, and pack_nuget has compiled them.
+  # The libraries are the same for all targets, and `dotnet pack` has compiled them.
   build publish src/Platform -r "$target" --self-contained -o "$work/$name" -p:BuildProjectReferences=false
   # NuGet extracts every file as executable for its owner only.
   chmod -R u=rwX,go=rX "$work/$name"
@@ -93,7 +85,8 @@ git checkout -q FETCH_HEAD
 helm package deploy/helm/platform --version "$version" --app-version "$version" --destination "$output"
 docs/site.sh
 tar -czf "$output/platform-$version-manual.tar.gz" --owner=0 --group=0 --sort=name -C artifacts manual
-pack_nuget
+echo "packing the NuGet packages"
+build pack Platform.sln -o "$output"
 for target in "${targets[@]}"; do
   pack_target "$target"
 done

@@ -26,16 +26,21 @@ public sealed class WriteNotices : Microsoft.Build.Utilities.Task
     public override bool Execute()
     {
         var packages = Files.Where(file => file.GetMetadata("NuGetPackageId") != "")
+            .Where(file => file.GetMetadata("ReferenceSourceTarget") != "ProjectReference")
             .Select(file => $"{file.GetMetadata("NuGetPackageId")}/{file.GetMetadata("NuGetPackageVersion")}")
             .Select(package => package.ToLowerInvariant());
         var notices = new StringBuilder("Platform includes the following software. The numbered texts follow.\n");
         foreach (var package in new SortedSet<string>(packages, StringComparer.Ordinal))
-            Describe(PackageFolders.Select(folder => Path.Combine(folder, package)).First(Directory.Exists), notices);
+            Describe(DirectoryOf(package), notices);
         for (var index = 0; index < _texts.Count; index++)
             notices.Append($"\n======== Text {index + 1} ========\n\n{_texts[index]}\n");
         File.WriteAllText(OutputFile, notices.ToString());
         return !Log.HasLoggedErrors;
     }
+
+    private string DirectoryOf(string package) =>
+        PackageFolders.Select(folder => Path.Combine(folder, package)).FirstOrDefault(Directory.Exists)
+        ?? throw new DirectoryNotFoundException($"{package} is not in {string.Join(", ", PackageFolders)}.");
 
     private void Describe(string directory, StringBuilder notices)
     {

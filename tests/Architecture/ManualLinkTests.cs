@@ -41,8 +41,9 @@ public sealed partial class ManualLinkTests
             from mention in PagePath().Matches(File.ReadAllText(file))
             select (File: file, Link: mention.Value)).ToList();
 
+        var pageInRoot = Path.Combine(SourceTree.Root, "README.md");
         Assert.NotEmpty(mentions);
-        Assert.DoesNotContain(mentions, mention => !HasTarget(Path.Combine(SourceTree.Root, "README.md"), mention.Link));
+        Assert.DoesNotContain(mentions, mention => !HasTarget(pageInRoot, mention.Link));
     }
 
     private static IEnumerable<string> LinksOf(string page) =>

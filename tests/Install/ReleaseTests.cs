@@ -40,7 +40,7 @@ public sealed class ReleaseTests : IDisposable
         if (Environment.GetEnvironmentVariable("TEST_KUBERNETES") is { } kubernetes)
             path += $":{kubernetes}/bin";
 
-        await Shell.BuildAsync("env", $"PATH={path}", Script, Version, "--targets", "linux-x64", "--output", _folder);
+        await Shell.RunAsync("env", $"PATH={path}", Script, Version, "--targets", "linux-x64", "--output", _folder);
 
         await AssertFilesAsync();
         var unpacked = Path.Combine(_folder, $"platform-{Version}-linux-x64");
@@ -81,5 +81,6 @@ public sealed class ReleaseTests : IDisposable
 
     private string Find(string pattern) => Assert.Single(Directory.GetFiles(_folder, pattern));
 
-    private Task<string> ExtractAsync(string archive, string file) => Shell.RunAsync("tar", "-xzOf", Find(archive), file);
+    private Task<string> ExtractAsync(string archive, string file) =>
+        Shell.RunAsync("tar", "-xzOf", Find(archive), file);
 }
