@@ -79,5 +79,6 @@ public sealed class ReleaseTests : IDisposable
 
     private string Find(string pattern) => Assert.Single(Directory.GetFiles(_folder, pattern));
 
-    private Task<string> ExtractAsync(string archive, string file) => Shell.RunAsync("tar", "-xzOf", Find(archive), file);
+    private Task<string> ExtractAsync(string archive, string file) =>
+        Shell.RunAsync("tar", "-xzOf", Find(archive), file);
 }
