@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
-using Platform.Connect.Java;
+using Platform.Serialization.Languages;
 
 namespace Platform.Connectors.Converters;
 
@@ -51,16 +51,10 @@ internal sealed class JsonOutput
 
     public void Number<T>(T value) where T : System.Numerics.IBinaryFloatingPointIeee754<T>, IUtf8SpanFormattable
     {
-        if (!JavaText.IsPlain(double.CreateTruncating(value)))
-        {
-            var text = value is float single ? JavaText.Of(single) : JavaText.Of(double.CreateTruncating(value));
-            Raw(T.IsFinite(value) ? text : $"\"{text}\"");
-            return;
-        }
-        value.TryFormat(Reserve(MaxNumberLength), out var written, default, CultureInfo.InvariantCulture);
-        _length += written;
-        if (T.IsInteger(value))
-            Raw(".0"u8);
+        if (T.IsFinite(value))
+            _length += JavaNumber.Write(value, Reserve(JavaNumber.MaxLength));
+        else
+            String(JavaNumber.Print(value));
     }
 
     public void Bytes(ReadOnlySpan<byte> value)

@@ -35,7 +35,8 @@ internal sealed class AvroLanguage : ISchemaLanguage
         string[] referenced = [.. parser.Names.Keys];
         var root = parser.Parse(text);
         return new ReadSchema(new AvroModel(root, parser.Names),
-            AvroSchemaWriter.Write(root, referenced, options.Normalize));
+            AvroSchemaWriter.Write(root, referenced, options.Normalize),
+            () => AvroSchemaWriter.Write(root, referenced, options.Normalize, JavaNumber.PrintLegacy));
     }
 
     public TaggableSchema OpenTags(string text) => AvroTags.Open(text);

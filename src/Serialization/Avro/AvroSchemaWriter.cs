@@ -13,19 +13,23 @@ internal sealed class AvroSchemaWriter
     private readonly HashSet<string> _written;
 
     private readonly bool _sort;
+    private readonly Func<string, string> _number;
 
-    private AvroSchemaWriter(IEnumerable<string> referenced, bool sort)
+    private AvroSchemaWriter(IEnumerable<string> referenced, bool sort, Func<string, string> number)
     {
         _written = new(referenced, StringComparer.Ordinal);
         _sort = sort;
+        _number = number;
     }
 
     /// <param name="schema">What to print.</param>
     /// <param name="referenced">Full names that references define; they are printed by name only.</param>
     /// <param name="sortProperties">True prints custom properties in the order of their names.</param>
-    public static string Write(AvroSchema schema, IEnumerable<string> referenced, bool sortProperties = false)
+    /// <param name="number">Prints a JSON number, if not as Java does.</param>
+    public static string Write(AvroSchema schema, IEnumerable<string> referenced, bool sortProperties = false,
+        Func<string, string>? number = null)
     {
-        var writer = new AvroSchemaWriter(referenced, sortProperties);
+        var writer = new AvroSchemaWriter(referenced, sortProperties, number ?? JavaNumber.Print);
         writer.Append(schema, space: "");
         return writer._text.ToString();
     }
@@ -120,9 +124,9 @@ internal sealed class AvroSchemaWriter
     {
         if (type is AvroType.Float or AvroType.Double && value.ValueKind == JsonValueKind.String
             && JavaNumber.TryParse(value.GetString()!, out var number) && double.IsFinite(number))
-            _text.Append(JavaNumber.Print(number));
+            _text.Append(_number(JavaNumber.Print(number)));
         else
-            JsonText.AppendValue(_text, value);
+            JsonText.AppendValue(_text, value, _number);
     }
 
     private void AppendEnum(EnumSchema symbols, string space)
@@ -163,9 +167,9 @@ internal sealed class AvroSchemaWriter
             AppendText(property.Name);
             _text.Append(':');
             if (_sort)
-                JsonText.AppendSorted(_text, property.Value);
+                JsonText.AppendSorted(_text, property.Value, _number);
             else
-                JsonText.AppendValue(_text, property.Value);
+                JsonText.AppendValue(_text, property.Value, _number);
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class JsonSchemaLanguage : ISchemaLanguage
             var schema = new JsonSchema(JsonSchemaLoader.Load(resources), resources);
             // Older releases rounded numbers to a double.
             return new ReadSchema(schema, Print(root, options.Normalize, JavaNumber.PrintExact),
-                () => Print(root, options.Normalize, JavaNumber.Print));
+                () => Print(root, options.Normalize, JavaNumber.PrintLegacy));
         }
         catch (JsonException error)
         {

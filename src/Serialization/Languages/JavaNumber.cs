@@ -1,20 +1,32 @@
+using System.Numerics;
 using System.Text;
 using Platform.Serialization.Values;
 
 namespace Platform.Serialization.Languages;
 
-/// <summary>
-/// Numbers as Java prints them, because the stored text of a schema must equal that of other registries.
-/// </summary>
+/// <summary>Numbers as Java prints them. Schemas, source offsets and records must have the same text in both.</summary>
 internal static class JavaNumber
 {
+    /// <summary>The most bytes that <see cref="Write"/> writes.</summary>
+    public const int MaxLength = 32;
+
     /// <summary>Reads what Java's Double.valueOf reads: numbers, NaN, Infinity.</summary>
     public static bool TryParse(string text, out double value) =>
         double.TryParse(text.Trim(), NumberStyles.Float, CultureInfo.InvariantCulture, out value);
 
     /// <summary>Prints a JSON number: whole numbers as they were written, others as Java's Double.toString.</summary>
     public static string Print(string json) =>
-        json.AsSpan().IndexOfAny('.', 'e', 'E') < 0 ? json : Print(double.Parse(json, CultureInfo.InvariantCulture));
+        IsWhole(json) ? json : Print(double.Parse(json, CultureInfo.InvariantCulture));
+
+    /// <summary>Prints a JSON number as versions up to 0.2.0 did, to find the schemas that they stored.
+    /// They took the exponent from 17 digits, which made 1.0E-7 of 0.000001.</summary>
+    public static string PrintLegacy(string json)
+    {
+        var value = double.Parse(json, CultureInfo.InvariantCulture);
+        if (IsWhole(json) || IsPlain(value) || !double.IsFinite(value))
+            return Print(json);
+        return Scientific(value < 0, Decompose(value, "R").Digits, Decompose(value, "E16").Exponent);
+    }
 
     /// <summary>Prints a JSON number as Java's BigDecimal does, with all its digits.</summary>
     public static string PrintExact(string json)
@@ -43,38 +55,44 @@ internal static class JavaNumber
         return $"{padded[..^(int)scale]}.{padded[^(int)scale..]}";
     }
 
-    /// <summary>
-    /// Java's form: plain between 0.001 and ten million, otherwise d.dddEn; always with a decimal point.
-    /// </summary>
-    public static string Print(double value)
+    /// <summary>Prints as Double.toString and Float.toString do since Java 19.</summary>
+    public static string Print<T>(T value) where T : IBinaryFloatingPointIeee754<T>
     {
-        if (value == 0)
-            return double.IsNegative(value) ? "-0.0" : "0.0";
-        if (!double.IsFinite(value))
-            return value.ToString(CultureInfo.InvariantCulture);
-        var (digits, exponent) = Decompose(Math.Abs(value));
-        var text = new StringBuilder();
-        if (value < 0)
-            text.Append('-');
-        if (exponent is < -3 or >= 7)
-            return AppendWithPoint(text, digits, 1).Append('E').Append(exponent).ToString();
-        if (exponent >= 0)
-            return AppendWithPoint(text, digits, exponent + 1).ToString();
-        return text.Append("0.").Append('0', -exponent - 1).Append(digits).ToString();
+        if (IsPlain(value) || !T.IsFinite(value))
+            return value.ToString("R", CultureInfo.InvariantCulture) + (T.IsInteger(value) ? ".0" : "");
+        var (digits, exponent) = Decompose(value, "R");
+        // Java prints the two nearest digits at least, so the smallest double is 4.9E-324 and not 5.0E-324.
+        if (digits.Length == 1)
+            (digits, exponent) = Decompose(value, "E1");
+        return Scientific(T.IsNegative(value), digits, exponent);
     }
+
+    /// <summary>Prints in UTF-8 and returns the length. A number without an exponent allocates nothing.</summary>
+    public static int Write<T>(T value, Span<byte> destination) where T : IBinaryFloatingPointIeee754<T>
+    {
+        if (!IsPlain(value))
+            return Encoding.UTF8.GetBytes(Print(value), destination);
+        value.TryFormat(destination, out var length, default, CultureInfo.InvariantCulture);
+        if (!T.IsInteger(value))
+            return length;
+        ".0"u8.CopyTo(destination[length..]);
+        return length + 2;
+    }
+
+    private static bool IsWhole(string json) => !json.AsSpan().ContainsAny('.', 'e', 'E');
+
+    // Neither Java nor .NET prints an exponent in this range.
+    private static bool IsPlain<T>(T value) where T : INumber<T> =>
+        Math.Abs(double.CreateTruncating(value)) is 0 or (>= 1e-3 and < 1e7);
 
     // 123.4 is the digits 1234 with exponent 2.
-    private static (string Digits, int Exponent) Decompose(double value)
+    private static (string Digits, int Exponent) Decompose<T>(T value, string format) where T : INumber<T>
     {
-        var shortest = BigDecimal.Parse(value.ToString("R", CultureInfo.InvariantCulture));
-        var digits = shortest.Unscaled.ToString(CultureInfo.InvariantCulture);
-        return (digits.TrimEnd('0'), digits.Length - 1 - shortest.Scale);
+        var number = BigDecimal.Parse(T.Abs(value).ToString(format, CultureInfo.InvariantCulture));
+        var digits = number.Unscaled.ToString(CultureInfo.InvariantCulture);
+        return (digits.TrimEnd('0'), digits.Length - 1 - number.Scale);
     }
 
-    private static StringBuilder AppendWithPoint(StringBuilder text, string digits, int whole)
-    {
-        if (digits.Length <= whole)
-            return text.Append(digits).Append('0', whole - digits.Length).Append(".0");
-        return text.Append(digits, 0, whole).Append('.').Append(digits, whole, digits.Length - whole);
-    }
+    private static string Scientific(bool isNegative, string digits, int exponent) => string.Create(
+        CultureInfo.InvariantCulture, $"{(isNegative ? "-" : "")}{digits[0]}.{digits[1..].PadRight(1, '0')}E{exponent}");
 }

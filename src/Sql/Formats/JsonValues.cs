@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using Platform.Connect.Java;
+using Platform.Serialization.Languages;
 using Platform.Sql.Types;
 using Platform.Sql.Values;
 
@@ -10,8 +11,6 @@ namespace Platform.Sql.Formats;
 /// <summary>Values as JSON. BYTES are base64, a DOUBLE is printed as in Java, and a DECIMAL keeps its scale.</summary>
 internal static class JsonValues
 {
-    private const int MaxPlainDoubleBytes = 32;
-
     private static readonly ConditionalWeakTable<SqlType, JsonDecoder> Decoders = [];
 
     public static JsonWriterOptions Compact { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
@@ -67,24 +66,12 @@ internal static class JsonValues
 
     private static void WriteDouble(Utf8JsonWriter writer, double number)
     {
-        if (!double.IsFinite(number))
-        {
-            writer.WriteStringValue(JavaText.Of(number));
-            return;
-        }
-        if (!JavaText.IsPlain(number))
-        {
-            writer.WriteRawValue(SqlValueText.OfPrimitive(number), skipInputValidation: true);
-            return;
-        }
-        Span<byte> text = stackalloc byte[MaxPlainDoubleBytes];
-        number.TryFormat(text, out var length, provider: CultureInfo.InvariantCulture);
-        if (!text[..length].Contains((byte)'.'))
-        {
-            ".0"u8.CopyTo(text[length..]);
-            length += 2;
-        }
-        writer.WriteRawValue(text[..length], skipInputValidation: true);
+        Span<byte> text = stackalloc byte[JavaNumber.MaxLength];
+        text = text[..JavaNumber.Write(number, text)];
+        if (double.IsFinite(number))
+            writer.WriteRawValue(text, skipInputValidation: true);
+        else
+            writer.WriteStringValue(text);
     }
 
     private static void WriteStruct(Utf8JsonWriter writer, SqlType type, ReadOnlySpan<Value> fields, bool timesAsText)

@@ -1,5 +1,5 @@
 using System.Text;
-using Platform.Connect.Java;
+using Platform.Serialization.Languages;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Values;
@@ -12,19 +12,11 @@ internal static class SqlValueText
 
     public static string OfPrimitive(Value value) => value.Kind switch
     {
-        ValueKind.Double => OfDouble(value.AsDouble()),
+        ValueKind.Double => JavaNumber.Print(value.AsDouble()),
         ValueKind.Decimal => DecimalText.Plain(value.AsDecimal()),
         ValueKind.Date or ValueKind.Time or ValueKind.Timestamp => SqlTimes.Print(value),
         _ => value.ToString(),
     };
-
-    // Java prints at least two digits, which makes a difference only for the smallest number.
-    private static string OfDouble(double number)
-    {
-        if (Math.Abs(number) == double.Epsilon)
-            return number < 0 ? "-4.9E-324" : "4.9E-324";
-        return JavaText.Of(number);
-    }
 
     private static StringBuilder Append(StringBuilder text, SqlType type, Value value)
     {

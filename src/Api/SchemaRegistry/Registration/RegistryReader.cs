@@ -129,7 +129,8 @@ internal sealed class RegistryReader(SchemaStore store, SchemaParser parser)
     /// As <see cref="Find"/>; a schema that comes without metadata is also found with those of the latest version.
     /// </summary>
     public StoredSchema? LookUp(string subject, ParsedSchema schema, Visibility which) =>
-        Find(subject, schema, which) ?? Find(subject, Filled(subject, schema), which) ?? FindLegacy(subject, schema, which);
+        Find(subject, schema, which) ?? Find(subject, Filled(subject, schema), which)
+        ?? FindLegacy(subject, schema, which) ?? FindLegacy(subject, Filled(subject, schema), which);
 
     /// <summary>The schema with references to numbers instead of to the latest version.</summary>
     public ParsedSchema WithVersions(string subject, ParsedSchema schema)
