@@ -3,6 +3,16 @@ namespace Platform.Protocol;
 /// <summary>Measures how far a misspelled name is from a known one.</summary>
 internal static class EditDistance
 {
+    /// <summary>Returns the first of the nearest candidates, or null if all need more edits than allowed.</summary>
+    public static string? Nearest(string name, IEnumerable<string> candidates, int maxEdits,
+        Func<string, string, int>? distance = null) => (
+        from candidate in candidates
+        where Math.Abs(candidate.Length - name.Length) <= maxEdits
+        let edits = distance?.Invoke(name, candidate) ?? Between(name, candidate)
+        where edits <= maxEdits
+        orderby edits
+        select candidate).FirstOrDefault();
+
     /// <summary>Counts inserted, removed and replaced characters. Swapped neighbors are two edits, unless <paramref name="isSwapOneEdit"/>.</summary>
     public static int Between(string left, string right, bool isSwapOneEdit = false)
     {

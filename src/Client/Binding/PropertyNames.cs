@@ -38,11 +38,8 @@ internal static class PropertyNames
     }
 
     /// <summary>Returns the known name of which a name is probably a misspelling, or null.</summary>
-    public static string? Nearest(string name, IEnumerable<string> known) => known
-        .Where(other => Math.Abs(other.Length - name.Length) <= MaxTypos)
-        .Select(other => (Name: other, Typos: EditDistance.Between(name, other)))
-        .Where(other => other.Typos <= Math.Min(MaxTypos, name.Length / 3))
-        .OrderBy(other => other.Typos).Select(other => other.Name).FirstOrDefault();
+    public static string? Nearest(string name, IEnumerable<string> known) =>
+        EditDistance.Nearest(name, known, Math.Min(MaxTypos, name.Length / 3));
 
     private static string? ProblemOf(string fullName, string prefix, IReadOnlyCollection<string> known)
     {

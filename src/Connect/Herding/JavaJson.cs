@@ -8,23 +8,8 @@ internal static class JavaJson
 {
     private const int InitialBuckets = 16;
 
-    public static string Quote(string? text)
-    {
-        if (text is null)
-            return "null";
-        var json = new StringBuilder("\"");
-        foreach (var character in text)
-        {
-            var escape = "\"\\\b\f\n\r\t".IndexOf(character, StringComparison.Ordinal);
-            if (escape >= 0)
-                json.Append('\\').Append("\"\\bfnrt"[escape]);
-            else if (character < ' ' || char.IsSurrogate(character))
-                json.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:X4}");
-            else
-                json.Append(character);
-        }
-        return json.Append('"').ToString();
-    }
+    public static string Quote(string? text) =>
+        text is null ? "null" : JsonText.AppendString(new StringBuilder(), text, escapesSurrogates: true).ToString();
 
     public static string Write(Properties properties) => Write(properties.Select(property => (property.Key, Quote(property.Value))));
 

@@ -60,25 +60,20 @@ internal static class JsonText
         text.Append(close);
     }
 
-    public static void AppendString(StringBuilder text, string value)
+    /// <summary>Appends a quoted string. Jackson escapes surrogates only when it writes bytes.</summary>
+    public static StringBuilder AppendString(StringBuilder text, string value, bool escapesSurrogates = false)
     {
         text.Append('"');
-        foreach (var letter in value)
+        foreach (var character in value)
         {
-            _ = letter switch
-            {
-                '"' => text.Append("\\\""),
-                '\\' => text.Append("\\\\"),
-                '\b' => text.Append("\\b"),
-                '\t' => text.Append("\\t"),
-                '\n' => text.Append("\\n"),
-                '\f' => text.Append("\\f"),
-                '\r' => text.Append("\\r"),
-                < ' ' => text.Append("\\u00").Append(((int)letter).ToString("X2", CultureInfo.InvariantCulture)),
-                _ => text.Append(letter),
-            };
+            if (character is >= ' ' and not ('"' or '\\') && !(escapesSurrogates && char.IsSurrogate(character)))
+                text.Append(character);
+            else if ("\"\\\b\f\n\r\t".IndexOf(character, StringComparison.Ordinal) is >= 0 and var escape)
+                text.Append('\\').Append("\"\\bfnrt"[escape]);
+            else
+                text.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:X4}");
         }
-        text.Append('"');
+        return text.Append('"');
     }
 
     private static void AppendObject(

@@ -9,17 +9,7 @@ internal static class Spelling
     {
         // Almost any two short words are one or two edits apart.
         var limit = word.Length switch { < 3 => 0, < 7 => 1, _ => 2 };
-        string? nearest = null;
-        foreach (var candidate in candidates)
-        {
-            if (Math.Abs(candidate.Length - word.Length) > limit)
-                continue;
-            var distance = EditDistance.Between(word.ToUpperInvariant(), candidate.ToUpperInvariant(), isSwapOneEdit: true);
-            if (distance > limit)
-                continue;
-            nearest = candidate;
-            limit = distance - 1;
-        }
-        return nearest;
+        return EditDistance.Nearest(word.ToUpperInvariant(), candidates, limit,
+            static (upper, candidate) => EditDistance.Between(upper, candidate.ToUpperInvariant(), isSwapOneEdit: true));
     }
 }

@@ -88,17 +88,6 @@ internal static class JsonText
     private static StringBuilder AppendString(StringBuilder json, string text)
     {
         EvaluationLimits.CheckLength((long)json.Length + text.Length);
-        json.Append('"');
-        foreach (var character in text)
-        {
-            var escape = "\"\\\b\f\n\r\t".IndexOf(character, StringComparison.Ordinal);
-            if (escape >= 0)
-                json.Append('\\').Append("\"\\bfnrt"[escape]);
-            else if (character < ' ')
-                json.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:X4}");
-            else
-                json.Append(character);
-        }
-        return json.Append('"');
+        return Serialization.Languages.JsonText.AppendString(json, text);
     }
 }
