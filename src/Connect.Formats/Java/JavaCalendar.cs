@@ -1,6 +1,7 @@
 namespace Platform.Connect.Java;
 
-/// <summary>A day in Java's GregorianCalendar, which is Julian before 15 October 1582.</summary>
+/// <summary>A day in Java's GregorianCalendar, which is Julian before 15 October 1582.
+/// The proleptic calendar of java.time is always Gregorian.</summary>
 /// <param name="Year">The year; 0 is 1 BC.</param>
 /// <param name="Month">The month, from 1 to 12.</param>
 /// <param name="Day">The day of the month.</param>
@@ -16,15 +17,15 @@ internal readonly record struct JavaCalendar(long Year, int Month, int Day)
 
     public long YearOfEra => Year > 0 ? Year : 1 - Year;
 
-    public static JavaCalendar FromDays(long days)
+    public static JavaCalendar FromDays(long days, bool isProleptic = false)
     {
         long year = 0;
         var rest = days + JulianDaysBefore1970;
-        if (days >= FirstGregorianDay)
+        if (isProleptic || days >= FirstGregorianDay)
         {
             rest = days + GregorianDaysBefore1970;
-            var centuries = ((4 * rest) + 3) / DaysIn400Years;
-            rest -= centuries * DaysIn400Years / 4;
+            var centuries = FloorDivide((4 * rest) + 3, DaysIn400Years);
+            rest -= FloorDivide(centuries * DaysIn400Years, 4);
             year = 100 * centuries;
         }
         var years = FloorDivide((4 * rest) + 3, DaysIn4Years);
@@ -35,12 +36,12 @@ internal readonly record struct JavaCalendar(long Year, int Month, int Day)
     }
 
     /// <summary>Counts the days since 1970. A month or a day that is out of range rolls over, as in a lenient calendar.</summary>
-    public static long ToDays(long year, long month, long day)
+    public static long ToDays(long year, long month, long day, bool isProleptic = false)
     {
         year += FloorDivide(month - 3, 12);
         var julian = FloorDivide(year * DaysIn4Years, 4) + (((153 * FloorModulo(month - 3, 12)) + 2) / 5) + day - 1;
         var gregorian = julian - FloorDivide(year, 100) + FloorDivide(year, 400) - GregorianDaysBefore1970;
-        return gregorian >= FirstGregorianDay ? gregorian : julian - JulianDaysBefore1970;
+        return isProleptic || gregorian >= FirstGregorianDay ? gregorian : julian - JulianDaysBefore1970;
     }
 
     /// <summary>The day of the week; 0 is Sunday.</summary>

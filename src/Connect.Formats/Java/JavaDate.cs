@@ -3,6 +3,11 @@ namespace Platform.Connect.Java;
 /// <summary>Kafka Connect holds a date, a time and a timestamp alike in a java.util.Date: milliseconds since 1970.</summary>
 internal static class JavaDate
 {
+    private static readonly SimpleDateFormat IsoDate = new("yyyy-MM-dd");
+    private static readonly SimpleDateFormat IsoTime = new("HH:mm:ss.SSSX");
+    private static readonly SimpleDateFormat IsoTimestamp = new("yyyy-MM-dd'T'HH:mm:ss.SSSX");
+    private static readonly SimpleDateFormat DateText = new("EEE MMM dd HH:mm:ss z y");
+
     public static bool IsTemporal(Value value) => value.Kind is ValueKind.Date or ValueKind.Time or ValueKind.Timestamp;
 
     public static long ToMilliseconds(Value value) =>
@@ -30,21 +35,12 @@ internal static class JavaDate
         var milliseconds = ToMilliseconds(value);
         var (days, time) = Split(milliseconds);
         if (days == 0 && value.Kind != ValueKind.Date)
-            return string.Create(CultureInfo.InvariantCulture, $"{time:HH:mm:ss.fff}Z");
-        var date = JavaCalendar.FromDays(days);
-        var text = string.Create(CultureInfo.InvariantCulture, $"{date.YearOfEra:0000}-{date.Month:00}-{date.Day:00}");
-        return time == TimeOnly.MinValue ? text : string.Create(CultureInfo.InvariantCulture, $"{text}T{time:HH:mm:ss.fff}Z");
+            return IsoTime.Format(milliseconds);
+        return (time == TimeOnly.MinValue ? IsoDate : IsoTimestamp).Format(milliseconds);
     }
 
     /// <summary>Prints what Date.toString prints in UTC.</summary>
-    public static string ToText(Value value)
-    {
-        var (days, time) = Split(ToMilliseconds(value));
-        var date = JavaCalendar.FromDays(days);
-        var weekday = DateTimeFormatInfo.InvariantInfo.GetAbbreviatedDayName((DayOfWeek)JavaCalendar.DayOfWeek(days));
-        var month = DateTimeFormatInfo.InvariantInfo.GetAbbreviatedMonthName(date.Month);
-        return string.Create(CultureInfo.InvariantCulture, $"{weekday} {month} {date.Day:00} {time:HH:mm:ss} UTC {date.YearOfEra}");
-    }
+    public static string ToText(Value value) => DateText.Format(ToMilliseconds(value));
 
     public static (long Days, TimeOnly Time) Split(long milliseconds) => (
         JavaCalendar.FloorDivide(milliseconds, TimeSpan.MillisecondsPerDay),

@@ -1,134 +1,131 @@
-using System.Text;
-
 namespace Platform.Connect.Java;
 
-/// <summary>Java's SimpleDateFormat in UTC and the locale en-US, where weeks start on Sunday and week 1 contains 1 January.</summary>
-internal sealed class SimpleDateFormat
+/// <summary>The dialect of Java's SimpleDateFormat, in UTC.</summary>
+internal sealed class SimpleDateFormat(string pattern) : DatePattern(pattern, isJavaTime: false, FieldOf)
 {
     private const string Letters = "GyMdkHmsSEDFwWahKzZYuXL";
+    private const int YearsBack = 80;
 
-    private readonly List<DatePart> _parts = [];
+    // Other abbreviations are ambiguous, or their offsets have changed over time.
+    private static readonly (string Name, int Hours)[] Zones =
+    [
+        ("Coordinated Universal Time", 0), ("UTC", 0), ("GMT", 0), ("WET", 0), ("WEST", 1), ("CET", 1), ("CEST", 2), ("EET", 2), ("EEST", 3), ("JST", 9),
+        ("EST", -5), ("EDT", -4), ("CST", -6), ("CDT", -5), ("MST", -7), ("MDT", -6), ("PST", -8), ("PDT", -7),
+    ];
 
-    /// <exception cref="FormatException">The pattern is invalid.</exception>
-    public SimpleDateFormat(string pattern)
+    public string Format(long milliseconds) => Print(Elements, milliseconds, static zone => zone.Letter switch
     {
-        var isQuoted = false;
-        for (var rest = pattern.AsSpan(); !rest.IsEmpty;)
-        {
-            var length = 1;
-            if (rest.StartsWith("''"))
-            {
-                _parts.Add(new DatePart('\'', 0));
-                length = 2;
-            }
-            else if (rest[0] == '\'')
-            {
-                isQuoted = !isQuoted;
-            }
-            else if (isQuoted || !char.IsAsciiLetter(rest[0]))
-            {
-                _parts.Add(new DatePart(rest[0], 0));
-            }
-            else
-            {
-                length = rest.Length - rest.TrimStart(rest[0]).Length;
-                if (!Letters.Contains(rest[0], StringComparison.Ordinal) || (rest[0] == 'X' && length > 3))
-                    throw new FormatException($"'{rest[..length]}' is not a field of SimpleDateFormat. Put literal text in single quotes");
-                _parts.Add(new DatePart(rest[0], length));
-            }
-            rest = rest[length..];
-        }
-        if (isQuoted)
-            throw new FormatException("The SimpleDateFormat pattern has an unterminated quote");
-    }
+        'z' => zone.Count >= 4 ? "Coordinated Universal Time" : "UTC",
+        'Z' => "+0000",
+        _ => "Z",
+    });
 
-    private static DateTimeFormatInfo Names => DateTimeFormatInfo.InvariantInfo;
-
-    /// <summary>The Sunday on which week 1 of a year starts, in days since 1970.</summary>
-    public static long FirstWeekOf(long year)
-    {
-        var newYear = JavaCalendar.ToDays(year, 1, 1);
-        return newYear - JavaCalendar.DayOfWeek(newYear);
-    }
-
-    public string Format(long milliseconds)
-    {
-        var (days, time) = JavaDate.Split(milliseconds);
-        var date = JavaCalendar.FromDays(days);
-        var text = new StringBuilder();
-        Span<char> digits = stackalloc char[20];
-        foreach (var part in _parts)
-        {
-            if (part.IsLiteral)
-            {
-                text.Append(part.Letter);
-            }
-            else if (part.IsNumber)
-            {
-                var number = NumberOf(part.Letter, days, date, time);
-                (part is { Letter: 'y' or 'Y', Count: 2 } ? number % 100 : number).TryFormat(digits, out var length, default, CultureInfo.InvariantCulture);
-                text.Append('0', Math.Max(0, part.Count - length)).Append(digits[..length]);
-            }
-            else
-            {
-                text.Append(NameOf(part, days, date, time));
-            }
-        }
-        return text.ToString();
-    }
-
-    /// <summary>Parses leniently: a field that is out of range rolls over, and text after the last field is ignored.</summary>
+    /// <summary>Parses leniently: a field that is out of range rolls over, and trailing text is ignored.</summary>
     /// <param name="text">The text.</param>
     /// <param name="currentYear">A two-digit year is at most 80 years before it.</param>
     /// <param name="milliseconds">The time since 1970.</param>
-    public bool TryParse(string text, int currentYear, out long milliseconds) => new DateParser(text, currentYear).TryParse(_parts, out milliseconds);
-
-    private static long NumberOf(char letter, long days, JavaCalendar date, TimeOnly time) => letter switch
+    public bool TryParse(string text, int currentYear, out long milliseconds)
     {
-        'y' => date.YearOfEra,
-        'Y' => WeekYear(days, date),
-        'M' or 'L' => date.Month,
-        'd' => date.Day,
-        'D' => days - JavaCalendar.ToDays(date.Year, 1, 1) + 1,
-        'F' => ((date.Day - 1) / 7) + 1,
-        'w' => ((days - FirstWeekOf(WeekYear(days, date))) / 7) + 1,
-        'W' => ((date.Day - 1 + JavaCalendar.DayOfWeek(days - date.Day + 1)) / 7) + 1,
-        'u' => JavaCalendar.DayOfWeek(days - 1) + 1,
-        'H' => time.Hour,
-        'k' => ((time.Hour + 23) % 24) + 1,
-        'K' => time.Hour % 12,
-        'h' => ((time.Hour + 11) % 12) + 1,
-        'm' => time.Minute,
-        's' => time.Second,
-        _ => time.Millisecond,
+        milliseconds = 0;
+        var reader = new DateReader(text, firstTwoDigitYear: currentYear - YearsBack);
+        if (!TryRead(ref reader, Elements))
+            return false;
+        var hour = LastOf("KhHk") is 'H' or 'k' ? reader['H'] ?? 0 : reader.HourFromHalfDay;
+        var seconds = (hour * 3600) + (((reader['m'] ?? 0) - reader.OffsetMinutes) * 60) + (reader['s'] ?? 0);
+        var total = ((Int128)DaysOf(reader) * TimeSpan.MillisecondsPerDay) + (seconds * 1000)
+            + (reader[PatternElement.Millisecond] ?? 0);
+        milliseconds = (long)total;
+        return total == milliseconds;
+    }
+
+    protected override bool TryReadNumber(
+        ref DateReader reader, PatternElement field, scoped ReadOnlySpan<PatternElement> following)
+    {
+        // The count limits the digits only if another number follows directly.
+        var width = following is [{ IsNumber: true }, ..] ? field.Count : reader.Rest.Length;
+        if (reader.Rest.Length < width)
+            return false;
+        var signLength = reader.TryTake("-") ? 1 : 0;
+        var length = reader.CountDigits(width - signLength);
+        if (!reader.TryTakeDigits(length, out var number) || number - signLength > int.MaxValue)
+            return false;
+        if (field is { Letter: 'y' or 'Y', Count: <= 2 } && length == 2 && signLength == 0)
+            number = reader.WithCentury(number);
+        reader[field.Letter] = signLength == 0 ? number : -number;
+        return true;
+    }
+
+    protected override bool TryReadZone(ref DateReader reader, PatternElement field)
+    {
+        reader.OffsetMinutes = 0;
+        if (field.Letter == 'X')
+            return reader.TryTake("Z", StringComparison.Ordinal)
+                || TryReadOffset(ref reader, hasMinutes: field.Count > 1, hasColon: field.Count == 3);
+        foreach (var (name, hours) in Zones)
+        {
+            if (!reader.TryTake(name))
+                continue;
+            reader.OffsetMinutes = hours * 60;
+            return name != "GMT" || reader.Rest is not ['+' or '-', ..]
+                || TryReadOffset(ref reader, hasMinutes: true, hasColon: true);
+        }
+        return TryReadOffset(ref reader, hasMinutes: true, hasColon: false);
+    }
+
+    private static bool TryReadOffset(ref DateReader reader, bool hasMinutes, bool hasColon)
+    {
+        var isWest = reader.TryTake("-");
+        if (!(isWest || reader.TryTake("+")) || !reader.TryTakeDigits(2, out var hours))
+            return false;
+        long minutes = 0;
+        if ((hasColon && !reader.TryTake(":")) || (hasMinutes && !reader.TryTakeDigits(2, out minutes)))
+            return false;
+        reader.OffsetMinutes = (isWest ? -1 : 1) * (int)((hours * 60) + minutes);
+        return hours <= 23 && minutes <= 59;
+    }
+
+    private static PatternElement FieldOf(char letter, int count) => letter switch
+    {
+        _ when !Letters.Contains(letter, StringComparison.Ordinal) || (letter == 'X' && count > 3) =>
+            throw new FormatException(
+                $"'{new string(letter, count)}' is not a field of SimpleDateFormat. Put literal text in single quotes"),
+        'L' => FieldOf('M', count),
+        'S' => new(PatternElement.Millisecond, count),
+        'u' => new('E', count) { Names = null },
+        'G' or 'a' => new(letter, 1),
+        'E' or 'M' => new(letter, Math.Min(count, 4))
+        {
+            AcceptedNames = [.. PatternElement.NamesOf(letter, 4)!, .. PatternElement.NamesOf(letter, 3)!],
+        },
+        _ => new(letter, count),
     };
 
-    private static long WeekYear(long days, JavaCalendar date) => days >= FirstWeekOf(date.Year + 1) ? date.Year + 1 : date.Year;
-
-    private static string NameOf(DatePart part, long days, JavaCalendar date, TimeOnly time) => (part.Letter, part.Count >= 4) switch
+    private long DaysOf(in DateReader reader)
     {
-        ('G', _) => date.Year > 0 ? "AD" : "BC",
-        ('M' or 'L', true) => Names.GetMonthName(date.Month),
-        ('M' or 'L', false) => Names.GetAbbreviatedMonthName(date.Month),
-        ('E', true) => Names.GetDayName((DayOfWeek)JavaCalendar.DayOfWeek(days)),
-        ('E', false) => Names.GetAbbreviatedDayName((DayOfWeek)JavaCalendar.DayOfWeek(days)),
-        ('a', _) => time.Hour < 12 ? "AM" : "PM",
-        ('z', true) => "Coordinated Universal Time",
-        ('z', false) => "UTC",
-        ('Z', _) => "+0000",
-        _ => "Z",
-    };
-}
+        var yearField = LastOf("yY");
+        var year = reader.WithEra(reader[yearField]);
+        var month = reader['M'] ?? 1;
+        var weekday = JavaCalendar.FloorModulo(reader['E'] ?? 0, 7);
+        var weekStart = ((reader[LastOf("wWF")] ?? 1) - 1) * 7;
+        var first = JavaCalendar.ToDays(year, month, 1);
+        return (yearField == 'Y' ? 'w' : LastOf("dDwWF")) switch
+        {
+            'w' => FirstWeekOf(year) + weekStart + weekday,
+            'W' => first - JavaCalendar.DayOfWeek(first) + weekStart + weekday,
+            'F' => first + JavaCalendar.FloorModulo(weekday - JavaCalendar.DayOfWeek(first), 7) + weekStart,
+            'D' => JavaCalendar.ToDays(year, 1, reader['D'] ?? 1),
+            _ => JavaCalendar.ToDays(year, month, reader['d'] ?? 1),
+        };
+    }
 
-/// <summary>A pattern letter and how often it is repeated, or a literal character with the count 0.</summary>
-internal readonly record struct DatePart(char Letter, int Count)
-{
-    public bool IsLiteral => Count == 0;
-
-    public bool IsNumber => Letter switch
+    // Of competing fields, the last one in the pattern counts. The first letter is the default.
+    private char LastOf(string letters)
     {
-        'G' or 'E' or 'a' or 'z' or 'Z' or 'X' => false,
-        'M' or 'L' => Count is 1 or 2,
-        _ => !IsLiteral,
-    };
+        for (var index = Elements.Length - 1; index >= 0; index--)
+        {
+            if (letters.Contains(Elements[index].Letter, StringComparison.Ordinal))
+                return Elements[index].Letter;
+        }
+        return letters[0];
+    }
 }

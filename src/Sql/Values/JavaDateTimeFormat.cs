@@ -1,24 +1,26 @@
-using System.Text;
 using NodaTime;
 using NodaTime.Calendars;
+using Platform.Connect.Java;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Values;
 
-/// <summary>Prints and parses with a pattern of Java's DateTimeFormatter, in the locale en-US.</summary>
-internal sealed class JavaDateTimeFormat
+/// <summary>The dialect of Java's DateTimeFormatter. Names and literal text match in any case.</summary>
+internal sealed class JavaDateTimeFormat : DatePattern
 {
-    private static readonly BoundedCache<JavaDateTimeFormat> Formats = new(pattern => new JavaDateTimeFormat(pattern));
+    private const int MaxZoneLength = 40;
+    private const int MaxAdjacentDigits = 100;
+
+    private static readonly BoundedCache<JavaDateTimeFormat> Formats = new(Compile);
+    private static readonly IWeekYearRule Weeks = WeekYearRules.ForMinDaysInFirstWeek(1, IsoDayOfWeek.Sunday);
 
     private readonly string _pattern;
-    private readonly PatternElement[] _elements;
 
-    private JavaDateTimeFormat(string pattern)
+    private JavaDateTimeFormat(string pattern) : base(pattern, isJavaTime: true, FieldOf)
     {
         _pattern = pattern;
-        _elements = DateTimePattern.Parse(pattern);
-        HasDate = _elements.Any(element => "GyuYMLdDQqwWEecF".Contains(element.Letter, StringComparison.Ordinal));
-        HasTime = _elements.Any(element => "ahKkHmsSAnN".Contains(element.Letter, StringComparison.Ordinal));
+        HasDate = Elements.Any(element => "GyuYMLdDQqwWEecF".Contains(element.Letter, StringComparison.Ordinal));
+        HasTime = Elements.Any(element => "ahKkHmsSAnN".Contains(element.Letter, StringComparison.Ordinal));
     }
 
     /// <summary>Whether the pattern requires a part of a date.</summary>
@@ -27,9 +29,6 @@ internal sealed class JavaDateTimeFormat
     /// <summary>Whether the pattern requires a part of a time of day.</summary>
     public bool HasTime { get; }
 
-    /// <summary>The weeks of the locale: they start on Sunday, and the first one contains January 1.</summary>
-    public static IWeekYearRule Weeks { get; } = WeekYearRules.ForMinDaysInFirstWeek(1, IsoDayOfWeek.Sunday);
-
     /// <exception cref="EvaluationException">The pattern is invalid.</exception>
     public static JavaDateTimeFormat Of(string pattern) => Formats.Get(pattern);
 
@@ -37,12 +36,14 @@ internal sealed class JavaDateTimeFormat
     /// <exception cref="EvaluationException">The text does not match the pattern.</exception>
     public long ParseTimestamp(string text, DateTimeZone? zone = null, bool allowsTrailingText = false)
     {
-        var parser = new DateTimeParser(text);
-        if (!parser.TryRead(_elements) || !(parser.IsAtEnd || allowsTrailingText))
-            throw Mismatch(text, $"at position {parser.Position + 1}");
+        var reader = new DateReader(text, firstTwoDigitYear: 2000);
+        if (!TryRead(ref reader, Elements) || !(reader.Rest.IsEmpty || allowsTrailingText))
+            throw Mismatch(text, $"at position {text.Length - reader.Rest.Length + 1}");
+        if (reader.ZoneName is { } name)
+            zone = TimeZones.FindByName(name);
         try
         {
-            return TimeZones.ToMilliseconds(parser.ToLocalDateTime(), parser.Zone ?? zone ?? DateTimeZone.Utc);
+            return TimeZones.ToMilliseconds(DateTimeOf(reader), zone ?? DateTimeZone.Utc);
         }
         catch (Exception error) when (error is ArgumentOutOfRangeException or OverflowException)
         {
@@ -52,63 +53,149 @@ internal sealed class JavaDateTimeFormat
 
     public string Format(long milliseconds, DateTimeZone zone)
     {
-        var text = new StringBuilder();
-        Append(text, _elements, SqlTimes.InZone(milliseconds, zone));
-        return text.ToString();
+        var time = SqlTimes.InZone(milliseconds, zone);
+        return Print(Elements, milliseconds + time.Offset.Milliseconds, field => ZoneText(field, time));
     }
 
-    private static void Append(StringBuilder text, PatternElement[] elements, ZonedDateTime time)
+    protected override bool TryReadNumber(
+        ref DateReader reader, PatternElement field, scoped ReadOnlySpan<PatternElement> following)
     {
-        foreach (var element in elements)
+        var isNegative = field.Letter == 'u' && reader.TryTake("-");
+        // In a pattern such as yyyyMMdd, a field of variable width leaves digits for the fields after it.
+        var available = reader.CountDigits(MaxAdjacentDigits);
+        for (var index = 0; index < following.Length && following[index].IsNumber && available > 0; index++)
+            available -= following[index].Count;
+        if (!reader.TryTakeDigits(Math.Clamp(available, field.Count, MaxDigitsOf(field)), out var number))
+            return false;
+        if (isNegative)
+            number = -number;
+        if (field is { Letter: 'y' or 'u' or 'Y', Count: 2 })
+            number = reader.WithCentury(number);
+        var (letter, value, isValid) = field.Letter switch
         {
-            if (element.Optional is { } section)
-                Append(text, section, time);
-            else if (element.Text is { } literal)
-                text.Append(literal);
-            else if (element.IsZone)
-                text.Append(ZoneText(element, time));
-            else if (element.Names is { } names)
-                text.Append(names[NumberOf(element, time.LocalDateTime) - 1]);
-            else
-                AppendNumber(text, element, NumberOf(element, time.LocalDateTime));
+            'u' => ('y', number, true),
+            'e' or 'c' => ('E', ((number + 5) % 7) + 1, number is >= 1 and <= 7),
+            'h' => ('h', number, number <= 12),
+            'K' => ('K', number, number <= 11),
+            'S' => ('n', number * (long)Math.Pow(10, 9 - field.Count), true),
+            'N' => ('n', number, true),
+            'A' => ('n', number * NodaConstants.NanosecondsPerMillisecond, number < SqlTimes.MillisecondsPerDay),
+            _ => (field.Letter, number, true),
+        };
+        reader[letter] = value;
+        return isValid;
+    }
+
+    protected override bool TryReadZone(ref DateReader reader, PatternElement field)
+    {
+        if (field.Letter is 'V' or 'z')
+            return TryReadZoneName(ref reader);
+        var hasPrefix = field is { Letter: 'O' } or { Letter: 'Z', Count: 4 };
+        if (hasPrefix && !reader.TryTake("GMT"))
+            return false;
+        var text = reader.Rest;
+        reader.ZoneName = "UTC";
+        if (!reader.TryTake("+") && !reader.TryTake("-"))
+            return hasPrefix || reader.TryTake("Z");
+        var length = 1 + reader.CountDigits(6);
+        while (length < "+hh:mm:".Length && text[length..] is [':', >= '0' and <= '9', _, ..])
+            length += 3;
+        reader.Rest = text[length..];
+        var offset = text[..length].ToString();
+        reader.ZoneName = offset.IndexOf(':', StringComparison.Ordinal) == 2 ? offset.Insert(1, "0") : offset;
+        return TimeZones.Find(reader.ZoneName) is not null;
+    }
+
+    // Takes the longest text that names a zone.
+    private static bool TryReadZoneName(ref DateReader reader)
+    {
+        var length = 0;
+        while (length < Math.Min(reader.Rest.Length, MaxZoneLength) && IsZoneCharacter(reader.Rest[length]))
+            length++;
+        for (; length > 0; length--)
+        {
+            reader.ZoneName = reader.Rest[..length].ToString();
+            if (TimeZones.FindByName(reader.ZoneName) is not null)
+                return reader.TryTake(reader.ZoneName);
+        }
+        return false;
+    }
+
+    private static bool IsZoneCharacter(char character) =>
+        char.IsAsciiLetterOrDigit(character) || character is '/' or '_' or '+' or '-' or ':';
+
+    private static JavaDateTimeFormat Compile(string pattern)
+    {
+        try
+        {
+            return new JavaDateTimeFormat(pattern);
+        }
+        catch (FormatException error)
+        {
+            throw new EvaluationException(
+                $"The date and time pattern {EvaluationLimits.Quote(pattern)} is invalid: {error.Message}.");
         }
     }
 
-    private static void AppendNumber(StringBuilder text, PatternElement element, long number)
+    private static PatternElement FieldOf(char letter, int count) => letter switch
     {
-        if (element is { Letter: 'y' or 'u' or 'Y', Count: 2 })
-            number = Math.Abs(number) % 100;
-        if (number < 0)
-            text.Append('-');
-        var digits = Math.Abs(number).ToString(CultureInfo.InvariantCulture);
-        text.Append(element.Letter == 'S' ? digits.PadLeft(9, '0')[..element.Count] : digits.PadLeft(element.Count, '0'));
+        _ when count > MaxCountOf(letter) => throw new FormatException($"'{letter}' is repeated too often"),
+        'L' => new('M', count),
+        'e' or 'c' when count >= 3 => new('E', count),
+        _ => new(letter, count),
+    };
+
+    private static int MaxCountOf(char letter) => letter switch
+    {
+        'y' or 'u' or 'Y' or 'n' or 'N' or 'A' => 19,
+        'S' => 9,
+        'G' or 'M' or 'L' or 'Q' or 'q' or 'E' or 'e' or 'c' or 'X' or 'x' or 'Z' => 5,
+        'z' or 'O' => 4,
+        'D' => 3,
+        'd' or 'H' or 'h' or 'K' or 'k' or 'm' or 's' or 'w' or 'V' => 2,
+        'a' or 'W' or 'F' => 1,
+        _ => throw new FormatException(
+            $"'{letter}' is not a supported pattern letter. Put literal text in single quotes"),
+    };
+
+    private static int MaxDigitsOf(PatternElement field) => field.Letter switch
+    {
+        'S' => field.Count,
+        'y' or 'u' or 'Y' => field.Count == 2 ? 2 : Math.Max(field.Count, 9),
+        'D' => 3,
+        'n' or 'N' or 'A' => Math.Max(field.Count, 18),
+        _ => 2,
+    };
+
+    private static LocalDateTime DateTimeOf(in DateReader reader)
+    {
+        var hour = (int)(reader['H'] ?? reader.HourFromHalfDay);
+        var minute = (int)(reader['m'] ?? 0);
+        var second = (int)(reader['s'] ?? 0);
+        var nanoseconds = reader['n'] ?? 0;
+        if (hour == 24 && minute == 0 && second == 0 && nanoseconds == 0)
+            return DateOf(reader).PlusDays(1).AtMidnight();
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(nanoseconds, NodaConstants.NanosecondsPerDay);
+        return DateOf(reader).At(new LocalTime(hour, minute, second).PlusNanoseconds(nanoseconds));
     }
 
-    private static long NumberOf(PatternElement element, LocalDateTime time) => element.Letter switch
+    private static LocalDate DateOf(in DateReader reader)
     {
-        'G' => time.Year > 0 ? 2 : 1,
-        'y' => time.YearOfEra,
-        'u' => time.Year,
-        'Y' => Weeks.GetWeekYear(time.Date),
-        'Q' or 'q' => (time.Month + 2) / 3,
-        'M' or 'L' => time.Month,
-        'w' => Weeks.GetWeekOfWeekYear(time.Date),
-        'W' => (time.Day + 12 - ((int)time.DayOfWeek % 7)) / 7,
-        'F' => (time.Day + 6) / 7,
-        'd' => time.Day,
-        'D' => time.DayOfYear,
-        'E' or 'e' or 'c' => element.Names is null ? ((int)time.DayOfWeek % 7) + 1 : (int)time.DayOfWeek,
-        'a' => (time.Hour / 12) + 1,
-        'h' => time.ClockHourOfHalfDay,
-        'K' => time.Hour % 12,
-        'k' => time.Hour == 0 ? 24 : time.Hour,
-        'H' => time.Hour,
-        'm' => time.Minute,
-        's' => time.Second,
-        'A' => time.NanosecondOfDay / NodaConstants.NanosecondsPerMillisecond,
-        'N' => time.NanosecondOfDay,
-        _ => time.NanosecondOfSecond,
-    };
+        if (reader['Y'] is { } weekYear && reader['w'] is { } week && reader['E'] is { } weekday)
+            return Weeks.GetLocalDate(checked((int)weekYear), (int)week, (IsoDayOfWeek)weekday, CalendarSystem.Iso);
+        var year = checked((int)reader.WithEra(reader['y'] ?? reader['Y']));
+        if (reader['D'] is { } dayOfYear)
+        {
+            ArgumentOutOfRangeException.ThrowIfZero(dayOfYear);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(dayOfYear, CalendarSystem.Iso.GetDaysInYear(year));
+            return new LocalDate(year, 1, 1).PlusDays((int)dayOfYear - 1);
+        }
+        var month = (int)(reader['M'] ?? 1);
+        var day = (int)(reader['d'] ?? 1);
+        // Java's default resolver turns February 30 into the last day of February.
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(day, 31);
+        return new LocalDate(year, month, Math.Min(day, CalendarSystem.Iso.GetDaysInMonth(year, month)));
+    }
 
     private static string ZoneText(PatternElement element, ZonedDateTime time)
     {
