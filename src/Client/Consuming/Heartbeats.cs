@@ -61,7 +61,6 @@ internal sealed class Heartbeats(ConsumerOptions options, GroupMember member, Ac
         catch (KafkaException)
         {
             // Until the session times out the coordinator may come back, or another broker take over.
-            member.ForgetCoordinator();
             return false;
         }
     }
@@ -77,14 +76,12 @@ internal sealed class Heartbeats(ConsumerOptions options, GroupMember member, Ac
                 return true;
             case ErrorCode.UnknownMemberId:
             case ErrorCode.IllegalGeneration:
-                member.Reset(keepMemberId: error == ErrorCode.IllegalGeneration);
                 Conclude(MembershipVerdict.Lost);
                 return false;
             case ErrorCode.FencedInstanceId:
                 Conclude(MembershipVerdict.Fenced);
                 return false;
             default:
-                member.ForgetCoordinator();
                 return false;
         }
     }

@@ -76,7 +76,7 @@ internal sealed class GroupMembership(WorkerContext worker, ConfigStore configs,
             catch (Exception error)
             {
                 if (!_closing.IsCancellationRequested)
-                    await OnFailureAsync(error);
+                    await OnFailureAsync(error is KafkaException kafka ? _group.Explain(kafka) : error);
             }
         }
     }
@@ -128,7 +128,7 @@ internal sealed class GroupMembership(WorkerContext worker, ConfigStore configs,
         var sentAtMs = NowMs;
         try
         {
-            await _group.HeartbeatAsync(_closing.Token);
+            await _group.ConfirmAsync(_closing.Token);
         }
         catch
         {

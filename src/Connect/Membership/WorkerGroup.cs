@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Platform.Client.Consuming;
 using Platform.Client.Metadata;
 using Platform.Client.Network;
 using Platform.Connect.Configuration;
@@ -21,130 +22,76 @@ internal sealed partial class GroupJson : JsonSerializerContext;
 /// <param name="options">The options of the client.</param>
 /// <param name="config">The worker's configs.</param>
 /// <param name="instanceId">Makes the worker a static member, or null.</param>
-internal sealed class WorkerGroup(ClientOptions options, WorkerConfig config, string? instanceId) : IAsyncDisposable
+internal sealed class WorkerGroup(ClientOptions options, WorkerConfig config, string? instanceId)
+    : ClassicMember(new KafkaCluster(options), GroupOf(config, instanceId)), IAsyncDisposable
 {
-    private const string ProtocolType = "connect";
-
     // Java workers offer other names, so the coordinator rejects a mixed group.
     private const string ProtocolName = "platform-v1";
-    private const int JoinGraceMs = 5_000;
-
-    private readonly KafkaCluster _cluster = new(options);
-    private readonly string _groupId = config.Get(DistributedKeys.GroupId);
-    private readonly int _sessionTimeoutMs = config.Get(DistributedKeys.SessionTimeoutMs);
-    private readonly int _rebalanceTimeoutMs = config.Get(DistributedKeys.RebalanceTimeoutMs);
-
-    public string MemberId { get; private set; } = "";
-
-    public int Generation { get; private set; } = -1;
-
-    public bool IsLeader { get; private set; }
-
-    private Destination Coordinator => Destination.GroupCoordinator(_groupId);
 
     /// <summary>Takes part in a rebalance. <paramref name="assign"/> is called if this worker is its leader.</summary>
     public async Task<Assignment> JoinAsync(JoinMetadata metadata, Func<IReadOnlyList<WorkerLoad>, Task<Assignment>> assign, CancellationToken cancellation)
     {
-        var joined = await SendJoinAsync(metadata, cancellation);
-        if (joined.ErrorCode == ErrorCode.MemberIdRequired)
-        {
-            MemberId = joined.MemberId;
-            joined = await SendJoinAsync(metadata, cancellation);
-        }
-        Check(joined.ErrorCode);
-        MemberId = joined.MemberId;
-        Generation = joined.GenerationId;
-        IsLeader = joined.Leader == MemberId;
-
-        var sync = new SyncGroupRequest
-        {
-            GroupId = _groupId,
-            GenerationId = Generation,
-            MemberId = MemberId,
-            GroupInstanceId = instanceId,
-            ProtocolType = ProtocolType,
-            ProtocolName = ProtocolName,
-        };
+        var own = JsonSerializer.SerializeToUtf8Bytes(metadata, GroupJson.Default.JoinMetadata);
+        var joined = await JoinGroupAsync([new() { Name = ProtocolName, Metadata = own }], cancellation);
+        IEnumerable<(string, byte[])> assignments = [];
         if (IsLeader && !joined.SkipAssignment)
         {
-            var assignment = JsonSerializer.SerializeToUtf8Bytes(await assign([.. joined.Members.Select(LoadOf)]), GroupJson.Default.Assignment);
-            sync.Assignments =
-                [.. joined.Members.Select(member => new SyncGroupRequest.SyncGroupRequestAssignment { MemberId = member.MemberId, Assignment = assignment })];
+            var assignment = await assign([.. joined.Members.Select(LoadOf)]);
+            var encoded = JsonSerializer.SerializeToUtf8Bytes(assignment, GroupJson.Default.Assignment);
+            assignments = joined.Members.Select(member => (member.MemberId, encoded));
         }
-        var synced = await SendAsync(sync, _rebalanceTimeoutMs + JoinGraceMs, cancellation);
-        Check(synced.ErrorCode);
-        return JsonSerializer.Deserialize(synced.Assignment.AsSpan(), GroupJson.Default.Assignment)!;
+        var synced = await SyncGroupAsync(joined, assignments, cancellation);
+        return JsonSerializer.Deserialize(synced, GroupJson.Default.Assignment)!;
     }
 
-    public async Task HeartbeatAsync(CancellationToken cancellation)
+    /// <summary>Sends a heartbeat, and throws unless the worker is in the current generation.</summary>
+    public async Task ConfirmAsync(CancellationToken cancellation) =>
+        KafkaException.ThrowIfError(await HeartbeatAsync(cancellation), $"group {Group.GroupId}");
+
+    public Task LeaveAsync(CancellationToken cancellation) => MemberId.Length == 0
+        ? Task.CompletedTask
+        : LeaveAsync("the worker is stopping", GroupMembershipOperation.LeaveGroup, cancellation);
+
+    /// <summary>Adds the remedy to the errors that a config or an ACL causes.</summary>
+    public Exception Explain(KafkaException error) => error.Code switch
     {
-        var request = new HeartbeatRequest { GroupId = _groupId, GenerationId = Generation, MemberId = MemberId, GroupInstanceId = instanceId };
+        ErrorCode.GroupAuthorizationFailed => AccessDenial.Explain(error, options, $"Read on the group '{Group.GroupId}'"),
+        ErrorCode.InvalidSessionTimeout => new ConnectException(
+            $"session.timeout.ms={Group.SessionTimeoutMs} is outside the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms.", error),
+        ErrorCode.InconsistentGroupProtocol => new KafkaException(error.Code,
+            $"The group '{Group.GroupId}' has consumers or Apache Kafka workers, which cannot share it with this worker. Stop them, or change group.id."),
+        _ => error,
+    };
+
+    public ValueTask DisposeAsync() => Cluster.DisposeAsync();
+
+    // A worker must notice within its session that the coordinator is unreachable, and stop its tasks.
+    protected override async Task<BrokerConnection> ConnectAsync(
+        ConnectionUse use, int timeoutMs, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(timeoutMs), options.TimeProvider);
+        using var connecting = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            return await base.ConnectAsync(use, timeoutMs, connecting.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new KafkaException(ErrorCode.RequestTimedOut);
+        }
+    }
+
+    private static ClassicMemberOptions GroupOf(WorkerConfig config, string? instanceId)
+    {
+        var sessionTimeoutMs = config.Get(DistributedKeys.SessionTimeoutMs);
         // A coordinator that hangs must leave time to find its successor within the session.
-        Check((await SendAsync(request, _sessionTimeoutMs / 3, cancellation)).ErrorCode);
+        return new(config.Get(DistributedKeys.GroupId), "connect", instanceId, sessionTimeoutMs,
+            config.Get(DistributedKeys.RebalanceTimeoutMs), HeartbeatTimeoutMs: sessionTimeoutMs / 3);
     }
-
-    public async Task LeaveAsync(CancellationToken cancellation)
-    {
-        if (MemberId.Length == 0)
-            return;
-        var member = new LeaveGroupRequest.MemberIdentity { MemberId = MemberId, GroupInstanceId = instanceId, Reason = "the worker is stopping" };
-        await SendAsync(new LeaveGroupRequest { GroupId = _groupId, Members = [member] }, _sessionTimeoutMs, cancellation);
-    }
-
-    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     private static WorkerLoad LoadOf(JoinGroupResponse.JoinGroupResponseMember member)
     {
         var metadata = JsonSerializer.Deserialize(member.Metadata.AsSpan(), GroupJson.Default.JoinMetadata)!;
         return new WorkerLoad(member.MemberId, metadata.WorkerId, metadata.Items);
     }
-
-    private Task<JoinGroupResponse> SendJoinAsync(JoinMetadata metadata, CancellationToken cancellation) => SendAsync(new JoinGroupRequest
-    {
-        GroupId = _groupId,
-        SessionTimeoutMs = _sessionTimeoutMs,
-        RebalanceTimeoutMs = _rebalanceTimeoutMs,
-        MemberId = MemberId,
-        GroupInstanceId = instanceId,
-        ProtocolType = ProtocolType,
-        Protocols = [new() { Name = ProtocolName, Metadata = JsonSerializer.SerializeToUtf8Bytes(metadata, GroupJson.Default.JoinMetadata) }],
-    }, _rebalanceTimeoutMs + JoinGraceMs, cancellation);
-
-    private async Task<TResponse> SendAsync<TResponse>(IRequest<TResponse> request, int timeoutMs, CancellationToken cancellation)
-        where TResponse : IResponse, new()
-    {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(timeoutMs), options.TimeProvider);
-        using var connecting = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
-        try
-        {
-            var connection = await _cluster.ConnectAsync(Coordinator, ConnectionUse.Coordinator, connecting.Token);
-            return await connection.SendAsync(request, new RequestSettings(timeoutMs), cancellation);
-        }
-        catch (Exception error) when (error is KafkaException || (error is OperationCanceledException && !cancellation.IsCancellationRequested))
-        {
-            _cluster.ForgetCoordinator(Coordinator);
-            throw Explain(error as KafkaException ?? new KafkaException(ErrorCode.RequestTimedOut));
-        }
-    }
-
-    private void Check(ErrorCode code)
-    {
-        if (code == ErrorCode.None)
-            return;
-        if (code == ErrorCode.UnknownMemberId)
-            MemberId = "";
-        if (code is ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable)
-            _cluster.ForgetCoordinator(Coordinator);
-        throw Explain(KafkaException.For(code, $"group {_groupId}"));
-    }
-
-    private Exception Explain(KafkaException error) => error.Code switch
-    {
-        ErrorCode.GroupAuthorizationFailed => AccessDenial.Explain(error, options, $"Read on the group '{_groupId}'"),
-        ErrorCode.InvalidSessionTimeout => new ConnectException(
-            $"session.timeout.ms={_sessionTimeoutMs} is outside the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms.", error),
-        ErrorCode.InconsistentGroupProtocol => new KafkaException(error.Code,
-            $"The group '{_groupId}' has consumers or Apache Kafka workers, which cannot share it with this worker. Stop them, or change group.id."),
-        _ => error,
-    };
 }
