@@ -1,10 +1,6 @@
-using System.Net;
-using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
-using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
-using Amazon.S3.Model;
+using Platform.S3;
 
 namespace Platform.Connectors.S3;
 
@@ -23,37 +19,14 @@ internal sealed class Bucket : IDisposable
         _config = context.Config;
         _time = context.Time;
         _name = _config.Get(S3Keys.Bucket);
-        var options = new AmazonS3Config
-        {
-            ForcePathStyle = _config.Get(S3Keys.PathStyle),
-            MaxErrorRetry = 0,
-            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-        };
-        if (_config.Get(S3Keys.Endpoint) is { } endpoint)
-        {
-            options.ServiceURL = endpoint.ToString();
-            options.AuthenticationRegion = _config.Get(S3Keys.Region);
-        }
-        else
-        {
-            options.RegionEndpoint = RegionEndpoint.GetBySystemName(_config.Get(S3Keys.Region));
-        }
-        _client = _config.Get(S3Keys.AccessKeyId) is { } id ? new(new BasicAWSCredentials(id, _config.Get(S3Keys.SecretKey)), options) : new(options);
+        _client = S3Client.Create(_config.Get(S3Keys.Endpoint), _config.Get(S3Keys.Region),
+            _config.Get(S3Keys.PathStyle), _config.Get(S3Keys.AccessKeyId), _config.Get(S3Keys.SecretKey));
     }
 
     public async Task PutAsync(string key, ArraySegment<byte> content, CancellationToken cancellation)
     {
         using var stream = new MemoryStream(content.Array!, content.Offset, content.Count, writable: false);
-        var request = new PutObjectRequest
-        {
-            BucketName = _name,
-            Key = key,
-            InputStream = stream,
-            UseChunkEncoding = false,
-            // Buckets with object lock require the digest. The SDK would compute it with a slower, managed MD5.
-            MD5Digest = Convert.ToBase64String(MD5.HashData(content)),
-            DisableDefaultChecksumValidation = true,
-        };
+        var request = S3Objects.PutRequest(_name, key, stream);
         if (_config.Get(S3Keys.Encryption) is { } encryption)
             request.ServerSideEncryptionMethod = encryption;
         if (_config.Get(S3Keys.KmsKey) is { } kmsKey)
@@ -64,49 +37,17 @@ internal sealed class Bucket : IDisposable
     }
 
     /// <summary>Lists the objects that have content.</summary>
-    public async IAsyncEnumerable<(string Key, string ETag)> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellation)
-    {
-        var request = new ListObjectsV2Request { BucketName = _name, Prefix = prefix };
-        do
-        {
-            var page = await CallAsync("list", prefix, token => _client.ListObjectsV2Async(request, token), cancellation);
-            foreach (var item in (page.S3Objects ?? []).Where(item => item.Size > 0))
-                yield return (item.Key, item.ETag.Trim('"'));
-            request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
-        }
-        while (request.ContinuationToken is not null);
-    }
+    public IAsyncEnumerable<(string Key, string ETag)> ListAsync(string prefix, CancellationToken cancellation) =>
+        from item in S3Objects.ListAsync(_name, prefix,
+            page => CallAsync("list", prefix, token => _client.ListObjectsV2Async(page, token), cancellation))
+        where item.Size > 0
+        select (item.Key, item.ETag.Trim('"'));
 
     /// <summary>Copies an object to a file that is deleted when it is closed. Returns null if the object does not exist.</summary>
     public Task<(Stream File, string ETag)?> DownloadAsync(string key, CancellationToken cancellation) =>
-        CallAsync("read", key, token => CopyToFileAsync(key, token), cancellation);
+        CallAsync("read", key, token => _client.DownloadAsync(_name, key, token), cancellation);
 
     public void Dispose() => _client.Dispose();
-
-    private async Task<(Stream File, string ETag)?> CopyToFileAsync(string key, CancellationToken cancellation)
-    {
-        var file = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Delete);
-        // The open file stays readable, and nothing is left behind if the worker is killed.
-        File.Delete(file.Name);
-        try
-        {
-            using var response = await _client.GetObjectAsync(_name, key, cancellation);
-            await response.ResponseStream.CopyToAsync(file, cancellation);
-            file.Position = 0;
-            return (file, response.ETag.Trim('"'));
-        }
-        catch (Exception error)
-        {
-            await file.DisposeAsync();
-            if (error is AmazonS3Exception { ErrorCode: "NoSuchKey" })
-                return null;
-            throw;
-        }
-    }
-
-    private static bool IsTemporary(AmazonServiceException error) => error.ErrorCode is "RequestTimeout" or "OperationAborted"
-        || error.StatusCode is 0 or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests
-        || error.StatusCode is >= HttpStatusCode.InternalServerError and not HttpStatusCode.NotImplemented;
 
     private async Task<T> CallAsync<T>(string action, string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellation)
     {
@@ -116,13 +57,12 @@ internal sealed class Bucket : IDisposable
         {
             return await call(either.Token);
         }
-        catch (AmazonServiceException error) when (!IsTemporary(error))
+        catch (AmazonServiceException error) when (!S3Errors.IsTransient(error))
         {
             throw new ConnectException($"Failed to {action} s3://{_name}/{key}: {error.ErrorCode}: {error.Message} "
                 + $"Check {S3Keys.Bucket.Name}, the credentials and their permissions.");
         }
-        catch (Exception error) when (!cancellation.IsCancellationRequested
-            && error is AmazonServiceException or HttpRequestException or IOException or WebException or OperationCanceledException or TimeoutException)
+        catch (Exception error) when (!cancellation.IsCancellationRequested && S3Errors.IsTransient(error))
         {
             throw new RetriableException($"Failed to {action} s3://{_name}/{key}: {error.Message}", error);
         }

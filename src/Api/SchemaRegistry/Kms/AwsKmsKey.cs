@@ -3,6 +3,7 @@ using Amazon.KeyManagementService;
 using Amazon.KeyManagementService.Model;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
+using Amazon.Runtime.Credentials;
 
 namespace Platform.Api.SchemaRegistry.Kms;
 
@@ -53,7 +54,7 @@ internal sealed class AwsKmsKey : IKmsKey
         var variable = address.Options.Environment("AWS_WEB_IDENTITY_TOKEN_FILE") is null ? "AWS_ROLE_ARN" : null;
         if (address.Setting(KmsProperties.AwsRoleArn, variable) is not { } role)
             return own;
-        return new AssumeRoleAWSCredentials(own ?? FallbackCredentialsFactory.GetCredentials(), role,
+        return new AssumeRoleAWSCredentials(own ?? DefaultAWSCredentialsIdentityResolver.GetCredentials(), role,
             address.Setting(KmsProperties.AwsRoleSessionName, "AWS_ROLE_SESSION_NAME") ?? DefaultSessionName,
             new AssumeRoleAWSCredentialsOptions { ExternalId = address.Setting(KmsProperties.AwsRoleExternalId, "AWS_ROLE_EXTERNAL_ID") });
     }

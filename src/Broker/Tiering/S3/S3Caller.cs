@@ -1,4 +1,5 @@
 using Amazon.S3;
+using Platform.S3;
 using Platform.Storage.Tiering;
 
 namespace Platform.Broker.Tiering.S3;
@@ -71,7 +72,8 @@ internal sealed class S3Caller(
         {
             try
             {
-                return _client ??= S3Client.Create(settings);
+                return _client ??= S3Client.Create(settings.Endpoint, settings.Region, settings.PathStyle,
+                    settings.AccessKeyId, settings.SecretAccessKey, settings.SessionToken);
             }
             catch (Exception error)
             {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Amazon.Runtime;
 using Amazon.S3;
+using Platform.S3;
 using Platform.Storage.Tiering;
 
 namespace Platform.Broker.Tiering.S3;
@@ -14,28 +15,10 @@ internal static class S3Failures
     private const string NoSuchBucket = "NoSuchBucket";
     private const string InvalidRange = "InvalidRange";
 
-    // Answers with a status below 500 that another attempt may turn: lost or changed on the way, or too much at once.
-    private static readonly string[] PassingCodes =
-    [
-        "RequestTimeout", "SlowDown", "Throttling", "ThrottlingException", "RequestLimitExceeded", "TooManyRequests",
-        "OperationAborted", "IncompleteBody", "BadDigest", "XAmzContentSHA256Mismatch", "InternalError",
-        "ServiceUnavailable",
-    ];
-
     private static readonly string[] CredentialWords = ["credentials", "instance metadata"];
 
     /// <summary>True when the same request may succeed a little later.</summary>
-    public static bool MayPass(Exception error) => error switch
-    {
-        RemoteStorageException => false,
-        DeleteObjectsException some => some.Response.DeleteErrors.TrueForAll(one => PassingCodes.Contains(one.Code)),
-        AmazonServiceException answer when answer.StatusCode != 0 => IsPassing(answer),
-        AmazonServiceException or HttpRequestException or IOException or TimeoutException or OperationCanceledException
-            => true,
-        // The library wraps what the network did.
-        AmazonClientException { InnerException: { } inner } => MayPass(inner),
-        _ => false,
-    };
+    public static bool MayPass(Exception error) => error is not RemoteStorageException && S3Errors.IsTransient(error);
 
     /// <summary>True when the service has said that it will not do what was asked. Stores that speak S3 leave some of it out, and
     /// say so with 501, 405 or 400 and many words; another request may do the same.</summary>
@@ -95,11 +78,6 @@ internal static class S3Failures
         InvalidRange => "the object is shorter than expected: another process has modified it",
         _ => $"{(int)answer.StatusCode} {answer.ErrorCode}: {answer.Message}",
     };
-
-    private static bool IsPassing(AmazonServiceException answer) =>
-        (int)answer.StatusCode >= 500 && answer.StatusCode != HttpStatusCode.NotImplemented
-        || answer.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout
-        || PassingCodes.Contains(answer.ErrorCode);
 
     // The library has no type for it, only words.
     private static bool IsOfCredentials(Exception error)

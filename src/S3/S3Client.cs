@@ -1,0 +1,42 @@
+using Amazon;
+using Amazon.Runtime;
+using Amazon.Runtime.Credentials;
+using Amazon.S3;
+
+namespace Platform.S3;
+
+/// <summary>Creates clients for Amazon S3 and compatible stores. They have no retries and no timeout.</summary>
+internal static class S3Client
+{
+    /// <summary>Without an access key, this searches the SDK's default credential chain, which may block.</summary>
+    /// <exception cref="AmazonClientException">No credentials or no region were found.</exception>
+    public static AmazonS3Client Create(Uri? endpoint, string? region, bool isPathStyle,
+        string? accessKeyId = null, string? secretKey = null, string? sessionToken = null)
+    {
+        var config = new AmazonS3Config
+        {
+            ForcePathStyle = isPathStyle,
+            MaxErrorRetry = 0,
+            Timeout = Timeout.InfiniteTimeSpan,
+            // Many compatible stores reject the CRC headers and trailers that the SDK adds by default.
+            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
+            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+        };
+        if (endpoint is not null)
+        {
+            config.ServiceURL = endpoint.ToString();
+            config.AuthenticationRegion = region ?? RegionEndpoint.USEast1.SystemName;
+        }
+        else if (region is not null)
+        {
+            config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
+        }
+        var credentials = (accessKeyId, sessionToken) switch
+        {
+            (null, _) => DefaultAWSCredentialsIdentityResolver.GetCredentials(config),
+            (_, null) => new BasicAWSCredentials(accessKeyId, secretKey),
+            _ => new SessionAWSCredentials(accessKeyId, secretKey, sessionToken),
+        };
+        return new AmazonS3Client(credentials, config);
+    }
+}
