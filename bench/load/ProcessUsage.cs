@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Platform.Bench.Load;
+namespace Platform.Load;
 
 /// <summary>Processor time and memory of another process, as Linux tells them under /proc.</summary>
 internal static class ProcessUsage

@@ -3,12 +3,6 @@ using BenchmarkDotNet.Jobs;
 using BenchmarkDotNet.Running;
 using BenchmarkDotNet.Toolchains.InProcess.Emit;
 
-if (args is ["record-size"])
-{
-    Platform.Micro.RecordSizeBenchmark.Run();
-    return;
-}
-
 // dotnet run -c Release --project bench/micro -- --filter '*Crc32C*'
 // Within this process: BenchmarkDotNet's own builds take longer than the measurements.
 var config = ManualConfig.Create(DefaultConfig.Instance)

@@ -1,0 +1,69 @@
+"""PostgreSQL and S3 servers on loopback."""
+
+import functools
+import json
+import os
+import shutil
+import subprocess
+import sys
+import urllib.parse
+from typing import Self
+
+from harness.process import Process, execute, free_port, new_directory
+from harness.programs import POSTGRES, ROOT
+
+
+class Postgres:
+    """PostgreSQL with its default durability and logical replication."""
+
+    def __enter__(self) -> Self:
+        self.port = free_port()
+        self._directory = new_directory()
+        # PostgreSQL does not run as root.
+        self._owner = "postgres" if os.geteuid() == 0 else None
+        if self._owner:
+            self._directory.parent.chmod(0o711)
+            shutil.chown(self._directory, self._owner)
+        self._control("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
+        options = f"-p {self.port} -k '' -h 127.0.0.1 -c wal_level=logical -c max_wal_size=4GB"
+        self._control("pg_ctl", "start", "-w", "-l", "log", "-o", options)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._control("pg_ctl", "stop", "-m", "immediate")
+        shutil.rmtree(self._directory)
+
+    def client(self, program: str, *arguments: str, stdin: str = "") -> str:
+        address = ["-h", "127.0.0.1", "-p", self.port, "-U", "postgres", "-d", "postgres"]
+        return execute(f"{POSTGRES}/{program}", *address, *arguments, stdin=stdin).strip()
+
+    def sql(self, *statements: str) -> str:
+        return self.client("psql", "-XAtq", "-v", "ON_ERROR_STOP=1", stdin=";\n".join(statements))
+
+    def _control(self, program: str, *arguments: str) -> None:
+        command = [f"{POSTGRES}/{program}", *arguments, "-D", f"{self._directory}/data"]
+        subprocess.run(command, user=self._owner, cwd=self._directory, stdout=subprocess.DEVNULL, check=True)
+
+
+class S3(Process):
+    """OpenStack Swift with its S3 API."""
+
+    KEY_ID = "platform:tester"
+    SECRET = "secret"
+
+    def __init__(self) -> None:
+        script = ROOT / "tests/Testing/S3/swift_s3.py"
+        super().__init__(sys.executable, "-u", script, new_directory(), self.SECRET, piped=True)
+
+    @functools.cached_property
+    def address(self) -> str:
+        return f"127.0.0.1:{json.loads(self.receive())['port']}"
+
+    @property
+    def bucket(self) -> str:
+        # Only a URL can give curl a key id that has a colon.
+        return f"http://{urllib.parse.quote(self.KEY_ID)}:{self.SECRET}@{self.address}/bucket"
+
+    def curl(self, *arguments: object) -> None:
+        signing = ["--aws-sigv4", "aws:amz:us-east-1:s3", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]
+        execute("curl", "-fsS", *signing, *arguments)
