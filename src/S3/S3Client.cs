@@ -17,6 +17,7 @@ internal static class S3Client
         {
             ForcePathStyle = isPathStyle,
             MaxErrorRetry = 0,
+            MaxStaleConnectionRetries = 0,
             Timeout = Timeout.InfiniteTimeSpan,
             // Many compatible stores reject the CRC headers and trailers that the SDK adds by default.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
