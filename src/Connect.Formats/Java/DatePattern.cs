@@ -101,10 +101,10 @@ internal abstract class DatePattern
         return false;
     }
 
-    private static void AppendNumber(StringBuilder text, PatternElement field, long number)
+    private void AppendNumber(StringBuilder text, PatternElement field, long number)
     {
         if (field is { Letter: 'y' or 'u' or 'Y', Count: 2 })
-            number = Math.Abs(number) % 100;
+            number = (_isJavaTime ? Math.Abs(number) : number) % 100;
         if (number < 0)
             text.Append('-');
         Span<char> digits = stackalloc char[20];

@@ -64,7 +64,11 @@ internal static class JavaNumber
         // Java prints the two nearest digits at least, so the smallest double is 4.9E-324 and not 5.0E-324.
         if (digits.Length == 1)
             (digits, exponent) = Decompose(value, "E1");
-        return Scientific(T.IsNegative(value), digits, exponent);
+        var text = Scientific(T.IsNegative(value), digits, exponent);
+        if (!T.IsPow2(T.Abs(value)) || T.Parse(text, CultureInfo.InvariantCulture) == value)
+            return text;
+        // For a few powers of two, such as 2^-25, .NET's shortest digits are those of the next lower double.
+        return Scientific(T.IsNegative(value), Decompose(value, "E16").Digits, exponent);
     }
 
     /// <summary>Prints in UTF-8 and returns the length. A number without an exponent allocates nothing.</summary>

@@ -8,6 +8,7 @@ namespace Platform.Sql.Values;
 /// <summary>The dialect of Java's DateTimeFormatter. Names and literal text match in any case.</summary>
 internal sealed class JavaDateTimeFormat : DatePattern
 {
+    private const int FirstTwoDigitYear = 2000;
     private const int MaxZoneLength = 40;
     private const int MaxAdjacentDigits = 100;
 
@@ -36,7 +37,7 @@ internal sealed class JavaDateTimeFormat : DatePattern
     /// <exception cref="EvaluationException">The text does not match the pattern.</exception>
     public long ParseTimestamp(string text, DateTimeZone? zone = null, bool allowsTrailingText = false)
     {
-        var reader = new DateReader(text, firstTwoDigitYear: 2000);
+        var reader = new DateReader(text, FirstTwoDigitYear);
         if (!TryRead(ref reader, Elements) || !(reader.Rest.IsEmpty || allowsTrailingText))
             throw Mismatch(text, $"at position {text.Length - reader.Rest.Length + 1}");
         if (reader.ZoneName is { } name)
@@ -70,7 +71,7 @@ internal sealed class JavaDateTimeFormat : DatePattern
         if (isNegative)
             number = -number;
         if (field is { Letter: 'y' or 'u' or 'Y', Count: 2 })
-            number = reader.WithCentury(number);
+            number += FirstTwoDigitYear;
         var (letter, value, isValid) = field.Letter switch
         {
             'u' => ('y', number, true),

@@ -23,6 +23,10 @@ public sealed class JavaNumberRangeTests
         Assert.Equal("-1.4E-45", JavaNumber.Print(-float.Epsilon));
     }
 
+    [Fact]
+    public void A_power_of_two_has_all_the_digits_that_it_needs() =>
+        Assert.Equal("2.9802322387695312E-8", JavaNumber.Print(Math.ScaleB(1, -25)));
+
     [Theory]
     [InlineData("0.000001", "1.0E-6", "1.0E-7")]
     [InlineData("\"-1e23\"", "-1.0E23", "-1.0E22")]
