@@ -1,0 +1,90 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using Platform.Api;
+using Platform.Hosting;
+using Platform.Sql.Server;
+
+namespace Platform.Tests.Servers;
+
+/// <summary>Connect and SQL have the middleware of the REST proxy. These requests need no broker.</summary>
+public sealed class SharedMiddlewareTests : IDisposable
+{
+    private const int Limit = 3;
+
+    private readonly TcpListener _silentBroker = new(IPAddress.Loopback, 0);
+    private readonly FrozenClock _clock = new();
+
+    public SharedMiddlewareTests() => _silentBroker.Start();
+
+    public void Dispose() => _silentBroker.Dispose();
+
+    [Fact]
+    public async Task Connect_limits_the_request_rate_with_its_own_error_format()
+    {
+        var settings = ConnectSettings.Parse(new Dictionary<string, string>
+        {
+            ["bootstrap.servers"] = $"{_silentBroker.LocalEndpoint}",
+            ["listeners"] = "http://127.0.0.1:0",
+            ["group.id"] = "workers",
+            ["config.storage.topic"] = "configs",
+            ["offset.storage.topic"] = "offsets",
+            ["status.storage.topic"] = "statuses",
+            ["key.converter"] = "StringConverter",
+            ["value.converter"] = "StringConverter",
+            ["requests.per.second"] = $"{Limit}",
+        }, variables: []);
+        settings = settings with { Http = settings.Http with { Time = _clock } };
+        await using var server = await settings.StartAsync(NullLoggerFactory.Instance, isEmbedded: true, default);
+
+        var error = await ExceedLimitAsync(server.Addresses[0], "/connectors");
+
+        Assert.Equal(["error_code", "message"], error.Select(member => member.Key));
+        Assert.Equal(429, (int?)error["error_code"]);
+    }
+
+    [Fact]
+    public async Task Sql_limits_the_request_rate_with_its_own_error_format()
+    {
+        var options = new SqlServerOptions(0, (_, _) => throw new InvalidOperationException("No engine"), () => null);
+        var http = new ApiOptions
+        {
+            BootstrapServers = $"{_silentBroker.LocalEndpoint}",
+            RequestsPerSecond = Limit,
+            Time = _clock,
+        };
+        await using var server = await SqlServer.StartAsync(options, http, default);
+
+        var error = await ExceedLimitAsync(server.Address, "/ksql");
+
+        Assert.Equal("generic_error", (string?)error["@type"]);
+        Assert.Equal(42900, (int?)error["error_code"]);
+    }
+
+    // The requests within the limit each need another middleware.
+    private static async Task<JsonObject> ExceedLimitAsync(Uri server, string path)
+    {
+        using var http = new HttpClient { BaseAddress = server };
+        using var body = JsonContent.Create(new JsonObject());
+        body.Headers.ContentEncoding.Add("compress");
+
+        using var head = await http.SendAsync(new(HttpMethod.Head, $"{server}/metrics"));
+        using var options = await http.SendAsync(new(HttpMethod.Options, path));
+        using var compressed = await http.PostAsync(path, body);
+        using var limited = await http.PostAsJsonAsync(path, new JsonObject());
+
+        Assert.Equal(HttpStatusCode.OK, head.StatusCode);
+        Assert.Contains("POST", options.Content.Headers.Allow);
+        Assert.Contains("Use gzip", await compressed.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.TooManyRequests, limited.StatusCode);
+        Assert.Equal(TimeSpan.FromSeconds(1), limited.Headers.RetryAfter?.Delta);
+        return (await limited.Content.ReadFromJsonAsync<JsonObject>())!;
+    }
+
+    private sealed class FrozenClock : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch;
+    }
+}
