@@ -32,9 +32,9 @@ internal static class HttpHost
         };
         var builder = options.IsEmbedded ? CreateIsolatedBuilder(host) : WebApplication.CreateSlimBuilder(host);
         builder.Logging.SetMinimumLevel(options.LogLevel);
-        // Failures at the start are thrown to the caller, who reports them in a sentence.
+        // Failures at the start are thrown to the caller, which reports them.
         builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
-        // Otherwise the host creates an activity and a scope for each request, which nobody reads: ErrorMiddleware logs errors,
+        // Otherwise the host creates an unused activity and scope for each request: ErrorMiddleware logs errors,
         // and the web server those that come too late for it.
         builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
         options.ConfigureLogging?.Invoke(builder.Logging);
@@ -88,7 +88,7 @@ internal static class HttpHost
         .AddSingleton<ApiMetrics>()
         .AddMetrics(options.Metrics);
 
-    // An exporter that was handed in belongs to somebody else, so it is not disposed with the services.
+    // An exporter that was handed in belongs to the caller, so it is not disposed with the services.
     private static IServiceCollection AddMetrics(this IServiceCollection services, PrometheusExporter? shared) =>
         shared is null ? services.AddSingleton<PrometheusExporter>() : services.AddSingleton(shared);
 

@@ -1,6 +1,8 @@
+using System.ComponentModel;
+
 namespace Platform.Api.Http;
 
-/// <summary>An empty JSON object.</summary>
+[Description("An empty JSON object.")]
 internal sealed record Empty
 {
     public static Empty Value { get; } = new();

@@ -1,13 +1,14 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Platform.Api.Http;
 
-/// <summary>The body of every error response.</summary>
-/// <param name="ErrorCode">Confluent's error code: the HTTP status, optionally followed by two more digits.</param>
-/// <param name="Message">A description of the error and its remedy.</param>
+[Description("The body of every error response.")]
 internal sealed record ErrorResponse(
+    [property: Description("Confluent's error code: the HTTP status, optionally followed by two more digits.")]
     [property: JsonPropertyName("error_code")] int ErrorCode,
+    [property: Description("A description of the error and its remedy.")]
     [property: JsonPropertyName("message")] string Message);
 
 [JsonSerializable(typeof(ErrorResponse))]
