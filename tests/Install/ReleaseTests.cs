@@ -70,7 +70,7 @@ public sealed class ReleaseTests : IDisposable
     {
         var manifest = JsonNode.Parse(File.ReadAllText(Path.Combine(directory, "platform.deps.json")))!;
         var shipped = manifest["targets"]![(string)manifest["runtimeTarget"]!["name"]!]!.AsObject()
-            .Where(library => (string?)manifest["libraries"]![library.Key]!["type"] != "project")
+            .Where(library => !library.Key.StartsWith("Platform", StringComparison.OrdinalIgnoreCase))
             .Where(library => (library.Value!["runtime"] ?? library.Value["native"]) is not null)
             .Select(library => library.Key.Replace("runtimepack.", "").Replace('/', ' ')).ToList();
 
