@@ -15,8 +15,6 @@ OUTPUTS = {"stream-join": "KILLED_JOIN", "window": "KILLED_WINDOW"}
 EXACTLY_ONCE = PROPERTIES | {"processing.guarantee": "exactly_once_v2", "commit.interval.ms": 200}
 BID_BYTES = 220
 PARTITIONS = 4
-# A quota makes the input last this long for each kill, which is longer than a restart takes on a busy machine.
-SECONDS_PER_KILL = 8
 
 
 def measure(run: Run) -> None:
@@ -32,7 +30,9 @@ def measure(run: Run) -> None:
         servers = [start(free_port()) for _ in range(3)]
         queries = [servers[0].create(job, output, EXACTLY_ONCE) for job, output in OUTPUTS.items()]
         groups = [servers[0].explain(query)["consumerGroupId"] for query in queries]
-        alter_quotas(cluster, groups, "--add", f"consumer_byte_rate={bids * BID_BYTES // (SECONDS_PER_KILL * kills)}")
+        # The quota makes the input last for all kills.
+        rate = bids * BID_BYTES // (run.size.seconds_per_kill * kills)
+        alter_quotas(cluster, groups, "--add", f"consumer_byte_rate={rate}")
         for _ in range(kills):
             time.sleep(chance.uniform(0.2, 2))
             victim = servers.pop(0)
@@ -40,7 +40,7 @@ def measure(run: Run) -> None:
             servers.append(start(victim.port))
         progress = max(committed(cluster, group) for group in groups) / bids
         if progress >= 1:
-            raise BenchmarkError("A query finished before the last kill, so some kills tested nothing. Raise bids.")
+            raise BenchmarkError("A query finished before the last kill. Raise --set seconds_per_kill.")
         alter_quotas(cluster, groups, "--remove", "consumer_byte_rate")
         servers[0].wait_until(lambda: all(committed(cluster, group) >= bids for group in groups), interval=1)
         for job, output in OUTPUTS.items():

@@ -40,6 +40,7 @@ def main() -> None:
     catalog = {name: Benchmark(name, **entry) for name, entry in entries.items()}
     options = parse_options(list(catalog))
     if "list" in options.names:
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)
         for one in catalog.values():
             print(f"{one.name:13}{one.minutes:3} min  {one.summary}{' (not in `all`)' if one.extra else ''}")
             print(" " * 21, *(f"{name}={full}" for name, (full, _) in one.sizes.items()))
