@@ -5,7 +5,7 @@ internal sealed record LoadPlan
 {
     public required string Server { get; init; }
 
-    /// <summary>Process whose processor time and memory are measured; 0 for none.</summary>
+    /// <summary>Process whose CPU time and memory are measured; 0 for none.</summary>
     public int Pid { get; init; }
 
     public string Topic { get; init; } = "bench";

@@ -11,9 +11,18 @@ internal static class SimulatedApis
 {
     private static readonly Dictionary<ApiKey, short> Newest = new()
     {
-        [ApiKey.ApiVersions] = 3, [ApiKey.Metadata] = 12, [ApiKey.DescribeCluster] = 1, [ApiKey.DescribeQuorum] = 1, [ApiKey.FindCoordinator] = 4,
-        [ApiKey.ListGroups] = 5, [ApiKey.DescribeGroups] = 5, [ApiKey.OffsetFetch] = 9, [ApiKey.ListOffsets] = 7, [ApiKey.DescribeLogDirs] = 4,
-        [ApiKey.DescribeConfigs] = 4, [ApiKey.ListPartitionReassignments] = 0,
+        [ApiKey.ApiVersions] = 3,
+        [ApiKey.Metadata] = 12,
+        [ApiKey.DescribeCluster] = 1,
+        [ApiKey.DescribeQuorum] = 1,
+        [ApiKey.FindCoordinator] = 4,
+        [ApiKey.ListGroups] = 5,
+        [ApiKey.DescribeGroups] = 5,
+        [ApiKey.OffsetFetch] = 9,
+        [ApiKey.ListOffsets] = 7,
+        [ApiKey.DescribeLogDirs] = 4,
+        [ApiKey.DescribeConfigs] = 4,
+        [ApiKey.ListPartitionReassignments] = 0,
     };
 
     public static ApiVersionsResponse Offered { get; } = new()

@@ -10,7 +10,7 @@ namespace Platform.Load.Dashboard;
 /// 50,000 partitions beside what is measured. All is a function of time: ends grow, groups read, copies fall behind, and some topics are
 /// deleted and made anew each minute.
 /// </summary>
-internal sealed class SimulatedCluster : IDisposable
+internal sealed class SimulatedCluster
 {
     public const int Brokers = 3;
     public const int PartitionsOfTopic = 5;
@@ -38,12 +38,6 @@ internal sealed class SimulatedCluster : IDisposable
     {
         Console.WriteLine($"kafka {BootstrapServers}");
         return Task.Delay(Timeout.Infinite);
-    }
-
-    public void Dispose()
-    {
-        foreach (var broker in _brokers)
-            broker.Dispose();
     }
 
     /// <summary>Answers what consoles ask. What is not here is not offered.</summary>
@@ -130,7 +124,10 @@ internal sealed class SimulatedCluster : IDisposable
 
     private static ListGroupsResponse.ListedGroup Listed(int number) => new()
     {
-        GroupId = SimulatedGroup.NameOf(number), ProtocolType = "consumer", GroupState = SimulatedGroup.StateOf(number), GroupType = "classic",
+        GroupId = SimulatedGroup.NameOf(number),
+        ProtocolType = "consumer",
+        GroupState = SimulatedGroup.StateOf(number),
+        GroupType = "classic",
     };
 
     // Most keep up, some stand still.
@@ -160,7 +157,9 @@ internal sealed class SimulatedCluster : IDisposable
 
     private DescribeLogDirsResponse.DescribeLogDirsResult LogDir() => new()
     {
-        LogDir = "/data", TotalBytes = 1L << 40, UsableBytes = 1L << 39,
+        LogDir = "/data",
+        TotalBytes = 1L << 40,
+        UsableBytes = 1L << 39,
         Topics = [.. Enumerable.Range(0, _topics).Select(topic => new DescribeLogDirsResponse.DescribeLogDirsTopic
         {
             Name = TopicOf(topic),
@@ -173,6 +172,8 @@ internal sealed class SimulatedCluster : IDisposable
 
     private static DescribeConfigsResponse.DescribeConfigsResult Configs(DescribeConfigsRequest.DescribeConfigsResource resource) => new()
     {
-        ResourceType = resource.ResourceType, ResourceName = resource.ResourceName, Configs = [new() { Name = "min.insync.replicas", Value = "1" }],
+        ResourceType = resource.ResourceType,
+        ResourceName = resource.ResourceName,
+        Configs = [new() { Name = "min.insync.replicas", Value = "1" }],
     };
 }
