@@ -42,7 +42,7 @@ public sealed class CertificateAuthorityTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     [UnsupportedOSPlatform("windows")]
     public void What_is_there_is_kept_and_keys_are_for_their_owner_only()
     {

@@ -57,8 +57,8 @@ public sealed class SecuredCommandTests : IAsyncLifetime
         Write("own.pem", own.ExportCertificatePem(), own.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
         Write("ca.pem", authority.Certificate.ExportCertificatePem());
         Write("password", "wonder");
-        Write("client.properties", "security.protocol=SASL_SSL", $"ssl.truststore.location={_folder}/ca.pem", "sasl.mechanism=PLAIN",
-            "sasl.username=root", "sasl.password=a word");
+        Write("client.properties", "security.protocol=SASL_SSL", "sasl.mechanism=PLAIN",
+            $"ssl.truststore.location={_folder}/ca.pem".WithSlashes(), "sasl.username=root", "sasl.password=a word");
         _broker = await BrokerHost.StartAsync(Config(), new BrokerHostOptions { Metrics = _metrics });
     }
 
@@ -96,9 +96,10 @@ public sealed class SecuredCommandTests : IAsyncLifetime
 
     private Task<int> RunAsync(string words)
     {
-        var typed = words.Replace("{folder}", _folder.FullName, StringComparison.Ordinal).Replace("{id}", $"{Uuid.Random()}", StringComparison.Ordinal);
+        var typed = words.Replace("{id}", $"{Uuid.Random()}", StringComparison.Ordinal).Split(' ')
+            .Select(word => word.Replace("{folder}", _folder.FullName, StringComparison.Ordinal));
         return Root.Parse(
-            [.. typed.Split(' '), "--bootstrap-server", _broker.BootstrapServers, "--command-config", $"{_folder}/client.properties"]).InvokeAsync();
+            [.. typed, "--bootstrap-server", _broker.BootstrapServers, "--command-config", $"{_folder}/client.properties"]).InvokeAsync();
     }
 
     private double LoginsSoFar() => double.Parse(

@@ -159,7 +159,7 @@ public sealed class MemoryFileSystem : IFileSystem
         lock (_lock)
         {
             Check(DiskOperation.SyncDirectory, path);
-            if (Pretends?.Invoke(DiskOperation.SyncDirectory, path) == true)
+            if (Pretends?.Invoke(DiskOperation.SyncDirectory, Normalize(path)) == true)
                 return;
             path = Normalize(path);
             foreach (var old in _durableNames.ChildrenOf(path))
@@ -251,7 +251,7 @@ public sealed class MemoryFileSystem : IFileSystem
     internal void Check(DiskOperation operation, string path)
     {
         Operations[operation] = Operations.GetValueOrDefault(operation) + 1;
-        if (Fault?.Invoke(operation, path) is { } error)
+        if (Fault?.Invoke(operation, Normalize(path)) is { } error)
             throw error;
     }
 
@@ -305,7 +305,9 @@ public sealed class MemoryFileSystem : IFileSystem
             throw new DirectoryNotFoundException($"No directory {path[..end]}");
     }
 
-    private static string Normalize(string path) => path.Replace('\\', '/').TrimEnd('/');
+    // On Windows, Path.GetFullPath turns /data into C:\data.
+    private static string Normalize(string path) =>
+        (path is [_, ':', ..] ? path[2..] : path).Replace('\\', '/').TrimEnd('/');
 
     private static FileSystemEntry Entry(string name, MemoryNode node) =>
         new(name, node.IsDirectory, node.Length, node.IsDirectory ? 0 : node.ModifiedMs);

@@ -44,6 +44,11 @@ public sealed class TestAuthority
         return key is null ? certificate.CopyWithPrivateKey(curve) : certificate.CopyWithPrivateKey(key);
     }
 
+    /// <summary>The certificate in a form that SslStream accepts: Windows cannot use an ephemeral key.</summary>
+    public static X509Certificate2 ForTls(X509Certificate2 certificate) => OperatingSystem.IsWindows()
+        ? X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12, "test"), "test")
+        : certificate;
+
     private static X509Extension Names(string host)
     {
         var names = new SubjectAlternativeNameBuilder();

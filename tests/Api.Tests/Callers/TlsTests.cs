@@ -180,7 +180,7 @@ public sealed class TlsTests(SecuredCluster cluster) : IClassFixture<SecuredClus
             },
         };
         if (own is not null)
-            handler.ClientCertificates.Add(own);
+            handler.ClientCertificates.Add(TestAuthority.ForTls(own));
         var client = new HttpClient(handler) { BaseAddress = new Uri(address.GetLeftPart(UriPartial.Authority)) };
         if (login is not null)
             client.DefaultRequestHeaders.Authorization =

@@ -20,7 +20,7 @@ internal sealed class TokenProvider : IDisposable
     /// <summary>Settings of a broker that takes the tokens.</summary>
     public Dictionary<string, string> Settings => new()
     {
-        ["sasl.oauthbearer.jwks.endpoint.url"] = $"file://{_file}",
+        ["sasl.oauthbearer.jwks.endpoint.url"] = new Uri(_file).AbsoluteUri,
         ["sasl.oauthbearer.expected.issuer"] = "https://id.example",
         ["sasl.oauthbearer.expected.audience"] = "kafka",
     };

@@ -73,7 +73,7 @@ public sealed class ExportDestinationTests
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listener => listener.UseHttps(
             new HttpsConnectionAdapterOptions
             {
-                ServerCertificate = own,
+                ServerCertificate = TestAuthority.ForTls(own),
                 ClientCertificateMode = ClientCertificateMode.RequireCertificate,
                 ClientCertificateValidation = (certificate, _, _) =>
                 {

@@ -35,7 +35,7 @@ public sealed class FullDiskTests
         Assert.NotNull(refusal);
         Assert.Contains("KAFKA_STORAGE_ERROR", refusal.ToString(), StringComparison.Ordinal);
         var line = Assert.Single(_log.Lines, l => l.Contains("is full", StringComparison.Ordinal));
-        Assert.Contains("/data", line, StringComparison.Ordinal);
+        Assert.Contains(Path.GetFullPath("/data"), line, StringComparison.Ordinal);
         Assert.False(node.Failed.IsCompleted);
 
         // The same process goes on as soon as there is room.

@@ -70,6 +70,7 @@ public sealed class BootstrapFileTests
 
         var refused = Assert.Throws<LogDirectoryException>(() => BootstrapFile.Read(_disk, Directory));
 
-        Assert.Contains("/data/bootstrap.checkpoint: version 99 of metadata.version is not supported", refused.Message);
+        Assert.Contains("/data/bootstrap.checkpoint: version 99 of metadata.version is not supported",
+            refused.Message.WithSlashes());
     }
 }

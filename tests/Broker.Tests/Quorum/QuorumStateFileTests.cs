@@ -72,7 +72,7 @@ public sealed class QuorumStateFileTests
 
         var error = Assert.Throws<CorruptLogException>(_file.Read);
 
-        Assert.Contains("/log/quorum-state", error.Message, StringComparison.Ordinal);
+        Assert.Contains("/log/quorum-state", error.Message.WithSlashes(), StringComparison.Ordinal);
     }
 
     private void Put(string content) => _disk.WriteAllBytes("/log/quorum-state", Encoding.UTF8.GetBytes(content));

@@ -40,8 +40,9 @@ public sealed class FutureLogTests : IDisposable
 
         Finish();
 
-        Assert.Equal(("/two/orders-0", 3L, 1L, 3L), (_partition.Log.DirectoryPath, _partition.Log.LogEndOffset,
-            _partition.Log.LogStartOffset, _partition.Log.HighWatermark));
+        Assert.Equal((Path.GetFullPath("/two/orders-0"), 3L, 1L, 3L),
+            (_partition.Log.DirectoryPath, _partition.Log.LogEndOffset,
+                _partition.Log.LogStartOffset, _partition.Log.HighWatermark));
         Assert.Equal(["b", "c"], Read(from: 1).TakeLast(2));
         Assert.Same(_partition.Log, _logs.Get(Name));
         Assert.Null(_logs.GetFuture(Name));
@@ -179,11 +180,12 @@ public sealed class FutureLogTests : IDisposable
 
         Restart();
 
-        Assert.Equal("/one/orders-0", _partition.Log.DirectoryPath);
+        Assert.Equal(Path.GetFullPath("/one/orders-0"), _partition.Log.DirectoryPath);
         Assert.Equal(1, _logs.GetFuture(Name)!.LogEndOffset);
         _partition.SetFuture(_logs.GetFuture(Name));
         Finish();
-        Assert.Equal(("/two/orders-0", 2L), (_partition.Log.DirectoryPath, _partition.Log.LogEndOffset));
+        Assert.Equal((Path.GetFullPath("/two/orders-0"), 2L),
+            (_partition.Log.DirectoryPath, _partition.Log.LogEndOffset));
     }
 
     [Fact]
@@ -197,7 +199,8 @@ public sealed class FutureLogTests : IDisposable
 
         Restart();
 
-        Assert.Equal(("/two/orders-0", 2L), (_partition.Log.DirectoryPath, _partition.Log.LogEndOffset));
+        Assert.Equal((Path.GetFullPath("/two/orders-0"), 2L),
+            (_partition.Log.DirectoryPath, _partition.Log.LogEndOffset));
         Assert.Null(_logs.GetFuture(Name));
     }
 
@@ -214,10 +217,10 @@ public sealed class FutureLogTests : IDisposable
         _files.Fault = null;
         Append("b");
 
-        Assert.Equal("/one/orders-0", _partition.Log.DirectoryPath);
+        Assert.Equal(Path.GetFullPath("/one/orders-0"), _partition.Log.DirectoryPath);
         Assert.True(_files.DirectoryExists("/one/orders-0"));
         Assert.Equal(["a", "b"], Read());
-        Assert.NotNull(_logs.Directories.Single(directory => directory.Path == "/two").Failure);
+        Assert.NotNull(_logs.Directories.Single(directory => directory.Path == Path.GetFullPath("/two")).Failure);
     }
 
     [Fact]
@@ -309,7 +312,7 @@ public sealed class FutureLogTests : IDisposable
 
     private void Restart()
     {
-        _logs = Start("/one", "/two");
+        _logs = Start(Path.GetFullPath("/one"), Path.GetFullPath("/two"));
         _partition = Host();
     }
 

@@ -85,11 +85,11 @@ public sealed class LogDirectoryTests
         var topic = await CreateAsync(cluster, replicas: 2);
         await using (var producer = cluster.Producer())
             await SendAsync(topic, producer, first: 0, count: 10);
-        var before = cluster.Running[Broken].Logs.Directories.Single(d => d.Path == "/first").Id;
+        var before = cluster.Running[Broken].Logs.Directories.Single(d => d.Path == Path.GetFullPath("/first")).Id;
 
         await cluster.KillAsync(Broken);
         _disks[Broken].DeleteDirectory("/first");
-        Assert.Equal([$"/first (directory.id {before})"], cluster.GiveUpMissing(Broken));
+        Assert.Equal([$"{Path.GetFullPath("/first")} (directory.id {before})"], cluster.GiveUpMissing(Broken));
         await cluster.StartAsync(Broken);
 
         for (var partition = 0; partition < Partitions; partition++)
@@ -97,7 +97,7 @@ public sealed class LogDirectoryTests
             await topic.WhenAllInSyncAsync(partition);
             Assert.Equal(10, cluster.Running[Broken].Logs.Get(new TopicPartition(topic.Name, partition))!.LogEndOffset);
         }
-        var after = cluster.Running[Broken].Logs.Directories.Single(d => d.Path == "/first").Id;
+        var after = cluster.Running[Broken].Logs.Directories.Single(d => d.Path == Path.GetFullPath("/first")).Id;
         Assert.NotEqual(before, after);
     }
 
@@ -166,7 +166,8 @@ public sealed class LogDirectoryTests
         path == directory || path.StartsWith(directory + "/", StringComparison.Ordinal) ? new IOException("EIO") : null;
 
     private static List<int> PartitionsIn(TestCluster cluster, string directory) =>
-        [.. cluster.Running[Broken].Logs.Logs.Where(log => log.LogDirectory.Path == directory && log.TopicPartition.Topic == "orders")
+        [.. cluster.Running[Broken].Logs.Logs
+            .Where(log => log.LogDirectory.Path == Path.GetFullPath(directory) && log.TopicPartition.Topic == "orders")
             .Select(log => log.TopicPartition.Partition).Order()];
 
     private static async Task SendAsync(ReplicatedTopic topic, KafkaProducer producer, int first, int count)

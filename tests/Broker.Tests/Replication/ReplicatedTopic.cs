@@ -91,7 +91,7 @@ internal sealed class ReplicatedTopic(TestCluster cluster, string name)
 
     /// <summary>What lies on the disk of a node, whether it runs or not.</summary>
     public IEnumerable<(long, int)> ReadLogOf(int node) =>
-        TestBatches.Values(ReadShared(Path.Combine(cluster.DirectoryOf(node), $"{Name}-0", $"{0:D20}.log")))
+        TestBatches.Values(TestFiles.ReadShared(Path.Combine(cluster.DirectoryOf(node), $"{Name}-0", $"{0:D20}.log")))
             .Select(record => (record.Offset, int.Parse(record.Value)));
 
     /// <summary>Appends to the log of a node that does not run, as if it had done so before anybody could copy it.</summary>
@@ -107,13 +107,5 @@ internal sealed class ReplicatedTopic(TestCluster cluster, string name)
         var batch = TestBatches.Of([.. values.Select(value => $"{value}")]);
         Assert.Equal(ErrorCode.None, log.AppendAsLeader(batch, leaderEpoch, AppendOrigin.Client, nowMs: 1).Error);
         logs.Shutdown();
-    }
-
-    private static byte[] ReadShared(string path)
-    {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        var content = new byte[file.Length];
-        file.ReadExactly(content);
-        return content;
     }
 }

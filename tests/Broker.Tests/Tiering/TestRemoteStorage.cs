@@ -42,14 +42,14 @@ internal sealed class TestRemoteStorage : IRemoteStorageManager
         await BeforeCopy(metadata).WaitAsync(cancellation);
         var indexes = new Dictionary<RemoteIndexType, byte[]>
         {
-            [RemoteIndexType.Offset] = await File.ReadAllBytesAsync(data.OffsetIndex, cancellation),
-            [RemoteIndexType.Timestamp] = await File.ReadAllBytesAsync(data.TimeIndex, cancellation),
-            [RemoteIndexType.ProducerSnapshot] = await File.ReadAllBytesAsync(data.ProducerSnapshotIndex, cancellation),
+            [RemoteIndexType.Offset] = TestFiles.ReadShared(data.OffsetIndex),
+            [RemoteIndexType.Timestamp] = TestFiles.ReadShared(data.TimeIndex),
+            [RemoteIndexType.ProducerSnapshot] = TestFiles.ReadShared(data.ProducerSnapshotIndex),
             [RemoteIndexType.LeaderEpoch] = data.LeaderEpochIndex.ToArray(),
         };
         if (data.TransactionIndex is not null)
-            indexes[RemoteIndexType.Transaction] = await File.ReadAllBytesAsync(data.TransactionIndex, cancellation);
-        var log = await File.ReadAllBytesAsync(data.LogSegment, cancellation);
+            indexes[RemoteIndexType.Transaction] = TestFiles.ReadShared(data.TransactionIndex);
+        var log = TestFiles.ReadShared(data.LogSegment);
         _segments[metadata.RemoteLogSegmentId.Id] = new Stored(metadata, log, indexes);
         await AfterCopy(metadata).WaitAsync(cancellation);
         return default;

@@ -76,7 +76,7 @@ public sealed class KafkaPropertiesTests
     [Fact]
     public void A_file_may_use_config_providers()
     {
-        var path = Path.GetTempFileName();
+        var path = Path.GetTempFileName().WithSlashes();
         File.WriteAllText(path, $"\ufeffbootstrap.servers=a.invalid:1\r\nconfig.providers=file\r\nclient.id=${{file:{path}:bootstrap.servers}}\r\n");
 
         var options = KafkaProperties.Load(path).ToClientOptions();

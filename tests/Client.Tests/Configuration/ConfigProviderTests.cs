@@ -85,5 +85,6 @@ public sealed class ConfigProviderTests : IDisposable
 
     private string Resolve(string properties) => ConfigProviders.Resolve(PropertiesFile.Parse(Fill(properties)))["secret"];
 
-    private string Fill(string properties) => properties.Replace("VARIABLE", _variable).Replace("FOLDER", _folder);
+    private string Fill(string properties) =>
+        properties.Replace("VARIABLE", _variable).Replace("FOLDER", _folder.WithSlashes());
 }

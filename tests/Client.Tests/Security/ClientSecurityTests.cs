@@ -15,6 +15,15 @@ public sealed class ClientSecurityTests
         "SASL_SSL, SCRAM-SHA-512 as alice")]
     [InlineData("security.protocol=sasl_plaintext\nsasl.mechanisms=PLAIN\nsasl.username=alice\nsasl.password=hush",
         "SASL_PLAINTEXT, PLAIN as alice")]
+    public void Names_of_Kafka_and_librdkafka_do(string properties, string text)
+    {
+        var security = Read(Encoding.UTF8.GetBytes(properties));
+
+        Assert.Equal(text, security.ToString());
+        Assert.Empty(security.Warnings);
+    }
+
+    [Theory, Requires(Need.Kerberos)]
     [InlineData($"security.protocol=SASL_SSL\nsasl.kerberos.service.name=kafka\nsasl.jaas.config={Krb5} useTicketCache=true;",
         "SASL_SSL, GSSAPI as the owner of the ticket cache")]
     [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} serviceName=kafka ticketCache=\"/tmp/alices\";",
@@ -23,13 +32,14 @@ public sealed class ClientSecurityTests
         + "storeKey=true keyTab=\"/etc/alice.keytab\" principal=\"alice@HERE\";", "SASL_SSL, GSSAPI as alice@HERE")]
     [InlineData("security.protocol=SASL_SSL\nsasl.mechanisms=GSSAPI\nsasl.kerberos.service.name=kafka\nsasl.kerberos.keytab=/etc/alice.keytab\n"
         + "sasl.kerberos.principal=alice@HERE", "SASL_SSL, GSSAPI as alice@HERE")]
-    public void Names_of_Kafka_and_librdkafka_do(string properties, string text)
-    {
-        var security = Read(Encoding.UTF8.GetBytes(properties));
+    public void Kerberos_configs_of_Kafka_and_librdkafka_are_read(string properties, string text) =>
+        Names_of_Kafka_and_librdkafka_do(properties, text);
 
-        Assert.Equal(text, security.ToString());
-        Assert.Empty(security.Warnings);
-    }
+    [Theory, Requires(Need.Kerberos)]
+    [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} serviceName=kafka useKeyTab=true principal=alice;", "keyTab=")]
+    [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} serviceName=kafka keyTab=alices;", "requires useKeyTab=true")]
+    public void Incomplete_keytab_options_are_rejected(string properties, string reason) =>
+        What_is_wrong_is_named_with_the_file(properties, reason);
 
     [Fact]
     public void A_file_works_however_it_was_saved()
@@ -47,8 +57,6 @@ public sealed class ClientSecurityTests
     [InlineData($"security.protocol=SASL_SSL\nsasl.mechanism=GSSAPI\nsasl.kerberos.service.name=kafka\nsasl.jaas.config={Jaas}",
         "does not match sasl.mechanism")]
     [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} useTicketCache=true;", "GSSAPI needs sasl.kerberos.service.name")]
-    [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} serviceName=kafka useKeyTab=true principal=alice;", "keyTab=")]
-    [InlineData($"security.protocol=SASL_SSL\nsasl.jaas.config={Krb5} serviceName=kafka keyTab=alices;", "requires useKeyTab=true")]
     [InlineData("security.protocol=SASL_SSL\nsasl.mechanism=DIGEST-MD5", "DIGEST-MD5, which this client does not support")]
     [InlineData("security.protocol=SASL_SSL\nsasl.mechanism=PLAIN", "PLAIN needs a user and a password")]
     [InlineData("security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required;",

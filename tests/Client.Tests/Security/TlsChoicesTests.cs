@@ -15,10 +15,14 @@ public sealed class TlsChoicesTests
     [InlineData("ssl.protocol=TLSv1.2 ", SslProtocols.Tls12)]
     [InlineData("ssl.protocol=TLSv1.2;ssl.enabled.protocols=TLSv1.3", SslProtocols.Tls13)]
     [InlineData("ssl.enabled.protocols=TLSv1.2, TLSv1.1,TLSv1,SSLv2Hello", SslProtocols.Tls12)]
+    public void Only_safe_versions_that_have_a_cipher_suite_are_enabled(string configs, SslProtocols expected) =>
+        Assert.Equal(expected, Read(configs).Protocols);
+
+    [Theory, Requires(Need.Unix)]
     [InlineData("ssl.cipher.suites=TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384,TLS_EMPTY_RENEGOTIATION_INFO_SCSV", SslProtocols.Tls12)]
     [InlineData("ssl.cipher.suites=TLS_AES_256_GCM_SHA384", SslProtocols.Tls13)]
     [InlineData("ssl.cipher.suites=TLS_AES_256_GCM_SHA384,SSL_RSA_WITH_3DES_EDE_CBC_SHA", Both)]
-    public void Only_safe_versions_that_have_a_cipher_suite_are_enabled(string configs, SslProtocols expected) =>
+    public void Cipher_suites_limit_the_versions(string configs, SslProtocols expected) =>
         Assert.Equal(expected, Read(configs).Protocols);
 
     [Theory]

@@ -103,7 +103,8 @@ public sealed class TlsTests
     {
         Tls = new()
         {
-            ServerCertificateContext = SslStreamCertificateContext.Create(broker, null, offline: true),
+            ServerCertificateContext =
+                SslStreamCertificateContext.Create(TestAuthority.ForTls(broker), null, offline: true),
             ClientCertificateRequired = onClient is not null,
             RemoteCertificateValidationCallback = (_, certificate, _, _) =>
             {

@@ -46,7 +46,8 @@ internal sealed class WorkerProcess : WorkerApi
         Http.Dispose();
     }
 
-    private static IEnumerable<string> LinesOf(Config config) => config.Values.Select(property => $"{property.Key}={property.Value}");
+    private static IEnumerable<string> LinesOf(Config config) =>
+        config.Values.Select(property => $"{property.Key}={property.Value}".WithSlashes());
 
     private static async Task<WorkerProcess> StartAsync(int port, TestCommand command)
     {

@@ -15,8 +15,8 @@ public sealed class StoredFormatTests
         var folder = Path.Combine(Repository.Root, "tests", "Platform.Tests", "Backups", "Format1");
         await using var cluster = await BackupCluster.StartAsync();
 
-        await SucceedAsync($"backup verify {folder} --backup 1");
-        var result = await RunAsync($"backup restore {folder} -b {cluster.Servers}");
+        await SucceedAsync("backup verify", folder, "--backup", "1");
+        var result = await RunAsync("backup restore", folder, "-b", cluster.Servers);
 
         Assert.Equal("warning: a backup contains no passwords. Run 'platform users set NAME' for: alice\n", result.Errors);
         Assert.Equal("1:plain 4:committed 0:committed", await cluster.ValuesAsync("orders"));

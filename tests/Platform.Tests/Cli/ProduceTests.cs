@@ -29,7 +29,7 @@ public sealed class ProduceTests(CliCluster cluster)
 
         var loaded = await cluster.ProduceAsync($"{target} --input-format json", (await cluster.ConsumeAsync($"{source} --json")).Output);
 
-        Assert.Equal(new CommandResult(0, $"sent 5 records to {target}{Environment.NewLine}", ""), loaded);
+        Assert.Equal(new CommandResult(0, $"sent 5 records to {target}\n", ""), loaded);
         Assert.Equal(await cluster.StoredAsync(source, 3, records.Length), await cluster.StoredAsync(target, 3, records.Length));
     }
 

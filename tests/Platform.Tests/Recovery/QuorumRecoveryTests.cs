@@ -121,7 +121,7 @@ public sealed class QuorumRecoveryTests
         await AssertRejectedAsync("--execute --override controller.quorum.voters=1@127.0.0.1:1,2@127.0.0.1:2", "lists other nodes than 1");
         await AssertRejectedAsync("--as-observer --execute", "would vote with an empty log");
         await AssertRejectedAsync("--execute --override node.id=2 --override controller.quorum.voters=2@127.0.0.1:2", "belongs to node 1");
-        await AssertRejectedAsync($"--execute --override log.dirs={node.Folder}/none", "has no metadata log");
+        await AssertRejectedAsync("--execute --override", "has no metadata log", $"log.dirs={node.Folder}/none");
         await AssertRejectedAsync($"--execute --override process.roles=broker --override listeners=PLAINTEXT://{node.BrokerAddress} "
             + "--override controller.quorum.voters=2@127.0.0.1:2", "must be a controller");
         Assert.Contains("loses every metadata change after its last record", await SucceedAsync("quorum recover -c", node.Properties));
@@ -129,9 +129,9 @@ public sealed class QuorumRecoveryTests
 
         Assert.Equal(files, FilesOf(node));
 
-        async Task AssertRejectedAsync(string options, string reason)
+        async Task AssertRejectedAsync(string options, string reason, params string[] more)
         {
-            var result = await RunAsync($"quorum recover {options} -c", node.Properties);
+            var result = await RunAsync($"quorum recover {options}", [.. more, "-c", node.Properties]);
             Assert.Equal(1, result.ExitCode);
             Assert.Contains(reason, result.Errors);
         }
@@ -156,7 +156,7 @@ public sealed class QuorumRecoveryTests
         var result = await RunAsync("quorum recover --execute --json -c", node.Properties);
         await node.StartAsync();
 
-        Assert.Contains($"{segment} is corrupt or incomplete", result.Errors);
+        Assert.Contains($"{segment.WithSlashes()} is corrupt or incomplete", result.Errors.WithSlashes());
         var copy = (string)JsonNode.Parse(result.Output)!["copy"]!;
         Assert.Equal(bytes, await File.ReadAllBytesAsync(Path.Combine(copy, Path.GetFileName(segment))));
         Assert.Equal(["before"], await TestNodes.ReadAsync(nodes.Servers, "orders", 1));

@@ -42,7 +42,7 @@ public sealed class TestNode(int id, string roles, string folder)
         File.WriteAllText(Properties, $"""
             process.roles={Roles}
             node.id={id}
-            log.dirs={LogDirectory}
+            log.dirs={LogDirectory.WithSlashes()}
             listeners={string.Join(',', listeners.OfType<string>())}
             controller.listener.names=CONTROLLER
             {configs}

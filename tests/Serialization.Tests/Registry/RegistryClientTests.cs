@@ -155,7 +155,7 @@ public sealed class RegistryClientTests : IDisposable
             using var client = await _listener.AcceptTcpClientAsync();
             Stream stream = _certificate is null ? client.GetStream() : new SslStream(client.GetStream());
             if (stream is SslStream tls)
-                await tls.AuthenticateAsServerAsync(_certificate!);
+                await tls.AuthenticateAsServerAsync(TestAuthority.ForTls(_certificate!));
             using var reader = new StreamReader(stream, Encoding.Latin1);
             var head = new List<string>();
             while (await reader.ReadLineAsync() is { Length: > 0 } line)

@@ -69,7 +69,7 @@ public sealed class DamageTests(ITestOutputHelper output)
         }
         catch (Exception error) when (error is CorruptLogException or LogDirectoryException)
         {
-            Assert.Contains(Path.GetDirectoryName(damage.Path)!, error.Message, StringComparison.Ordinal);
+            Assert.Contains(Path.GetDirectoryName(damage.Path)!.WithSlashes(), error.Message.WithSlashes());
             return Found.Refused;
         }
         using (manager)

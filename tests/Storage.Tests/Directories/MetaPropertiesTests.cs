@@ -35,7 +35,8 @@ public sealed class MetaPropertiesTests
     {
         Write(text);
 
-        Assert.Equal($"{Path}: {problem}", Assert.Throws<LogDirectoryException>(() => MetaProperties.Read(_files, "/data")).Message);
+        Assert.Equal($"{Path}: {problem}",
+            Assert.Throws<LogDirectoryException>(() => MetaProperties.Read(_files, "/data")).Message.WithSlashes());
     }
 
     private void Write(string text) => AtomicFile.Write(_files, Path, Encoding.UTF8.GetBytes(text));

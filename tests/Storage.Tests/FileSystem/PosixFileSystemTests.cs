@@ -116,7 +116,7 @@ public sealed class PosixFileSystemTests : IDisposable
         Assert.Same(stream, file.SendStream);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public void Syncing_a_directory_that_is_not_there_is_an_error_that_names_it()
     {
         var error = Assert.Throws<IOException>(() => _files.SyncDirectory(At("none")));

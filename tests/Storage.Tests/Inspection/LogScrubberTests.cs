@@ -40,7 +40,8 @@ public sealed class LogScrubberTests
         Scrubber.ScrubAll(static _ => { });
 
         var corrupt = Assert.Single(_told);
-        Assert.Equal((CleanerHarness.Partition, 1L, First, second), (corrupt.Partition, corrupt.Offset, corrupt.File, corrupt.Position));
+        Assert.Equal((CleanerHarness.Partition, 1L, First, second),
+            (corrupt.Partition, corrupt.Offset, corrupt.File.WithSlashes(), corrupt.Position));
         Assert.Equal(_told, Scrubber.Corrupt);
     }
 

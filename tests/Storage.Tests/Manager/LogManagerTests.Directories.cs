@@ -15,7 +15,8 @@ public sealed partial class LogManagerTests
         manager.LoadLogs(nowMs: 0);
         var (first, second) =
             (manager.GetOrCreate(At("t", 0), LogConfig.Default), manager.GetOrCreate(At("t", 1), LogConfig.Default));
-        Assert.Equal(("/data/t-0", "/data2/t-1"), (first.DirectoryPath, second.DirectoryPath));
+        Assert.Equal(("/data/t-0", "/data2/t-1"),
+            (first.DirectoryPath.WithSlashes(), second.DirectoryPath.WithSlashes()));
         var offline = new List<string>();
         manager.LogDirectoryFailed += (directory, _) => offline.Add(directory.Path);
         _files.Fault = (operation, path) =>
@@ -53,7 +54,8 @@ public sealed partial class LogManagerTests
             Assert.True(manager.MarkStray(log));
 
         Assert.Empty(manager.Namesakes);
-        Assert.Equal((current + "/t-0", 2), (manager.Logs.Single().DirectoryPath, manager.Logs.Single().LogEndOffset));
+        Assert.Equal((current + "/t-0", 2),
+            (manager.Logs.Single().DirectoryPath.WithSlashes(), manager.Logs.Single().LogEndOffset));
         Assert.EndsWith("-stray", _files.List(deleted).Single(entry => entry.IsDirectory).Name, StringComparison.Ordinal);
     }
 
@@ -114,7 +116,8 @@ public sealed partial class LogManagerTests
         manager.LoadLogs(nowMs: 0);
 
         string[] topics = ["__cluster_metadata", "a", "b", "c"];
-        var places = topics.Select(topic => manager.GetOrCreate(At(topic, 0), LogConfig.Default).DirectoryPath);
+        var places =
+            topics.Select(topic => manager.GetOrCreate(At(topic, 0), LogConfig.Default).DirectoryPath.WithSlashes());
 
         Assert.Equal(["/metadata/__cluster_metadata-0", "/data/a-0", "/data/b-0", "/data/c-0"], places);
     }
@@ -123,17 +126,18 @@ public sealed partial class LogManagerTests
     public void A_cordoned_directory_gets_new_partitions_only_when_there_is_no_other()
     {
         Format("/data2", directoryId: 2);
-        using var manager = new LogManager(_files, Options("/data", "/data2"));
+        var (one, two) = (Path.GetFullPath("/data"), Path.GetFullPath("/data2"));
+        using var manager = new LogManager(_files, Options(one, two));
         manager.LoadLogs(nowMs: 0);
         string[] Place(int first) => [.. Enumerable.Range(first, 3)
             .Select(number => manager.GetOrCreate(At("t", number), LogConfig.Default).LogDirectory.Path)];
 
         manager.Cordon(["/data/"]);
-        Assert.Equal(["/data2", "/data2", "/data2"], Place(0));
+        Assert.Equal([two, two, two], Place(0));
         manager.Cordon(["*"]);
-        Assert.Equal(["/data", "/data", "/data"], Place(3));
+        Assert.Equal([one, one, one], Place(3));
         manager.Cordon([]);
-        Assert.Equal(["/data", "/data2", "/data"], Place(6));
+        Assert.Equal([one, two, one], Place(6));
     }
 
     [Fact]

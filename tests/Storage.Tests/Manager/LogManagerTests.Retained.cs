@@ -24,7 +24,7 @@ public sealed partial class LogManagerTests
         Assert.Equal([new RetainedTransaction(7, 0, 3)], retained.OpenTransactions);
         var restarted = Start();
         var log = Assert.Single(restarted.Logs);
-        Assert.Equal(("/data/renamed-0", OtherTopicId), (log.DirectoryPath, log.TopicId));
+        Assert.Equal(("/data/renamed-0", OtherTopicId), (log.DirectoryPath.WithSlashes(), log.TopicId));
         Assert.Equal((1, 2, 4), (log.LogStartOffset, log.HighWatermark, log.LogEndOffset));
         Assert.True(restarted.Retained.IsEmpty);
     }

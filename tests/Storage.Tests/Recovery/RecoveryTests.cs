@@ -298,7 +298,7 @@ public sealed class RecoveryTests
 
         var error = Assert.Throws<CorruptLogException>(() => harness.Open(wasClean: true));
 
-        Assert.StartsWith($"{FirstLog}: the batch at 0 of ", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{FirstLog}: the batch at 0 of ", error.Message.WithSlashes(), StringComparison.Ordinal);
         Assert.Contains(".kafka_cleanshutdown", error.Message, StringComparison.Ordinal);
         Assert.Equal(0, harness.Open(wasClean: false).LogEndOffset);
     }

@@ -27,7 +27,7 @@ public sealed class SecuredBroker : IAsyncLifetime
     public string CommandLine => File.ReadAllText($"/proc/{_process.Id}/cmdline");
 
     /// <summary>The authority that clients have to trust.</summary>
-    public string Authority => _folder.PathOf("ca.pem");
+    public string Authority => _folder.PathOf("ca.pem").WithSlashes();
 
     /// <summary>Lines of the node.</summary>
     public IReadOnlyList<string> Lines => _process.Lines;

@@ -5,6 +5,7 @@ using Platform.Broker.Network.Sockets;
 
 namespace Platform.Broker.Tests.Network.Sockets;
 
+[Requires(Need.Linux)]
 public sealed class LoopbackPacingTests
 {
     [Fact]

@@ -90,7 +90,8 @@ public sealed class PlainTransportTests : IAsyncLifetime
             using var writer = new PlainTransport(ClientSocket.Of(_server));
 
             var sending = writer.SendAsync(response).AsTask();
-            using (var file = File.OpenHandle(Path.Combine(directory, "t-0", "00000000000000000000.log"), access: FileAccess.ReadWrite))
+            var segment = Path.Combine(directory, "t-0", "00000000000000000000.log");
+            using (var file = File.OpenHandle(segment, access: FileAccess.ReadWrite, share: FileShare.ReadWrite))
                 RandomAccess.SetLength(file, MoreThanAnySocketBuffer - 1_000_000);
 
             _ = ReadAsync(MoreThanAnySocketBuffer);

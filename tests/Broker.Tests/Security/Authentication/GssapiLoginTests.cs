@@ -1,6 +1,7 @@
 namespace Platform.Broker.Tests.Security.Authentication;
 
 /// <summary>What a listener with GSSAPI makes of tokens that are none of Kerberos. Right ones need a KDC: tests/Compatibility has one.</summary>
+[Requires(Need.Kerberos)]
 public sealed class GssapiLoginTests : IAsyncLifetime
 {
     private const string Kerberos = "sasl.enabled.mechanisms=GSSAPI\nlistener.name.client.gssapi.sasl.jaas.config=";

@@ -14,7 +14,7 @@ public sealed class IdentityProviderTests : IAsyncLifetime
     private const string Module = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
 
     private readonly RsaSecurityKey _key = new(RSA.Create(2048)) { KeyId = "one" };
-    private readonly string _truststore = Path.GetTempFileName();
+    private readonly string _truststore = Path.GetTempFileName().WithSlashes();
     private readonly TaskCompletionSource _keysRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _keysReleased = Task.CompletedTask;
     private WebApplication _provider = null!;
@@ -27,10 +27,11 @@ public sealed class IdentityProviderTests : IAsyncLifetime
     {
         var authority = new TestAuthority();
         await File.WriteAllTextAsync(_truststore, authority.Certificate.ExportCertificatePem());
+        var certificate = TestAuthority.ForTls(authority.Issue("CN=id", host: "127.0.0.1"));
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
-            kestrel.Listen(System.Net.IPAddress.Loopback, 0, listener => listener.UseHttps(authority.Issue("CN=id", host: "127.0.0.1"))));
+            kestrel.Listen(System.Net.IPAddress.Loopback, 0, listener => listener.UseHttps(certificate)));
         _provider = builder.Build();
         _provider.MapGet("/keys", KeysAsync);
         _provider.MapPost("/token", () => Results.Text($$"""{"access_token":"{{Token()}}","expires_in":300}"""));

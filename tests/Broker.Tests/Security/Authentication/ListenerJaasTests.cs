@@ -18,7 +18,7 @@ public sealed class ListenerJaasTests : IDisposable
 
     private const string ListenerContext = $$"""client.KafkaServer { {{Plain}} user_bob="secret"; };""";
 
-    private readonly string _file = Path.GetTempFileName();
+    private readonly string _file = Path.GetTempFileName().WithSlashes();
 
     public void Dispose() => File.Delete(_file);
 

@@ -19,7 +19,7 @@ public sealed class OAuthLoginTests : IAsyncLifetime
     public Task InitializeAsync()
     {
         Publish(_first);
-        _listener = Listen($"file://{_file}");
+        _listener = Listen(FileUrl);
         return _listener.Ready;
     }
 
@@ -88,18 +88,18 @@ public sealed class OAuthLoginTests : IAsyncLifetime
     {
         foreach (var config in (string[])["expected.audience=partners", "expected.issuer=https://other.example", "sub.claim.name=email"])
         {
-            await ListenAgainAsync($"file://{_file}", $"{prefix}sasl.oauthbearer.{config}");
+            await ListenAgainAsync(FileUrl, $"{prefix}sasl.oauthbearer.{config}");
             Assert.Equal(ErrorCode.SaslAuthenticationFailed, (await LoginAsync(_first)).ErrorCode);
         }
 
-        await ListenAgainAsync($"file://{_file}.missing", $"{prefix}sasl.oauthbearer.jwks.endpoint.url=file:{_file}");
+        await ListenAgainAsync($"{FileUrl}.missing", $"{prefix}sasl.oauthbearer.jwks.endpoint.url={JavaFileUrl}");
         Assert.Equal(ErrorCode.None, (await LoginAsync(_first)).ErrorCode);
     }
 
     [Fact]
     public async Task Without_any_keys_a_client_is_disconnected_so_that_it_retries()
     {
-        await ListenAgainAsync($"file://{_file}.missing", "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms=1");
+        await ListenAgainAsync($"{FileUrl}.missing", "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms=1");
 
         await Assert.ThrowsAnyAsync<IOException>(() => LoginAsync(_first));
 
@@ -152,6 +152,10 @@ public sealed class OAuthLoginTests : IAsyncLifetime
     }
 
     private static ECDsaSecurityKey NewKey(string id) => new(ECDsa.Create(ECCurve.NamedCurves.nistP256)) { KeyId = id };
+
+    private string FileUrl => new Uri(_file).AbsoluteUri;
+
+    private string JavaFileUrl => FileUrl.Replace("file:///", "file:/", StringComparison.Ordinal);
 
     private void Publish(params ECDsaSecurityKey[] keys) => File.WriteAllText(_file, JsonSerializer.Serialize(new
     {

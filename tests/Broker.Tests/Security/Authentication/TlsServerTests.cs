@@ -164,7 +164,7 @@ public sealed class TlsServerTests : IDisposable
         Assert.Equal("CN=next", await CertificateOfAsync(listener.Port));
     }
 
-    [Fact]
+    [Fact, Requires(Need.Unix)]
     public async Task The_certificate_request_names_the_trusted_CAs()
     {
         await using var listener = Listen("ssl.client.auth=requested");
@@ -230,7 +230,8 @@ public sealed class TlsServerTests : IDisposable
         Assert.Equal(isAnswered, received > 0 && answer[0] == Handshake);
     }
 
-    [Theory]
+    // Windows has no cipher suite policy, and macOS has no TLS 1.3 server.
+    [Theory, Requires(Need.Linux)]
     [InlineData("ssl.cipher.suites=")]
     [InlineData("ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384")]
     [InlineData("ssl.cipher.suites=TLS_AES_256_GCM_SHA384")]
@@ -258,7 +259,7 @@ public sealed class TlsServerTests : IDisposable
         Assert.Empty(listener.Served);
     }
 
-    [Fact]
+    [Fact, Requires(Need.Linux)]
     public async Task Versions_that_are_not_enabled_are_not_spoken()
     {
         await using var listener = Listen("ssl.enabled.protocols=TLSv1.3");
@@ -281,7 +282,8 @@ public sealed class TlsServerTests : IDisposable
         WriteCertificate(own, certificate);
         File.WriteAllText(trusted, _authority.Certificate.ExportCertificatePem());
         return new ProtectedListener(
-            $"ssl.keystore.location={own}\nssl.truststore.location={trusted}\n{settings}", usesTls: true, usesSasl: false, clock: clock);
+            $"ssl.keystore.location={own.WithSlashes()}\nssl.truststore.location={trusted.WithSlashes()}\n{settings}",
+            usesTls: true, usesSasl: false, clock: clock);
     }
 
     private static void WriteCertificate(string path, X509Certificate2 certificate) =>
@@ -302,7 +304,8 @@ public sealed class TlsServerTests : IDisposable
         {
             TargetHost = "localhost",
             EnabledSslProtocols = protocols,
-            ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
+            ClientCertificateContext = certificate is null ? null
+                : SslStreamCertificateContext.Create(TestAuthority.ForTls(certificate), null, offline: true),
             RemoteCertificateValidationCallback = (_, _, _, _) => true,
         });
         return new WireClient(stream);
