@@ -98,5 +98,6 @@ internal static class JavaNumber
     }
 
     private static string Scientific(bool isNegative, string digits, int exponent) => string.Create(
-        CultureInfo.InvariantCulture, $"{(isNegative ? "-" : "")}{digits[0]}.{digits[1..].PadRight(1, '0')}E{exponent}");
+        CultureInfo.InvariantCulture,
+        $"{(isNegative ? "-" : "")}{digits[0]}.{digits[1..].PadRight(1, '0')}E{exponent}");
 }

@@ -9,7 +9,7 @@ internal static class Spelling
     {
         // Almost any two short words are one or two edits apart.
         var limit = word.Length switch { < 3 => 0, < 7 => 1, _ => 2 };
-        return EditDistance.Nearest(word.ToUpperInvariant(), candidates, limit,
-            static (upper, candidate) => EditDistance.Between(upper, candidate.ToUpperInvariant(), isSwapOneEdit: true));
+        return EditDistance.Nearest(word.ToUpperInvariant(), candidates, limit, static (upper, candidate) =>
+            EditDistance.Between(upper, candidate.ToUpperInvariant(), isSwapOneEdit: true));
     }
 }

@@ -40,7 +40,8 @@ internal sealed class SqlServer : IAsyncDisposable
             .AddSingleton(new ConnectorStatements(options.Connect));
         _app = builder.Build();
         _app.UseSharedMiddleware(
-            documentation: () => Documentation.Serve(_app), errorFormat: () => _app.UseMiddleware<SqlErrorMiddleware>());
+            documentation: () => Documentation.Serve(_app),
+            errorFormat: () => _app.UseMiddleware<SqlErrorMiddleware>());
         _app.MapSql();
         _app.MapMetrics();
     }
