@@ -21,6 +21,9 @@ public sealed class RecordingServer : IDisposable
 
     public Func<Request, (int Status, string Body)> Respond { get; set; } = _ => (200, "ok");
 
+    /// <summary>The ETag header of every response.</summary>
+    public string? ETag { get; init; }
+
     public IReadOnlyList<Request> Accepted => [.. _accepted];
 
     public void Dispose() => _listener.Close();
@@ -36,6 +39,8 @@ public sealed class RecordingServer : IDisposable
             if (status == 200)
                 _accepted.Enqueue(request);
             exchange.Response.StatusCode = status;
+            if (ETag is not null)
+                exchange.Response.AddHeader("ETag", ETag);
             exchange.Response.Close(Encoding.UTF8.GetBytes(text), willBlock: true);
         }
     }

@@ -1,3 +1,4 @@
+using Amazon.Runtime;
 using Amazon.S3;
 using Platform.S3;
 
@@ -73,7 +74,9 @@ internal sealed class S3Store : IBackupStore
             catch (Exception error) when (S3Errors.IsRequestFailure(error))
             {
                 cancellation.ThrowIfCancellationRequested();
-                if (attempt == Attempts || !S3Errors.IsTransient(error))
+                // An error of the SDK itself can be a hash mismatch after a corrupt download.
+                var isRejected = error is AmazonServiceException && !S3Errors.IsTransient(error);
+                if (attempt == Attempts || isRejected)
                     throw new IOException($"cannot {action} {this}/{name}: {error.Message}", error);
             }
             await Task.Delay(TimeSpan.FromSeconds(attempt), cancellation);
