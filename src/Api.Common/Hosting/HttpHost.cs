@@ -50,8 +50,12 @@ internal static class HttpHost
     /// <param name="documentation">Adds the page for the OpenAPI documents.</param>
     /// <param name="errorFormat">Adds the conversion of errors, if the API does not use Confluent's format.</param>
     /// <param name="pathAliases">Adds the rewriting of paths before routing.</param>
+    /// <param name="decodesBodies">
+    /// Applies Content-Encoding and charset. Connect and SQL accept requests with wrong values, so they ignore both.
+    /// </param>
     public static void UseSharedMiddleware(
-        this WebApplication app, Action documentation, Action? errorFormat = null, Action? pathAliases = null)
+        this WebApplication app, Action documentation, Action? errorFormat = null, Action? pathAliases = null,
+        bool decodesBodies = false)
     {
         app.UseMiddleware<MetricsMiddleware>();
         app.UseMiddleware<ErrorMiddleware>();
@@ -69,7 +73,8 @@ internal static class HttpHost
         app.UseMiddleware<RateLimitMiddleware>();
         documentation();
         app.UseMiddleware<SurfaceMiddleware>();
-        app.UseMiddleware<BodyCodingMiddleware>();
+        if (decodesBodies)
+            app.UseMiddleware<BodyCodingMiddleware>();
         app.UseMiddleware<IdempotencyMiddleware>();
     }
 

@@ -32,7 +32,8 @@ public static class ApiHost
         replace(builder.Services);
         var app = builder.Build();
         app.UseSharedMiddleware(
-            documentation: () => app.UseApiDocumentation(), pathAliases: () => UsePathAliases(app, options));
+            documentation: () => app.UseApiDocumentation(), pathAliases: () => UsePathAliases(app, options),
+            decodesBodies: true);
         app.MapSchemaRegistry();
         app.MapRestProxy();
         app.MapHealth();

@@ -30,8 +30,9 @@ internal static class SqlEndpoints
         Post<CloseQueryRequest>("/close-query", "closeQuery", "End a push query", CloseQueryAsync);
         // With HTTP/2, a browser opens a WebSocket with CONNECT.
         api.MapMethods("/ws/query", [HttpMethods.Get, HttpMethods.Connect], QuerySocket.ServeAsync).ExcludeFromDescription();
-        api.MapPost(PeerPulls.Path, PeerPulls.ServeAsync).ExcludeFromDescription();
-        api.MapGet(PeerStatuses.Path, PeerStatuses.ServeAsync).ExcludeFromDescription();
+        // The forwarding server has counted the client's request. Here all of its clients would share one limit.
+        api.MapPost(PeerPulls.Path, PeerPulls.ServeAsync).ExcludeFromDescription().DisableRateLimiting();
+        api.MapGet(PeerStatuses.Path, PeerStatuses.ServeAsync).ExcludeFromDescription().DisableRateLimiting();
         api.MapGet("/", () => TypedResults.Redirect("info", permanent: false, preserveMethod: true)).ExcludeFromDescription();
         api.MapGet("/info", GetInfoAsync).WithName("serverInfo").WithSummary("Get the version, the service id and the Kafka cluster id");
         api.MapGet("/healthcheck", CheckHealthAsync).WithName("healthCheck").WithSummary("Check the command topic and the connection to Kafka");

@@ -15,7 +15,7 @@ public sealed class SharedMiddlewareTests : IDisposable
     private const int Limit = 3;
 
     private readonly TcpListener _silentBroker = new(IPAddress.Loopback, 0);
-    private readonly FrozenClock _clock = new();
+    private readonly FakeClock _clock = new();
 
     public SharedMiddlewareTests() => _silentBroker.Start();
 
@@ -61,30 +61,29 @@ public sealed class SharedMiddlewareTests : IDisposable
 
         Assert.Equal("generic_error", (string?)error["@type"]);
         Assert.Equal(42900, (int?)error["error_code"]);
+        using var peer = new HttpClient { BaseAddress = server.Address };
+        using var forwarded = await peer.GetAsync(PeerStatuses.Path);
+        Assert.False(forwarded.Headers.Contains("RateLimit-Limit"));
     }
 
     // The requests within the limit each need another middleware.
     private static async Task<JsonObject> ExceedLimitAsync(Uri server, string path)
     {
         using var http = new HttpClient { BaseAddress = server };
-        using var body = JsonContent.Create(new JsonObject());
-        body.Headers.ContentEncoding.Add("compress");
+        using var body = new StringContent("{", null, "application/json");
+        // A common mistake of Java clients. The server must still parse the body, and find its syntax error.
+        body.Headers.ContentEncoding.Add("UTF-8");
 
         using var head = await http.SendAsync(new(HttpMethod.Head, $"{server}/metrics"));
         using var options = await http.SendAsync(new(HttpMethod.Options, path));
-        using var compressed = await http.PostAsync(path, body);
+        using var mislabeled = await http.PostAsync(path, body);
         using var limited = await http.PostAsJsonAsync(path, new JsonObject());
 
         Assert.Equal(HttpStatusCode.OK, head.StatusCode);
         Assert.Contains("POST", options.Content.Headers.Allow);
-        Assert.Contains("Use gzip", await compressed.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.BadRequest, mislabeled.StatusCode);
         Assert.Equal(HttpStatusCode.TooManyRequests, limited.StatusCode);
         Assert.Equal(TimeSpan.FromSeconds(1), limited.Headers.RetryAfter?.Delta);
         return (await limited.Content.ReadFromJsonAsync<JsonObject>())!;
-    }
-
-    private sealed class FrozenClock : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch;
     }
 }

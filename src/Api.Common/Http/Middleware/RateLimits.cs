@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.AspNetCore.RateLimiting;
 
 namespace Platform.Api.Http.Middleware;
 
@@ -25,6 +26,8 @@ internal sealed class RateLimits(ApiOptions options)
     public bool TryTake(HttpContext context)
     {
         if (options.RequestsPerSecond is not { } limit)
+            return true;
+        if (context.GetEndpoint()?.Metadata.GetMetadata<DisableRateLimitingAttribute>() is not null)
             return true;
         var nowMs = options.Time.GetUtcNow().ToUnixTimeMilliseconds();
         var second = nowMs / 1000;
