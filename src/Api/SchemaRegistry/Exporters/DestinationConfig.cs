@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Platform.Client.Security;
 using Platform.Serialization.Registry;
 
 namespace Platform.Api.SchemaRegistry.Exporters;
@@ -130,6 +131,8 @@ internal static class DestinationConfig
         var key = config.GetValueOrDefault(ClientKey, chain);
         var own = config.TryGetValue(ClientKeyPassword, out var password)
             ? X509Certificate2.CreateFromEncryptedPem(chain, key, password) : X509Certificate2.CreateFromPem(chain, key);
+        if (OperatingSystem.IsWindows())
+            own = KeyStoreReader.WithStoredKey(own);
         var others = new X509Certificate2Collection();
         others.ImportFromPem(chain);
         return SslStreamCertificateContext.Create(own, others, offline: true);
