@@ -59,7 +59,7 @@ if [ ${#missing_packages[@]} -gt 0 ] && [ "$(id -u)" = 0 ]; then
   tests/install-packages.sh "${missing_packages[@]}"
 elif [ ${#missing_packages[@]} -gt 0 ]; then
   answer=y
-  [ "$action" = --yes ] || read -r -p "Run apt-get with sudo? [y/N] " answer || true
+  [ "$action" = --yes ] || read -r -p "Run apt-get with sudo? [y/N] " answer || answer=n
   [[ $answer = [yY]* ]] || fail "nothing was installed. To allow sudo without a prompt, run tests/setup.sh --yes."
   sudo tests/install-packages.sh "${missing_packages[@]}"
 fi

@@ -29,3 +29,6 @@ jobs:
       - run: git config --global safe.directory '*'
       - run: tests/setup.sh --yes --long
       - run: ./test.sh --long
+        env:
+          TEST_STRICT: 1
+          TEST_WITHOUT_KAFKA: 1

@@ -41,6 +41,8 @@ jobs:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
+        env:
+          TEST_WITHOUT_KAFKA: 1
   manual:
     runs-on: ubuntu-24.04
     timeout-minutes: 15

@@ -1,8 +1,8 @@
 namespace Platform.Chaos.Tests;
 
 /// <summary>The short set of the fault campaign: real processes, killed, paused and cut off, and the control that the
-/// checker sees a loss. What the machine cannot do is skipped, and named in the report.</summary>
-[Requires(Need.Linux)]
+/// checker sees a loss.</summary>
+[Requires(Need.Root, Need.Nftables, Need.Python)]
 public sealed class CampaignTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(6);

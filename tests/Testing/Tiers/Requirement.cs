@@ -9,7 +9,7 @@ public enum RequirementKind
 
     Program,
 
-    /// <summary>Files of other projects, which no package provides.</summary>
+    /// <summary>Files of other projects, which no package provides. Even a strict run skips without them.</summary>
     Data,
 }
 
@@ -28,6 +28,9 @@ public sealed class Requirement(RequirementKind kind, string reason, Func<bool> 
 
     public static Requirement Of(Need need) => Known.GetOrAdd(need, Define);
 
+    private static RequirementKind KafkaKind => Environment.GetEnvironmentVariable("TEST_WITHOUT_KAFKA") == "1"
+        ? RequirementKind.Data : RequirementKind.Program;
+
     private static Requirement Define(Need need) => need switch
     {
         Need.Linux => new(RequirementKind.System, "Needs Linux; use WSL or a container.", OperatingSystem.IsLinux),
@@ -41,6 +44,7 @@ public sealed class Requirement(RequirementKind kind, string reason, Func<bool> 
         Need.Gcc => Programs("gcc"),
         Need.Kcat => Programs("kcat"),
         Need.Kerberos => Programs("krb5kdc", "kadmin.local"),
+        Need.Nftables => Programs("nft", "ip"),
         Need.Nginx => Programs("nginx"),
         Need.Node => Installed("Node.js and its Kafka clients", HasNodeClients),
         Need.Prometheus => Programs("prometheus", "promtool"),
@@ -48,7 +52,7 @@ public sealed class Requirement(RequirementKind kind, string reason, Func<bool> 
         Need.S3 => Installed("OpenStack Swift as an S3 server", () => CanImport("swift")),
         Need.Socat => Programs("socat"),
         Need.Tmux => Programs("tmux"),
-        Need.ApacheKafka => new(RequirementKind.Program, "Needs a JDK, and Apache Kafka 4.4 in KAFKA_HOME.",
+        Need.ApacheKafka => new(KafkaKind, "Needs a JDK, and Apache Kafka 4.4 in KAFKA_HOME.",
             () => JavaTool.ClassPath is not null && Tools.IsOnPath("javac")),
         Need.Kubernetes => Installed("Helm and Kubernetes", () => Directory.Exists(Tools.Kubernetes), " --all"),
         Need.OpenSearch => Installed("OpenSearch", () => Directory.Exists(Tools.OpenSearch), " --all"),

@@ -11,7 +11,7 @@ public sealed class RequiresAttribute(params Need[] needs) : Attribute
 public enum Need
 {
     Linux, Unix, Root,
-    Bash, Browser, Compose, Curl, Databases, Gcc, Kcat, Kerberos, Nginx, Node, Prometheus, Python, S3, Socat, Tmux,
-    ApacheKafka, Kubernetes, OpenSearch,
+    Bash, Browser, Compose, Curl, Databases, Gcc, Kcat, Kerberos, Nftables, Nginx, Node, Prometheus, Python, S3,
+    Socat, Tmux, ApacheKafka, Kubernetes, OpenSearch,
     ConnectRecordings, SqlCases,
 }
