@@ -9,7 +9,7 @@ internal static class ConsumeCommand
     private const string Classic = "classic";
     private const string ReadCommitted = "read_committed";
 
-    // Fetch responses are large objects, which the GC collects rarely. Their size determines the peak memory (bench/files.sh).
+    // Fetch responses are large objects, which the GC collects rarely. Their size determines the peak memory.
     private const int FetchMaxBytes = 2 << 20;
 
     private static readonly Argument<string> Topic = new("topic") { Description = "Name of the topic." };
