@@ -16,7 +16,7 @@ case $* in
 esac
 
 tests/setup.sh "$@" || echo "warning: tests that need the missing programs are skipped" >&2
-dotnet build -v q || fail "the build failed"
+build || fail "the build failed"
 [ $# = 0 ] || publish
 run_projects "$tiers"
 [ $# = 0 ] || run_portable

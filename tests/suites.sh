@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # The steps that test.sh and .ci/run share. Both source this file in the root of the repository.
-# The compilers end before profile-guided compilation pays off.
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_TieredPGO=0
+source tests/build-environment.sh
 results=$(mktemp -d)
 trap 'rm -rf "$results"' EXIT
 
@@ -10,9 +9,16 @@ fail() { echo "$1" >&2; echo "0 passed, 1 failed, 0 skipped"; exit 1; }
 # The slow suites start the product hundreds of times. A published build is precompiled, so it starts faster.
 publish() {
   export TEST_PUBLISHED=$PWD/artifacts/publish/tests
-  local runtime
+  local runtime project assembly published
   runtime=$(dotnet msbuild src/Platform -getProperty:NETCoreSdkPortableRuntimeIdentifier)
   dotnet publish src/Platform -r "$runtime" -o "$TEST_PUBLISHED" -v q || fail "publishing failed"
+  # The test projects load the precompiled assemblies too. The next build replaces these copies.
+  for project in tests/*/; do
+    for assembly in "artifacts/bin/$(basename "$project")"/release/{platform,Platform.*,MudBlazor}.dll; do
+      published=$TEST_PUBLISHED/${assembly##*/}
+      [ ! -f "$assembly" ] || [ ! -f "$published" ] || cp "$published" "$assembly"
+    done
+  done
 }
 
 # run NAME TIERS COMMAND...: runs a `dotnet test` command. Prints its output at the end, so that two runs do not mix.
@@ -24,7 +30,7 @@ run() {
   flock "$results" cat "$output"
 }
 
-# run_projects TIERS: two projects at a time, the longest first.
+# run_projects TIERS: three projects at a time, because they often wait. The longest start first.
 run_projects() {
   # The simulator has no real timeouts, so it can use the CPU time that the others leave idle.
   hang_timeout=40m run Simulation "${simulation_tiers:-$1}" nice -n 12 dotnet test tests/Simulation &
@@ -32,7 +38,7 @@ run_projects() {
   export -f run
   export results hang_timeout
   { printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | cut -d / -f 2; } \
-    | awk '!seen[$0]++ && $0 != "Simulation"' | xargs -P 2 -I '{}' bash -c "run {} $1 dotnet test tests/{}"
+    | awk '!seen[$0]++ && $0 != "Simulation"' | xargs -P 3 -I '{}' bash -c "run {} $1 dotnet test tests/{}"
   wait
 }
 

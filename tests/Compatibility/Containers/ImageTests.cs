@@ -1,7 +1,7 @@
 namespace Platform.Compatibility.Containers;
 
 /// <summary>The Dockerfile as shipped, on stand-ins for its base images.</summary>
-[Trait("Suite", "Slow")]
+[Trait("Suite", "Long")]
 public sealed class ImageTests
 {
     [Fact, Requires(Need.Root, Need.Compose)]

@@ -25,6 +25,8 @@ for volume in "$@"; do
   [ "$mode" != ro ] || mount -o remount,bind,ro "$root$target"
 done
 bind "$repository" "$repository"
+# tests/setup.sh installs the conda environments here.
+[ ! -d /var/cache/platform-tests ] || bind /var/cache/platform-tests /var/cache/platform-tests
 # A user other than root may have no access to the directories above the binary.
 bind "$(dirname "$binary")" /product/bin
 bind "$(dirname "$hosts")" "$(dirname "$hosts")"

@@ -13,7 +13,9 @@ public sealed class Chromium : IAsyncLifetime
     private static readonly string[] Arguments =
     [
         "--headless", "--disable-gpu", "--no-first-run", "--disable-background-networking",
-        "--disable-component-update", "--disable-sync", "--font-render-hinting=none",
+        "--disable-component-update", "--disable-sync", "--font-render-hinting=none", "--disable-software-rasterizer",
+        // A page is closed before its optimized code would pay off.
+        "--js-flags=--max-lazy --no-turbofan --no-maglev",
     ];
 
     private IPlaywright _playwright = null!;
@@ -41,6 +43,8 @@ public sealed class Chromium : IAsyncLifetime
             BaseURL = site.ToString(),
             ColorScheme = ColorScheme.Dark,
             Locale = "en-US",
+            // Animations take a third of the CPU time without a GPU. DashboardPagesTests turns them on.
+            ReducedMotion = ReducedMotion.Reduce,
             TimezoneId = zone,
             ViewportSize = new() { Width = 1440, Height = 900 },
         });

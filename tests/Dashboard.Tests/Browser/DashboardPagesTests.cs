@@ -13,6 +13,12 @@ public sealed class DashboardPagesTests(Chromium chromium) : ConsolePage(chromiu
 
     private protected override IClusterSource Cluster => new MovingCluster(_cluster, "orders");
 
+    public override async Task InitializeAsync()
+    {
+        await base.InitializeAsync();
+        await Page.EmulateMediaAsync(new() { ReducedMotion = ReducedMotion.NoPreference });
+    }
+
     [Fact]
     public async Task Throughput_moves_while_messages_are_written()
     {

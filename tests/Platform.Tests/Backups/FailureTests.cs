@@ -241,7 +241,9 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         {
             await using var process = new ServerProcess($"backup {command} --s3-endpoint {s3.Endpoint}",
                 $"AWS_ACCESS_KEY_ID={s3.AccessKeyId}", $"AWS_SECRET_ACCESS_KEY={secret}", "AWS_EC2_METADATA_DISABLED=true");
-            return (await process.ExitCodeAsync(), string.Join('\n', process.Errors.Lines));
+            var exitCode = await process.ExitCodeAsync();
+            // A command that takes ten seconds also prints its progress.
+            return (exitCode, string.Join('\n', process.Errors.Lines.Where(line => !line.EndsWith("B/s"))));
         }
     }
 
