@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")"
 source tests/build-environment.sh
 # As a folder, the check needs no project and can run during the restore.
-dotnet format whitespace --folder --verify-no-changes --include src tests bench deploy &
+dotnet format whitespace --folder --verify-no-changes --exclude artifacts/ &
 whitespace=$!
 build -p:Analyze=true
 wait "$whitespace"
