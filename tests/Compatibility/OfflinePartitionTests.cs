@@ -1,6 +1,7 @@
 namespace Platform.Compatibility;
 
 /// <summary>What the commands say and do while partitions have no leader: their only replica is on a broker that is down.</summary>
+[Requires(Need.Kcat)]
 public sealed class OfflinePartitionTests(PartlyOfflineTopic topic) : IClassFixture<PartlyOfflineTopic>
 {
     [Fact]

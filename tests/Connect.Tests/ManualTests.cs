@@ -21,7 +21,7 @@ public sealed class ManualTests(KafkaFixture kafka) : IClassFixture<KafkaFixture
     public async Task Each_connector_example_has_only_valid_configs_that_take_effect()
     {
         await using var worker = await TestWorker.StartAsync(kafka.NewCluster(("connector.allowed.paths", kafka.PathOf(""))));
-        var examples = from page in Manual.Find("connect-*.md")
+        var examples = from page in Manual.Find("connect-*.md").Select(path => Path.GetFileName(path))
                        from block in Manual.Blocks(page, "json").Concat(Manual.Blocks(page, "properties"))
                        where block.Contains("connector.class", StringComparison.Ordinal)
                        select new Config(ConnectorDefinition.FromFile(Encoding.UTF8.GetBytes(block)).Config).With([new("name", "example")]);

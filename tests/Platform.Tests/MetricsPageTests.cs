@@ -82,7 +82,8 @@ public sealed class MetricsPageTests : IDisposable
 
             *Generated from the instruments in the `*Metrics` classes by `MetricsPageTests`. Run it with `REWRITE=1` after a change.*
 
-            `/metrics` serves these metrics in the Prometheus text format, on the ports listed in [Operations](../operations/operations.md#monitoring). Metrics that
+            `/metrics` serves these metrics in the Prometheus text format, on the ports listed in
+            [Operations](../operations/operations.md#monitoring). Metrics that
             also exist in Kafka have the names from its JMX exporter, so existing dashboards and alerts keep working. A histogram has `_bucket`, `_sum`
             and `_count` series, and a summary has one series per quantile and a `_count`. `platform dev` exports all metrics on every port.
 

@@ -3,8 +3,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Platform.Api.Hosting;
 using Platform.Api.SchemaRegistry.Leadership;
 using Platform.Api.Tests.SchemaRegistry.Storage;
-using Platform.Testing.Fakes;
 using Platform.Protocol;
+using Platform.Testing.Fakes;
 
 namespace Platform.Api.Tests.EndToEnd;
 

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using Platform.Broker.Network;
-using Platform.Testing.Fakes;
 using Platform.Cluster.Configuration;
 
 namespace Platform.Broker.Tests.Network;

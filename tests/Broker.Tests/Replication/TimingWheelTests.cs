@@ -1,5 +1,4 @@
 using Platform.Broker.Replication;
-using Platform.Testing.Fakes;
 
 namespace Platform.Broker.Tests.Replication;
 

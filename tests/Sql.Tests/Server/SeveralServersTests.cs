@@ -53,7 +53,7 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
         }
 
         await dev.Process.KillAsync();
-        await dev.InitializeAsync();
+        await dev.Process.RestartAsync();
 
         using var after = new SqlApi(dev.SqlUrl);
         await after.InsertAsync("views", Rows());

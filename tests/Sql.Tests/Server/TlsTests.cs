@@ -32,7 +32,8 @@ public sealed class TlsTests(SecureDevFixture dev) : IClassFixture<SecureDevFixt
 
         Assert.Contains("40301", await PullAsync(first, "ann:ann-secret"));
         await SucceedsAsync(
-            "acls", "create", "--allow-principal", "User:ann", "--operation", "Read", "--topic", "COUNTS", "-b", dev.BootstrapServers, "--command-config", AdminConfig);
+            "acls", "create", "--allow-principal", "User:ann", "--operation", "Read", "--topic", "COUNTS",
+            "-b", dev.BootstrapServers, "--command-config", AdminConfig);
         foreach (var version in (string[])["1.1", "2"])
         {
             await Eventually.AssertAsync(async () => Assert.Matches(
@@ -63,9 +64,12 @@ public sealed class TlsTests(SecureDevFixture dev) : IClassFixture<SecureDevFixt
 
     private async Task<string> CurlAsync(TestProcess server, string path, string body, string login, params string[] options) =>
         (await new TestCommand(
-            "curl", ["-sS", "--cacert", Ca, "-u", login, "-w", "HTTP/%{http_version}", "-d", body, server.AddressOf("ready") + path, .. options]).RunAsync()).Output;
+            "curl", ["-sS", "--cacert", Ca, "-u", login, "-w", "HTTP/%{http_version}", "-d", body,
+                server.AddressOf("ready") + path, .. options]).RunAsync()).Output;
 
     private Task<TestProcess> StartAsync(string name, string truststore) => TestCommand.Platform(
-        "sql-server", "-b", dev.BootstrapServers, "--command-config", AdminConfig, "--sql-port", "0", "--sql-state-dir", dev.PathOf(name), "--ksql-service-id", "tls_",
-        "--authentication-method", "BASIC", "--ssl-keystore-location", dev.PathOf("trusted/sql.pem"), "--ssl-truststore-location", truststore).StartServerAsync();
+        "sql-server", "-b", dev.BootstrapServers, "--command-config", AdminConfig, "--sql-port", "0",
+        "--sql-state-dir", dev.PathOf(name), "--ksql-service-id", "tls_",
+        "--authentication-method", "BASIC", "--ssl-keystore-location", dev.PathOf("trusted/sql.pem"),
+        "--ssl-truststore-location", truststore).StartServerAsync();
 }

@@ -3,8 +3,12 @@ namespace Platform.Testing;
 /// <summary>Runs Java programs with the jars of the Apache Kafka in KAFKA_HOME.</summary>
 public static class JavaTool
 {
-    /// <summary>A short run would otherwise spend most of its CPU time in the optimizing compiler.</summary>
-    public static readonly string[] QuickStartOptions = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
+    /// <summary>A short run would otherwise spend most of its CPU time compiling and verifying classes.</summary>
+    public static readonly string[] QuickStartOptions =
+    [
+        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+        "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
+    ];
 
     // On a busy machine, a JVM can need minutes.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(8);

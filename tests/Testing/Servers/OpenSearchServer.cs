@@ -20,7 +20,7 @@ public sealed class OpenSearchServer : IAsyncDisposable
         await CreateHomeAsync();
         string[] arguments =
         [
-            "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", $"-javaagent:{Installation}/agent/opensearch-agent.jar",
+            "-Xmx512m", .. JavaTool.QuickStartOptions, "-XX:-UsePerfData", $"-javaagent:{Installation}/agent/opensearch-agent.jar",
             $"-Djava.io.tmpdir={_home}", $"-Dopensearch.path.home={_home}", $"-Dopensearch.path.conf={_home}/config", "-Dopensearch.distribution.type=tar",
             "-Dlog4j2.disable.jmx=true", "-cp", $"{Installation}/lib/*", "org.opensearch.bootstrap.OpenSearch",
         ];
