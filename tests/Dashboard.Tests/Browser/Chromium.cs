@@ -92,8 +92,11 @@ internal static class Pages
     /// <summary>Filters what the page lists, as people do who know the keys.</summary>
     public static async Task FilterAsync(this IPage page, string text)
     {
-        await page.Locator(".filter-box input").First.WaitForAsync();
+        var filter = page.Locator(".filter-box input").First;
+        await filter.WaitForAsync();
         await page.Keyboard.PressAsync("/");
+        await Assertions.Expect(filter).ToBeFocusedAsync();
         await page.Keyboard.TypeAsync(text);
+        await Assertions.Expect(filter).ToHaveValueAsync(text);
     }
 }
