@@ -40,7 +40,7 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
 
     private async Task AdministerAsync(params string[] arguments)
     {
-        var config = Regex.Match(dev.Process.Log, @"is saved in (\S+)\. ").Groups[1].Value;
+        var config = Regex.Match(dev.Process.Log, @"is saved in (.+?)\. ").Groups[1].Value;
         var (exitCode, output) = await ClientScript.PlatformAsync([.. arguments, "-b", dev.BootstrapServers, "--command-config", config]);
         Assert.True(exitCode == 0, output);
     }

@@ -8,7 +8,7 @@ public sealed class TlsTests(SecureDevFixture dev) : IClassFixture<SecureDevFixt
 {
     private const int Keys = 8;
 
-    private string AdminConfig => Regex.Match(dev.Process.Log, @"is saved in (\S+)\. ").Groups[1].Value;
+    private string AdminConfig => Regex.Match(dev.Process.Log, @"is saved in (.+?)\. ").Groups[1].Value;
 
     private string AdminLogin => Regex.Match(dev.Process.Log, @"curl -s -u (\S+)").Groups[1].Value;
 
