@@ -24,6 +24,9 @@ public sealed class RecordingServer : IDisposable
     /// <summary>The ETag header of every response.</summary>
     public string? ETag { get; init; }
 
+    /// <summary>The Retry-After header of every response.</summary>
+    public string? RetryAfter { get; init; }
+
     public IReadOnlyList<Request> Accepted => [.. _accepted];
 
     public void Dispose() => _listener.Close();
@@ -41,6 +44,8 @@ public sealed class RecordingServer : IDisposable
             exchange.Response.StatusCode = status;
             if (ETag is not null)
                 exchange.Response.AddHeader("ETag", ETag);
+            if (RetryAfter is not null)
+                exchange.Response.AddHeader("Retry-After", RetryAfter);
             exchange.Response.Close(Encoding.UTF8.GetBytes(text), willBlock: true);
         }
     }

@@ -5,7 +5,7 @@ internal static class HealthEndpoints
 {
     public static void MapHealth(this IEndpointRouteBuilder endpoints)
     {
-        var health = endpoints.MapGroup("/health").WithTags("Health");
+        var health = endpoints.MapGroup("/health").WithTags("Health").DisableRateLimiting();
         health.MapGet("/live", Live).WithName("live").WithSummary("Check that the process is live");
         health.MapGet("/ready", ReadyAsync).WithName("ready")
             .WithSummary("Check that the Kafka cluster is reachable and the schemas are loaded");

@@ -23,8 +23,11 @@ internal sealed class ServiceConnection : IDisposable
         var ssl = properties.Where(property => property.Key.StartsWith(_tlsPrefix, StringComparison.Ordinal))
             .Select(property => KeyValuePair.Create(property.Key[prefix.Length..], property.Value));
         var tls = new TlsClient(new SecuritySettings(ssl), TimeProvider.System);
-        Http = new HttpClient(
-            new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = tls.OptionsFor(url.IdnHost, problem => _certificateProblem = problem) });
+        Http = new HttpClient(new RateLimitRetryHandler(new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            SslOptions = tls.OptionsFor(url.IdnHost, problem => _certificateProblem = problem),
+        }));
         if ((properties.GetValueOrDefault(prefix + "basic.auth.user.info") ?? Uri.UnescapeDataString(url.UserInfo)) is { Length: > 0 } userInfo)
             Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(userInfo)));
     }

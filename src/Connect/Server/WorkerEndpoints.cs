@@ -15,7 +15,8 @@ internal static class WorkerEndpoints
 
     public static void MapConnect(this IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapGet("/health", GetHealthAsync).WithName("healthCheck").WithTags("Worker").WithSummary("Check that the worker can serve requests")
+        endpoints.MapGet("/health", GetHealthAsync).WithName("healthCheck").WithTags("Worker").DisableRateLimiting()
+            .WithSummary("Check that the worker can serve requests")
             .Produces<WorkerHealth>().Produces<WorkerHealth>(StatusCodes.Status500InternalServerError)
             .Produces<WorkerHealth>(StatusCodes.Status503ServiceUnavailable);
 

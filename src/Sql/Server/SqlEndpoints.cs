@@ -35,8 +35,10 @@ internal static class SqlEndpoints
         api.MapGet(PeerStatuses.Path, PeerStatuses.ServeAsync).ExcludeFromDescription().DisableRateLimiting();
         api.MapGet("/", () => TypedResults.Redirect("info", permanent: false, preserveMethod: true)).ExcludeFromDescription();
         api.MapGet("/info", GetInfoAsync).WithName("serverInfo").WithSummary("Get the version, the service id and the Kafka cluster id");
-        api.MapGet("/healthcheck", CheckHealthAsync).WithName("healthCheck").WithSummary("Check the command topic and the connection to Kafka");
-        api.MapGet("/health", CheckHealthAsync).WithName("health").WithSummary("Check the same without authentication, for probes");
+        api.MapGet("/healthcheck", CheckHealthAsync).WithName("healthCheck").DisableRateLimiting()
+            .WithSummary("Check the command topic and the connection to Kafka");
+        api.MapGet("/health", CheckHealthAsync).WithName("health").DisableRateLimiting()
+            .WithSummary("Check the same without authentication, for probes");
         api.MapGet("/clusterStatus", GetClusterStatusAsync).WithName("clusterStatus").WithSummary("List the live servers of the service");
         api.MapService();
     }

@@ -31,11 +31,12 @@ public sealed class RateLimitTests
         using var other = new HttpRequestMessage(HttpMethod.Get, "/subjects");
         other.Headers.TryAddWithoutValidation("Authorization", "Bearer somebody");
         using var others = await http.SendAsync(other);
+        using var probe = await http.GetAsync(new Uri("/health/live", UriKind.Relative));
         time.Advance(TimeSpan.FromSeconds(1));
         using var later = await http.GetAsync(new Uri("/subjects", UriKind.Relative));
 
-        Assert.Equal([200, 200, 429, 200, 200],
-            new[] { first, second, third, others, later }.Select(answer => (int)answer.StatusCode));
+        Assert.Equal([200, 200, 429, 200, 200, 200],
+            new[] { first, second, third, others, probe, later }.Select(answer => (int)answer.StatusCode));
         Assert.Equal("1", first.Headers.GetValues("RateLimit-Remaining").Single());
         Assert.Equal("1", third.Headers.GetValues("Retry-After").Single());
         Assert.Contains("\"error_code\":429", await third.Content.ReadAsStringAsync(), StringComparison.Ordinal);

@@ -78,12 +78,14 @@ public sealed class SharedMiddlewareTests : IDisposable
         using var options = await http.SendAsync(new(HttpMethod.Options, path));
         using var mislabeled = await http.SendAsync(new(HttpMethod.Get, "/metrics") { Content = body });
         using var limited = await http.PostAsJsonAsync(path, new JsonObject());
+        using var probe = await http.GetAsync("/health");
 
         Assert.Equal(HttpStatusCode.OK, head.StatusCode);
         Assert.Contains("POST", options.Content.Headers.Allow);
         Assert.Equal(HttpStatusCode.OK, mislabeled.StatusCode);
         Assert.Equal(HttpStatusCode.TooManyRequests, limited.StatusCode);
         Assert.Equal(TimeSpan.FromSeconds(1), limited.Headers.RetryAfter?.Delta);
+        Assert.NotEqual(HttpStatusCode.TooManyRequests, probe.StatusCode);
         return (await limited.Content.ReadFromJsonAsync<JsonObject>())!;
     }
 }
