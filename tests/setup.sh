@@ -15,6 +15,7 @@ for option in "$@"; do
   case $option in
     --all | --long) extended=1 ;;
     --yes | --list) action=$option ;;
+    -h | --help) sed -n '2,/^set /s/^# //p' tests/setup.sh; exit ;;
     *) fail "unknown option $option; usage: tests/setup.sh [--all | --long] [--yes | --list]" 2 ;;
   esac
 done

@@ -6,6 +6,7 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 old=${1:?name a commit or the binary of an earlier release}
 if [ ! -x "$old" ]; then
+  git -C "$root" cat-file -e "$old^{commit}" 2>/dev/null || { echo "error: $old is neither a commit nor a binary" >&2; exit 2; }
   source=$(mktemp -d)
   trap 'rm -rf "$source"' EXIT
   git -C "$root" archive "$old" | tar -x -C "$source"
