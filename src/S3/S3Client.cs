@@ -1,6 +1,5 @@
 using Amazon;
 using Amazon.Runtime;
-using Amazon.Runtime.Credentials;
 using Amazon.S3;
 
 namespace Platform.S3;
@@ -8,7 +7,7 @@ namespace Platform.S3;
 /// <summary>Creates clients for Amazon S3 and compatible stores. They have no retries and no timeout.</summary>
 internal static class S3Client
 {
-    /// <summary>Without an access key, this searches the SDK's default credential chain, which may block.</summary>
+    /// <summary>Without an access key, this searches the credential chain, which may block.</summary>
     /// <exception cref="AmazonClientException">No credentials or no region were found.</exception>
     public static AmazonS3Client Create(Uri? endpoint, string? region, bool isPathStyle,
         string? accessKeyId = null, string? secretKey = null, string? sessionToken = null)
@@ -34,7 +33,7 @@ internal static class S3Client
         }
         var credentials = (accessKeyId, sessionToken) switch
         {
-            (null, _) => DefaultAWSCredentialsIdentityResolver.GetCredentials(config),
+            (null, _) => AwsCredentialChain.Find(),
             (_, null) => new BasicAWSCredentials(accessKeyId, secretKey),
             _ => new SessionAWSCredentials(accessKeyId, secretKey, sessionToken),
         };

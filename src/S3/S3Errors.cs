@@ -19,6 +19,10 @@ internal static class S3Errors
     public static bool IsRequestFailure(Exception error) =>
         error is AmazonServiceException or AmazonClientException || IsTransient(error);
 
+    /// <summary>Whether the bucket is in another region than the configured one.</summary>
+    public static bool IsWrongRegion(Exception error) =>
+        error is AmazonServiceException { ErrorCode: "PermanentRedirect" or "AuthorizationHeaderMalformed" };
+
     /// <summary>Whether a retry may succeed.</summary>
     public static bool IsTransient(Exception error) => error switch
     {

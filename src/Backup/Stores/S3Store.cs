@@ -74,6 +74,8 @@ internal sealed class S3Store : IBackupStore
             catch (Exception error) when (S3Errors.IsRequestFailure(error))
             {
                 cancellation.ThrowIfCancellationRequested();
+                if (S3Errors.IsWrongRegion(error))
+                    throw new IOException($"cannot {action} {this}/{name}; check --s3-region: {error.Message}", error);
                 // An error of the SDK itself can be a hash mismatch after a corrupt download.
                 var isRejected = error is AmazonServiceException && !S3Errors.IsTransient(error);
                 if (attempt == Attempts || isRejected)

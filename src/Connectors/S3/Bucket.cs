@@ -60,7 +60,7 @@ internal sealed class Bucket : IDisposable
         catch (AmazonServiceException error) when (!S3Errors.IsTransient(error))
         {
             throw new ConnectException($"Failed to {action} s3://{_name}/{key}: {error.ErrorCode}: {error.Message} "
-                + $"Check {S3Keys.Bucket.Name}, the credentials and their permissions.");
+                + $"Check {S3Keys.Bucket.Name}, {S3Keys.Region.Name}, the credentials and their permissions.");
         }
         catch (Exception error) when (!cancellation.IsCancellationRequested && S3Errors.IsTransient(error))
         {

@@ -19,4 +19,15 @@ public sealed class S3RetryTests
 
         Assert.True(downloads.Count == 0, result.Errors);
     }
+
+    [Fact]
+    public async Task A_bucket_in_another_region_is_an_error_that_names_the_option()
+    {
+        using var s3 = new RecordingServer { Respond = _ => (301, "<Error><Code>PermanentRedirect</Code></Error>") };
+        var list = TestCommand.Platform("backup", "list", "s3://backups", "--s3-endpoint", s3.Url);
+
+        var result = await (list with { Variables = ["AWS_ACCESS_KEY_ID=a", "AWS_SECRET_ACCESS_KEY=b"] }).RunAsync();
+
+        Assert.Contains("check --s3-region", result.Errors);
+    }
 }

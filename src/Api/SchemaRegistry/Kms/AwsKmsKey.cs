@@ -3,7 +3,7 @@ using Amazon.KeyManagementService;
 using Amazon.KeyManagementService.Model;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
-using Amazon.Runtime.Credentials;
+using Platform.S3;
 
 namespace Platform.Api.SchemaRegistry.Kms;
 
@@ -27,8 +27,7 @@ internal sealed class AwsKmsKey : IKmsKey
             (config.ServiceURL, config.AuthenticationRegion) = (endpoint, arn.Region);
         try
         {
-            return new AwsKmsKey(address.Id, Credentials(address) is { } credentials
-                ? new AmazonKeyManagementServiceClient(credentials, config) : new AmazonKeyManagementServiceClient(config));
+            return new AwsKmsKey(address.Id, new AmazonKeyManagementServiceClient(Credentials(address), config));
         }
         catch (AmazonClientException error)
         {
@@ -42,8 +41,7 @@ internal sealed class AwsKmsKey : IKmsKey
     public Task<byte[]> DecryptAsync(byte[] ciphertext, CancellationToken cancellation) => CallAsync(async () =>
         (await _client.DecryptAsync(new DecryptRequest { KeyId = _arn, CiphertextBlob = new MemoryStream(ciphertext) }, cancellation)).Plaintext);
 
-    // Null for what the library finds itself: variables, files, the role of a machine or a pod.
-    private static AWSCredentials? Credentials(KmsKeyAddress address)
+    private static AWSCredentials Credentials(KmsKeyAddress address)
     {
         AWSCredentials? own = null;
         if (address.Setting(KmsProperties.AwsAccessKeyId) is { } id && address.Setting(KmsProperties.AwsSecretAccessKey) is { } secret)
@@ -53,8 +51,8 @@ internal sealed class AwsKmsKey : IKmsKey
         // With a web identity the variable names the role that the library takes by itself.
         var variable = address.Options.Environment("AWS_WEB_IDENTITY_TOKEN_FILE") is null ? "AWS_ROLE_ARN" : null;
         if (address.Setting(KmsProperties.AwsRoleArn, variable) is not { } role)
-            return own;
-        return new AssumeRoleAWSCredentials(own ?? DefaultAWSCredentialsIdentityResolver.GetCredentials(), role,
+            return own ?? AwsCredentialChain.Find();
+        return new AssumeRoleAWSCredentials(own ?? AwsCredentialChain.Find(), role,
             address.Setting(KmsProperties.AwsRoleSessionName, "AWS_ROLE_SESSION_NAME") ?? DefaultSessionName,
             new AssumeRoleAWSCredentialsOptions { ExternalId = address.Setting(KmsProperties.AwsRoleExternalId, "AWS_ROLE_EXTERNAL_ID") });
     }

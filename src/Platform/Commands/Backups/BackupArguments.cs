@@ -38,7 +38,10 @@ internal static class BackupArguments
 
     public static Option<string?> S3Endpoint { get; } = new("--s3-endpoint") { Description = "URL of an S3-compatible service.", HelpName = "url" };
 
-    public static Option<string?> S3Region { get; } = new("--s3-region") { Description = "Region of the bucket. Default: from the AWS configuration." };
+    public static Option<string?> S3Region { get; } = new("--s3-region")
+    {
+        Description = "Region of the bucket. Default: from the AWS configuration, or us-east-1 with --s3-endpoint.",
+    };
 
     public static BackupScope Scope(ParseResult parsed) =>
         new(parsed.GetValue(Topics) ?? [], parsed.GetValue(Excluded) ?? [], [.. (parsed.GetValue(Without) ?? []).Select(name => Parts[name])]);
