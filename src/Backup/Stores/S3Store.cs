@@ -5,7 +5,7 @@ using Platform.S3;
 namespace Platform.Backup.Stores;
 
 /// <summary>Backups below a prefix of a bucket. Objects pass through temporary files, so that a transfer can be retried without holding it in
-/// memory. Credentials come from the AWS SDK's default chain.</summary>
+/// memory.</summary>
 internal sealed class S3Store : IBackupStore
 {
     public const string Scheme = "s3://";

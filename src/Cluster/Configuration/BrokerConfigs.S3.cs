@@ -25,7 +25,8 @@ public static partial class BrokerConfigs
 
     /// <summary>Key id.</summary>
     public static readonly ConfigKey<string?> S3AccessKeyId = Group.OptionalString("rsm.config.s3.access.key.id",
-        "AWS access key id. If it is not set, the AWS SDK's default credential chain is used.");
+        "AWS access key id. Without it, the broker tries a web identity token, the shared credentials file, "
+        + "the AWS environment variables, and the role of its container or instance, in that order.");
 
     /// <summary>Secret key.</summary>
     public static readonly ConfigKey<string?> S3SecretAccessKey = Group.OptionalPassword(
