@@ -28,7 +28,7 @@ internal sealed class SingleDocument(string name, string title, string descripti
             page.DocumentTitle = title;
             // By default the page sends the document's URL to a validator on the internet.
             page.EnableValidator("none");
-            page.SwaggerEndpoint(".." + OpenApiJson.PathOf(name), title);
+            page.SwaggerEndpoint(OpenApiJson.SwaggerUiUrlOf(name), title);
         });
         app.MapGet(OpenApiJson.PathOf(name), context => WriteAsync(context, isOlder: false)).ExcludeFromDescription();
         app.MapGet(OpenApiJson.PathOf(name + OpenApiJson.OlderSuffix), context => WriteAsync(context, isOlder: true)).ExcludeFromDescription();

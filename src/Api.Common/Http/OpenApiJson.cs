@@ -24,6 +24,9 @@ internal static class OpenApiJson
     /// <summary>Where a document is.</summary>
     public static string PathOf(string document) => $"/openapi/{document}.json";
 
+    /// <summary>Swagger UI gets the OpenAPI 3.0 form. With 3.1, it freezes for seconds when an operation opens.</summary>
+    public static string SwaggerUiUrlOf(string document) => ".." + PathOf(document + OlderSuffix);
+
     public static JsonObject Reference(string component) => new() { ["$ref"] = SchemaPrefix + component };
 
     public static JsonObject Scalar(string type, string? format = null) =>

@@ -59,7 +59,7 @@ internal static class ApiDocumentation
                 // By default the page sends the document's address to a validator on the internet.
                 page.EnableValidator("none");
                 foreach (var (name, _, title) in served)
-                    page.SwaggerEndpoint(".." + OpenApiJson.PathOf(name), title);
+                    page.SwaggerEndpoint(OpenApiJson.SwaggerUiUrlOf(name), title);
             }));
         }
     }

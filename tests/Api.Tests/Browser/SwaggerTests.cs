@@ -32,6 +32,7 @@ public sealed class SwaggerTests(Chromium chromium, ClusterFixture cluster) : IC
         foreach (var call in calls)
             await TryAsync(page, call.Split(' ')[0], call.Split(' ')[1]);
 
+        await Expect(page.Locator(".information-container .version-stamp")).ToHaveTextAsync("OAS 3.0");
         Assert.Empty(elsewhere);
         await page.Context.DisposeAsync();
     }
