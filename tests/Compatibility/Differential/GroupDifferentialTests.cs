@@ -74,7 +74,8 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
     private static Task StartKafkaAsync(KafkaProcess kafka) =>
         kafka.StartAsync([.. Configs, .. KafkaConfigs, $"rsm.config.directory.path={kafka.Folder.Path}/remote"]);
 
-    // On a busy machine, Apache Kafka sometimes times out and yields no outcome to compare with. Platform gets no second attempt.
+    // On a busy machine, Apache Kafka sometimes times out or loses a delivery count, and yields no outcome to compare
+    // with. Platform gets no second attempt.
     private async Task RepeatKafkasFailuresAsync(
         JavaProgram program, string seed, Dictionary<(Implementation Implementation, string Scenario), string> outcomes)
     {

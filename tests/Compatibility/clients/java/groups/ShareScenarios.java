@@ -113,6 +113,10 @@ final class ShareScenarios {
                 });
             }
         }
+        // A busy Apache Kafka can deliver twice with one count. That run is no reference for the delivery limit.
+        if (new TreeSet<>(deliveries).size() < deliveries.size()) {
+            throw new IllegalStateException("the broker lost a delivery count: " + deliveries);
+        }
         return deliveries;
     }
 
