@@ -26,7 +26,7 @@ public sealed class ClientSecurity
     /// <summary>Reads a <c>client.properties</c> as Kafka's tools take it with <c>--command-config</c>.</summary>
     /// <exception cref="FormatException">A setting is wrong or missing; the message names it and says what helps.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static ClientSecurity FromProperties(string path) => PropertyReader.ReadFile(path, settings => Create(Resolve(settings)));
+    public static ClientSecurity FromProperties(string path) => PropertyReader.ReadFile(path, FromParsedFile);
 
     /// <summary>As <see cref="FromProperties"/>, from settings that were read elsewhere. Of a name that comes twice the last one counts.
     /// Variables are resolved only if the settings contain <c>config.providers</c>.</summary>
@@ -36,6 +36,9 @@ public sealed class ClientSecurity
         var all = settings.ToList();
         return Create(ConfigProviders.AreDeclaredIn(all) ? Resolve(all) : all);
     }
+
+    internal static ClientSecurity FromParsedFile(IEnumerable<KeyValuePair<string, string>> settings) =>
+        Create(Resolve(settings));
 
     // An application's file may hold other configs, with variables of its own framework.
     private static IEnumerable<KeyValuePair<string, string>> Resolve(IEnumerable<KeyValuePair<string, string>> settings) =>

@@ -10,26 +10,33 @@ namespace Platform.Commands;
 /// <summary>What the client commands share: the connection options, --json, and how errors are reported.</summary>
 internal static class ClientCommand
 {
+    private const int AdminTimeoutMs = 15_000;
+
     private static readonly Option<bool> Json = new("--json") { Description = "Print JSON for scripts." };
 
     /// <summary>A verb that needs the admin client.</summary>
     public static Command ForAdmin(
         string name, string description, Func<AdminClient, ParseResult, Output, CancellationToken, Task> run, params Symbol[] symbols) =>
-        For(name, description, async (options, parsed, output, cancellation) =>
+        For(name, description, AdminTimeoutMs, async (options, parsed, output, cancellation) =>
         {
-            await using var admin = Admin(options);
+            await using var admin = new AdminClient(options);
             await run(admin, parsed, output, cancellation);
         }, symbols);
 
     /// <summary>A verb that makes its own client from the options.</summary>
     public static Command For(
-        string name, string description, Func<ClientOptions, ParseResult, Output, CancellationToken, Task> run, params Symbol[] symbols)
+        string name, string description, Func<ClientOptions, ParseResult, Output, CancellationToken, Task> run, params Symbol[] symbols) =>
+        For(name, description, apiTimeoutMs: null, run, symbols);
+
+    private static Command For(
+        string name, string description, int? apiTimeoutMs,
+        Func<ClientOptions, ParseResult, Output, CancellationToken, Task> run, Symbol[] symbols)
     {
         return Local(name, description, (parsed, output, cancellation) =>
         {
             var connection = new Connection(parsed);
             output.ErrorContext = connection.ToString();
-            return run(connection.ClientOptions(), parsed, output, cancellation);
+            return run(connection.ClientOptions(apiTimeoutMs), parsed, output, cancellation);
         }, [Connection.BootstrapServer, Connection.CommandConfig, Connection.Profile, .. symbols]);
     }
 
@@ -71,7 +78,8 @@ internal static class ClientCommand
     }
 
     /// <summary>An admin client; a person waits for its answers.</summary>
-    public static AdminClient Admin(ClientOptions client) => new(client with { DefaultApiTimeoutMs = 15_000 });
+    public static AdminClient Admin(ClientOptions client) =>
+        new(client with { DefaultApiTimeoutMs = Math.Min(client.DefaultApiTimeoutMs, AdminTimeoutMs) });
 
     private static async Task<int> RunAsync(ParseResult parsed, Func<ParseResult, Output, CancellationToken, Task> run, CancellationToken cancellation)
     {

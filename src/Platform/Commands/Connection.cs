@@ -89,13 +89,13 @@ internal sealed class Connection
     public static IEnumerable<string> GivenOptions(ParseResult parsed) => ((Option[])[BootstrapServer, CommandConfig, Profile])
         .Where(option => parsed.Has(option)).Select(option => $"{option.Name} {Terminal.Quote(parsed.GetResult(option)!.Tokens[0].Value)}");
 
-    /// <summary>The options of a Kafka client.</summary>
-    public ClientOptions ClientOptions() => new()
+    /// <summary>The options of a Kafka client. A timeout in the properties file overrides the command's.</summary>
+    public ClientOptions ClientOptions(int? apiTimeoutMs = null)
     {
-        BootstrapServers = Servers,
-        ClientId = "platform-cli",
-        Security = ClientProperties.Read(_propertiesFile),
-    };
+        var file = ClientProperties.ReadForCommand(_propertiesFile);
+        var options = new ClientOptions { BootstrapServers = Servers, ClientId = "platform-cli", Security = file.Security };
+        return options with { DefaultApiTimeoutMs = file.ApiTimeoutMs ?? apiTimeoutMs ?? options.DefaultApiTimeoutMs };
+    }
 
     /// <summary>Creates the registry client, which the caller disposes.</summary>
     /// <exception cref="CommandException">The URL of the cluster's registry is unknown.</exception>

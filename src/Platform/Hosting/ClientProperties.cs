@@ -1,10 +1,27 @@
 using Platform.Client;
+using Platform.Client.Configuration;
 
 namespace Platform.Hosting;
 
 /// <summary>The one place where files with settings of clients are read: for every verb, the HTTP APIs and the dashboard.</summary>
 internal static class ClientProperties
 {
+    private const string ApiTimeout = "default.api.timeout.ms";
+
+    /// <summary>Reads the security configs and the API timeout in one pass, because the file can be a pipe.</summary>
+    /// <exception cref="FormatException">A security config is wrong or missing.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static (ClientSecurity? Security, int? ApiTimeoutMs) ReadForCommand(string? path)
+    {
+        if (path is null)
+            return (null, null);
+        return PropertyReader.ReadFile(path, parsed =>
+        {
+            var properties = parsed.ToList();
+            return (Warned(path, ClientSecurity.FromParsedFile(properties)), ReadApiTimeoutMs(path, properties));
+        });
+    }
+
     /// <summary>How to reach a secured cluster; null when no file is named. What has no effect is told on standard error.</summary>
     /// <exception cref="FormatException">A setting is wrong or missing.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
@@ -39,6 +56,20 @@ internal static class ClientProperties
         catch (FormatException error)
         {
             throw new FormatException($"{path}: {error.Message}", error);
+        }
+    }
+
+    // Released versions accepted any value, so an invalid one is only a warning.
+    private static int? ReadApiTimeoutMs(string path, List<KeyValuePair<string, string>> properties)
+    {
+        try
+        {
+            return new PropertyReader(properties, static name => name == ApiTimeout).Int32(min: 1, ApiTimeout);
+        }
+        catch (FormatException error)
+        {
+            ConsoleLogging.Warn($"{path}: {error.Message}. The command uses its default timeout");
+            return null;
         }
     }
 

@@ -165,7 +165,7 @@ public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupT
         await nodes.CreateTopicAsync("offline", 2);
         await nodes[2].StopAsync();
         await Eventually.TrueAsync(async () => (await nodes.AdminAsync(admin => admin.DescribeTopicsAsync(["offline"])))[0].Partitions[0].LeaderId < 0);
-        var config = Cli.Write("default.api.timeout.ms=2000\nrequest.timeout.ms=2000");
+        var config = Cli.Write("default.api.timeout.ms=10000");
 
         var failed = await RunAsync($"backup create {Folder} -b {nodes[1].BrokerAddress} --command-config", config);
 

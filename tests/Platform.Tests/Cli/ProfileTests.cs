@@ -24,6 +24,27 @@ public sealed class ProfileTests(CliCluster cluster)
     }
 
     [Fact]
+    public async Task The_api_timeout_comes_from_the_command_config()
+    {
+        var config = cluster.Write("default.api.timeout.ms=300");
+
+        var result = await RunAsync($"topics list -b 127.0.0.1:{Ports.Free()} --command-config", config);
+
+        Assert.Contains("timed out after 300 ms", result.Errors);
+    }
+
+    [Fact]
+    public async Task An_invalid_api_timeout_is_only_a_warning()
+    {
+        var config = cluster.Write("default.api.timeout.ms=soon");
+
+        var result = await RunAsync($"topics list -b {cluster.Servers} --command-config", config);
+
+        Assert.Equal(0, result.ExitCode);
+        Assert.Contains("default.api.timeout.ms", result.Errors);
+    }
+
+    [Fact]
     public async Task An_address_on_the_command_line_does_not_get_the_current_profile()
     {
         await SucceedAsync($"profiles set broken -b {cluster.Servers} --schema-registry {cluster.Registry}");
