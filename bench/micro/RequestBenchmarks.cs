@@ -6,6 +6,7 @@ using Platform.Broker.Network;
 using Platform.Broker.Replication;
 using Platform.Broker.Schemas;
 using Platform.Broker.Security;
+using Platform.Cluster.Configuration;
 using Platform.Cluster.FetchSessions;
 using Platform.Cluster.Replication;
 using Platform.Cluster.Schemas;
@@ -65,7 +66,7 @@ public class RequestBenchmarks
         _written = Host(replicas, "written");
         Fill(Host(replicas, "read"));
         var metadata = new MetadataCache("benchmark", 1);
-        var (metrics, quotas) = (new BrokerTopicMetrics(), new ClientQuotaManager(TimeProvider.System));
+        var (metrics, quotas) = (new BrokerTopicMetrics(), new ClientQuotaManager(BrokerConfig.Default, TimeProvider.System));
         var sessions = new FetchSessionCache(1000, () => Random.Shared.Next());
         _dispatcher = new RequestDispatcher(
             new ApiHandlerTable(NullLogger.Instance)

@@ -11,6 +11,9 @@ public readonly record struct MemoryLimit(long HeapBytes)
     /// <summary>Bytes of all requests in memory. Pooled buffers are rounded up to powers of two, so they can take twice as much.</summary>
     public long QueuedRequests => HeapBytes / 8;
 
+    /// <summary>Bytes of the largest request whose buffer is reused. The array pool keeps one of each size per thread.</summary>
+    public long PooledBuffer => HeapBytes / 64;
+
     /// <summary>Bytes of records in one fetch response, which are copied into memory while file descriptors are scarce.</summary>
     public long FetchResponse => HeapBytes / 8;
 

@@ -112,6 +112,7 @@ public sealed class MemoryFile(MemoryFileSystem owner, string path, MemoryNode n
 
     public void Write(ReadOnlySpan<byte> source, long position)
     {
+        owner.BeforeWrite?.Invoke(path);
         lock (owner.Gate)
         {
             Enter(DiskOperation.Write);

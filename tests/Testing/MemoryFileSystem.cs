@@ -32,6 +32,9 @@ public sealed class MemoryFileSystem : IFileSystem
     /// <summary>Called before every operation; an exception that it returns is thrown in its place.</summary>
     public Func<DiskOperation, string, IOException?>? Fault { get; set; }
 
+    /// <summary>Called with the path before each write. It holds no lock, so it can stall a single file.</summary>
+    public Action<string>? BeforeWrite { get; set; }
+
     /// <summary>Asked at every flush of a file, a directory or the volume: true when the disk only claims to have done
     /// it.</summary>
     public Func<DiskOperation, string, bool>? Pretends { get; set; }

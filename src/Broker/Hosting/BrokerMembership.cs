@@ -32,6 +32,8 @@ internal sealed class BrokerMembership(NodeParts node, Func<IReadOnlyList<EndPoi
             TimeSpan.FromMilliseconds(node.Config[BrokerConfigs.BrokerHeartbeatIntervalMs]), node.Options.Time, logger);
         node.Logs.LogDirectoryFailed += OnLogDirectoryFailed;
         await _lifecycle.StartAsync(cancellation);
+        // A single node then leads its partitions when the first client connects.
+        await node.Quorum.WhenAppliedAsync(node.Quorum.Image.Offset).WaitAsync(cancellation);
     }
 
     /// <summary>Leaves once others have taken over what is led here, or without a word.</summary>

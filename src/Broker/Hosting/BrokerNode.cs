@@ -51,7 +51,7 @@ internal sealed class BrokerNode : IAsyncDisposable
         _transport = QuorumSetup.Transport(config, options, ClusterId, addresses);
         var quorum = QuorumSetup.Options(config, options, ClusterId, _logs, _transport, addresses, OnFatal);
         _quorum = new ControllerLoop(quorum);
-        _metadata = new MetadataCache(ClusterId, config.Node.Id) { KRaftLevel = () => _quorum.KRaftVersion };
+        _metadata = NewMetadataCache();
         var parts = new NodeParts(
             config, options, ClusterId, _logs, _quorum, addresses, _metadata,
             new Authorizer(config, options.LoggerFactory.CreateLogger<Authorizer>()))
@@ -64,9 +64,9 @@ internal sealed class BrokerNode : IAsyncDisposable
             Access.Begin(MetadataOnDisk.Read(quorum.Raft.Log).Acls);
         _securityMetrics = new SecurityMetrics(config.Node.Id, parts.Access, () => _metadata.Image.Acls.ById.Count, parts.Logins);
         // Before the roles: no request is served by rules that a record has taken back.
-        _quorum.AddPublisher(parts.Access);
+        _quorum.AddControllerPublisher(parts.Access);
         _broker = config.Node.IsBroker ? new BrokerServer(parts) : null;
-        _controller = config.Node.IsController ? new ControllerServer(parts) : null;
+        _controller = config.Node.IsController ? NewController(parts) : null;
         _quorum.AddPublisher(new EventPublisher(options.Events, options.Time));
         // What the node remembers of its last run is no news, and may be over for long.
         _quorumLeader = _quorum.LastLeader;
@@ -196,6 +196,16 @@ internal sealed class BrokerNode : IAsyncDisposable
         _securityMetrics.Dispose();
         _broker?.DisposeMetrics();
         _controller?.DisposeMetrics();
+    }
+
+    private MetadataCache NewMetadataCache() => new(ClusterId, _config.Node.Id) { KRaftLevel = () => _quorum.KRaftVersion };
+
+    // The broker's cache falls behind while a data disk is stalled.
+    private ControllerServer NewController(NodeParts parts)
+    {
+        var metadata = NewMetadataCache();
+        _quorum.AddControllerPublisher(new CachePublisher(metadata));
+        return new ControllerServer(parts with { Metadata = metadata });
     }
 
     private LogManager OpenLogs(BrokerConfig config, BrokerHostOptions options, LoadProgress loading)

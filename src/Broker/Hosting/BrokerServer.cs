@@ -52,7 +52,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         var schemas = new SchemaPart(node, () => AdvertisedEndPoints, logger);
         var tier = node.Config[BrokerConfigs.RemoteLogStorageSystemEnable]
             ? new RemoteTier(node, _replication, barrier, internalTopics, () => AdvertisedEndPoints) : null;
-        var quotas = new ClientQuotaManager(node.Options.Time);
+        var quotas = new ClientQuotaManager(node.Config, node.Options.Time);
         var rates = new ConnectionRates(node.Config, node.Options.Time);
         var telemetry = new TelemetryPart(node);
         var dispatcher = new RequestDispatcher(BrokerHandlers.Create(new HandlerParts(

@@ -23,6 +23,7 @@ internal static class QuorumSetup
         return new ControllerLoopOptions
         {
             Config = config,
+            IsCombined = config.Node is { IsBroker: true, IsController: true },
             Placer = new StripedReplicaPlacer(random),
             NewTopicId = options.NewId,
             FormattedWith = () => BootstrapFile.Read(options.Files, config.Node.MetadataLogDir),

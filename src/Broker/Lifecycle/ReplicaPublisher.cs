@@ -154,17 +154,22 @@ internal sealed class ReplicaPublisher(
         {
             Offline = Offline(registration),
         };
-        replicas.Lead(id, settings.Log, registration.LeaderEpoch, all, directories.Wanted(id, registration));
+        replicas.Lead(id, settings.Log, registration.LeaderEpoch, all, directories.Wanted(id, registration), ApplyUndelete);
         var partition = replicas.Find(id.TopicId, id.Partition)!;
+        Throttle(partition, settings);
+        directories.Settle(partition, registration);
+        TellWhenOfThePast(partition, registration);
+        coordinators.OnElection(id.Topic, id.Partition, registration.LeaderEpoch);
+    }
+
+    private void ApplyUndelete(Partition partition)
+    {
+        var id = partition.Id;
         var topic = _image.Topics.Find(id.TopicId)!;
         if (topic.UndeleteEpochs.Count > 0 || _image.DeletedTopics.Named(topic.Name).Any())
             partition.Log.ExpectSequenceGaps(topic.UndeleteEpochs.ElementAtOrDefault(id.Partition), topic.RenameEpochs.ElementAtOrDefault(id.Partition));
         MissedMarkers.Append(partition, topic, time.GetUtcNow().ToUnixTimeMilliseconds());
         partition.RemoteId = id with { TopicId = topic.OriginalId };
-        Throttle(partition, settings);
-        directories.Settle(partition, registration);
-        TellWhenOfThePast(partition, registration);
-        coordinators.OnElection(id.Topic, id.Partition, registration.LeaderEpoch);
     }
 
     private void ReportPurgesForUnsupportedNode(MetadataDelta delta)

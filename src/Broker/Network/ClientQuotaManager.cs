@@ -8,7 +8,7 @@ namespace Platform.Broker.Network;
 /// Counts what clients produce and fetch against their quotas. Who used too much is told to wait in the response, and not
 /// listened to for as long (KIP-219), so that a client that does not obey slows down as well.
 /// </summary>
-internal sealed class ClientQuotaManager(TimeProvider time) : IMetadataPublisher
+internal sealed class ClientQuotaManager(BrokerConfig config, TimeProvider time) : IMetadataPublisher
 {
     /// <summary>Longest wait, below what clients wait for an answer. A quota remembers no more debt than that: clients that come anew
     /// instead of waiting would make others pay for hours.</summary>
@@ -27,7 +27,7 @@ internal sealed class ClientQuotaManager(TimeProvider time) : IMetadataPublisher
     private const double MsPerPercent = 10;
 
     // Replaced as a whole when quotas change: what was used before is forgotten then.
-    private volatile State _state = new(ClientQuotasImage.Empty);
+    private volatile State _state = new(ClientQuotasImage.Empty, config);
 
     /// <summary>Who waits because of a quota.</summary>
     public ThrottledClients Throttled { get; } = new(time);
@@ -36,7 +36,7 @@ internal sealed class ClientQuotaManager(TimeProvider time) : IMetadataPublisher
     public void Publish(MetadataDelta delta, MetadataImage image)
     {
         if (delta.ClientQuotas.HasChanges)
-            _state = new State(image.ClientQuotas);
+            _state = new State(image.ClientQuotas, config);
     }
 
     /// <summary>Counts time that a request took of a thread (KIP-124); 100 percent are one thread. Requests of brokers are free.</summary>
@@ -63,7 +63,7 @@ internal sealed class ClientQuotaManager(TimeProvider time) : IMetadataPublisher
             return 0;
         if (state.Find(key, context.Connection.User, context.ClientId) is not { } quota)
             return 0;
-        var waitMs = (int)Math.Min(maxMs, quota.Record(amount, context.NowMs));
+        var waitMs = (int)Math.Min(maxMs, quota.Record(amount, time.SteadyMs()));
         if (waitMs > 0)
         {
             context.Connection.MuteFor(waitMs);
@@ -82,8 +82,12 @@ internal sealed class ClientQuotaManager(TimeProvider time) : IMetadataPublisher
             ? (int)Math.Clamp(quota.PerSecond * SecondsOfFetch, 1, int.MaxValue) : int.MaxValue;
     }
 
-    private sealed class State(ClientQuotasImage quotas)
+    private sealed class State(ClientQuotasImage quotas, BrokerConfig config)
     {
+        // Kafka averages over all windows except the current one, which allows a burst of that length.
+        private readonly double _burstSeconds = Math.Max(1, config[BrokerConfigs.QuotaWindowNum] - 1d)
+            * Math.Max(1, config[BrokerConfigs.QuotaWindowSizeSeconds]);
+
         private readonly ConcurrentDictionary<(string Key, string User, string ClientId), RateQuota?> _known = new();
         private readonly ConcurrentDictionary<(string Key, string? User, string? ClientId), RateQuota> _shared = new();
 
@@ -97,7 +101,7 @@ internal sealed class ClientQuotaManager(TimeProvider time) : IMetadataPublisher
                 _known.Clear();
             var limit = ClientQuotaLookup.Find(quotas, key, user, clientId);
             var found = limit is { } some ? _shared.GetOrAdd((key, some.User, some.ClientId),
-                static (_, perSecond) => new RateQuota(perSecond, maxDebtSeconds: MaxThrottleMs / 1000d), some.PerSecond) : null;
+                (_, perSecond) => new RateQuota(perSecond, _burstSeconds, maxDebtSeconds: MaxThrottleMs / 1000d), some.PerSecond) : null;
             _known[(key, user, clientId)] = found;
             return found;
         }

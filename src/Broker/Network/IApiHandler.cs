@@ -6,8 +6,8 @@ internal interface IApiHandler<TRequest, TResponse>
     where TRequest : IRequest<TResponse>, new()
     where TResponse : class, IResponse, new()
 {
-    /// <summary>Answers; null sends nothing (produce with acks=0). Slices of the request's frame, that is records,
-    /// are valid until the task completes.</summary>
+    /// <summary>Answers; null sends nothing (produce with acks=0). The records of a produce request
+    /// are valid until the task completes, or until <see cref="RequestContext.Frame"/> is disposed.</summary>
     ValueTask<TResponse?> HandleAsync(TRequest request, RequestContext context);
 
     /// <summary>The answer when <see cref="HandleAsync"/> threw: <paramref name="error"/> in the API's usual place.

@@ -10,6 +10,9 @@ internal interface IRequestServer : IAsyncDisposable
     /// <summary>Connections that were refused.</summary>
     RefusedConnections Refused { get; }
 
+    /// <summary>The request memory of all its connections.</summary>
+    RequestMemoryBudget Memory { get; }
+
     /// <summary>Takes a port without accepting yet.</summary>
     BoundListener Bind(ListenerOptions options);
 

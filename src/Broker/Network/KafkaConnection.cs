@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Net.Sockets;
 using Platform.Broker.Network.Sockets;
@@ -75,14 +74,15 @@ internal sealed class KafkaConnection : IDisposable
             while (await ReadLengthAsync() is { } length)
             {
                 LastActiveMs = _time.SteadyMs();
-                await ServeAsync(length);
-                if (Context.Login is { Failure: { } reason })
-                    await RefuseAsync(reason);
-                if (Context.TakeMuteMs() is > 0 and var muteMs)
+                if (Context.MutedUntilMs - LastActiveMs is > 0 and var muteMs)
                 {
                     await SendHeldAsync();
                     await Task.Delay(TimeSpan.FromMilliseconds(muteMs), _time, _closing.Token);
+                    LastActiveMs = _time.SteadyMs();
                 }
+                await ServeAsync(length);
+                if (Context.Login is { Failure: { } reason })
+                    await RefuseAsync(reason);
             }
         }
         catch (Exception error)
@@ -185,40 +185,53 @@ internal sealed class KafkaConnection : IDisposable
         if (length >= ApiKeySize && _smallEnd - _smallStart < ApiKeySize && !await FillSmallAsync(ApiKeySize))
             throw new EndOfStreamException("the client disconnected after sending only the size of a request");
         var isProduce = length >= ApiKeySize && BinaryPrimitives.ReadInt16BigEndian(_small.AsSpan(_smallStart)) == (short)ApiKey.Produce;
-        var room = _memory.ReserveAsync(length, isProduce, _closing.Token);
-        if (!room.IsCompleted)
+        var pool = _memory.PoolFor(length, isProduce);
+        // A request holds no memory while it waits for the earlier requests of its connection.
+        if (RequestDispatcher.TurnOf(_small.AsSpan(_smallStart, length < ApiKeySize ? 0 : ApiKeySize), Context) is { } turn)
+        {
             await SendHeldAsync();
-        await room;
-        var frame = ArrayPool<byte>.Shared.Rent(length + SmallBufferSize);
+            await turn;
+        }
+        if (!pool.TryReserve(length))
+        {
+            await SendHeldAsync();
+            await pool.ReserveAsync(length, _closing.Token);
+            LastActiveMs = _time.SteadyMs();
+        }
+        var frame = new RequestFrame(pool, length, SmallBufferSize);
         ValueTask<ProtocolWriter?> pending;
         try
         {
-            await ReceiveFrameAsync(frame, length);
-            if (RequestDispatcher.TurnOf(frame.AsSpan(0, length), Context) is { } turn)
-            {
-                await SendHeldAsync();
-                await turn;
-            }
-            pending = _dispatcher.DispatchAsync(frame.AsMemory(0, length), Context);
+            await ReceiveFrameAsync(frame.Buffer, length);
+            pending = _dispatcher.DispatchAsync(frame.Buffer.AsMemory(0, length), Context, frame);
             // What follows a token must not run before the token is known to be right.
             if (Context.Login is { IsDone: false })
                 pending = new(await pending);
         }
         catch
         {
-            ReturnFrame(frame, length);
+            frame.Dispose();
             await SendHeldAsync();
             throw;
         }
-        if (!pending.IsCompleted || _queue is { IsIdle: false })
-        {
-            await SendHeldAsync();
-            _queue ??= new ResponseQueue(_limits.MaxInFlightPerConnection, _transport.SendAsync, Abort);
-            await _queue.EnqueueAsync(ReturnFrameAfterAsync(pending, frame, length), isProduce && length <= SmallProduceBytes);
-            return;
-        }
-        ReturnFrame(frame, length);
-        await SendAsync(pending.Result);
+        // Decoding copies every field except the records of a produce request.
+        if (isProduce && !pending.IsCompleted)
+            pending = DisposeAfterAsync(pending, frame);
+        else
+            frame.Dispose();
+        if (pending.IsCompleted && _queue is not { IsIdle: false })
+            await SendAsync(pending.Result);
+        else
+            await EnqueueAsync(pending, isSmallProduce: isProduce && length <= SmallProduceBytes);
+    }
+
+    // The queue disposes its responses even after a failed send, so it also gets the held one.
+    private async ValueTask EnqueueAsync(ValueTask<ProtocolWriter?> pending, bool isSmallProduce)
+    {
+        _queue ??= new ResponseQueue(_limits.MaxInFlightPerConnection, _transport.SendAsync, Abort);
+        if (TakeHeld() is { } held)
+            await _queue.EnqueueAsync(new(held));
+        await _queue.EnqueueAsync(pending, isSmallProduce);
     }
 
     // A client that sends a request right behind another one reads both answers at once, and a send costs as much as an append of 16 KB.
@@ -231,10 +244,12 @@ internal sealed class KafkaConnection : IDisposable
                 return;
             response = null;
         }
-        await SendHeldAsync();
         using (response)
+        {
+            await SendHeldAsync();
             if (response is not null)
                 await _transport.SendAsync(response);
+        }
     }
 
     private void Hold(ProtocolWriter response)
@@ -248,10 +263,17 @@ internal sealed class KafkaConnection : IDisposable
         response.Dispose();
     }
 
+    private ProtocolWriter? TakeHeld()
+    {
+        var held = _held;
+        _held = null;
+        _heldForBytes = 0;
+        return held;
+    }
+
     private async ValueTask SendHeldAsync()
     {
-        using var held = _held;
-        (_held, _heldForBytes) = (null, 0);
+        using var held = TakeHeld();
         if (held is not null)
             await _transport.SendAsync(held);
     }
@@ -312,22 +334,10 @@ internal sealed class KafkaConnection : IDisposable
         frame.AsSpan(length, _smallEnd).CopyTo(_small);
     }
 
-    private async ValueTask<ProtocolWriter?> ReturnFrameAfterAsync(ValueTask<ProtocolWriter?> pending, byte[] frame, int length)
+    private static async ValueTask<ProtocolWriter?> DisposeAfterAsync(ValueTask<ProtocolWriter?> pending, RequestFrame frame)
     {
-        try
-        {
+        using (frame)
             return await pending;
-        }
-        finally
-        {
-            ReturnFrame(frame, length);
-        }
-    }
-
-    private void ReturnFrame(byte[] frame, int length)
-    {
-        ArrayPool<byte>.Shared.Return(frame);
-        _memory.Release(length);
     }
 
     private async Task CloseAsync()

@@ -21,6 +21,9 @@ internal sealed class RequestContext
     /// <summary>When the request was read, in ms since 1970.</summary>
     public required long NowMs { get; init; }
 
+    /// <summary>A handler disposes this to release the request's memory early. The request's records become invalid.</summary>
+    public RequestFrame? Frame { get; init; }
+
     /// <summary>True once the handler has found that another broker asks: metrics tell such fetches apart.</summary>
     public bool IsFromFollower { get; set; }
 
@@ -41,7 +44,7 @@ internal sealed class ConnectionContext
     public const string Anonymous = "User:ANONYMOUS";
 
     private const string UserPrefix = "User:";
-    private int _muteMs;
+    private long _mutedUntilMs;
 
     /// <summary>Number of the connection within this process.</summary>
     public required long Id { get; init; }
@@ -80,21 +83,19 @@ internal sealed class ConnectionContext
     /// <summary>Version of the client library.</summary>
     public string ClientSoftwareVersion { get; set; } = "unknown";
 
-    /// <summary>Nothing more is read from the connection for this long, in ms: its client used too much.</summary>
+    /// <summary>The clock of <see cref="MutedUntilMs"/>.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>The end of the client's throttle time on the steady clock. No request is served before it (KIP-219).</summary>
+    public long MutedUntilMs => Volatile.Read(ref _mutedUntilMs);
+
+    /// <summary>Throttles the client from now on. The latest deadline counts.</summary>
     public void MuteFor(int ms)
     {
-        // The longest of several reasons counts.
-        for (var known = Volatile.Read(ref _muteMs); ms > known;)
-        {
-            var seen = Interlocked.CompareExchange(ref _muteMs, ms, known);
-            if (seen == known)
-                return;
-            known = seen;
-        }
+        var untilMs = Time.SteadyMs() + ms;
+        for (var known = MutedUntilMs; known < untilMs; known = MutedUntilMs)
+            Interlocked.CompareExchange(ref _mutedUntilMs, untilMs, known);
     }
-
-    /// <summary>How long to read nothing, in ms; asked once.</summary>
-    public int TakeMuteMs() => Interlocked.Exchange(ref _muteMs, 0);
 
     /// <summary>When its next request may begin.</summary>
     public RequestOrder Order { get; init; } = new(TimeProvider.System);

@@ -16,7 +16,8 @@ internal sealed class RequestDispatcher(ApiHandlerTable table, TimeProvider time
     /// to be disposed after sending, or null when nothing is to be sent.</summary>
     /// <exception cref="ProtocolException">The frame is malformed; the connection must close.</exception>
     /// <exception cref="UnansweredRequestException">API or version is unknown, so that no answer can be encoded.</exception>
-    public ValueTask<ProtocolWriter?> DispatchAsync(ReadOnlyMemory<byte> frame, ConnectionContext connection)
+    public ValueTask<ProtocolWriter?> DispatchAsync(
+        ReadOnlyMemory<byte> frame, ConnectionContext connection, RequestFrame? owner = null)
     {
         if (connection.Login is { TakesBareToken: true } login)
             return login.TakeBareTokenAsync(frame);
@@ -40,6 +41,7 @@ internal sealed class RequestDispatcher(ApiHandlerTable table, TimeProvider time
             CorrelationId = correlationId,
             ClientId = ReadClientId(ref reader, connection),
             Connection = connection,
+            Frame = owner,
             NowMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
         };
         if (entry.Info.IsFlexible(version))

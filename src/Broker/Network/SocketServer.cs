@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Platform.Broker.Network.Sockets;
 using Platform.Broker.Network.Transport;
+using Platform.Storage;
 
 namespace Platform.Broker.Network;
 
@@ -16,7 +17,6 @@ internal sealed class SocketServer(
 
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
-    private readonly RequestMemoryBudget _memory = new(limits.MaxQueuedBytes);
     private readonly ConcurrentDictionary<KafkaConnection, Task> _connections = new();
     private readonly ConcurrentDictionary<string, int> _perIp = new();
     private readonly AddressLimits _addressLimits = new(limits, logger);
@@ -34,6 +34,9 @@ internal sealed class SocketServer(
 
     /// <inheritdoc/>
     public RefusedConnections Refused { get; } = new();
+
+    /// <inheritdoc/>
+    public RequestMemoryBudget Memory { get; } = new(limits.MaxQueuedBytes, MemoryLimit.OfProcess);
 
     /// <summary>Takes the port of a listener, which matters when 0 was asked for. Until <see cref="Accept"/> clients are refused at once,
     /// so that they go to another node and do not wait for this one.</summary>
@@ -173,9 +176,11 @@ internal sealed class SocketServer(
             IsController = listener.IsController,
             ClientHost = host,
             ClientPort = client?.Port ?? 0,
+            Time = time,
             Order = new RequestOrder(time),
         };
-        var connection = new KafkaConnection(ClientSocket.Of(socket), context, dispatcher, _memory, limits, time);
+        var connection = new KafkaConnection(
+            ClientSocket.Of(socket, listener.IsController), context, dispatcher, Memory, limits, time);
         _connections[connection] = Task.CompletedTask;
         listener.Limits?.OnOpened();
         var serving = connection.RunAsync(logger, this, _closing, listener.Security);

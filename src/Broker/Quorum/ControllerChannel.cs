@@ -88,7 +88,7 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         if (_controller.Leader.LeaderId is not { } leader)
             throw new KafkaException(ErrorCode.NotController, "the quorum has no leader");
         if (leader == _nodeId)
-            return await _local.SendAsync(request, client, cancellation);
+            return await SendLocallyAsync(request, client, cancellation);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(cancellation, reign);
         try
         {
@@ -99,6 +99,17 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
             // It may be cut off, and never answer: brokers whose heartbeats waited for it would be fenced by the next one.
             throw new KafkaException(ErrorCode.NotController, $"node {leader} is no longer the quorum leader");
         }
+    }
+
+    private async ValueTask<TResponse> SendLocallyAsync<TResponse>(
+        IRequest<TResponse> request, RequestContext? client, CancellationToken cancellation)
+        where TResponse : class, IResponse, new()
+    {
+        var response = await _local.SendAsync(request, client, cancellation);
+        // A client expects to see its change on this broker, and the first heartbeat must report the registration.
+        if (!IsSentByBrokers(request.ApiKey) || request.ApiKey == ApiKey.BrokerRegistration)
+            await _controller.WhenAppliedAsync(_controller.Image.Offset).WaitAsync(cancellation);
+        return response;
     }
 
     private async ValueTask<TResponse> AskAsync<TResponse>(

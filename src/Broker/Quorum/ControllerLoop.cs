@@ -9,7 +9,8 @@ namespace Platform.Broker.Quorum;
 /// <summary>
 /// Raft and controller of a node on one thread. A voter takes part in the quorum and, when it leads, runs operations of
 /// the controller; an observer only follows. What is committed goes to the <see cref="MetadataLoader"/>, and an
-/// operation is answered once the loader has applied it here.
+/// operation is answered once the loader has applied it here. The broker of a combined node has a second loader, because
+/// its publishers wait for data disks (ADR 35).
 /// </summary>
 internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
 {
@@ -22,6 +23,7 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
     private readonly QuorumLoop _loop;
     private readonly RaftDriver _raft;
     private readonly MetadataLoader _loader;
+    private readonly MetadataLoader? _brokerLoader;
     private readonly ImageWaiters _imageWaiters;
     private readonly BrokerHeartbeatTracker _heartbeats;
     private readonly ControllerUpkeep _upkeep;
@@ -44,9 +46,15 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
             work => Client.Background.Queue(options.Raft.Time, work), options.Raft.Time, options.Logger);
         snapshots.Taken += snapshot => _loop.TryPost(() => _raft.OnSnapshotTaken(snapshot));
         _loader = new MetadataLoader(options.Raft.Log, snapshots, options.Raft.Time, options.Logger);
+        if (options.IsCombined)
+        {
+            _brokerLoader = new MetadataLoader(options.Raft.Log, snapshots: null, options.Raft.Time, options.Logger);
+            _brokerLoader.Follow(_loader);
+            _brokerLoader.Failed += error => _replayFailure = error;
+        }
         _imageWaiters = new ImageWaiters(options.Raft.Time);
         _loader.AddPublisher(UncleanElections);
-        _loader.Applied += _imageWaiters.OnApplied;
+        LastLoader.Applied += _imageWaiters.OnApplied;
         _loader.Applied += _ => _loop.TryPost(static () => { });
         _loader.Failed += error => _replayFailure = error;
         _heartbeats = new BrokerHeartbeatTracker(options.Config[BrokerConfigs.BrokerSessionTimeoutMs]);
@@ -56,8 +64,10 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
         _crashes = new CrashWatch(options, () => _raft.NowMs, work => _loop.TryPost(work), OnCrash);
     }
 
-    /// <summary>The newest image that all publishers of this node have taken. From any thread.</summary>
+    /// <summary>The latest committed image. The broker of a combined node may be behind it. From any thread.</summary>
     public MetadataImage Image => _loader.Image;
+
+    private MetadataLoader LastLoader => _brokerLoader ?? _loader;
 
     /// <summary>This replica of the metadata log.</summary>
     public ReplicaKey Local => _options.Raft.Local;
@@ -103,12 +113,16 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
 
     /// <summary>Adds somebody who follows the metadata on this node, after those before. Only before
     /// <see cref="Start"/>.</summary>
-    public void AddPublisher(IMetadataPublisher publisher) => _loader.AddPublisher(publisher);
+    public void AddPublisher(IMetadataPublisher publisher) => LastLoader.AddPublisher(publisher);
+
+    /// <summary>Adds a publisher that the controller's responses wait for. It must never block.</summary>
+    public void AddControllerPublisher(IMetadataPublisher publisher) => _loader.AddPublisher(publisher);
 
     /// <summary>Starts raft and loader. A lone voter leads from its first turn on.</summary>
     public void Start()
     {
         _loader.Start();
+        _brokerLoader?.Start();
         _loop.Start();
     }
 
@@ -146,12 +160,13 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
         return answer.Task;
     }
 
-    /// <summary>Resigns if it leads, naming successors, and ends both threads.</summary>
+    /// <summary>Resigns if it leads, naming successors, and ends its threads.</summary>
     public void Dispose()
     {
         _loop.TryPost(() => _raft.Step(RaftInput.Shutdown.Instance));
         _loop.Dispose();
         _loader.Dispose();
+        _brokerLoader?.Dispose();
     }
 
     int IQuorumWork.SleepMs => (int)Math.Clamp(Math.Min(_raft.Node.NextTickMs, _crashes.NextProbeMs) - _raft.NowMs, 0, MaxSleepMs);

@@ -12,6 +12,9 @@ internal sealed record ControllerLoopOptions
     /// <summary>Settings of the node.</summary>
     public required BrokerConfig Config { get; init; }
 
+    /// <summary>True if the node is both a broker and a controller.</summary>
+    public bool IsCombined { get; init; }
+
     /// <summary>Chooses brokers for new partitions.</summary>
     public required IReplicaPlacer Placer { get; init; }
 

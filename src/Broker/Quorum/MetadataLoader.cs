@@ -13,22 +13,23 @@ internal sealed class MetadataLoader : IDisposable
 {
     private readonly MetadataLog _log;
     private readonly List<IMetadataPublisher> _publishers = [];
-    private readonly SnapshotGenerator _snapshots;
+    private readonly SnapshotGenerator? _snapshots;
     private readonly ILogger _logger;
     private readonly WorkLoop _loop;
     private MetadataReplay _replay = new(new MetadataDelta(MetadataImage.Empty), nextOffset: 0, epoch: -1);
     private MetadataImage _image = MetadataImage.Empty;
     private long _highWatermark;
     private long _heldAt = -1;
+    private MetadataLoader? _upstream;
     private bool _hasBegun;
     private volatile bool _stopping;
 
     /// <summary>A loader that <see cref="Start"/> starts.</summary>
     /// <param name="log">The metadata log.</param>
-    /// <param name="snapshots">Told of every image.</param>
+    /// <param name="snapshots">Gets every image. Null if another loader takes the snapshots.</param>
     /// <param name="time">The clock.</param>
     /// <param name="logger">For failures.</param>
-    public MetadataLoader(MetadataLog log, SnapshotGenerator snapshots, TimeProvider time, ILogger logger)
+    public MetadataLoader(MetadataLog log, SnapshotGenerator? snapshots, TimeProvider time, ILogger logger)
     {
         (_log, _snapshots, _logger) = (log, snapshots, logger);
         _loop = Background.Loop(time, "metadata", Turn);
@@ -50,6 +51,13 @@ internal sealed class MetadataLoader : IDisposable
 
     /// <summary>Adds somebody who follows, after those before. Only before <see cref="Start"/>.</summary>
     public void AddPublisher(IMetadataPublisher publisher) => _publishers.Add(publisher);
+
+    /// <summary>Publishes only the metadata that another loader has published. Call it before <see cref="Start"/>.</summary>
+    public void Follow(MetadataLoader upstream)
+    {
+        _upstream = upstream;
+        upstream.Applied += image => OnHighWatermark(image.Offset + 1);
+    }
 
     /// <summary>Starts the thread.</summary>
     public void Start() => _loop.Start();
@@ -102,6 +110,9 @@ internal sealed class MetadataLoader : IDisposable
                 break;
         }
         Volatile.Write(ref _heldAt, _replay.IsComplete ? -1 : _replay.NextOffset);
+        // A snapshot can be ahead of the upstream loader.
+        if (_upstream is not null && _replay.NextOffset > _upstream.Image.Offset + 1)
+            return;
         if (_replay.NextOffset > Image.Offset + 1 && _replay.IsComplete)
             Publish();
     }
@@ -137,7 +148,7 @@ internal sealed class MetadataLoader : IDisposable
             Publish(publisher, delta, image);
         Volatile.Write(ref _image, image);
         _logger.ImagePublished(image.Offset, image.Epoch);
-        _snapshots.OnPublished(image, _replay.Bytes, _replay.LastTimestampMs, _replay.Voters);
+        _snapshots?.OnPublished(image, _replay.Bytes, _replay.LastTimestampMs, _replay.Voters);
         Applied?.Invoke(image);
     }
 

@@ -28,7 +28,8 @@ internal sealed class DelayedFetch : DelayedOperation
     {
         (_replicas, _request) = (replicas, request);
         _time = time;
-        _question = new Question(targets, found, new TaskCompletionSource<List<FetchedPartition>>());
+        var bytes = request.MinBytes > 1 ? new AccumulatedBytes(replicas, found, request) : null;
+        _question = new Question(targets, found, bytes, new TaskCompletionSource<List<FetchedPartition>>());
         result = _question.Answer.Task;
     }
 
@@ -60,8 +61,7 @@ internal sealed class DelayedFetch : DelayedOperation
             return false;
         try
         {
-            // Bytes of several partitions count together.
-            return _request.MinBytes > 1 ? IsEnough(question) : TryKeepNews(question, place);
+            return question.Bytes?.IsEnoughAfterChangeOf(place) ?? TryKeepNews(question, place);
         }
         catch (Exception)
         {
@@ -96,18 +96,12 @@ internal sealed class DelayedFetch : DelayedOperation
         return false;
     }
 
-    private static bool IsNews(in FetchedPartition read) => read.Data.ErrorCode != ErrorCode.None
+    /// <summary>True if a read ends the wait, whatever its size.</summary>
+    public static bool IsNews(in FetchedPartition read) => read.Data.ErrorCode != ErrorCode.None
         || read.Data.DivergingEpoch.Epoch >= 0 || read.Data.PreferredReadReplica >= 0
         // Of more than it holds a follower cannot take the high watermark over.
         || Math.Min(read.Data.HighWatermark, read.Target.FetchOffset) > read.Target.HighWatermark
         || read.Data.Records.Slice is FileRecordsSlice { IsOfOlderSegment: true };
-
-    private bool IsEnough(Question question)
-    {
-        var fetched = _replicas.Read(question.Targets, _request);
-        Release(fetched);
-        return IsEnough(fetched, _request.MinBytes);
-    }
 
     // Who comes later finds the place of the news taken, and releases what it has read.
     private List<FetchedPartition> Answer(Question question)
@@ -129,7 +123,8 @@ internal sealed class DelayedFetch : DelayedOperation
     }
 
     private sealed record Question(
-        IReadOnlyList<FetchTarget> Targets, List<FetchedPartition> Found, TaskCompletionSource<List<FetchedPartition>> Answer);
+        IReadOnlyList<FetchTarget> Targets, List<FetchedPartition> Found, AccumulatedBytes? Bytes,
+        TaskCompletionSource<List<FetchedPartition>> Answer);
 
     private sealed record News(int Place, FetchedPartition Read)
     {

@@ -2,7 +2,7 @@ namespace Platform.Broker.Replication;
 
 /// <summary>Flushes a partition's log for appends that wait until they are on disk. At most one flush runs at a time;
 /// all appends that come meanwhile share the next one.</summary>
-internal sealed class GroupCommit(Action flush, TimeProvider time) : IThreadPoolWorkItem
+internal sealed class GroupCommit(Action flush, Func<WorkerPool> threads)
 {
     private const int Idle = 0;
     private const int Running = 1;
@@ -20,20 +20,18 @@ internal sealed class GroupCommit(Action flush, TimeProvider time) : IThreadPool
             if (Interlocked.CompareExchange(ref _state, state + 1, state) != state)
                 continue;
             if (state == Idle)
-                Client.Background.Queue(time, this);
+                threads().Queue(Run);
             return;
         }
     }
 
-    /// <inheritdoc/>
-    void IThreadPoolWorkItem.Execute()
+    private void Run()
     {
-        do
-        {
-            // Before the flush: who asks from now on may have appended too late for it.
-            Volatile.Write(ref _state, Running);
-            flush();
-        }
-        while (Interlocked.CompareExchange(ref _state, Idle, Running) != Running);
+        // Set before the flush, because a later append may miss it.
+        Interlocked.Exchange(ref _state, Running);
+        flush();
+        // A busy partition goes to the end of the queue, so that it cannot keep a thread from the others.
+        if (Interlocked.CompareExchange(ref _state, Idle, Running) != Running)
+            threads().Queue(Run);
     }
 }

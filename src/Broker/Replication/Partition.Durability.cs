@@ -36,7 +36,7 @@ internal sealed partial class Partition
     {
         if (Log.Config.FlushOnAck)
         {
-            (_commits ??= new GroupCommit(FlushAndCount, context.Time)).Request();
+            (_commits ??= new GroupCommit(FlushAndCount, () => context.FlushThreadsOf(Log.LogDirectory))).Request();
             return false;
         }
         var moved = _leader!.OnLocalAppend(Log.LogEndOffset, context.NowMs);

@@ -53,11 +53,25 @@ internal sealed partial class Partition
     /// <summary>Is there anything that a fetch has not seen which found nothing to send?</summary>
     public bool HasChanged(in FetchedPartition found, in FetchParams request)
     {
-        var (log, epoch) = (Log, found.Target.CurrentLeaderEpoch);
+        var log = Log;
         return log.HighWatermark != found.Data.HighWatermark || log.LogStartOffset != found.Data.LogStartOffset
             || (request.IsFollower && log.LogEndOffset > found.Target.FetchOffset)
-            || (request.ClientRack is null ? CheckLeader(epoch) : CheckReadable(epoch)) != ErrorCode.None;
+            || CheckAccess(found.Target, request.ClientRack) != ErrorCode.None;
     }
+
+    /// <summary>The bytes that a consumer's earlier read would return now. Null if only a new read can tell.</summary>
+    public int? AvailableBytes(in FetchedPartition earlier, in FetchParams request)
+    {
+        var target = earlier.Target;
+        if (request.IsFollower || earlier.Data.Records.Slice is not FileRecordsSlice slice)
+            return null;
+        if (CheckAccess(target, request.ClientRack) != ErrorCode.None || target.FetchOffset < Log.LogStartOffset)
+            return null;
+        return Log.VisibleBytesFrom(slice, request.Isolation) is { } bytes ? Math.Min(bytes, target.MaxBytes) : null;
+    }
+
+    private ErrorCode CheckAccess(FetchTarget target, string? clientRack) =>
+        clientRack is null ? CheckLeader(target.CurrentLeaderEpoch) : CheckReadable(target.CurrentLeaderEpoch);
 
     private FetchResponse.PartitionData ReadLog(
         FetchTarget target, FetchIsolation isolation, int maxBytes, bool minOneMessage, string? clientRack)
@@ -65,7 +79,7 @@ internal sealed partial class Partition
         var data = new FetchResponse.PartitionData
         {
             PartitionIndex = target.Partition,
-            ErrorCode = clientRack is null ? CheckLeader(target.CurrentLeaderEpoch) : CheckReadable(target.CurrentLeaderEpoch),
+            ErrorCode = CheckAccess(target, clientRack),
             HighWatermark = Log.HighWatermark,
             LogStartOffset = Log.LogStartOffset,
             Records = RecordsData.Empty,

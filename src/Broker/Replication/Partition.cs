@@ -17,6 +17,7 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     private readonly Lock _lock = new();
     private LeaderReplica? _leader;
     private long _tookOverMs;
+    private volatile bool _isPreparing;
     private UnifiedLog _log = log;
 
     /// <summary>Which partition, of which incarnation of the topic.</summary>
@@ -79,11 +80,13 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     /// <summary>Hears from the log when its begin moves, which retention does by itself.</summary>
     public void ListenToLog() => Log.StartRaised = OnStartRaised;
 
-    /// <summary>Takes or keeps the lead in an epoch.</summary>
-    public void BecomeLeader(int leaderEpoch, ReplicaSet replicas)
+    /// <summary>Takes or keeps the lead in an epoch. A new leader rejects producers until <paramref name="prepare"/> has succeeded.</summary>
+    public void BecomeLeader(int leaderEpoch, ReplicaSet replicas, Action<Partition>? prepare = null)
     {
         lock (_lock)
         {
+            if (_leader is null)
+                _isPreparing = true;
             if (_leader is { } leader && leader.LeaderEpoch == leaderEpoch)
                 leader.OnReplicasChanged(replicas, context.NowMs);
             else
@@ -91,6 +94,8 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
             PublishHighWatermark();
         }
         NotifyWatchers();
+        prepare?.Invoke(this);
+        _isPreparing = false;
     }
 
     /// <summary>Stops leading; requests that wait are answered so that clients look for the new leader. Metadata of the past
@@ -113,11 +118,12 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     /// <summary>The topic's min.insync.replicas was changed.</summary>
     public void SetMinInSyncReplicas(int minInSyncReplicas)
     {
+        // Any config change calls this for all partitions, and a stalled write may hold the lock.
+        if (Volatile.Read(ref _leader) is not { } current || current.MinInSyncReplicas == minInSyncReplicas)
+            return;
         lock (_lock)
         {
-            if (_leader is not { } leader || leader.MinInSyncReplicas == minInSyncReplicas)
-                return;
-            leader.OnMinInSyncReplicasChanged(minInSyncReplicas, context.NowMs);
+            _leader?.OnMinInSyncReplicasChanged(minInSyncReplicas, context.NowMs);
             PublishHighWatermark();
         }
         NotifyWatchers();
@@ -181,6 +187,8 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
         lock (_lock)
         {
             var error = CheckLeader(expectedLeaderEpoch);
+            if (error == ErrorCode.None && _isPreparing && origin == AppendOrigin.Client)
+                error = ErrorCode.NotLeaderOrFollower;
             if (error == ErrorCode.None)
                 error = _leader!.CheckAppend(acks);
             if (error != ErrorCode.None)

@@ -52,9 +52,11 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
     /// <param name="leaderEpoch">Epoch in which this broker leads.</param>
     /// <param name="replicas">All replicas.</param>
     /// <param name="directoryId">Where the log is to be; null for anywhere.</param>
+    /// <param name="prepare">Runs as the leader, before producers can append.</param>
     public void Lead(
-        TopicIdPartition id, LogConfig config, int leaderEpoch, ReplicaSet replicas, Uuid? directoryId = null) =>
-        Host(id, config, directoryId).BecomeLeader(leaderEpoch, replicas);
+        TopicIdPartition id, LogConfig config, int leaderEpoch, ReplicaSet replicas, Uuid? directoryId = null,
+        Action<Partition>? prepare = null) =>
+        Host(id, config, directoryId).BecomeLeader(leaderEpoch, replicas, prepare);
 
     /// <summary>Hosts the partition, if it does not yet, and lets another broker lead it; -1 for nobody.</summary>
     public Partition Follow(

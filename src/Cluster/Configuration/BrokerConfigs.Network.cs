@@ -56,6 +56,15 @@ public static partial class BrokerConfigs
     public static readonly ConfigKey<int> TelemetryMaxBytes = Group.Int("telemetry.max.bytes", Size.MiB, min: 1,
         doc: "Maximum size of a client's metrics push, as sent (KIP-714).");
 
+    /// <summary>The number of windows of client quotas.</summary>
+    public static readonly ConfigKey<int> QuotaWindowNum = Group.Int("quota.window.num", 11, importance: Importance.Low,
+        doc: "Number of windows over which client quotas are averaged. A client can use the quota of all windows "
+        + "but one in a burst. Values below 2 count as 2.");
+
+    /// <summary>The length of those windows.</summary>
+    public static readonly ConfigKey<int> QuotaWindowSizeSeconds = Group.Int("quota.window.size.seconds", 1,
+        importance: Importance.Low, doc: "Length of each window of quota.window.num. Values below 1 count as 1.");
+
     /// <summary>Requests in progress.</summary>
     public static readonly ConfigKey<int> QueuedMaxRequests = Group.Int("queued.max.requests", 500, min: 1,
         importance: Importance.High, doc: "Requests in progress over all connections before no more are read.",
@@ -63,8 +72,8 @@ public static partial class BrokerConfigs
 
     /// <summary>Bytes of requests in progress.</summary>
     public static readonly ConfigKey<long> QueuedMaxRequestBytes = Group.Long("queued.max.request.bytes", -1, min: -1,
-        doc: "Total size of in-flight requests at which the broker stops reading more. -1 means 512 MiB, or an eighth of the heap limit if "
-        + "that is less.");
+        doc: "Memory for requests that are being received or processed. -1 means 512 MiB, or an eighth of the heap limit if "
+        + "that is less. The broker rejects a request that exceeds both this value and an eighth of the heap limit.");
 
     /// <summary>Requests in progress on a connection.</summary>
     public static readonly ConfigKey<int> ConnectionMaxInFlightRequests = Group.Int(

@@ -92,8 +92,6 @@ public static partial class KnownKafkaKeys
         string metrics.recording.level INFO
         long metrics.sample.window.ms 30000
         int producer.purgatory.purge.interval.requests 1000
-        int quota.window.num 11
-        int quota.window.size.seconds 1
         int replication.quota.window.num 11
         int replication.quota.window.size.seconds 1
         long socket.connection.setup.timeout.max.ms 30000

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Platform.Storage.Batches;
 using Platform.Storage.Directories;
 using Platform.Storage.Indexes;
+using Platform.Storage.Producers;
 using Platform.Storage.Segments;
 
 namespace Platform.Storage.Logs;
@@ -9,7 +10,7 @@ namespace Platform.Storage.Logs;
 /// <summary>Appends batches to a log: those of clients and of this broker, and copies of a leader's.</summary>
 internal sealed class LogAppender(
     LocalLog log, LogOffsets offsets, LogProducers producers, LogRoller roller, LogFlusher flusher, CompactionProgress compaction,
-    LogLocks locks)
+    LogReader reader, LogLocks locks)
 {
     private const long NoTime = LogDirectory.NoTime;
 
@@ -104,7 +105,7 @@ internal sealed class LogAppender(
             if (check.Error != ErrorCode.None)
                 return LogAppendInfo.Failed(check.Error, check.Message!, offsets.LogStart);
             if (check.Duplicate is { } earlier)
-                return Appended(earlier.FirstOffset, earlier.LastOffset, AppendTime(config, earlier.Timestamp)) with { IsDuplicate = true };
+                return OnDuplicateSequence(validated.Records, earlier, config);
         }
         var first = offsets.End.Offset;
         var last = first + validated.OffsetCount - 1;
@@ -113,6 +114,19 @@ internal sealed class LogAppender(
         return appended.Error == ErrorCode.None
             ? appended with { LogAppendTime = AppendTime(config, nowMs) }
             : appended;
+    }
+
+    // Some producers restart at sequence 0 after their topic was deleted. Only the records distinguish that from a retry.
+    private LogAppendInfo OnDuplicateSequence(ReadOnlySpan<byte> batch, in BatchMetadata earlier, LogConfig config)
+    {
+        if (earlier.LastOffset < producers.State.Undelete?.Undelete && !reader.HasRecordsOf(batch, earlier.FirstOffset))
+        {
+            var message = $"{log.Partition}: the producer already used sequence {earlier.FirstSequence} before the topic "
+                + "was undeleted; restart the producer";
+            return LogAppendInfo.Failed(ErrorCode.OutOfOrderSequenceNumber, message, offsets.LogStart);
+        }
+        var appended = Appended(earlier.FirstOffset, earlier.LastOffset, AppendTime(config, earlier.Timestamp));
+        return appended with { IsDuplicate = true };
     }
 
     private LogAppendInfo Write(

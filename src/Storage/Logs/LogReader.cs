@@ -19,9 +19,8 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
         // In this order, so that each is at most the next one.
         var logStart = offsets.LogStart;
         var highWatermark = offsets.HighWatermark;
-        var unstable = offsets.FirstUnstable;
+        var stable = LastStable(highWatermark);
         var end = offsets.End;
-        var stable = unstable is not null && unstable.Offset < highWatermark.Offset ? unstable : highWatermark;
         var limit = isolation switch
         {
             FetchIsolation.LogEnd => end,
@@ -70,6 +69,41 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
             throw log.OnError("reading", error);
         }
     }
+
+    /// <summary>See <see cref="UnifiedLog.VisibleBytesFrom"/>.</summary>
+    internal int? VisibleBytesFrom(FileRecordsSlice start, FetchIsolation isolation)
+    {
+        var active = log.Segments.Active;
+        if (log.IsClosed || log.Directory.Failure is not null || !start.IsIn(active.File))
+            return null;
+        var highWatermark = offsets.HighWatermark;
+        var limit = Locate(isolation == FetchIsolation.TxnCommitted ? LastStable(highWatermark) : highWatermark);
+        var isAfterStart = limit.SegmentBaseOffset == active.BaseOffset && limit.Position > start.Position;
+        return isAfterStart ? (int)(limit.Position - start.Position) : null;
+    }
+
+    /// <summary>True if the batch at an offset has the records and create times of <paramref name="batch"/>.</summary>
+    internal bool HasRecordsOf(ReadOnlySpan<byte> batch, long offset)
+    {
+        using var slice = Read(offset, maxBytes: 0, FetchIsolation.LogEnd, minOneMessage: true).Records.Slice;
+        if (slice?.SizeInBytes != batch.Length)
+            return false;
+        var stored = new byte[batch.Length];
+        try
+        {
+            slice.CopyTo(stored);
+        }
+        catch (IOException error)
+        {
+            throw log.OnError("reading", error);
+        }
+        // The CRC cannot be compared, because it covers the log append time.
+        return RecordBatchHeader.Read(stored).BaseTimestamp == RecordBatchHeader.Read(batch).BaseTimestamp
+            && batch[RecordBatchHeader.Size..].SequenceEqual(stored.AsSpan(RecordBatchHeader.Size));
+    }
+
+    private LogOffsetMetadata LastStable(LogOffsetMetadata highWatermark) =>
+        offsets.FirstUnstable is { } unstable && unstable.Offset < highWatermark.Offset ? unstable : highWatermark;
 
     private FetchDataInfo ReadUpTo(LogOffsetMetadata limit, FetchDataInfo found, ReadRequest request)
     {

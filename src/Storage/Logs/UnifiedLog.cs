@@ -1,6 +1,5 @@
 using Platform.Storage.Directories;
 using Platform.Storage.Indexes;
-using Platform.Storage.Producers;
 using Platform.Storage.Recovery;
 using Platform.Storage.Segments;
 using Platform.Storage.Tiering;
@@ -13,7 +12,7 @@ namespace Platform.Storage.Logs;
 /// </summary>
 /// <remarks>A failed write or flush throws <see cref="KafkaStorageException"/> and takes the log directory offline. A
 /// full disk refuses the append, leaves the log as it was, and may be tried again.</remarks>
-public sealed class UnifiedLog
+public sealed partial class UnifiedLog
 {
     /// <summary>As a timestamp: the end of what the reader may see.</summary>
     public const long LatestTimestamp = -1;
@@ -48,9 +47,9 @@ public sealed class UnifiedLog
         Flusher = new LogFlusher(_log, _offsets, _locks);
         Shutdown = new LogShutdown(_log, _offsets, _producers, Flusher, _locks);
         _roller = new LogRoller(_log, _offsets, _producers, Flusher);
-        _appender = new LogAppender(_log, _offsets, _producers, _roller, Flusher, _compaction, _locks);
         var openIndexes = new OpenIndexes();
         _reader = new LogReader(_log, _offsets, _compaction, openIndexes);
+        _appender = new LogAppender(_log, _offsets, _producers, _roller, Flusher, _compaction, _reader, _locks);
         _timestamps = new TimestampSearch(_log, _offsets, openIndexes);
         _truncation = new LogTruncation(_log, _offsets, _producers, _compaction, _locks, context.BeforeCut);
         _retention = new LogRetention(_log, _offsets, _producers, _roller, _locks, context.KeepLogStart);
@@ -178,19 +177,6 @@ public sealed class UnifiedLog
         return _appender.AppendAsFollower(records.Span, leaderEpoch);
     }
 
-    /// <summary>Batches were refused before they came here, for a reason that passes: batches of the same producer that
-    /// are under way behind them get the same answer. See <see cref="RefusedBatches"/>.</summary>
-    /// <param name="records">At least the header of the first batch.</param>
-    /// <param name="error">The answer.</param>
-    /// <param name="nowMs">The time, in ms since 1970.</param>
-    public void OnRefused(ReadOnlySpan<byte> records, ErrorCode error, long nowMs)
-    {
-        if (records.Length < RecordBatchHeader.Size)
-            return;
-        lock (_locks.State)
-            _producers.OnRefused(records, error, message: null, nowMs);
-    }
-
     /// <summary>Finds batches from an offset on. The first may begin before it, the last may be cut off.</summary>
     /// <param name="startOffset">The offset.</param>
     /// <param name="maxBytes">Bytes to return at most.</param>
@@ -204,6 +190,10 @@ public sealed class UnifiedLog
     /// <exception cref="KafkaStorageException">The log directory failed, now or before.</exception>
     public FetchDataInfo Read(long startOffset, int maxBytes, FetchIsolation isolation, bool minOneMessage) =>
         _reader.Read(startOffset, maxBytes, isolation, minOneMessage);
+
+    /// <summary>The bytes that a consumer may see from the start of an earlier read, whose slice may be disposed.</summary>
+    /// <returns>Null if the slice is no longer in the active segment of a usable log.</returns>
+    public int? VisibleBytesFrom(FileRecordsSlice start, FetchIsolation isolation) => _reader.VisibleBytesFrom(start, isolation);
 
     /// <summary>The first record with at least a timestamp, or what one of the special timestamps asks for.</summary>
     /// <param name="timestamp">In ms since 1970, or one of the constants above.</param>
@@ -272,50 +262,6 @@ public sealed class UnifiedLog
     {
         lock (_locks.State)
             _log.AssignTopicId(topicId);
-    }
-
-    /// <summary>Begins to ask the coordinator whether a producer's transaction has this partition (KIP-890).</summary>
-    /// <param name="producerId">The producer.</param>
-    /// <param name="epoch">Its epoch.</param>
-    /// <param name="sequence">First sequence number of the batch that is to be appended.</param>
-    /// <param name="nowMs">The time, in ms since 1970.</param>
-    /// <returns>What the append brings along; null when nobody need be asked, since the transaction has records here.</returns>
-    public VerificationGuard? StartVerification(long producerId, short epoch, int sequence, long nowMs)
-    {
-        lock (_locks.State)
-            return _producers.StartVerification(producerId, epoch, sequence, nowMs);
-    }
-
-    /// <summary>Offset behind the records of an open transaction; null unless the last of them has a sequence number.</summary>
-    public long? EndOfTransaction(long producerId, short epoch, int lastSequence)
-    {
-        lock (_locks.State)
-            return _producers.EndOfTransaction(producerId, epoch, lastSequence);
-    }
-
-    /// <summary>Tells a leader the epochs of the last undelete and the last rename, each 0 if there was none. See <see cref="UndeleteOffsets"/>.</summary>
-    public void ExpectSequenceGaps(int undeleteEpoch, int renameEpoch)
-    {
-        lock (_locks.State)
-            _producers.State.Undelete = new(EndOffsetForEpoch(undeleteEpoch - 1).EndOffset, EndOffsetForEpoch(renameEpoch - 1).EndOffset);
-    }
-
-    /// <summary>The idempotent producers that are known here, by id.</summary>
-    public IReadOnlyList<ProducerInfo> DescribeProducers()
-    {
-        lock (_locks.State)
-            return _producers.State.Describe();
-    }
-
-    /// <summary>Forgets idempotent producers that were silent for too long.</summary>
-    /// <returns>How many.</returns>
-    /// <param name="nowMs">The time, in ms since 1970.</param>
-    /// <param name="steadyMs">A time that nobody sets, in ms from whatever beginning.</param>
-    /// <param name="expirationMs">How long is too long.</param>
-    public int RemoveExpiredProducers(long nowMs, long steadyMs, long expirationMs)
-    {
-        lock (_locks.State)
-            return _producers.State.RemoveExpired(nowMs, steadyMs, expirationMs);
     }
 
     /// <summary>Transactions whose abort marker lies at or behind an offset, up to another one, with the batches that

@@ -34,6 +34,8 @@ public sealed class FileRecordsSlice : IRecordsSlice, IDisposable
     /// in memory: then <see cref="CopyTo(Span{byte})"/> is the only way. Hold a <see cref="Lease"/> while using it.</summary>
     public FileStream? Stream => _segment.SendStream;
 
+    internal bool IsIn(SegmentFile file) => _segment == file;
+
     /// <summary>Keeps the file open until the result is disposed.</summary>
     /// <exception cref="EndOfStreamException">The segment was deleted while its file was closed.</exception>
     public FileLease Lease()

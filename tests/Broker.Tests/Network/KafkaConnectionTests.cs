@@ -12,7 +12,7 @@ public sealed class KafkaConnectionTests : IAsyncLifetime
     private const int MaxConnections = 8;
     private const int MaxStallMs = 30_000;
     private readonly HeldHeartbeats _heartbeats = new();
-    private readonly SweepClock _time = new();
+    private readonly SweepClock _time = new() { Held = new() };
     private readonly LogLines _log = new();
     private readonly SocketServer _server;
     private readonly int _port;
@@ -261,6 +261,51 @@ public sealed class KafkaConnectionTests : IAsyncLifetime
         Assert.True(await IsClosedAsync(client).WaitAsync(TimeSpan.FromSeconds(30)));
     }
 
+    [Fact]
+    public async Task A_long_poll_holds_no_request_memory()
+    {
+        using var client = await ConnectAsync();
+        await client.SendAsync(Heartbeat(1, "held"));
+        await _heartbeats.Seen(1);
+
+        await Eventually.TrueAsync(() => UsedMemory == 0);
+
+        _heartbeats.Release();
+        Assert.Equal(1, await ReadCorrelationIdAsync(client));
+    }
+
+    [Fact]
+    public async Task A_connection_that_is_reset_within_a_request_releases_its_memory()
+    {
+        using var client = await ConnectAsync();
+        await client.SendAsync(Heartbeat(1).AsMemory(0, 20));
+        await Eventually.TrueAsync(() => UsedMemory > 0);
+
+        client.Close(timeout: 0);
+
+        await Eventually.TrueAsync(() => UsedMemory == 0);
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task A_throttled_client_is_delayed_only_if_it_did_not_wait_itself(bool waits)
+    {
+        using var client = await ConnectAsync();
+        await client.SendAsync(Heartbeat(1));
+        await ReadAsync(client);
+        _heartbeats.LastConnection!.MuteFor(5000);
+
+        _time.Pass(waits ? 5000 : 4000);
+        await client.SendAsync(Heartbeat(2));
+        var response = ReadCorrelationIdAsync(client);
+
+        await Eventually.TrueAsync(() => response.IsCompleted || !_time.Held!.IsEmpty);
+        Assert.Equal(!waits, _time.Held!.TryDequeue(out var endDelay));
+        endDelay?.Invoke();
+        Assert.Equal(2, await response);
+    }
+
+    private long UsedMemory => _server.Memory.Pools.Sum(pool => pool.UsedBytes);
+
     private async Task<Socket> ConnectAsync(int? port = null)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -320,39 +365,5 @@ public sealed class KafkaConnectionTests : IAsyncLifetime
         {
             return true;
         }
-    }
-
-    /// <summary>Answers at once, except for the member "held", who waits for <see cref="Release"/>.</summary>
-    private sealed class HeldHeartbeats : IApiHandler<HeartbeatRequest, HeartbeatResponse>
-    {
-        private readonly TaskCompletionSource _held = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        private readonly SemaphoreSlim _seen = new(0);
-
-        public void Release() => _held.SetResult();
-
-        public async Task Seen(int count)
-        {
-            for (var i = 0; i < count; i++)
-                await _seen.WaitAsync();
-        }
-
-        public async ValueTask<HeartbeatResponse?> HandleAsync(HeartbeatRequest request, RequestContext context)
-        {
-            _seen.Release();
-            if (request.MemberId == "throw")
-                throw new InvalidOperationException("as asked");
-            if (request.MemberId == "elsewhere")
-                throw new KafkaException(ErrorCode.NotController);
-            if (request.MemberId == "stopping")
-                throw new KafkaException(ErrorCode.BrokerNotAvailable);
-            if (request.MemberId is "held" or "unanswerable")
-                await _held.Task;
-            if (request.MemberId == "unanswerable")
-                throw new InvalidOperationException("as asked");
-            return new HeartbeatResponse();
-        }
-
-        public HeartbeatResponse? Fail(HeartbeatRequest request, ErrorCode error, string message) =>
-            request.MemberId == "unanswerable" ? null : new() { ErrorCode = error };
     }
 }

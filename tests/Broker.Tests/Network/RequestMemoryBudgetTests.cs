@@ -1,76 +1,43 @@
 using Platform.Broker.Network;
+using Platform.Storage;
 
 namespace Platform.Broker.Tests.Network;
 
 public sealed class RequestMemoryBudgetTests
 {
-    private readonly RequestMemoryBudget _budget = new(maxBytes: 1000);
+    private const int MiB = 1 << 20;
+    private static readonly MemoryLimit Heap = new(384 * MiB);
+    private readonly RequestMemoryBudget _budget = new(48 * MiB, Heap);
 
     [Fact]
-    public async Task Fetches_of_followers_are_read_while_producers_wait_for_them()
+    public void Each_kind_of_request_has_a_bounded_share_that_the_others_cannot_take()
     {
-        await Reserve(1000, isProduce: true);
+        Assert.Equal(12 * MiB, Exhaust(4 * MiB, isProduce: true));
+        Assert.Equal(18 * MiB, Exhaust(MiB, isProduce: true));
+        Assert.Equal(6 * MiB, Exhaust(1024, isProduce: true));
+        Assert.Equal(12 * MiB, Exhaust(1024, isProduce: false));
+    }
 
-        Assert.False(Reserve(10, isProduce: true).IsCompleted);
-        Assert.True(Reserve(10, isProduce: false).IsCompleted);
+    [Theory, InlineData(true), InlineData(false)]
+    public void The_largest_requests_are_served_one_at_a_time_beside_ordinary_ones(bool isProduce)
+    {
+        Exhaust(MiB, isProduce);
+
+        Assert.Equal(48 * MiB, Exhaust(48 * MiB, isProduce));
     }
 
     [Fact]
-    public async Task What_is_no_produce_request_is_bounded_too()
+    public void A_request_that_can_never_fit_is_rejected_with_the_name_of_the_config()
     {
-        await Reserve(1000, isProduce: true);
-        await Reserve(250, isProduce: false);
+        var error = Assert.Throws<ProtocolException>(() => _budget.PoolFor(48 * MiB + 1, isProduce: true));
 
-        Assert.False(Reserve(1, isProduce: false).IsCompleted);
+        Assert.Contains("queued.max.request.bytes", error.Message);
     }
 
-    [Fact]
-    public async Task Who_waits_is_let_in_when_others_are_answered()
-    {
-        await Reserve(1000, isProduce: true);
-        var waiting = Reserve(600, isProduce: true);
+    [Theory, InlineData(1000, 48 * MiB), InlineData(100 * MiB, 100 * MiB)]
+    public void The_config_can_raise_the_maximum_request_size_but_not_lower_it(long configured, long expected) =>
+        Assert.Equal(expected, new RequestMemoryBudget(configured, Heap).MaxRequestBytes);
 
-        _budget.Release(1000);
-
-        await waiting;
-        Assert.Equal(600, _budget.UsedBytes);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_frame_larger_than_everything_comes_in_alone(bool isProduce) => Assert.True(Reserve(5000, isProduce).IsCompleted);
-
-    [Fact]
-    public async Task A_fetch_that_has_to_wait_does_not_wait_for_producers()
-    {
-        await Reserve(1000, isProduce: true);
-        var producer = Reserve(10, isProduce: true);
-        await Reserve(250, isProduce: false);
-        var fetch = Reserve(10, isProduce: false);
-        Assert.False(fetch.IsCompleted);
-
-        _budget.Release(250);
-
-        await fetch;
-        Assert.False(producer.IsCompleted);
-    }
-
-    [Fact]
-    public async Task Who_gives_up_holds_up_nobody()
-    {
-        await Reserve(1000, isProduce: true);
-        using var closing = new CancellationTokenSource();
-        var given = _budget.ReserveAsync(900, isProduce: true, closing.Token).AsTask();
-        var next = Reserve(100, isProduce: true);
-
-        await closing.CancelAsync();
-        _budget.Release(1000);
-
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => given);
-        await next;
-        Assert.Equal(100, _budget.UsedBytes);
-    }
-
-    private Task Reserve(int bytes, bool isProduce) => _budget.ReserveAsync(bytes, isProduce, CancellationToken.None).AsTask();
+    private long Exhaust(int bytes, bool isProduce) =>
+        Enumerable.Repeat(bytes, 100_000).TakeWhile(_budget.PoolFor(bytes, isProduce).TryReserve).Sum();
 }

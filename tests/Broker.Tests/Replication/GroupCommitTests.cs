@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Platform.Broker.Replication;
 
 namespace Platform.Broker.Tests.Replication;
@@ -5,6 +6,33 @@ namespace Platform.Broker.Tests.Replication;
 public sealed class GroupCommitTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private readonly WorkerPool _threads = new("test", maxThreads: 2, TimeProvider.System);
+
+    [Fact]
+    public async Task Busy_partitions_take_turns_on_a_bounded_number_of_dedicated_threads()
+    {
+        var threads = new ConcurrentDictionary<Thread, bool>();
+        var flushed = new ConcurrentDictionary<int, bool>();
+        var partitions = new GroupCommit[10];
+        foreach (var index in Enumerable.Range(0, partitions.Length))
+        {
+            partitions[index] = new GroupCommit(() => Flush(index), () => _threads);
+            partitions[index].Request();
+        }
+
+        await Eventually.TrueAsync(() => flushed.Count == partitions.Length);
+
+        Assert.Equal([false, false], threads.Values);
+
+        void Flush(int index)
+        {
+            threads[Thread.CurrentThread] = Thread.CurrentThread.IsThreadPoolThread;
+            SpinWait.SpinUntil(() => threads.Count > 1, Patience);
+            flushed[index] = true;
+            if (flushed.Count < partitions.Length)
+                partitions[index].Request();
+        }
+    }
 
     [Fact]
     public void Requests_during_a_flush_share_the_next_one()
@@ -17,7 +45,7 @@ public sealed class GroupCommitTests
             Interlocked.Increment(ref flushes);
             entered.Release();
             Assert.True(leave.Wait(Patience));
-        }, TimeProvider.System);
+        }, () => _threads);
 
         commits.Request();
         Assert.True(entered.Wait(Patience));
@@ -37,7 +65,7 @@ public sealed class GroupCommitTests
     public void A_request_is_always_followed_by_a_flush_that_began_after_it()
     {
         var (appended, flushed) = (0L, 0L);
-        var commits = new GroupCommit(() => Volatile.Write(ref flushed, Volatile.Read(ref appended)), TimeProvider.System);
+        var commits = new GroupCommit(() => Volatile.Write(ref flushed, Volatile.Read(ref appended)), () => _threads);
 
         Parallel.For(0, 8, _ =>
         {

@@ -16,6 +16,7 @@ public sealed partial class PartitionReplicationTests : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private readonly TimingWheel _timers = new(TimeProvider.System);
     private readonly List<IsrChange> _changes = [];
+    private readonly Dictionary<int, MemoryFileSystem> _disks = [];
     private readonly ReplicaManager _one;
     private readonly ReplicaManager _two;
     private bool _isInTouch = true;
@@ -32,6 +33,21 @@ public sealed partial class PartitionReplicationTests : IDisposable
     private Partition Follower => _two.Find(Id.TopicPartition)!;
 
     public void Dispose() => _timers.Dispose();
+
+    [Fact]
+    public void Only_a_new_leader_rejects_producers_while_it_prepares()
+    {
+        var errors = new List<ErrorCode>();
+        var replicas = new ReplicaSet([1, 2], [1, 2], 1);
+
+        Follower.BecomeLeader(6, replicas, prepare: Produce);
+        Follower.BecomeLeader(7, replicas, prepare: Produce);
+
+        Assert.Equal([ErrorCode.NotLeaderOrFollower, ErrorCode.None], errors);
+
+        void Produce(Partition partition) =>
+            errors.Add(partition.AppendAsLeader(TestBatches.Of("a"), AcksAll, AppendOrigin.Client, -1, nowMs: 0).Error);
+    }
 
     [Fact]
     public async Task A_write_with_acks_all_waits_until_the_follower_asks_for_what_comes_after_it()
@@ -206,7 +222,7 @@ public sealed partial class PartitionReplicationTests : IDisposable
 
     private ReplicaManager Broker(int id, bool prefersSameRack = true)
     {
-        var files = new MemoryFileSystem();
+        var files = _disks[id] = new MemoryFileSystem();
         files.CreateDirectory("/data");
         new MetaProperties("cluster", id, new Uuid(7, id)).Write(files, "/data");
         var logs = new LogManager(files, new LogManagerOptions { LogDirectories = ["/data"], NodeId = id });

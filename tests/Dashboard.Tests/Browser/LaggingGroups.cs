@@ -32,7 +32,9 @@ public sealed class LaggingGroups : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _nodes = await TestCluster.StartAsync(
-            ["broker,controller"], new() { ["platform.http.listener"] = $"127.0.0.1:{Ports.Free()}" }, metrics: _metrics);
+            ["broker,controller"],
+            new() { ["platform.http.listener"] = $"127.0.0.1:{Ports.Free()}", ["quota.window.num"] = "2" },
+            metrics: _metrics);
         _admin = _nodes.Admin();
         _app = DashboardHost.Build(new DashboardOptions { BootstrapServers = _nodes.BootstrapServers, DashboardPort = 0, TimeProvider = _clock });
         await _app.StartAsync();

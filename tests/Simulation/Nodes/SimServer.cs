@@ -1,6 +1,7 @@
 using Platform.Broker.Network;
 using Platform.Client;
 using Platform.Client.Network;
+using Platform.Storage;
 
 namespace Platform.Simulation.Nodes;
 
@@ -21,6 +22,8 @@ internal sealed class SimServer(
     public int ConnectionCount => _connections.Count;
 
     public RefusedConnections Refused { get; } = new();
+
+    public RequestMemoryBudget Memory { get; } = new(limits.MaxQueuedBytes, MemoryLimit.OfProcess);
 
     public BoundListener Bind(ListenerOptions options) => new(options, options.Port);
 

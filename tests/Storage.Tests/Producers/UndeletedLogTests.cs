@@ -1,3 +1,5 @@
+using System.Text;
+using Platform.Protocol.Records;
 using Platform.Storage.Manager;
 using Platform.Storage.Producers;
 
@@ -52,6 +54,29 @@ public sealed class UndeletedLogTests : IDisposable
     {
         Assert.Equal([Accepted, Accepted, OutOfOrder, OutOfOrder], Send(6, 5, 0, 0));
         Assert.Equal(Written, _log.LogEndOffset);
+    }
+
+    [Theory]
+    [InlineData(TimestampType.CreateTime, CompressionType.None)]
+    [InlineData(TimestampType.LogAppendTime, CompressionType.Zstd)]
+    public void A_restarted_sequence_is_rejected_and_a_retry_is_acknowledged(TimestampType type, CompressionType codec)
+    {
+        _log.Config = LogConfig.Default with { TimestampType = type, CompressionType = codec };
+        Assert.Equal(Accepted, SendFirstBatch("old", timestamp: 1000, nowMs: 1));
+        _log.AssignLeaderEpoch(2, _log.LogEndOffset);
+        _log.ExpectSequenceGaps(undeleteEpoch: 2, renameEpoch: 0);
+
+        Assert.Equal(OutOfOrder, SendFirstBatch("new", timestamp: 1000, nowMs: 2));
+        Assert.Equal(OutOfOrder, SendFirstBatch("old", timestamp: 1001, nowMs: 2));
+        Assert.Equal(Accepted, SendFirstBatch("old", timestamp: 1000, nowMs: 2));
+        Assert.Equal(Written + 1, _log.LogEndOffset);
+
+        ErrorCode SendFirstBatch(string value, long timestamp, long nowMs)
+        {
+            using var batch = new RecordBatchBuilder { ProducerId = 8, ProducerEpoch = 0, BaseSequence = 0 };
+            batch.Append(timestamp, null, Encoding.UTF8.GetBytes(value));
+            return _log.AppendAsLeader(batch.Build(), _log.LatestEpoch, AppendOrigin.Client, nowMs).Error;
+        }
     }
 
     [Fact]

@@ -94,7 +94,19 @@ internal sealed class ProduceHandler(
         // Up to here nothing was awaited, so that appends keep the order of requests on the connection.
         if (request.Acks == Acks.None)
             return AnswerNothing(response);
-        return waits is null ? new(WithHints(response, context)) : AwaitReplicationAsync(response, waits, context);
+        if (waits is null)
+            return new(WithHints(response, context));
+        ReleaseRecords(request, context);
+        return AwaitReplicationAsync(response, waits, context);
+    }
+
+    // Followers read the records from the log. Otherwise a stalled follower would use up the memory of all producers.
+    private static void ReleaseRecords(ProduceRequest request, RequestContext context)
+    {
+        foreach (var topic in request.TopicData)
+            foreach (var partition in topic.PartitionData)
+                partition.Records = default;
+        context.Frame?.Dispose();
     }
 
     private static long Bytes(ProduceRequest request)
@@ -136,7 +148,7 @@ internal sealed class ProduceHandler(
             return Failed(data.Index, ErrorCode.NotEnoughReplicas, Restoring);
         }
 
-        // The frame is ours alone until the response is sent: the log patches offsets into it (both lie outside the CRC).
+        // This request owns the frame, so the log can write offsets and epochs into it. Both are outside the CRC.
         var records = MemoryMarshal.AsMemory(data.Records.Memory);
         var origin = request.IsRestore ? AppendOrigin.Restore : AppendOrigin.Client;
         var appended = partition.AppendAsLeader(records, request.Acks, origin, expectedLeaderEpoch: -1, context.NowMs, transaction);

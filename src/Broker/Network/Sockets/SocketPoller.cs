@@ -29,8 +29,11 @@ internal sealed class SocketPoller(int usualThreads)
     private volatile bool _isWatched;
     private volatile bool _hasProgress;
 
-    /// <summary>The poller of this process. More threads than processors would only take turns, in the middle of requests.</summary>
+    /// <summary>The poller of broker listeners. More threads than processors would only take turns, in the middle of requests.</summary>
     public static SocketPoller Shared { get; } = new(Math.Max(2, Environment.ProcessorCount));
+
+    /// <summary>The poller of controller listeners, whose threads never wait for a data disk (ADR 35).</summary>
+    public static SocketPoller ForControllers { get; } = new(usualThreads: 2);
 
     /// <summary>How many threads there are now.</summary>
     public int Threads => _threads;
@@ -84,7 +87,7 @@ internal sealed class SocketPoller(int usualThreads)
             return;
         lock (_lock)
         {
-            _watchdog ??= TryStart("request watch", Watch);
+            _watchdog ??= DedicatedThread.TryStart("request watch", Watch);
             _isWatched = _watchdog is not null;
             _watchdog?.Wake();
         }
@@ -117,7 +120,7 @@ internal sealed class SocketPoller(int usualThreads)
                 return;
             // Counted first: the thread may serve a socket before this one goes on.
             _threads++;
-            if (TryStart("requests", Serve) is null)
+            if (DedicatedThread.TryStart("requests", Serve) is null)
                 _threads--;
         }
     }
@@ -134,22 +137,5 @@ internal sealed class SocketPoller(int usualThreads)
         if (Volatile.Read(ref _freeThreads) == 0)
             OnAllBusy();
         return true;
-    }
-
-    private static WorkLoop? TryStart(string name, Func<int?> turn)
-    {
-        var loop = Background.Loop(TimeProvider.System, name, turn);
-        try
-        {
-            // The thread outlives the connection that needed it, and must not keep its context.
-            using (ExecutionContext.SuppressFlow())
-                loop.Start();
-            return loop;
-        }
-        catch (OutOfMemoryException)
-        {
-            // The system allows no more threads; those that are there go on.
-            return null;
-        }
     }
 }

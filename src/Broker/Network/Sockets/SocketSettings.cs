@@ -24,10 +24,11 @@ internal sealed record SocketSettings
         Backlog = Configured(config, BrokerConfigs.SocketListenBacklogSize) ?? DefaultBacklog,
     };
 
-    /// <summary>Sets the buffer sizes on a listener, from which accepted sockets inherit them. The receive buffer must be set before
+    /// <summary>Sets the options on a listener, from which accepted sockets inherit them. The receive buffer must be set before
     /// the handshake, which fixes the TCP window scale.</summary>
     public void ApplyTo(Socket listener)
     {
+        listener.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         if (SendBufferBytes is { } sendBytes)
             listener.SendBufferSize = sendBytes;
         if (ReceiveBufferBytes is { } receiveBytes)

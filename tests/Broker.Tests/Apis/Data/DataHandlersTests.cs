@@ -5,6 +5,7 @@ using Platform.Broker.Network;
 using Platform.Broker.Replication;
 using Platform.Broker.Schemas;
 using Platform.Broker.Security;
+using Platform.Cluster.Configuration;
 using Platform.Cluster.FetchSessions;
 using Platform.Cluster.Quotas;
 using Platform.Cluster.Replication;
@@ -28,7 +29,7 @@ public sealed class DataHandlersTests : IDisposable
     private readonly MemoryFileSystem _files = new();
     private readonly TimingWheel _timers = new(TimeProvider.System);
     private readonly MetadataCache _metadata = new("cluster", 1);
-    private readonly ClientQuotaManager _quotas = new(TimeProvider.System);
+    private readonly ClientQuotaManager _quotas = new(BrokerConfig.Default, TimeProvider.System);
     private readonly BrokerTopicMetrics _metrics = new();
     private readonly ReplicaManager _replicas;
 

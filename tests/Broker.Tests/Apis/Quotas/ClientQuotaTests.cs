@@ -13,21 +13,21 @@ public sealed class ClientQuotaTests
         await using var cluster = await TestCluster.StartAsync(["broker,controller"]);
         await using var admin = cluster.Admin();
         var topic = await CreateAsync(admin);
-        await admin.AlterClientQuotasAsync(Entity("client-id", "greedy"), Rate("producer_byte_rate", 10_000));
+        await admin.AlterClientQuotasAsync(Entity("client-id", "greedy"), Rate("producer_byte_rate", 1_000));
 
         var greedy = await ProduceAsync(cluster, topic, "greedy");
         var modest = await ProduceAsync(cluster, topic, "modest");
 
-        // 20,000 bytes at 10,000 a second, of which one second's worth is free.
+        // 20,000 bytes take 20 seconds, of which the default windows allow ten as a burst.
         Assert.Equal(ErrorCode.None, greedy.Responses[0].PartitionResponses[0].ErrorCode);
-        Assert.InRange(greedy.ThrottleTimeMs, 900, 1_200);
+        Assert.InRange(greedy.ThrottleTimeMs, 10_000, 10_200);
         Assert.Equal(0, modest.ThrottleTimeMs);
     }
 
     [Fact]
     public async Task A_consumer_over_its_quota_is_told_to_wait()
     {
-        await using var cluster = await TestCluster.StartAsync(["broker,controller"]);
+        await using var cluster = await TestCluster.StartBrokersAsync(1, new() { ["quota.window.num"] = "2" });
         await using var admin = cluster.Admin();
         var topic = await CreateAsync(admin);
         await ProduceAsync(cluster, topic, "writer");
@@ -59,8 +59,8 @@ public sealed class ClientQuotaTests
     {
         await using var cluster = await TestCluster.StartAsync(["broker,controller"]);
         await using var admin = cluster.Admin();
-        // A millionth of a thread: whatever is asked takes longer.
-        await admin.AlterClientQuotasAsync(Entity("client-id", "busy"), Rate("request_percentage", 0.0001));
+        // A hundred-millionth of a thread: whatever is asked takes longer.
+        await admin.AlterClientQuotasAsync(Entity("client-id", "busy"), Rate("request_percentage", 0.000001));
         await using var busy = Client(cluster, "busy");
         await using var idle = Client(cluster, "idle");
 

@@ -109,7 +109,7 @@ public abstract class ClientSocketTests : IDisposable
             filled += await Server.ReceiveAsync(buffer.AsMemory(filled, Math.Min(buffer.Length - filled, sizes.Next(1, 100_000))));
     }
 
-    public sealed class OfThisSystem() : ClientSocketTests(ClientSocket.Of);
+    public sealed class OfThisSystem() : ClientSocketTests(socket => ClientSocket.Of(socket));
 
     public sealed class Portable() : ClientSocketTests(socket => new PortableSocket(socket));
 }

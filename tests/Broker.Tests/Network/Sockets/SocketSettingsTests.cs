@@ -15,7 +15,7 @@ public sealed class SocketSettingsTests
     }
 
     [Fact]
-    public async Task Accepted_sockets_have_the_configured_buffer_sizes()
+    public async Task Accepted_sockets_have_keepalive_and_the_configured_buffer_sizes()
     {
         var settings = From(new()
         {
@@ -35,6 +35,7 @@ public sealed class SocketSettingsTests
         using var accepted = await listener.AcceptAsync();
         Assert.Contains(accepted.SendBufferSize, (int[])[30_000, 60_000]);
         Assert.Contains(accepted.ReceiveBufferSize, (int[])[102_400, 204_800]);
+        Assert.NotEqual(0, accepted.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
         Assert.Equal(50, settings.Backlog);
     }
 

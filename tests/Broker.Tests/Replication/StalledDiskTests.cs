@@ -1,0 +1,108 @@
+using Platform.Client.Network;
+
+namespace Platform.Broker.Tests.Replication;
+
+/// <summary>Node 1 is a broker and the controller. Its writes to the topic "slow" stall. Broker 2 is healthy.</summary>
+public sealed class StalledDiskTests : IAsyncLifetime
+{
+    private const int RequestMemoryBytes = 100_000;
+
+    private readonly MemoryFileSystem[] _disks = [new(), new()];
+    private readonly TaskCompletionSource _stalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _recovered = new();
+    private TestCluster _cluster = null!;
+
+    public async Task InitializeAsync()
+    {
+        _disks[0].BeforeWrite = path =>
+        {
+            if (!path.Contains("slow-0") || !path.EndsWith(".log"))
+                return;
+            _stalled.TrySetResult();
+            _recovered.Task.Wait();
+        };
+        var configs = new Dictionary<string, string>
+        {
+            ["queued.max.request.bytes"] = $"{RequestMemoryBytes}",
+            ["replica.lag.time.max.ms"] = "600000",
+        };
+        _cluster = await TestCluster.StartAsync(["broker,controller", "broker"], configs, files: id => _disks[id - 1]);
+    }
+
+    public async Task DisposeAsync()
+    {
+        _recovered.TrySetResult();
+        await _cluster.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Requests_that_wait_for_a_stalled_follower_leave_their_memory_to_other_topics()
+    {
+        await CreateAsync("slow", replicas: [2, 1]);
+        await CreateAsync("other", replicas: [2]);
+        var waiting = ProduceAsync("slow", broker: 2);
+        await _stalled.Task.WaitAsync(Eventually.Timeout);
+
+        await ProduceAsync("other", broker: 2);
+
+        Assert.False(waiting.IsCompleted);
+        _recovered.SetResult();
+        await waiting;
+    }
+
+    [Fact]
+    public async Task The_controller_responds_while_its_broker_cannot_apply_metadata()
+    {
+        await CreateAsync("slow", replicas: [1]);
+        var waiting = ProduceAsync("slow", broker: 1);
+        await _stalled.Task.WaitAsync(Eventually.Timeout);
+
+        // The broker needs the stalled partition's lock for this change.
+        var configs = new AlterConfigsRequest.AlterConfigsResource
+        {
+            ResourceType = (sbyte)ConfigResourceType.Topic,
+            ResourceName = "slow",
+            Configs = [new() { Name = "min.insync.replicas", Value = "2" }],
+        };
+        var altered = await SendAsync(new AlterConfigsRequest { Resources = [configs] }, broker: 2);
+        await CreateAsync("other", replicas: [2]);
+
+        Assert.Equal(ErrorCode.None, altered.Responses[0].ErrorCode);
+        Assert.False(Knows(broker: 1, "other"));
+        _recovered.SetResult();
+        await waiting;
+        await Eventually.TrueAsync(() => Knows(broker: 1, "other"));
+    }
+
+    private bool Knows(int broker, string topic) => _cluster.Running[broker].Image.Topics.Find(topic) is not null;
+
+    private async Task CreateAsync(string name, List<int> replicas)
+    {
+        var request = new CreateTopicsRequest
+        {
+            Topics = [new() { Name = name, NumPartitions = -1, ReplicationFactor = -1, Assignments = [new() { BrokerIds = replicas }] }],
+        };
+        Assert.Equal(ErrorCode.None, (await SendAsync(request, broker: 2)).Topics[0].ErrorCode);
+        await Eventually.TrueAsync(() => replicas.All(broker => Knows(broker, name)));
+    }
+
+    private async Task ProduceAsync(string topic, int broker)
+    {
+        var data = new ProduceRequest.TopicProduceData
+        {
+            TopicId = _cluster.Running[broker].Image.Topics.Find(topic)!.Id,
+            PartitionData = [new() { Records = new RecordsData(TestBatches.OfSize(RequestMemoryBytes)) }],
+        };
+        var response = await SendAsync(new ProduceRequest { Acks = -1, TimeoutMs = 600_000, TopicData = [data] }, broker);
+        Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
+    }
+
+    private async Task<TResponse> SendAsync<TResponse>(IRequest<TResponse> request, int broker)
+        where TResponse : class, IResponse, new()
+    {
+        var node = _cluster.Running[broker];
+        var endpoint = new BrokerEndpoint(node.EndPoints[0].Host, node.EndPoints[0].Port);
+        using var connection = await BrokerConnection.ConnectAsync(endpoint, new() { BootstrapServers = node.BootstrapServers });
+        return await connection.SendAsync(request, default, CancellationToken.None);
+    }
+}
