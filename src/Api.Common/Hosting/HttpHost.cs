@@ -70,8 +70,9 @@ internal static class HttpHost
         app.UseWebSockets();
         app.UseRouting();
         app.UseMiddleware<AuthenticationMiddleware>();
-        app.UseMiddleware<RateLimitMiddleware>();
+        // A browser loads all files of the page at once, which would exceed a low rate limit.
         documentation();
+        app.UseMiddleware<RateLimitMiddleware>();
         app.UseMiddleware<SurfaceMiddleware>();
         if (decodesBodies)
             app.UseMiddleware<BodyCodingMiddleware>();

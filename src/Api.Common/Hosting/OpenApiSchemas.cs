@@ -38,7 +38,7 @@ internal static class OpenApiSchemas
         {
             if (schema["type"] is JsonArray types)
             {
-                SetNullable(schema, types.GetValues<string>().Single(type => type != "null"));
+                ReplaceTypeList(schema, [.. types.GetValues<string>()]);
             }
             else if (schema["oneOf"] is JsonArray branches && branches.FirstOrDefault(OpenApiJson.AllowsNull) is JsonObject nullBranch)
             {
@@ -68,6 +68,25 @@ internal static class OpenApiSchemas
         property is not JsonObject schema
         || ObjectsIn(schema).Any(part => (string?)part["$ref"] == JsonElementReference)
         || schema.All(keyword => keyword.Key == "description");
+
+    // A schema of OpenAPI 3.0 has one type, so several become alternatives.
+    private static void ReplaceTypeList(JsonObject schema, List<string> types)
+    {
+        var isNullable = types.Remove("null");
+        List<JsonObject> targets = [schema];
+        if (types.Count > 1)
+        {
+            targets = types.ConvertAll(static _ => new JsonObject());
+            schema.Remove("type");
+            schema["anyOf"] = new JsonArray([.. targets]);
+        }
+        foreach (var (target, type) in targets.Zip(types))
+        {
+            target["type"] = type;
+            if (isNullable)
+                target["nullable"] = true;
+        }
+    }
 
     private static void SetNullable(JsonObject schema, string type)
     {

@@ -13,6 +13,7 @@ namespace Platform.Tests.Servers;
 public sealed class SharedMiddlewareTests : IDisposable
 {
     private const int Limit = 3;
+    private const string Origin = "https://app.example";
 
     private readonly TcpListener _silentBroker = new(IPAddress.Loopback, 0);
     private readonly FakeClock _clock = new();
@@ -34,12 +35,13 @@ public sealed class SharedMiddlewareTests : IDisposable
             ["status.storage.topic"] = "statuses",
             ["key.converter"] = "StringConverter",
             ["value.converter"] = "StringConverter",
+            ["allow.origin"] = Origin,
             ["requests.per.second"] = $"{Limit}",
         }, variables: []);
         settings = settings with { Http = settings.Http with { Time = _clock } };
         await using var server = await settings.StartAsync(NullLoggerFactory.Instance, isEmbedded: true, default);
 
-        var error = await ExceedLimitAsync(server.Addresses[0], "/connectors");
+        var error = await ExceedLimitAsync(server.Addresses[0], "/connectors", "/openapi/connect-3.0.json");
 
         Assert.Equal(["error_code", "message"], error.Select(member => member.Key));
         Assert.Equal(429, (int?)error["error_code"]);
@@ -53,11 +55,12 @@ public sealed class SharedMiddlewareTests : IDisposable
         {
             BootstrapServers = $"{_silentBroker.LocalEndpoint}",
             RequestsPerSecond = Limit,
+            AllowedOrigins = [Origin],
             Time = _clock,
         };
         await using var server = await SqlServer.StartAsync(options, http, default);
 
-        var error = await ExceedLimitAsync(server.Address, "/ksql");
+        var error = await ExceedLimitAsync(server.Address, "/ksql", "/openapi/sql-3.0.json");
 
         Assert.Equal("generic_error", (string?)error["@type"]);
         Assert.Equal(42900, (int?)error["error_code"]);
@@ -67,25 +70,31 @@ public sealed class SharedMiddlewareTests : IDisposable
     }
 
     // The requests within the limit each need another middleware.
-    private static async Task<JsonObject> ExceedLimitAsync(Uri server, string path)
+    private static async Task<JsonObject> ExceedLimitAsync(Uri server, string path, string document)
     {
-        using var http = new HttpClient { BaseAddress = server };
+        using var http = new HttpClient { BaseAddress = server, DefaultRequestHeaders = { { "Origin", Origin } } };
         using var body = JsonContent.Create(new JsonObject());
         // A common mistake of Java clients, which these two APIs accept.
         body.Headers.ContentEncoding.Add("UTF-8");
 
-        using var head = await http.SendAsync(new(HttpMethod.Head, $"{server}/metrics"));
+        using var head = await http.SendAsync(new(HttpMethod.Head, $"{server}{document}"));
         using var options = await http.SendAsync(new(HttpMethod.Options, path));
-        using var mislabeled = await http.SendAsync(new(HttpMethod.Get, "/metrics") { Content = body });
+        using var mislabeled = await http.SendAsync(new(HttpMethod.Get, document) { Content = body });
         using var limited = await http.PostAsJsonAsync(path, new JsonObject());
         using var probe = await http.GetAsync("/health");
+        using var scrape = await http.GetAsync("/metrics");
+        using var page = await http.GetAsync("/swagger/index.html");
 
         Assert.Equal(HttpStatusCode.OK, head.StatusCode);
         Assert.Contains("POST", options.Content.Headers.Allow);
         Assert.Equal(HttpStatusCode.OK, mislabeled.StatusCode);
+        Assert.DoesNotMatch("\"type\": \\[", await mislabeled.Content.ReadAsStringAsync());
         Assert.Equal(HttpStatusCode.TooManyRequests, limited.StatusCode);
         Assert.Equal(TimeSpan.FromSeconds(1), limited.Headers.RetryAfter?.Delta);
         Assert.NotEqual(HttpStatusCode.TooManyRequests, probe.StatusCode);
+        Assert.Equal(HttpStatusCode.OK, scrape.StatusCode);
+        Assert.Equal(HttpStatusCode.OK, page.StatusCode);
+        Assert.Contains("Retry-After", limited.Headers.GetValues("Access-Control-Expose-Headers").Single());
         return (await limited.Content.ReadFromJsonAsync<JsonObject>())!;
     }
 }

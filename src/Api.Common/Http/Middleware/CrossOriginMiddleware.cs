@@ -15,6 +15,10 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
     private const string Methods = "GET, POST, PUT, PATCH, DELETE, HEAD";
     private const string MaxAgeSeconds = "600";
 
+    private static readonly string ExposedHeaders = string.Join(
+        ", ", HeaderNames.ETag, HeaderNames.Location, ForwardedRequest.IdHeader, HeaderNames.RetryAfter,
+        RateLimits.LimitHeader, RateLimits.RemainingHeader, RateLimits.ResetHeader);
+
     public Task InvokeAsync(HttpContext context)
     {
         string? origin = context.Request.Headers.Origin;
@@ -32,7 +36,7 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
         if (!options.AllowedOrigins.Contains(Any) && !IsNamed(origin))
             return next(context);
         headers.AccessControlAllowOrigin = options.AllowedOrigins.Contains(Any) ? Any : origin;
-        headers.AccessControlExposeHeaders = $"{HeaderNames.ETag}, {HeaderNames.Location}, {ForwardedRequest.IdHeader}";
+        headers.AccessControlExposeHeaders = ExposedHeaders;
         if (!HttpMethods.IsOptions(context.Request.Method)
             || !context.Request.Headers.ContainsKey(HeaderNames.AccessControlRequestMethod))
             return next(context);

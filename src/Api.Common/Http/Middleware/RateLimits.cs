@@ -15,6 +15,10 @@ internal sealed class RateLimits(ApiOptions options)
     /// <summary>Clients that are counted; when there are more the counts of all begin anew.</summary>
     public const int MaxClients = 100_000;
 
+    public const string LimitHeader = "RateLimit-Limit";
+    public const string RemainingHeader = "RateLimit-Remaining";
+    public const string ResetHeader = "RateLimit-Reset";
+
     private readonly ConcurrentDictionary<string, Window> _windows = new(StringComparer.Ordinal);
 
     /// <summary>The answer to a client that sends more.</summary>
@@ -35,9 +39,9 @@ internal sealed class RateLimits(ApiOptions options)
             _windows.Clear();
         var left = limit - _windows.GetOrAdd(ClientOf(context), _ => new Window()).Count(second);
         var headers = context.Response.Headers;
-        headers["RateLimit-Limit"] = Text(limit);
-        headers["RateLimit-Remaining"] = Text(Math.Max(left, 0));
-        headers["RateLimit-Reset"] = "1";
+        headers[LimitHeader] = Text(limit);
+        headers[RemainingHeader] = Text(Math.Max(left, 0));
+        headers[ResetHeader] = "1";
         if (left >= 0)
             return true;
         headers.RetryAfter = "1";
