@@ -71,6 +71,9 @@ internal sealed class PowerCutDisk : IDisposable
     public void Repair()
     {
         SmallDisk.Run("umount", Path);
+        // Another test's mount namespace can keep the failed file system alive. The same image would mount that again.
+        SmallDisk.Run("cp", "--sparse=always", Image, $"{Image}.copy");
+        File.Move($"{Image}.copy", Image, overwrite: true);
         Mount();
     }
 
