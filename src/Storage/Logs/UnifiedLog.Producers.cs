@@ -6,7 +6,7 @@ namespace Platform.Storage.Logs;
 public sealed partial class UnifiedLog
 {
     /// <summary>Batches were refused before they came here, for a reason that passes: batches of the same producer that
-    /// are under way behind them get the same answer. See <see cref="RefusedBatches"/>.</summary>
+    /// are in flight behind them get the same error. See <see cref="RefusedBatches"/>.</summary>
     /// <param name="records">At least the header of the first batch.</param>
     /// <param name="error">The answer.</param>
     /// <param name="nowMs">The time, in ms since 1970.</param>
@@ -23,7 +23,7 @@ public sealed partial class UnifiedLog
     /// <param name="epoch">Its epoch.</param>
     /// <param name="sequence">First sequence number of the batch that is to be appended.</param>
     /// <param name="nowMs">The time, in ms since 1970.</param>
-    /// <returns>What the append brings along; null when nobody need be asked, since the transaction has records here.</returns>
+    /// <returns>The guard for the append. Null if the transaction already has records in this partition.</returns>
     public VerificationGuard? StartVerification(long producerId, short epoch, int sequence, long nowMs)
     {
         lock (_locks.State)
@@ -54,7 +54,7 @@ public sealed partial class UnifiedLog
     /// <summary>Forgets idempotent producers that were silent for too long.</summary>
     /// <returns>How many.</returns>
     /// <param name="nowMs">The time, in ms since 1970.</param>
-    /// <param name="steadyMs">A time that nobody sets, in ms from whatever beginning.</param>
+    /// <param name="steadyMs">The time of a monotonic clock, in ms.</param>
     /// <param name="expirationMs">How long is too long.</param>
     public int RemoveExpiredProducers(long nowMs, long steadyMs, long expirationMs)
     {
