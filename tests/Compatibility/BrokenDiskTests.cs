@@ -116,9 +116,26 @@ public sealed class BrokenDiskTests : IDisposable
         await AllIsThereAsync(broker, "compacted");
     }
 
+    [Fact, Requires(Need.Python)]
+    public async Task Deleting_a_topic_waits_for_a_slow_flush_where_open_files_cannot_be_renamed()
+    {
+        await using var broker = await StartAsync(logDirs: _broken.Path, slowFlush: ".log.cleaned");
+        await File.WriteAllTextAsync(Rule, "rename-open");
+        await CreateAsync(broker, "compacted", "cleanup.policy=compact");
+        Assert.Null(await FillAsync(broker, "compacted", limit: 1500));
+        var directory = _broken.PathOf("compacted-0");
+        await broker.UntilAsync(() => Directory.GetFiles(directory, "*.log.cleaned").Any(file => new FileInfo(file).Length > 0));
+
+        await ClientScript.PlatformAsync("topics", "delete", "compacted", "-b", broker.BootstrapServers);
+
+        await broker.UntilAsync(() => !Directory.Exists(directory));
+        await CreateAsync(broker, "next");
+        Assert.Null(await FillAsync(broker, "next", limit: 100));
+    }
+
     private string Rule => Path.Combine(_elsewhere.Path, "rule");
 
-    private async Task<BrokerProcess> StartAsync(string? logDirs = null)
+    private async Task<BrokerProcess> StartAsync(string? logDirs = null, string? slowFlush = null)
     {
         var library = Path.Combine(_elsewhere.Path, "eio.so");
         await ClientScript.RunAsync("gcc",
@@ -131,6 +148,8 @@ public sealed class BrokenDiskTests : IDisposable
         broker.Environment["LD_PRELOAD"] = library;
         broker.Environment["FAULT_DIR"] = _broken.Path;
         broker.Environment["FAULT_RULE"] = Rule;
+        if (slowFlush is not null)
+            broker.Environment["FAULT_SLOW_FLUSH"] = slowFlush;
         await broker.StartAsync();
         return broker;
     }
@@ -139,7 +158,7 @@ public sealed class BrokenDiskTests : IDisposable
     {
         var (exitCode, _, errors) = await ClientScript.PlatformAsync(
             ["topics", "create", topic, .. settings.SelectMany(setting => (string[])["--config", setting]), "-b", broker.BootstrapServers]);
-        Assert.True(exitCode == 0, $"creating {topic}: {errors}");
+        Assert.True(exitCode == 0, $"creating {topic}: {errors}\n{broker.Log}");
     }
 
     // The name of the first refusal.

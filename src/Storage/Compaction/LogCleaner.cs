@@ -141,7 +141,7 @@ public sealed class LogCleaner
         var firstDirty = log.CleanedOffset ?? log.LogStartOffset;
         try
         {
-            var resources = new CleanerResources(options.MapBytes, options.MapLoadFactor, options.BufferBytes, pace);
+            var resources = new CleanerResources(options.MapBytes, options.MapLoadFactor, options.BufferBytes, Pace);
             var (endOffset, stats) = new Cleaner(resources, nowMs).Clean(log, view);
             log.Compaction.SetCleaned(view, endOffset);
             _keepCleanedOffsets();
@@ -169,6 +169,14 @@ public sealed class LogCleaner
         catch (IOException error)
         {
             throw log.LogDirectory.OnError($"{log.TopicPartition}: compaction failed", error);
+        }
+
+        // A pass that continued would reopen its files, and Windows cannot rename their directory while they are open.
+        void Pace(int bytes)
+        {
+            pace(bytes);
+            if (log.Compaction.IsOutdated(view))
+                throw new CleaningAbortedException(log.TopicPartition);
         }
     }
 

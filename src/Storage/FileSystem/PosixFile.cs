@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Platform.Storage.FileSystem;
 
 /// <summary>A file on disk: pread and pwrite through one descriptor, which also serves sendfile.</summary>
-internal sealed class PosixFile(string path, SafeFileHandle handle) : IStorageFile
+internal sealed class PosixFile(string path, SafeFileHandle handle, RunningFlushes flushes) : IStorageFile
 {
     private FileStream? _sendStream;
 
@@ -123,6 +123,7 @@ internal sealed class PosixFile(string path, SafeFileHandle handle) : IStorageFi
 
     private void FlushToDisk()
     {
+        using var running = flushes.Begin(path);
         if (OperatingSystem.IsWindows())
         {
             RandomAccess.FlushToDisk(handle);

@@ -15,6 +15,8 @@ public sealed class PosixFileSystem : IFileSystem
     // By default, .NET lists an unreadable directory as empty, and skips the partitions of a topic whose name begins with a dot.
     private static readonly EnumerationOptions ListEverything = new() { IgnoreInaccessible = false, AttributesToSkip = 0 };
 
+    private readonly RunningFlushes _flushes = new();
+
     /// <inheritdoc/>
     public OpenFiles OpenFiles { get; init; } = new(DescriptorLimit.ForLogs);
 
@@ -33,7 +35,7 @@ public sealed class PosixFileSystem : IFileSystem
         // Even with relatime, each read after an append would write the inode. The call fails for another user's file, which is harmless.
         if (PortableIo.UsesLinuxCalls)
             _ = LinuxCalls.Control(handle, LinuxCalls.SetStatusFlags, LinuxCalls.NoAccessTime);
-        return new PosixFile(path, handle);
+        return new PosixFile(path, handle, _flushes);
     }
 
     /// <inheritdoc/>
@@ -92,6 +94,7 @@ public sealed class PosixFileSystem : IFileSystem
     {
         if (OperatingSystem.IsWindows())
             return;     // NTFS journals names; there is no handle to flush
+        using var running = _flushes.Begin(path);
         using var directory = UnixCalls.OpenDirectory(path);
         // EINVAL: a file system that has nothing to flush for a directory.
         if (!UnixCalls.TryFlush(directory) && Marshal.GetLastPInvokeError() != UnixCalls.InvalidArgument)
@@ -149,6 +152,9 @@ public sealed class PosixFileSystem : IFileSystem
             catch (Exception error) when (waitedMs < MaxInUseWaitMs && MayBeInUse(error))
             {
                 if (waitedMs > 0)
+                    Thread.Sleep(RetryIntervalMs);
+                // A flush on a busy disk can outlast the limit, and the directory has not failed because of that.
+                while (Array.Exists(paths, _flushes.IsAnyAt))
                     Thread.Sleep(RetryIntervalMs);
                 Array.ForEach(paths, OpenFiles.CloseAllAt);
             }

@@ -62,6 +62,23 @@ public sealed class CleanerRaceTests
     }
 
     [Fact]
+    public void A_pass_reads_no_further_batch_once_its_log_is_deleted()
+    {
+        Fill();
+        _harness.Roll();
+        var batches = 0;
+
+        var cleaned = _harness.Clean(_ =>
+        {
+            batches++;
+            _harness.Manager.Delete(CleanerHarness.Partition);
+        });
+
+        Assert.Null(cleaned);
+        Assert.Equal(1, batches);
+    }
+
+    [Fact]
     public void A_cut_and_refilled_log_is_dirty_again_from_the_cut_on()
     {
         Fill();

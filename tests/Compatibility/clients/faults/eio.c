@@ -1,6 +1,7 @@
 /* A failing disk, for LD_PRELOAD. While the file $FAULT_RULE holds "OPERATION TEXT ERRNO", every call of that kind on a
    file below $FAULT_DIR whose path contains TEXT fails. TEXT and ERRNO may be left out; ERRNO is then EIO.
-   Operations: write, flush, read, rename, open, mkdir, and rename-open, which fails only while a file in the path is open. */
+   Operations: write, flush, read, rename, open, mkdir, and rename-open, which fails only while a file in the path is open.
+   The first flush of a file whose path contains $FAULT_SLOW_FLUSH returns five seconds after a rename-open has failed. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -31,6 +32,18 @@ static int fails(const char *operation, const char *path)
     return 1;
 }
 
+static volatile int has_rename_failed;
+
+static void delay_flush(const char *path)
+{
+    const char *text = getenv("FAULT_SLOW_FLUSH");
+    if (!text || !strstr(path, text) || has_rename_failed)
+        return;
+    while (!has_rename_failed)
+        usleep(10000);
+    sleep(5);
+}
+
 static int fails_fd(const char *operation, int fd)
 {
     char link[64], path[4096];
@@ -41,6 +54,8 @@ static int fails_fd(const char *operation, int fd)
     if (length <= 0)
         return 0;
     path[length] = 0;
+    if (strcmp(operation, "flush") == 0)
+        delay_flush(path);
     return fails(operation, path);
 }
 
@@ -111,6 +126,7 @@ static int is_open(const char *path)
 int rename(const char *from, const char *to)
 {
     if (fails("rename-open", from) && is_open(from)) {
+        has_rename_failed = 1;
         errno = EACCES;
         return -1;
     }
