@@ -29,6 +29,7 @@ parse_arguments() {
     shift
   done
   [ -n "$version" ] || usage "VERSION is missing"
+  [[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ ]] || usage "'$version' is not a version such as 1.2.3"
   for target in "${targets[@]}"; do
     [[ $target != *' '* && " ${all_targets[*]} " == *" $target "* ]] \
       || fail "unknown target '$target'; the targets are ${all_targets[*]}" 2

@@ -44,6 +44,8 @@ def main() -> None:
         for one in catalog.values():
             print(f"{one.name:13}{one.minutes:3} min  {one.summary}{' (not in `all`)' if one.extra else ''}")
             print(" " * 21, *(f"{name}={full}" for name, (full, _) in one.sizes.items()))
+            if needs := [need for need in one.needs if need in programs.REQUIREMENTS]:
+                print(" " * 21, "needs:", ", ".join(needs))
         return
     for number in STOP_SIGNALS:
         signal.signal(number, stop)

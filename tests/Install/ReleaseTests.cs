@@ -22,6 +22,7 @@ public sealed class ReleaseTests : IDisposable
     [InlineData("--targets linux-x64", "VERSION is missing")]
     [InlineData("1.0.0 --targets", "--targets needs a list")]
     [InlineData("1.0.0 --targets linux-x64,linux", "unknown target 'linux'")]
+    [InlineData("banana", "'banana' is not a version")]
     [InlineData("v0.0.1", "not 0.0.1; change Directory.Build.props")]
     public async Task Invalid_arguments_are_rejected_before_the_build(string arguments, string message)
     {
