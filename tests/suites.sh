@@ -16,7 +16,7 @@ publish() {
   for project in tests/*/; do
     for assembly in "artifacts/bin/$(basename "$project")"/release/{platform,Platform.*,MudBlazor}.dll; do
       published=$TEST_PUBLISHED/${assembly##*/}
-      [ ! -f "$assembly" ] || [ ! -f "$published" ] || cp "$published" "$assembly"
+      [ ! -f "$assembly" ] || [ ! -f "$published" ] || cp --remove-destination "$published" "$assembly"
     done
   done
 }

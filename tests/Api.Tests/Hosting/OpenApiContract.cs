@@ -25,6 +25,12 @@ internal sealed class OpenApiContract
     private readonly JsonObject _components;
     private readonly Lock _lock = new();
 
+    // Tests read the same 20,000 records many times, and each validation takes half a millisecond.
+    private readonly HashSet<(JsonSchema Schema, string Body)> _valid = [];
+
+    // With new options, the library would analyze the schema again.
+    private readonly EvaluationOptions _flagOptions = Options(OutputFormat.Flag);
+
     public OpenApiContract(string text)
     {
         var document = JsonNode.Parse(text.Replace(OpenApiJson.SchemaPrefix, "#/$defs/", StringComparison.Ordinal))!;
@@ -95,9 +101,14 @@ internal sealed class OpenApiContract
     private IEnumerable<string> Validate(string schemaText, string body, bool isClosed)
     {
         var schema = _schemas.GetOrAdd((schemaText, isClosed), key => Compile(key.Schema, key.IsClosed));
-        var value = JsonNode.Parse(body, documentOptions: new JsonDocumentOptions { MaxDepth = MaxDepth });
-        if (schema.Evaluate(value, Options(OutputFormat.Flag)).IsValid)
+        if (_valid.Contains((schema, body)))
             return [];
+        var value = JsonNode.Parse(body, documentOptions: new JsonDocumentOptions { MaxDepth = MaxDepth });
+        if (schema.Evaluate(value, _flagOptions).IsValid)
+        {
+            _valid.Add((schema, body));
+            return [];
+        }
         var errors = schema.Evaluate(value, Options(OutputFormat.List)).Details.Where(detail => detail.HasErrors)
             .Where(detail => !detail.EvaluationPath.ToString().EndsWith("/oneOf/0", StringComparison.Ordinal))
             .Select(detail => $"{detail.InstanceLocation} {string.Join(", ", detail.Errors!.Values)}");
