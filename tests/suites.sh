@@ -30,7 +30,7 @@ run() {
   flock "$results" cat "$output"
 }
 
-# run_projects TIERS: three projects at a time, because they often wait. The longest start first.
+# run_projects TIERS: two projects at a time, beside the simulator. More only slow each other down. The longest start first.
 run_projects() {
   # The simulator has no real timeouts, so it can use the CPU time that the others leave idle.
   hang_timeout=40m run Simulation "${simulation_tiers:-$1}" nice -n 12 dotnet test tests/Simulation &
@@ -38,7 +38,7 @@ run_projects() {
   export -f run
   export results hang_timeout
   { printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | cut -d / -f 2; } \
-    | awk '!seen[$0]++ && $0 != "Simulation"' | xargs -P 3 -I '{}' bash -c "run {} $1 dotnet test tests/{}"
+    | awk '!seen[$0]++ && $0 != "Simulation"' | xargs -P 2 -I '{}' bash -c "run {} $1 dotnet test tests/{}"
   wait
 }
 
