@@ -16,13 +16,13 @@ internal sealed class BrokerHttp(AdminClient admin)
     // A broker that has no port may have one after its next start.
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
 
-    // Also for the question where the port is: a broker that has just died must not keep what the others tell.
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(2);
-
     private static readonly HttpClient Http = new() { MaxResponseContentBufferSize = MaxBytes };
     private readonly TimeProvider _time = admin.Cluster.Options.TimeProvider;
     private readonly Dictionary<int, Uri> _addresses = [];
     private readonly Dictionary<int, long> _withoutPort = [];
+
+    /// <summary>Includes the lookup of the port. It is short, so that a broker that has just died does not delay each poll of the others.</summary>
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Asks a broker.</summary>
     /// <returns>The answer, or null when the broker has no such port.</returns>
@@ -32,7 +32,7 @@ internal sealed class BrokerHttp(AdminClient admin)
     public async Task<byte[]?> TryGetAsync(int node, string host, string path, CancellationToken cancellation)
     {
         using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limited.CancelAfter(Limit);
+        limited.CancelAfter(Timeout);
         if (await AddressAsync(node, host, limited.Token) is not { } address)
             return null;
         try

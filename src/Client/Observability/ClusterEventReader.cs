@@ -34,6 +34,13 @@ public sealed class ClusterEventReader(AdminClient admin)
 
     private sealed record Answer(byte[] Json, IReadOnlyList<Told> Told, string? Missing);
 
+    /// <summary>How long each broker has to respond. The default of 2 seconds suits a caller that polls.</summary>
+    public TimeSpan BrokerTimeout
+    {
+        get => _http.Timeout;
+        init => _http.Timeout = value;
+    }
+
     /// <summary>Asks all brokers at once. One that does not answer is named in the result, which is the same object as before when all
     /// told the same.</summary>
     /// <exception cref="KafkaException">The cluster cannot be asked for its brokers.</exception>

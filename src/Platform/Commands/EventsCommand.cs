@@ -6,6 +6,10 @@ namespace Platform.Commands;
 internal static class EventsCommand
 {
     private static readonly TimeSpan FollowInterval = TimeSpan.FromSeconds(1);
+
+    // The first request also loads the HTTP client, which takes seconds on a busy machine.
+    private static readonly TimeSpan BrokerTimeout = TimeSpan.FromSeconds(15);
+
     private static readonly Option<int> Last = new("--last", "-n")
     {
         Description = "Number of events to show. The latest is printed last.",
@@ -29,7 +33,7 @@ internal static class EventsCommand
     private static async Task RunAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         output.IsEndless = parsed.GetValue(Follow);
-        var reader = new ClusterEventReader(admin);
+        var reader = new ClusterEventReader(admin) { BrokerTimeout = BrokerTimeout };
         var shown = new HashSet<string>();
         do
         {

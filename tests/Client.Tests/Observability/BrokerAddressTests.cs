@@ -38,4 +38,34 @@ public sealed class BrokerAddressTests
         Assert.Equal(["broker 1 does not respond: platform.http.listener is no host:9644, which is not a valid address",
             "broker 2 has no platform.http.listener"], events.Missing);
     }
+
+    [Fact]
+    public async Task A_broker_that_is_slower_than_the_default_timeout_is_read_with_a_longer_one()
+    {
+        using var http = new RecordingServer();
+        http.Respond = static _ =>
+        {
+            Thread.Sleep(TimeSpan.FromSeconds(3));
+            return (200, "[]");
+        };
+        var configs = new DescribeConfigsResponse
+        {
+            Results =
+            [
+                new()
+                {
+                    ResourceType = (sbyte)ConfigResourceType.Broker,
+                    ResourceName = "1",
+                    Configs = [new() { Name = BrokerHttp.Listener, Value = new Uri(http.Url).Authority }],
+                },
+            ],
+        };
+        await using var brokers = new FakeCluster(1);
+        brokers.Interfere(exchange => exchange.Request is DescribeConfigsRequest ? new Reaction.Respond(configs) : null);
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = brokers.BootstrapServers });
+
+        var events = await new ClusterEventReader(admin) { BrokerTimeout = Eventually.Timeout }.ReadAsync();
+
+        Assert.Empty(events.Missing);
+    }
 }
