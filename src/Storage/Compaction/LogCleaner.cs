@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Platform.Storage.Logs;
+using Platform.Storage.Segments;
 
 namespace Platform.Storage.Compaction;
 
@@ -156,7 +157,7 @@ public sealed class LogCleaner
             GiveUp(log, error);
             return null;
         }
-        catch (Exception error) when (error is CleaningAbortedException or ObjectDisposedException)
+        catch (Exception error) when (error is CleaningAbortedException or ObjectDisposedException or SegmentDeletedException)
         {
             return null;        // retention was there first: another pass may fare better
         }

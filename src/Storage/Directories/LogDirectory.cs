@@ -1,3 +1,5 @@
+using Platform.Storage.Segments;
+
 namespace Platform.Storage.Directories;
 
 /// <summary>One entry of <c>log.dirs</c>, and whether it still can be trusted. The first failed write or flush takes it
@@ -78,11 +80,13 @@ public sealed class LogDirectory(string path)
     }
 
     /// <summary>Handles the error of an operation that can be retried, and returns the exception to throw. The directory stays
-    /// online when only a resource was exhausted.</summary>
+    /// online when only a resource was exhausted, or a segment was deleted meanwhile.</summary>
     internal KafkaStorageException OnError(string message, IOException error)
     {
         if (error is KafkaStorageException handled)
             return handled;
+        if (error is SegmentDeletedException)
+            return new KafkaStorageException(Path, $"{message}: {error.Message}", error);
         if (error is not ResourceExhaustedException exhausted)
             return Fail(message, error);
         return Report(exhausted, NoTime) ?? new KafkaStorageException(Path, $"{message}: {error.Message}", error);

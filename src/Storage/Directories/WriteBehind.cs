@@ -49,6 +49,13 @@ public sealed class WriteBehind(int chunkBytes)
         if (!chunk.File.TryAcquire())
             return;     // the segment was deleted, or the log closed and flushed
         using var file = chunk.File;
-        file.StartWriteback(chunk.Position, chunk.Bytes);
+        try
+        {
+            file.StartWriteback(chunk.Position, chunk.Bytes);
+        }
+        catch (SegmentDeletedException)
+        {
+            return;
+        }
     }
 }

@@ -109,7 +109,7 @@ public sealed class LogScrubber
             if (scanner.NextPosition < size && segment.Size == size)
                 Add(scanner.NextPosition, segment.BaseOffset, "no complete batch starts here");
         }
-        catch (IOException error) when (error is OutOfDescriptorsException || log.IsGone)
+        catch (IOException error) when (error is OutOfDescriptorsException or SegmentDeletedException || log.IsGone)
         {
             return [.. _findings.GetValueOrDefault((log, segment.BaseOffset)) ?? []];
         }

@@ -130,6 +130,10 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
             abortsChanged |= segment.AbortedTransactions.IsUnflushed;
             segment.Flush();
         }
+        catch (SegmentDeletedException)
+        {
+            return;         // compaction flushed the segment that replaces it
+        }
         finally
         {
             segment.File.Release();

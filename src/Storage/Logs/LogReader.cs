@@ -122,7 +122,15 @@ internal sealed class LogReader(LocalLog log, LogOffsets offsets, CompactionProg
                 continue;
             if (!segment.File.TryAcquire())
                 return ReadAgain(limit, found, request);
-            var isRead = Slice(segment, bytes, segment.BaseOffset < limit.SegmentBaseOffset, ref found, request);
+            bool isRead;
+            try
+            {
+                isRead = Slice(segment, bytes, segment.BaseOffset < limit.SegmentBaseOffset, ref found, request);
+            }
+            catch (SegmentDeletedException) when (!log.Segments.All.Contains(segment))
+            {
+                return ReadAgain(limit, found, request);
+            }
             if (segment != segments[^1])
                 openIndexes.OnRead(segment);
             if (isRead)

@@ -83,6 +83,10 @@ internal sealed class TimestampSearch(LocalLog log, LogOffsets offsets, OpenInde
                 if (segment.MaxTimestamp.Timestamp >= timestamp)
                     found = segment.FindByTimestamp(timestamp, offsets.LogStart, segment.Size);
             }
+            catch (SegmentDeletedException) when (!log.Segments.All.Contains(segment))
+            {
+                return false;
+            }
             finally
             {
                 segment.File.Release();

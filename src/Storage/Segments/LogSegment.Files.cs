@@ -71,6 +71,7 @@ internal sealed partial class LogSegment
     /// <summary>Takes the segment out of the log's directory under another name; returns the files to delete.</summary>
     internal IReadOnlyList<string> MarkDeleted()
     {
+        _file.MarkDeleted();
         AbortedTransactions.MarkDeleted();
         return Rename(_suffix + LogFileNames.Deleted);
     }
@@ -78,6 +79,7 @@ internal sealed partial class LogSegment
     /// <summary>Deletes the files that still have their own names, the log first.</summary>
     internal void DeleteUnrenamedFiles()
     {
+        _file.MarkDeleted();
         AbortedTransactions.MarkDeleted();
         _files.DeleteFile(PathOf(LogFileNames.Log, "").ToString());
         foreach (var kind in LogFileNames.SegmentKinds)

@@ -21,6 +21,9 @@ internal sealed class SegmentFile(IFileSystem files, SegmentPath path) : Movable
     // True once the segment has released the file. Its path may then be deleted, or be given to another file.
     private volatile bool _isRetired;
 
+    // True once the segment is out of its log. The file can then be deleted before its owners have finished.
+    private volatile bool _isDeleted;
+
     // True when the descriptor was closed although a slice existed, until the file is opened again.
     private volatile bool _isClosedUnderSlice;
 
@@ -50,7 +53,7 @@ internal sealed class SegmentFile(IFileSystem files, SegmentPath path) : Movable
             {
                 ObjectDisposedException.ThrowIf(Volatile.Read(ref _counts) == 0, this);
                 ThrowIfFlushFailed();
-                _file ??= OpenToKeep(FileOpening.Existing);
+                _file ??= Reopen();
                 _isClosedUnderSlice = false;
                 return _file;
             }
@@ -135,6 +138,9 @@ internal sealed class SegmentFile(IFileSystem files, SegmentPath path) : Movable
     /// <summary>One owner less; the last one closes.</summary>
     internal void Release() => Subtract(1);
 
+    /// <summary>The file is about to be deleted. If it is missing from now on, the disk is not at fault.</summary>
+    internal void MarkDeleted() => _isDeleted = true;
+
     /// <summary>The segment releases its own share.</summary>
     internal void Retire()
     {
@@ -196,6 +202,18 @@ internal sealed class SegmentFile(IFileSystem files, SegmentPath path) : Movable
         KeepWriteErrors(file);
         file.Dispose();
         return true;
+    }
+
+    private IStorageFile Reopen()
+    {
+        try
+        {
+            return OpenToKeep(FileOpening.Existing);
+        }
+        catch (FileNotFoundException missing) when (_isDeleted)
+        {
+            throw new SegmentDeletedException(Name, missing);
+        }
     }
 
     // The segment itself is one of the owners until it is retired.

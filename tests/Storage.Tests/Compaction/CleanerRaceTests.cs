@@ -26,6 +26,59 @@ public sealed class CleanerRaceTests
     }
 
     [Fact]
+    public void A_flush_skips_a_segment_that_compaction_has_just_deleted()
+    {
+        Fill();
+        _harness.Roll();
+        var isFlushed = false;
+        CloseFilesAtRenames(onOther: (operation, _) =>
+        {
+            if (operation != DiskOperation.SyncDirectory || !HasDeletedFiles())
+                return;
+            Once(ref isFlushed, () =>
+            {
+                _harness.Manager.DeleteScheduled(long.MaxValue);
+                _harness.Manager.FlushDirtyLogs(_harness.NowMs);
+            });
+        });
+
+        _harness.Clean();
+
+        Assert.True(isFlushed);
+        Assert.Null(_harness.Log.LogDirectory.Failure);
+        Assert.Equal(_harness.Log.LogEndOffset, _harness.Log.RecoveryPoint);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lookup_whose_segment_is_deleted_before_it_is_opened_uses_the_cleaned_segment(bool isByTimestamp)
+    {
+        Fill();
+        _harness.Roll();
+        _harness.Restart(isClean: true);
+        var isCleaned = false;
+        CloseFilesAtRenames(onOther: (operation, path) =>
+        {
+            if (operation != DiskOperation.Open || !path.EndsWith("index", StringComparison.Ordinal))
+                return;
+            Once(ref isCleaned, () =>
+            {
+                _harness.CleanAll();
+                _harness.Manager.DeleteScheduled(long.MaxValue);
+            });
+        });
+
+        var first = isByTimestamp
+            ? _harness.Log.OffsetForTimestamp(_harness.NowMs, FetchIsolation.LogEnd)?.Offset
+            : _harness.ReadAll(from: 2)[0].Offset;
+
+        Assert.True(isCleaned);
+        Assert.Equal(17, first);
+        Assert.Null(_harness.Log.LogDirectory.Failure);
+    }
+
+    [Fact]
     public void Readers_between_any_two_batches_see_every_newest_record()
     {
         Fill();
@@ -219,6 +272,18 @@ public sealed class CleanerRaceTests
         for (var i = 0; i < 20; i++)
             _harness.Put(($"k{i % 3}", new string('v', 100) + i));
     }
+
+    private bool HasDeletedFiles() => _harness.FileNames().Any(name => name.EndsWith(".deleted", StringComparison.Ordinal));
+
+    // As on Windows, which does not rename an open file.
+    private void CloseFilesAtRenames(Action<DiskOperation, string> onOther) => _harness.Files.Fault = (operation, path) =>
+    {
+        if (operation == DiskOperation.Move)
+            _harness.Files.OpenFiles.CloseAllAt(path);
+        else
+            onOther(operation, path);
+        return null;
+    };
 
     private Dictionary<string, string?> Newest() => _harness.ReadAll()
         .GroupBy(record => record.Key!).ToDictionary(records => records.Key, records => records.Last().Value);
