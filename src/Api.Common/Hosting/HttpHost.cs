@@ -69,6 +69,7 @@ internal static class HttpHost
         pathAliases?.Invoke();
         app.UseWebSockets();
         app.UseRouting();
+        app.UseMiddleware<ForwardedMiddleware>();
         app.UseMiddleware<AuthenticationMiddleware>();
         // A browser loads all files of the page at once, which would exceed a low rate limit.
         documentation();

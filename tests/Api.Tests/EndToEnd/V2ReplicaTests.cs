@@ -68,6 +68,31 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
     }
 
     [Fact]
+    public async Task An_instance_is_taken_over_when_another_server_has_the_address_of_its_owner()
+    {
+        var first = await StartAsync(restPort: Ports.Free());
+        await ProduceAsync("reused", 1, 2);
+        var consumer = await CreateAsync(first, "reused", """ "auto.commit.enable":"false" """, subscribeTo: "reused");
+        Assert.Equal([1], await ReadAsync(first, consumer, "&max_bytes=1"));
+
+        await StopAsync(first);
+        var second = await StartAsync(registryPort: first.BaseAddress!.Port);
+
+        Assert.Equal([2], await ReadAsync(second, consumer));
+    }
+
+    [Fact]
+    public async Task A_forwarded_call_for_an_unknown_instance_is_returned_to_its_sender()
+    {
+        var proxy = await StartAsync();
+        proxy.DefaultRequestHeaders.Add("X-Forward", "true");
+
+        var answer = await proxy.CallAsync(HttpMethod.Get, "/consumers/of-another-cluster/instances/unknown/subscription");
+
+        Assert.Equal(421, answer.Status);
+    }
+
+    [Fact]
     public async Task An_instance_is_made_read_and_deleted_through_different_replicas()
     {
         var (a, b) = (await StartAsync(), await StartAsync());
@@ -154,13 +179,13 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
         }
     }
 
-    private async Task<HttpClient> StartAsync(TimeSpan? timeout = null)
+    private async Task<HttpClient> StartAsync(TimeSpan? timeout = null, int registryPort = 0, int restPort = 0)
     {
         var app = CheckedApi.Build(new ApiOptions
         {
             BootstrapServers = cluster.BootstrapServers,
-            RegistryPort = 0,
-            RestPort = 0,
+            RegistryPort = registryPort,
+            RestPort = restPort,
             ConsumerInstanceTimeout = timeout ?? TimeSpan.FromMinutes(5),
         });
         await app.StartAsync();

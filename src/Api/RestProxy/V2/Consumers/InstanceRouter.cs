@@ -33,7 +33,9 @@ internal sealed class InstanceRouter(ConsumerInstances instances, InstanceLog lo
                     return result;
                 continue;
             }
-            var state = await log.FindAsync(key, context.RequestAborted) ?? throw V2Problems.ConsumerNotFound();
+            // The sender of a forwarded call decides whether the instance exists: it may serve another cluster.
+            var state = await log.FindAsync(key, context.RequestAborted)
+                ?? throw (IsForwarded(context) ? NotOwner() : V2Problems.ConsumerNotFound());
             RequireOwner(state.Settings, context);
             if (await IsAbandonedAsync(context, state, body))
                 await instances.AdoptAsync(state, CallerOf(context));
@@ -53,6 +55,11 @@ internal sealed class InstanceRouter(ConsumerInstances instances, InstanceLog lo
             instance.Login?.Renew(login.Newest);
         return true;
     }
+
+    private static bool IsForwarded(HttpContext context) => context.Request.Headers.ContainsKey(OwnerClient.ForwardHeader);
+
+    private static ProblemException NotOwner() =>
+        new(StatusCodes.Status421MisdirectedRequest, "This REST proxy does not own the consumer instance.");
 
     private static Caller CallerOf(HttpContext context) => context.RequestServices.GetRequiredService<Caller>();
 
@@ -85,9 +92,8 @@ internal sealed class InstanceRouter(ConsumerInstances instances, InstanceLog lo
         // It was ours, or of the process that listened here before us.
         if (state.Owner.Incarnation == log.Self.Incarnation || state.Owner.Url == log.Self.Url)
             return true;
-        if (context.Request.Headers.ContainsKey(OwnerClient.ForwardHeader))
-            throw new ProblemException(StatusCodes.Status421MisdirectedRequest,
-                "This REST proxy does not own the consumer instance.");
+        if (IsForwarded(context))
+            throw NotOwner();
         var outcome = await owners.TrySendAsync(state, context, body);
         if (outcome == ForwardOutcome.NotOwner)
             await log.RefreshAsync(context.RequestAborted);

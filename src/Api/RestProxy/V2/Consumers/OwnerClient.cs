@@ -41,6 +41,9 @@ internal sealed class OwnerClient(ApiOptions options, ListenerTls tls) : IDispos
         try
         {
             using var answer = await AnswerAsync(state.Owner, request, ends);
+            // The owner has stopped, and another server has its address now.
+            if (state.Owner.MarksResponses && !answer.Headers.Contains(ForwardHeader))
+                return ForwardOutcome.NoAnswer;
             if (answer.StatusCode == System.Net.HttpStatusCode.MisdirectedRequest)
                 return ForwardOutcome.NotOwner;
             await CopyAsync(answer, context);

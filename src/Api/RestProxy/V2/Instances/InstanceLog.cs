@@ -32,7 +32,8 @@ internal sealed class InstanceLog(
     public bool IsKept => Options.ConsumerInstancesTopic is not null;
 
     /// <summary>This process.</summary>
-    public InstanceOwner Self => _self ??= new InstanceOwner(IsKept ? address.RestUrl() : "", _incarnation);
+    public InstanceOwner Self =>
+        _self ??= new InstanceOwner(IsKept ? address.RestUrl() : "", _incarnation, MarksResponses: true);
 
     /// <summary>Told when an instance belongs to another process now, or to none. Must not block.</summary>
     public Action<InstanceKey>? Lost { get; set; }
