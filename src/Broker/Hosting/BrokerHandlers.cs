@@ -55,6 +55,9 @@ internal sealed record HandlerParts(
     /// <summary>What clients tell of themselves.</summary>
     public required TelemetryPart Telemetry { get; init; }
 
+    /// <summary>Checks changes of this broker's configs, and waits for their effect.</summary>
+    public required OwnSettings OwnSettings { get; init; }
+
     /// <summary>Undeletes topics.</summary>
     public required UndeletePart Undelete { get; init; }
 
@@ -125,9 +128,8 @@ internal static class BrokerHandlers
             .Add(new DescribeClientQuotasHandler(parts.Metadata))
             .Add(new DeleteTopicsHandler(parts.Controller))
             .Add(new DescribeConfigsHandler(parts.Metadata, parts.Config, Loggers(parts)))
-            .Add(new AlterConfigsHandler(parts.Controller, new OwnSettings(parts.Config.Node)))
-            .Add(new IncrementalAlterConfigsHandler(
-                parts.Controller, new OwnSettings(parts.Config.Node), Loggers(parts)))
+            .Add(new AlterConfigsHandler(parts.Controller, parts.OwnSettings))
+            .Add(new IncrementalAlterConfigsHandler(parts.Controller, parts.OwnSettings, Loggers(parts)))
             .Add(new ListConfigResourcesHandler(parts.Metadata));
     }
 

@@ -36,6 +36,9 @@ internal sealed class BrokerMembership(NodeParts node, Func<IReadOnlyList<EndPoi
         await node.Quorum.WhenAppliedAsync(node.Quorum.Image.Offset).WaitAsync(cancellation);
     }
 
+    /// <summary>Returns when the controller knows which directories are cordoned.</summary>
+    public Task ReportCordonedDirectoriesAsync() => _lifecycle?.ReportCordonedDirectoriesAsync() ?? Task.CompletedTask;
+
     /// <summary>Leaves once others have taken over what is led here, or without a word.</summary>
     public async ValueTask LeaveAsync(bool inOrder)
     {

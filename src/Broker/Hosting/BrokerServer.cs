@@ -1,3 +1,4 @@
+using Platform.Broker.Apis.Configs;
 using Platform.Broker.Apis.Topics;
 using Platform.Broker.Coordination;
 using Platform.Broker.Lifecycle;
@@ -67,6 +68,7 @@ internal sealed class BrokerServer : IAsyncDisposable
             RemoteLookup = tier?.Lookup,
             Moves = _roles.Moves,
             IsInTouch = _membership.IsInTouch,
+            OwnSettings = new OwnSettings(node.Config.Node, _membership.ReportCordonedDirectoriesAsync),
         }), node.Options.Time, quotas);
         _listeners = new BrokerListeners(node, dispatcher, rates, _controller, Replicas);
         var changes = new TopicChanges();

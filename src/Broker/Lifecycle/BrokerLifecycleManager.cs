@@ -31,6 +31,7 @@ internal sealed class BrokerLifecycleManager(
     private const long NeverHeard = long.MinValue / 2;
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
     internal static readonly TimeSpan ShutdownLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CordonReportLimit = TimeSpan.FromSeconds(10);
     private readonly CancellationTokenSource _stopping = new();
     private readonly OfflineDirectoryReport _offline = new(identity, time);
     private Task _heartbeats = Task.CompletedTask;
@@ -94,12 +95,30 @@ internal sealed class BrokerLifecycleManager(
         Volatile.Read(ref _urgent).TrySetResult();
     }
 
+    /// <summary>Returns when the controller knows which directories are cordoned. It learns that from heartbeats only. If
+    /// none gets through in time, a later one reports the change.</summary>
+    public async Task ReportCordonedDirectoriesAsync()
+    {
+        var startedAt = time.GetTimestamp();
+        while (!IsCordonReported() && time.GetElapsedTime(startedAt) < CordonReportLimit && !_stopping.IsCancellationRequested)
+        {
+            Volatile.Read(ref _urgent).TrySetResult();
+            await Task.Delay(RetryDelay, time);
+        }
+    }
+
     /// <summary>Ends the heartbeats without a word.</summary>
     public async Task StopBeatingAsync()
     {
         await Client.Background.CancelAsync(time, _stopping);
         _offline.Dispose();
         await Client.Background.WhenEnded(_heartbeats);
+    }
+
+    private bool IsCordonReported()
+    {
+        var reported = metadata.Image.Cluster.Broker(identity.BrokerId)?.CordonedLogDirs ?? [];
+        return reported.SequenceEqual(identity.CordonedLogDirs());
     }
 
     private async Task<long> RegisterAsync(CancellationToken cancellation)

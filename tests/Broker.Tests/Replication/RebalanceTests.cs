@@ -35,6 +35,21 @@ public sealed class RebalanceTests
     }
 
     [Fact]
+    public async Task The_next_topic_after_a_cordon_or_an_uncordon_is_placed_accordingly()
+    {
+        await using var cluster = await TestCluster.StartThreeAsync();
+        await using var admin = cluster.Admin();
+        var target = new AdminRebalanceCluster(admin, TimeProvider.System);
+
+        await target.CordonAsync(2, isCordoned: true, default);
+        var whileCordoned = await TryCreateAsync(admin, 3);
+        await target.CordonAsync(2, isCordoned: false, default);
+        var afterwards = await TryCreateAsync(admin, 3);
+
+        Assert.Equal((ErrorCode.InvalidReplicationFactor, ErrorCode.None), (whileCordoned, afterwards));
+    }
+
+    [Fact]
     public async Task A_broker_that_is_down_is_emptied_without_being_told()
     {
         await using var cluster = await TestCluster.StartThreeAsync();

@@ -14,13 +14,21 @@ internal sealed class AlterConfigsHandler(IControllerChannel controller, OwnSett
     {
         var checkedResources = request.Resources.ToLookup(Problem);
         if (checkedResources.All(group => group.Key is null))
-            return await controller.SendAsync(request, context);
+            return await ForwardAsync(request, context);
         var response = new AlterConfigsResponse();
         if (checkedResources[null].ToList() is { Count: > 0 } good)
-            response = await controller.SendAsync(
+            response = await ForwardAsync(
                 new AlterConfigsRequest { Resources = good, ValidateOnly = request.ValidateOnly }, context);
         foreach (var group in checkedResources.Where(group => group.Key is not null))
             response.Responses.AddRange(group.Select(resource => Failed(resource, ErrorCode.InvalidConfig, group.Key!)));
+        return response;
+    }
+
+    private async ValueTask<AlterConfigsResponse> ForwardAsync(AlterConfigsRequest request, RequestContext context)
+    {
+        var response = await controller.SendAsync(request, context);
+        if (own is not null)
+            await own.WhenEffectiveAsync(request.Resources.Select(resource => (resource.ResourceType, resource.ResourceName)));
         return response;
     }
 

@@ -23,9 +23,9 @@ internal sealed class IncrementalAlterConfigsHandler(
             else
                 others.Add(resource);
         if (response.Responses.Count == 0)
-            return await controller.SendAsync(request, context);
+            return await ForwardAsync(request, context);
         if (others.Count > 0)
-            response.Responses.InsertRange(0, (await controller.SendAsync(
+            response.Responses.InsertRange(0, (await ForwardAsync(
                 new IncrementalAlterConfigsRequest { Resources = others, ValidateOnly = request.ValidateOnly }, context)).Responses);
         return response;
     }
@@ -37,6 +37,14 @@ internal sealed class IncrementalAlterConfigsHandler(
             return loggers.Alter(resource, validateOnly) is { } error ? Failed(resource, error.Code, error.Message)
                 : new() { ResourceType = resource.ResourceType, ResourceName = resource.ResourceName, ErrorMessage = null };
         return Problem(resource) is { } problem ? Failed(resource, ErrorCode.InvalidConfig, problem) : null;
+    }
+
+    private async ValueTask<IncrementalAlterConfigsResponse> ForwardAsync(IncrementalAlterConfigsRequest request, RequestContext context)
+    {
+        var response = await controller.SendAsync(request, context);
+        if (own is not null)
+            await own.WhenEffectiveAsync(request.Resources.Select(resource => (resource.ResourceType, resource.ResourceName)));
+        return response;
     }
 
     private string? Problem(Resource resource) => own?.Problem(resource.ResourceType, resource.ResourceName,
