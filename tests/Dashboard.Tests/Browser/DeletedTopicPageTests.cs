@@ -70,6 +70,8 @@ public sealed class DeletedTopicPageTests(Chromium chromium) : PlatformPage(chro
         await Page.OpenAsync("/c/local/topics/a");
         await Page.ClickActionAsync("Delete topic");
         await DeletePermanentlyAsync("a");
+        // The rows move when the deleted topic leaves the list, which would make a click miss.
+        await Expect(Page.GetByRole(AriaRole.Checkbox, new() { NameRegex = new("^Select [abc]$") })).ToHaveCountAsync(2);
         await Page.GetByRole(AriaRole.Checkbox, new() { Name = "Select b", Exact = true }).ClickAsync();
         await Button("Delete topics").ClickAsync();
         await DeletePermanentlyAsync("delete 1 topic");
