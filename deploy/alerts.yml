@@ -17,6 +17,10 @@ groups:
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels: {severity: critical}
         annotations: {summary: "{{ $value }} log directories of {{ $labels.instance }} are offline"}
+      - alert: LogDirectoryStalled
+        expr: platform_disk_stalled > 0
+        labels: {severity: warning}
+        annotations: {summary: "The log directory {{ $labels.logdirectory }} of {{ $labels.instance }} is stalled"}
       - alert: DiskFull
         expr: platform_log_directory_full > 0
         labels: {severity: critical}

@@ -5,7 +5,8 @@ namespace Platform.Broker.Coordination;
 
 /// <summary>
 /// One shard with its log: a partition that this broker leads. Everything happens under one lock, in the
-/// order: shard decides, log appends, shard applies, effects. Answers are given when the lock is released.
+/// order: shard decides, log appends, shard applies, effects. Answers are given when the lock is released. While the disk
+/// is slow, the operations that return nothing wait for that lock in a queue, and not on the caller's thread.
 /// </summary>
 internal sealed class CoordinatorPartition(
     TopicPartition partition, int leaderEpoch, ICoordinatorShard shard, CoordinatorSettings settings, TimeProvider time)
@@ -28,6 +29,8 @@ internal sealed class CoordinatorPartition(
     private long _forgetDeletedAtMs = long.MinValue;
     // True while stored offsets belong to deleted or undeleted topics, because the records that move them could not be appended.
     private bool _areOffsetsMisplaced;
+    // 1 from the start of a tick until it has run, so that ticks do not pile up behind a slow append.
+    private int _isTickPending;
 
     /// <summary>Which partition.</summary>
     public TopicPartition Partition { get; } = partition;
@@ -76,7 +79,7 @@ internal sealed class CoordinatorPartition(
     }
 
     /// <summary>The partition is led elsewhere, or cannot be loaded. Whoever waits is told so.</summary>
-    public void Close() => Run(final =>
+    public void Close() => RunOrQueue(final =>
     {
         _state = CoordinatorPartitionState.Closed;
         _alarm?.Dispose();
@@ -87,6 +90,14 @@ internal sealed class CoordinatorPartition(
     /// <summary>Handles a request; it is answered now or later, in any case once.</summary>
     public void Handle(
         IRequest request, CoordinatorRequestContext context, PendingRequest pending, TransactionAppend transaction = default)
+    {
+        if (settings.Log.QueueWhileSlow(Partition) is { } queue)
+            queue.Queue(() => HandleNow(request, context, pending, transaction));
+        else
+            HandleNow(request, context, pending, transaction);
+    }
+
+    private void HandleNow(IRequest request, CoordinatorRequestContext context, PendingRequest pending, TransactionAppend transaction)
     {
         var refusal = ErrorCode.None;
         Run(final =>
@@ -147,7 +158,7 @@ internal sealed class CoordinatorPartition(
     }
 
     /// <summary>Topics are gone.</summary>
-    public void OnTopicsDeleted() => Run(final =>
+    public void OnTopicsDeleted() => RunOrQueue(final =>
     {
         _forgetDeletedAtMs = long.MinValue;
         if (_state == CoordinatorPartitionState.Active)
@@ -160,7 +171,7 @@ internal sealed class CoordinatorPartition(
         // Called out of our own append. Whoever appends looks at the watermark next, and answers without the lock.
         if (_lock.IsHeldByCurrentThread)
             return;
-        Run(final =>
+        RunOrQueue(final =>
         {
             _highWatermark = Math.Max(_highWatermark, settings.Log.HighWatermark(Partition, LeaderEpoch));
             OnCommitted(final);
@@ -168,8 +179,15 @@ internal sealed class CoordinatorPartition(
     }
 
     /// <summary>Fires the timers that are due.</summary>
-    public void OnTick() => Run(final =>
+    public void OnTick()
     {
+        if (Interlocked.Exchange(ref _isTickPending, 1) == 0)
+            RunOrQueue(Tick);
+    }
+
+    private void Tick(List<CoordinatorAnswers.Final> final)
+    {
+        Volatile.Write(ref _isTickPending, 0);
         if (_state != CoordinatorPartitionState.Active)
             return;
         var nowMs = Now();
@@ -181,7 +199,7 @@ internal sealed class CoordinatorPartition(
         while (_timers.TryTakeDue(steadyMs, setBefore, out var key))
             TryExecute(() => Shard.OnTimer(key, nowMs), nowMs, final);
         ForgetDeleted(nowMs, final);
-    });
+    }
 
     // Tried until nothing is left: who reads a new topic from the offsets of an old one passes over records without a word.
     private void ForgetDeleted(long nowMs, List<CoordinatorAnswers.Final> final)
@@ -214,6 +232,14 @@ internal sealed class CoordinatorPartition(
         return nowMs;
     }
 
+    private void RunOrQueue(Action<List<CoordinatorAnswers.Final>> action)
+    {
+        if (settings.Log.QueueWhileSlow(Partition) is { } queue)
+            queue.Queue(() => Run(action));
+        else
+            Run(action);
+    }
+
     private void Run(Action<List<CoordinatorAnswers.Final>> action)
     {
         var final = new List<CoordinatorAnswers.Final>();
@@ -238,12 +264,11 @@ internal sealed class CoordinatorPartition(
         _alarm.Change(TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
     }
 
-    private void OnAlarm()
+    private void OnAlarm() => RunOrQueue(final =>
     {
-        lock (_lock)
-            _alarmAtMs = long.MaxValue;
-        OnTick();
-    }
+        _alarmAtMs = long.MaxValue;
+        Tick(final);
+    });
 
     // A shard that throws has a bug. One bad request must not take the groups of all others down with it.
     private bool TryExecute(

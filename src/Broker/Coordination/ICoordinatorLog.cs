@@ -1,3 +1,4 @@
+using Platform.Broker.Disks;
 using Platform.Storage;
 
 namespace Platform.Broker.Coordination;
@@ -18,6 +19,9 @@ internal interface ICoordinatorLog
     ErrorCode Append(
         TopicPartition partition, int leaderEpoch, Memory<byte> batch, out long endOffset,
         TransactionAppend transaction = default);
+
+    /// <summary>The queue for a shard's operations while an append would block; null to run them on the calling thread.</summary>
+    WorkQueue? QueueWhileSlow(TopicPartition partition) => null;
 
     /// <summary>Begins to ask whether a transaction has the partition; null when nobody need be asked.</summary>
     VerificationGuard? StartVerification(TopicPartition partition, long producerId, short epoch);

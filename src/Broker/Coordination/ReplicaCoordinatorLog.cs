@@ -1,3 +1,4 @@
+using Platform.Broker.Disks;
 using Platform.Broker.Replication;
 using Platform.Storage;
 
@@ -20,6 +21,9 @@ internal sealed class ReplicaCoordinatorLog(ReplicaManager replicas, TimeProvide
         endOffset = appended.LastOffset + 1;
         return appended.Error;
     }
+
+    public WorkQueue? QueueWhileSlow(TopicPartition partition) =>
+        replicas.Find(partition)?.Io is { MustQueueCoordinator: true } io ? io.Coordinator : null;
 
     public VerificationGuard? StartVerification(TopicPartition partition, long producerId, short epoch) =>
         replicas.Find(partition)?.Log.StartVerification(producerId, epoch, sequence: -1, Now());

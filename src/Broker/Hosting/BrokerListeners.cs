@@ -22,6 +22,9 @@ internal sealed class BrokerListeners(
     /// <summary>Where clients find this broker.</summary>
     public IReadOnlyList<EndPoint> Advertised { get; private set; } = [];
 
+    /// <summary>The connections and their request memory.</summary>
+    public IRequestServer Server => _server;
+
     /// <summary>Connections open now.</summary>
     public int ConnectionCount => _server.ConnectionCount;
 

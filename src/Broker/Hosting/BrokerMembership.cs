@@ -26,15 +26,18 @@ internal sealed class BrokerMembership(NodeParts node, Func<IReadOnlyList<EndPoi
     public bool IsInTouch() => _lifecycle?.IsInTouch(_session) == true && !node.Quorum.MaySeemCrashed;
 
     /// <summary>Registers; returns when the controller lets this broker serve.</summary>
-    public async Task JoinAsync(CancellationToken cancellation)
+    public async Task JoinAsync(DiskWatch disks, CancellationToken cancellation)
     {
-        _lifecycle = new BrokerLifecycleManager(Identity(), _channel, node.Metadata,
+        _lifecycle = new BrokerLifecycleManager(Identity() with { Disks = disks }, _channel, node.Metadata,
             TimeSpan.FromMilliseconds(node.Config[BrokerConfigs.BrokerHeartbeatIntervalMs]), node.Options.Time, logger);
         node.Logs.LogDirectoryFailed += OnLogDirectoryFailed;
         await _lifecycle.StartAsync(cancellation);
         // A single node then leads its partitions when the first client connects.
         await node.Quorum.WhenAppliedAsync(node.Quorum.Image.Offset).WaitAsync(cancellation);
     }
+
+    /// <inheritdoc cref="BrokerLifecycleManager.SendHeartbeat"/>
+    public void SendHeartbeat() => _lifecycle?.SendHeartbeat();
 
     /// <summary>Returns when the controller knows which directories are cordoned.</summary>
     public Task ReportCordonedDirectoriesAsync() => _lifecycle?.ReportCordonedDirectoriesAsync() ?? Task.CompletedTask;

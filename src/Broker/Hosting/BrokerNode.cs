@@ -17,6 +17,7 @@ namespace Platform.Broker.Hosting;
 /// metadata as an observer.</summary>
 internal sealed class BrokerNode : IAsyncDisposable
 {
+    private const int MaxAppendCacheRings = 8;
     private static readonly TimeSpan LoadingReportInterval = TimeSpan.FromSeconds(5);
 
     private readonly BrokerConfig _config;
@@ -91,6 +92,9 @@ internal sealed class BrokerNode : IAsyncDisposable
 
     /// <summary>Partitions of the node; null when it is no broker.</summary>
     public ReplicaManager? Replicas => _broker?.Replicas;
+
+    /// <summary>The waits of the broker; null when the node is no broker.</summary>
+    public PressurePart? Pressure => _broker?.Pressure;
 
     /// <summary>Who may do what.</summary>
     public Authorizer Access { get; }
@@ -222,6 +226,9 @@ internal sealed class BrokerNode : IAsyncDisposable
             Progress = loading,
             ReserveBytes = config[BrokerConfigs.LogDirReserveBytes],
             FailsWhenFull = config[BrokerConfigs.LogDirWhenFull] == BrokerConfigs.OfflineWhenFull,
+            Time = config.Node.IsBroker ? options.Time : null,
+            // A seed must give the same run on every machine.
+            AppendCacheRings = options.Time is IEventLoop ? 1 : Math.Min(Environment.ProcessorCount, MaxAppendCacheRings),
             WritebackBytes = config[BrokerConfigs.LogWritebackBytes],
             AreAllThere = present => !new KnownDirectories(options.Files, _metadataDirectory)
                 .IsAnyMissing([.. present.Select(directory => directory.Id)]),

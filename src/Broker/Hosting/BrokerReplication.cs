@@ -1,3 +1,4 @@
+using Platform.Broker.Disks;
 using Platform.Broker.Metadata;
 using Platform.Broker.Quorum;
 using Platform.Broker.Replication;
@@ -15,11 +16,14 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
     private readonly AlterPartitionManager _isrChanges;
     private ClusterImage _cluster = ClusterImage.Empty;
     private ITimer? _isrCheck;
+    private volatile int _ioThreads;
 
     /// <summary>Hosts nothing yet.</summary>
     public BrokerReplication(NodeParts node, TimingWheel timers, Func<long> brokerEpoch, Func<bool> isInTouch)
     {
         _node = node;
+        _ioThreads = node.Config[BrokerConfigs.NumIoThreads];
+        Disks = new DirectoryIoSet(() => _ioThreads, node.Options.Time);
         var logging = node.Options.LoggerFactory;
         // A change of the in-sync replicas lets acks=all go on: it must not wait behind a creation of topics.
         _channel = QuorumSetup.Channel(node);
@@ -33,6 +37,7 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
         {
             OnEvent = node.Tell,
             IsInTouch = isInTouch,
+            Disks = Disks,
         };
         Replicas = new ReplicaManager(node.Logs, timers, context);
         Fetchers = new ReplicaFetcherManager(ReplicaFetcherOptions.From(node.Config, node.Options.Time,
@@ -42,12 +47,20 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
     /// <summary>The partitions.</summary>
     public ReplicaManager Replicas { get; }
 
+    /// <summary>The threads and the health of the log directories.</summary>
+    public DirectoryIoSet Disks { get; }
+
     /// <summary>The fetchers.</summary>
     public ReplicaFetcherManager Fetchers { get; }
 
     /// <summary>Learns which brokers are there. To be told before the partitions: a leader that hears that the in-sync replicas
     /// are others looks once whom it still waits for, and must not find a dead follower alive.</summary>
-    public void Publish(MetadataDelta delta, MetadataImage image) => Volatile.Write(ref _cluster, image.Cluster);
+    public void Publish(MetadataDelta delta, MetadataImage image)
+    {
+        Volatile.Write(ref _cluster, image.Cluster);
+        if (delta.Configurations.HasChanges)
+            _ioThreads = image.Configurations.Effective(_node.Config, _node.NodeId)[BrokerConfigs.NumIoThreads];
+    }
 
     /// <summary>Begins to look for followers that lag. A follower leaves after once to one and a half times
     /// replica.lag.time.max.ms, as in Kafka.</summary>

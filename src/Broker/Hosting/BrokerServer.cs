@@ -71,6 +71,7 @@ internal sealed class BrokerServer : IAsyncDisposable
             OwnSettings = new OwnSettings(node.Config.Node, _membership.ReportCordonedDirectoriesAsync),
         }), node.Options.Time, quotas);
         _listeners = new BrokerListeners(node, dispatcher, rates, _controller, Replicas);
+        Pressure = new PressurePart(node, _replication, _membership, _listeners.Server, logger);
         var changes = new TopicChanges();
         _metrics = new BrokerMetrics(
             node.NodeId, topicMetrics, Replicas, _replication.Fetchers, _roles.Moves, dispatcher.Metrics, quotas.Throttled, () => _listeners.ConnectionCount,
@@ -78,7 +79,7 @@ internal sealed class BrokerServer : IAsyncDisposable
 
         // They begin in this order, and end in the reverse one: clients of this very broker before its listeners.
         BrokerPart?[] parts =
-            [transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles, undelete, _listeners, tier, schemas, telemetry];
+            [Pressure, transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles, undelete, _listeners, tier, schemas, telemetry];
         _parts = [.. parts.OfType<BrokerPart>()];
         Follow(_replication, Registered(_roles.Publisher), schemas.Validation, quotas, rates, changes,
             Registered(tier?.Manager ?? (IMetadataPublisher)new TieredTopicsRefusal(node.Config, logger, node.OnFatal)));
@@ -89,6 +90,9 @@ internal sealed class BrokerServer : IAsyncDisposable
 
     /// <summary>Partitions that are hosted here.</summary>
     public ReplicaManager Replicas => _replication.Replicas;
+
+    /// <summary>The waits for disks, threads and request memory.</summary>
+    public PressurePart Pressure { get; }
 
     /// <summary>True while the controller lets this broker serve.</summary>
     public bool IsServing => _membership.IsServing;
@@ -104,7 +108,7 @@ internal sealed class BrokerServer : IAsyncDisposable
     {
         _parts.ForEach(static part => part.Start());
         await _listeners.WhenReadyAsync(cancellation);
-        await _membership.JoinAsync(cancellation);
+        await _membership.JoinAsync(Pressure.Watch, cancellation);
         _roles.SetStrayLogsAside();
         WarnOfOverriddenConfigs();
         _listeners.Open();

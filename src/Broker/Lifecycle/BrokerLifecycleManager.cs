@@ -17,6 +17,9 @@ internal sealed record BrokerIdentity(
     /// <summary>Directories that have failed since the start.</summary>
     public Func<IReadOnlyList<Uuid>> OfflineLogDirs { get; init; } = () => [];
 
+    /// <summary>Reports stalled directories; null if there is nothing to report.</summary>
+    public DiskWatch? Disks { get; init; }
+
     /// <summary>log.dir.failure.timeout.ms, and what is done when the controller has not heard of a failed directory by
     /// then: others would wait for a leader that cannot write.</summary>
     public (TimeSpan Limit, Action<Exception> GiveUp) LogDirFailure { get; init; } =
@@ -92,8 +95,11 @@ internal sealed class BrokerLifecycleManager(
     public void OnLogDirectoryFailed()
     {
         _offline.Expect();
-        Volatile.Read(ref _urgent).TrySetResult();
+        SendHeartbeat();
     }
+
+    /// <summary>Sends the next heartbeat early. From any thread; returns at once.</summary>
+    public void SendHeartbeat() => Volatile.Read(ref _urgent).TrySetResult();
 
     /// <summary>Returns when the controller knows which directories are cordoned. It learns that from heartbeats only. If
     /// none gets through in time, a later one reports the change.</summary>
@@ -102,7 +108,7 @@ internal sealed class BrokerLifecycleManager(
         var startedAt = time.GetTimestamp();
         while (!IsCordonReported() && time.GetElapsedTime(startedAt) < CordonReportLimit && !_stopping.IsCancellationRequested)
         {
-            Volatile.Read(ref _urgent).TrySetResult();
+            SendHeartbeat();
             await Task.Delay(RetryDelay, time);
         }
     }
@@ -195,7 +201,7 @@ internal sealed class BrokerLifecycleManager(
     private async Task<BrokerHeartbeatResponse?> SendBeatAsync(bool wantShutDown, CancellationToken cancellation)
     {
         var offline = identity.OfflineLogDirs();
-        var response = await TrySendAsync(new BrokerHeartbeatRequest
+        var request = new BrokerHeartbeatRequest
         {
             BrokerId = identity.BrokerId,
             BrokerEpoch = BrokerEpoch,
@@ -204,9 +210,14 @@ internal sealed class BrokerLifecycleManager(
             WantShutDown = wantShutDown,
             CordonedLogDirs = [.. identity.CordonedLogDirs()],
             OfflineLogDirs = [.. offline],
-        }, cancellation);
+        };
+        identity.Disks?.Report(request);
+        var response = await TrySendAsync(request, cancellation);
         if (response is { ErrorCode: ErrorCode.None })
+        {
             _offline.OnHeard(offline);
+            identity.Disks?.OnResponse(response);
+        }
         if (response is { ErrorCode: not ErrorCode.None })
             logger.HeartbeatFailed(identity.BrokerId, RefusalExplainer.Heartbeat(response.ErrorCode));
         return response;

@@ -38,6 +38,16 @@ internal static partial class LifecycleLog
     [LoggerMessage(LogLevel.Critical, "The log directory {Directory} failed and is offline")]
     public static partial void LogDirectoryOffline(this ILogger logger, Exception error, string directory);
 
+    [LoggerMessage(LogLevel.Error, "The log directory {Directory} is stalled: a disk call exceeded platform.log.dir.stall.timeout.ms. "
+        + "Its partitions move to healthy in-sync replicas where there are any. Check the disk")]
+    public static partial void LogDirectoryStalled(this ILogger logger, string directory);
+
+    [LoggerMessage(LogLevel.Information, "The log directory {Directory} responds again, and counts as recovered after {Seconds} s without a stall")]
+    public static partial void LogDirectoryResponds(this ILogger logger, string directory, double seconds);
+
+    [LoggerMessage(LogLevel.Information, "The log directory {Directory} has recovered. The broker takes its leaderships back")]
+    public static partial void LogDirectoryRecovered(this ILogger logger, string directory);
+
     [LoggerMessage(LogLevel.Error, "The disk of log directory {Directory} is full, so producers get KAFKA_STORAGE_ERROR and retry: {Problem}. "
         + "Free disk space, delete topics, or lower their retention.ms or retention.bytes. Appends resume automatically when space is available")]
     public static partial void LogDirectoryFull(this ILogger logger, string directory, string problem);

@@ -198,6 +198,7 @@ internal sealed class ReplicaPublisher(
         var partition = replicas.Follow(
             id, settings.Log, registration.Leader, registration.LeaderEpoch, directories.Wanted(id, registration));
         partition.RemoteId = id with { TopicId = _image.Topics.Find(id.TopicId)!.OriginalId };
+        partition.IsSpareFollower = !registration.Isr.Contains(brokerId) && registration.Isr.Count >= settings.MinInSyncReplicas;
         Throttle(partition, settings);
         directories.Settle(partition, registration);
         TellWhenOfThePast(partition, registration);

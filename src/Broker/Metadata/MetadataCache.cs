@@ -11,6 +11,7 @@ internal sealed class MetadataCache(string clusterId, int nodeId)
         [.. Cluster.Metadata.SupportedFeatures.All.Select(f => new SupportedFeature(f.Key, f.Value.Min, f.Value.Max))];
 
     private MetadataImage _image = MetadataImage.Empty;
+    private volatile bool _isOutdated;
 
     /// <summary>Id of the cluster.</summary>
     public string ClusterId { get; } = clusterId;
@@ -23,6 +24,13 @@ internal sealed class MetadataCache(string clusterId, int nodeId)
     {
         get => Volatile.Read(ref _image);
         set => Volatile.Write(ref _image, value);
+    }
+
+    /// <summary>True while the image names this broker as the leader of partitions that it has lost after a stall.</summary>
+    public bool IsOutdated
+    {
+        get => _isOutdated;
+        set => _isOutdated = value;
     }
 
     /// <summary>Features that this software can run at.</summary>

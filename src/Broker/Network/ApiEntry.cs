@@ -36,7 +36,7 @@ internal sealed class ApiEntry<TRequest, TResponse>(
             var pending = handler.HandleAsync(request, context);
             return pending.IsCompletedSuccessfully ? new(pending.Result) : AwaitAsync(pending, request, context);
         }
-        catch (Exception error) when (error is not ProtocolException)
+        catch (Exception error) when (error is not (ProtocolException or DisconnectException))
         {
             return new(Fail(request, context, error));
         }
@@ -48,7 +48,7 @@ internal sealed class ApiEntry<TRequest, TResponse>(
         {
             return await pending;
         }
-        catch (Exception error)
+        catch (Exception error) when (error is not DisconnectException)
         {
             return Fail(request, context, error);
         }
@@ -74,4 +74,7 @@ internal sealed class ApiEntry<TRequest, TResponse>(
 }
 
 /// <summary>A request that cannot be answered, so that its connection must close.</summary>
-internal sealed class UnansweredRequestException(string message, Exception? cause = null) : Exception(message, cause);
+internal class UnansweredRequestException(string message, Exception? cause = null) : Exception(message, cause);
+
+/// <summary>A handler closes the connection on purpose, so that the client asks another broker.</summary>
+internal sealed class DisconnectException(string message) : UnansweredRequestException(message);

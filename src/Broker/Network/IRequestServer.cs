@@ -13,6 +13,12 @@ internal interface IRequestServer : IAsyncDisposable
     /// <summary>The request memory of all its connections.</summary>
     RequestMemoryBudget Memory { get; }
 
+    /// <summary>Soon closes the connections whose oldest request does not complete. Their clients then look for new leaders at once,
+    /// instead of after their request timeout.</summary>
+    void CloseStuckConnections()
+    {
+    }
+
     /// <summary>Takes a port without accepting yet.</summary>
     BoundListener Bind(ListenerOptions options);
 

@@ -37,6 +37,10 @@ internal sealed class KafkaConnection : IDisposable
     private ProtocolWriter? _held;
     private int _heldForBytes;
 
+    // Both count up. They differ while the loop is in a handler or a send.
+    private long _dispatched;
+    private long _served;
+
     public KafkaConnection(
         ClientSocket socket, ConnectionContext context, RequestDispatcher dispatcher, RequestMemoryBudget memory, ConnectionLimits limits,
         TimeProvider time)
@@ -61,6 +65,18 @@ internal sealed class KafkaConnection : IDisposable
     /// <summary>True while a part of a request has come and the rest has not: it takes memory that others wait for.</summary>
     public bool IsReceiving { get; private set; }
 
+    /// <summary>A number that stays the same until the oldest request in flight completes; null if none is in flight.</summary>
+    public long? OldestRequest
+    {
+        get
+        {
+            var served = Volatile.Read(ref _served);
+            if (_queue is { IsIdle: false } queue)
+                return queue.Finished;
+            return Volatile.Read(ref _dispatched) == served ? null : ~served;
+        }
+    }
+
     /// <summary>Serves until either side closes, and tells the owner. Never throws: what went wrong is logged here.</summary>
     public async Task RunAsync(ILogger logger, IConnectionOwner owner, ClosingLog closing, IListenerSecurity? security = null)
     {
@@ -81,6 +97,7 @@ internal sealed class KafkaConnection : IDisposable
                     LastActiveMs = _time.SteadyMs();
                 }
                 await ServeAsync(length);
+                _served = _dispatched;
                 if (Context.Login is { Failure: { } reason })
                     await RefuseAsync(reason);
             }
@@ -203,6 +220,7 @@ internal sealed class KafkaConnection : IDisposable
         try
         {
             await ReceiveFrameAsync(frame.Buffer, length);
+            _dispatched++;
             pending = _dispatcher.DispatchAsync(frame.Buffer.AsMemory(0, length), Context, frame);
             // What follows a token must not run before the token is known to be right.
             if (Context.Login is { IsDone: false })

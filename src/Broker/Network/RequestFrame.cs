@@ -9,6 +9,7 @@ internal sealed class RequestFrame : IDisposable
     private readonly RequestMemoryPool _pool;
     private readonly int _length;
     private byte[]? _buffer;
+    private bool _isHeldForDisk;
 
     /// <summary>Takes over a reservation of <paramref name="length"/> bytes, even if the allocation fails.</summary>
     public RequestFrame(RequestMemoryPool pool, int length, int readAheadBytes)
@@ -31,6 +32,9 @@ internal sealed class RequestFrame : IDisposable
 
     private bool IsReused => _length <= MemoryLimit.OfProcess.PooledBuffer;
 
+    /// <inheritdoc cref="RequestMemoryPool.TryHoldForDisk"/>
+    public bool TryHoldForDisk(bool ignoreLimit) => _isHeldForDisk = _isHeldForDisk || _pool.TryHoldForDisk(_length, ignoreLimit);
+
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -38,6 +42,8 @@ internal sealed class RequestFrame : IDisposable
             return;
         if (IsReused)
             ArrayPool<byte>.Shared.Return(buffer);
+        if (_isHeldForDisk)
+            _pool.EndHoldForDisk(_length);
         _pool.Release(_length);
     }
 }

@@ -11,6 +11,8 @@ internal sealed class RequestMemoryPool(string name, long capacityBytes)
     private readonly Lock _lock = new();
     private readonly LinkedList<Waiter> _queue = [];
     private long _usedBytes;
+    private long _heldForDiskBytes;
+    private long _grantsAfterWait;
     private int _waiting;
 
     public string Name => name;
@@ -21,6 +23,21 @@ internal sealed class RequestMemoryPool(string name, long capacityBytes)
 
     /// <summary>The number of requests that wait for memory.</summary>
     public int Waiting => Volatile.Read(ref _waiting);
+
+    /// <summary>The number of requests that have waited and got their memory.</summary>
+    public long GrantsAfterWait => Volatile.Read(ref _grantsAfterWait);
+
+    /// <summary>Marks reserved bytes as waiting for a slow disk. Such requests leave half of the pool to the other disks.</summary>
+    public bool TryHoldForDisk(int bytes, bool ignoreLimit)
+    {
+        var heldBytes = Interlocked.Add(ref _heldForDiskBytes, bytes);
+        if (ignoreLimit || heldBytes <= capacityBytes / 2)
+            return true;
+        EndHoldForDisk(bytes);
+        return false;
+    }
+
+    public void EndHoldForDisk(int bytes) => Interlocked.Add(ref _heldForDiskBytes, -bytes);
 
     public bool TryReserve(int bytes) => Waiting == 0 && TryTake(bytes);
 
@@ -67,6 +84,7 @@ internal sealed class RequestMemoryPool(string name, long capacityBytes)
         while (_queue.First is { } node && TryTake(node.Value.Bytes))
         {
             Remove(node);
+            _grantsAfterWait++;
             node.Value.Granted.SetResult();
         }
     }

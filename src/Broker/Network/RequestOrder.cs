@@ -8,7 +8,12 @@ namespace Platform.Broker.Network;
 internal sealed class RequestOrder(TimeProvider time)
 {
     private const short FirstVersionOfBrokers = 4;
+
+    /// <summary>A connection with more records in the queues of slow disks is not read, which slows its producer down.</summary>
+    private const int MaxQueuedForDiskBytes = 256 * 1024;
+
     private readonly Lock _lock = new();
+    private int _queuedForDiskBytes;
     private int _appends;
     private int _changes;
     private TaskCompletionSource? _turn;
@@ -18,7 +23,7 @@ internal sealed class RequestOrder(TimeProvider time)
     public Task? TurnOf(ApiKey api)
     {
         // Only the caller makes these grow.
-        if (Volatile.Read(ref _changes) == 0 && (api == ApiKey.Produce || Volatile.Read(ref _appends) == 0))
+        if (MayBegin(api))
             return null;
         lock (_lock)
         {
@@ -52,9 +57,27 @@ internal sealed class RequestOrder(TimeProvider time)
         turn?.SetResult();
     }
 
+    /// <summary>Counts records that enter the queue of a slow disk, or that leave it if <paramref name="bytes"/> is negative.</summary>
+    public void OnQueuedForDisk(int bytes)
+    {
+        TaskCompletionSource? turn = null;
+        lock (_lock)
+        {
+            _queuedForDiskBytes += bytes;
+            if (MayBegin(_next))
+                (turn, _turn) = (_turn, null);
+        }
+        turn?.SetResult();
+    }
+
     private ref int CountOf(ApiKey api) => ref api == ApiKey.Produce ? ref _appends : ref _changes;
 
-    private bool MayBegin(ApiKey api) => _changes == 0 && (api == ApiKey.Produce || _appends == 0);
+    private bool MayBegin(ApiKey api)
+    {
+        if (Volatile.Read(ref _changes) > 0)
+            return false;
+        return api == ApiKey.Produce ? Volatile.Read(ref _queuedForDiskBytes) <= MaxQueuedForDiskBytes : Volatile.Read(ref _appends) == 0;
+    }
 
     private static bool ChangesWhatOthersRead(ApiKey api, short version) => api switch
     {

@@ -23,6 +23,7 @@ internal sealed class ResponseQueue
     private volatile Exception? _failure;
     private TaskCompletionSource? _sent;
     private int _unsent;
+    private long _finished;
 
     /// <param name="maxInFlight">The most responses that may wait.</param>
     /// <param name="send">Sends one response.</param>
@@ -38,6 +39,9 @@ internal sealed class ResponseQueue
 
     /// <summary>True when every response so far has been sent, so that the next may be sent directly.</summary>
     public bool IsIdle => Volatile.Read(ref _unsent) == 0 && _failure is null;
+
+    /// <summary>Grows with each response that has left the queue.</summary>
+    public long Finished => Volatile.Read(ref _finished);
 
     /// <summary>The error of the first response that failed. No later response is sent.</summary>
     public Exception? Failure => _failure;
@@ -89,6 +93,7 @@ internal sealed class ResponseQueue
                 _failure ??= error;
                 _close();
             }
+            _finished += count;
             Interlocked.Add(ref _unsent, -count);
             Interlocked.Exchange(ref _sent, null)?.SetResult();
         }

@@ -15,6 +15,9 @@ internal sealed class SocketServer(
     /// <summary>Connections over their quota that are kept open until their time is over.</summary>
     private const int MaxTurnedAway = 1_000;
 
+    /// <summary>Twice the default max wait of a fetch.</summary>
+    private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentDictionary<KafkaConnection, Task> _connections = new();
@@ -87,6 +90,9 @@ internal sealed class SocketServer(
         _listeners.Add((listener.Socket, AcceptLoopAsync(listener)));
         _idleSweep ??= time.CreateTimer(_ => CloseIdle(), null, TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10));
     }
+
+    /// <inheritdoc/>
+    public void CloseStuckConnections() => _ = CloseStuckConnectionsAsync();
 
     /// <summary>Stops accepting, closes every connection and waits for their loops.</summary>
     public async ValueTask DisposeAsync()
@@ -180,7 +186,7 @@ internal sealed class SocketServer(
             Order = new RequestOrder(time),
         };
         var connection = new KafkaConnection(
-            ClientSocket.Of(socket, listener.IsController), context, dispatcher, Memory, limits, time);
+            ClientSocket.Of(socket, listener.IsController, readsAhead: true), context, dispatcher, Memory, limits, time);
         _connections[connection] = Task.CompletedTask;
         listener.Limits?.OnOpened();
         var serving = connection.RunAsync(logger, this, _closing, listener.Security);
@@ -237,6 +243,17 @@ internal sealed class SocketServer(
     {
         if (_perIp.AddOrUpdate(host, 0, static (_, count) => count - 1) <= 0)
             _perIp.TryRemove(new KeyValuePair<string, int>(host, 0));
+    }
+
+    private async Task CloseStuckConnectionsAsync()
+    {
+        var waiting = _connections.Keys.Select(static connection => (connection, connection.OldestRequest)).ToList();
+        await Task.Delay(StuckAfter, time);
+        foreach (var (connection, request) in waiting)
+        {
+            if (request is not null && connection.OldestRequest == request)
+                connection.Abort();
+        }
     }
 
     private void CloseIdle()

@@ -74,6 +74,14 @@ internal sealed class DelayedFetch : DelayedOperation
     protected override void OnComplete()
     {
         var question = Interlocked.Exchange(ref _question, null)!;
+        if (_replicas.FindBlocking(question.Targets, _request) is { } slow)
+            slow.Io.Queue(() => Respond(question));
+        else
+            Respond(question);
+    }
+
+    private void Respond(Question question)
+    {
         try
         {
             var answer = Answer(question);

@@ -42,6 +42,9 @@ internal sealed class OperationWatchers
     private List<(DelayedOperation Operation, int Place)>? _operations;
     private volatile bool _any;
 
+    /// <summary>True if an operation may be waiting.</summary>
+    public bool IsWatched => _any;
+
     /// <summary>Adds an operation; the caller then tests it once more, in case the condition came true in between.</summary>
     /// <param name="operation">The operation.</param>
     /// <param name="place">What it is told when this partition changes, if it watches several.</param>

@@ -36,7 +36,12 @@ internal sealed class FollowedPartitions
             if (_partitions.TryGetValue(followed.Id.TopicPartition, out var known))
             {
                 if (known.Partition == followed.Partition && known.Follower.LeaderEpoch == followed.Follower.LeaderEpoch)
+                {
+                    // A change of the ISR can stop the fetches of a stalled replica.
+                    if (known.Partition.Io.Directory.HasStalled)
+                        _changed.Add(known);
                     return false;
+                }
                 GiveUp(known);
             }
             _partitions[followed.Id.TopicPartition] = followed;

@@ -13,24 +13,24 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     /// <param name="session">The follower's session, which has taken over what the request says.</param>
     /// <param name="request">What holds for the whole fetch.</param>
     /// <param name="isFull">True when the follower must be told of every partition.</param>
-    public ValueTask<List<FetchedPartition>> ReadAsync(ReplicaSession session, FetchParams request, bool isFull)
+    public async ValueTask<List<FetchedPartition>> ReadAsync(ReplicaSession session, FetchParams request, bool isFull)
     {
         var cannotWait = isFull || request.MaxWaitMs <= 0;
-        var fetched = Read(session, request, mayPostpone: !cannotWait);
-        return cannotWait || DelayedFetch.IsEnough(fetched, request.MinBytes) ? new(fetched) : new(WaitAsync(session, fetched, request));
-    }
-
-    private async Task<List<FetchedPartition>> WaitAsync(ReplicaSession session, List<FetchedPartition> fetched, FetchParams request)
-    {
         var deadlineMs = _timers.NowMs + request.MaxWaitMs;
-        while (!DelayedFetch.IsEnough(fetched, request.MinBytes) && _timers.NowMs < deadlineMs)
+        while (true)
         {
+            session.ListDueWatermarks(cannotWait ? long.MaxValue : replicas.NowMs);
+            var taken = session.Take();
+            if (replicas.IsAnyDiskSlow && replicas.FindBlocking(taken.Select(static one => one.Target), request) is { } slow)
+                await slow.Io.ToReadThread();
+            var fetched = Read(session, taken, request, mayPostpone: !cannotWait);
+            if (cannotWait || DelayedFetch.IsEnough(fetched, request.MinBytes) || _timers.NowMs >= deadlineMs)
+                return fetched;
             DelayedFetch.Release(fetched);
             await WhenNewsAsync(session, Math.Min(deadlineMs - _timers.NowMs, session.TimeUntilWatermarkMs(replicas.NowMs)));
             // What the follower holds has been counted. What was read before is read again as long as the follower has to be told of it.
-            fetched = Read(session, request.Waiting(), mayPostpone: true);
+            request = request.Waiting();
         }
-        return fetched;
     }
 
     private async Task WhenNewsAsync(ReplicaSession session, long timeoutMs)
@@ -43,11 +43,9 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     }
 
     // In order until the request's bytes are used up. Who had to stand back goes first the next time.
-    private List<FetchedPartition> Read(ReplicaSession session, in FetchParams request, bool mayPostpone)
+    private List<FetchedPartition> Read(ReplicaSession session, List<SessionPartition> taken, in FetchParams request, bool mayPostpone)
     {
         var nowMs = replicas.NowMs;
-        session.ListDueWatermarks(mayPostpone ? nowMs : long.MaxValue);
-        var taken = session.Take();
         var fetched = new List<FetchedPartition>(taken.Count);
         List<SessionPartition>? served = null;
         var left = request.MaxBytes;

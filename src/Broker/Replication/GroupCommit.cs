@@ -1,3 +1,5 @@
+using Platform.Broker.Disks;
+
 namespace Platform.Broker.Replication;
 
 /// <summary>Flushes a partition's log for appends that wait until they are on disk. At most one flush runs at a time;

@@ -9,10 +9,17 @@ internal sealed partial class Partition
 {
     private GroupCommit? _commits;
 
+    private bool HasUnflushedRecords => Log.Config.FlushOnAck && Log.RecoveryPoint < Log.LogEndOffset && Log.LogDirectory.Failure is null;
+
     /// <summary>Retries a follower's flush that failed. Its next fetch tells the leader that the records are on disk.</summary>
     /// <returns>False when they are still not flushed.</returns>
     public bool TryFlushBeforeFetch()
     {
+        if (Io.IsSlow && HasUnflushedRecords)
+        {
+            RequestFlush();
+            return false;
+        }
         try
         {
             FlushWhatCounts();
@@ -27,22 +34,15 @@ internal sealed partial class Partition
     // A process that was killed leaves records that no disk has yet; to the next one they look like all the others.
     private void FlushWhatCounts()
     {
-        if (Log.Config.FlushOnAck && Log.RecoveryPoint < Log.LogEndOffset && Log.LogDirectory.Failure is null)
+        if (HasUnflushedRecords)
             Log.Flush();
     }
 
-    // What was appended counts now, or once it is flushed. True when the high watermark moved.
-    private bool CountAppend()
+    private void RequestFlush()
     {
-        if (Log.Config.FlushOnAck)
-        {
-            (_commits ??= new GroupCommit(FlushAndCount, () => context.FlushThreadsOf(Log.LogDirectory))).Request();
-            return false;
-        }
-        var moved = _leader!.OnLocalAppend(Log.LogEndOffset, context.NowMs);
-        if (moved)
-            PublishHighWatermark();
-        return moved;
+        lock (_lock)
+            _commits ??= new GroupCommit(FlushAndCount, () => Io.Directory.Flushes);
+        _commits.Request();
     }
 
     private void FlushAndCount()

@@ -50,6 +50,15 @@ internal sealed partial class Partition
         }
     }
 
+    /// <summary>True if <see cref="Read"/> would wait for a slow disk.</summary>
+    public bool DoesReadBlock(FetchTarget target, in FetchParams request)
+    {
+        if (!Io.IsSlow || CheckAccess(target, request.ClientRack) != ErrorCode.None)
+            return false;
+        var log = Log;
+        return target.FetchOffset < (request.IsFollower ? log.LogEndOffset : log.HighWatermark) && !log.IsCached(target.FetchOffset);
+    }
+
     /// <summary>Is there anything that a fetch has not seen which found nothing to send?</summary>
     public bool HasChanged(in FetchedPartition found, in FetchParams request)
     {
@@ -97,7 +106,12 @@ internal sealed partial class Partition
         if (read.Error != ErrorCode.None)
             return FetchErrors.Clear(data, MayBeOnNewLeader(read, isolation, clientRack) ? ErrorCode.NotLeaderOrFollower : read.Error);
         data.LastStableOffset = read.LastStableOffset;
-        data.Records = read.Records.Slice is FileRecordsSlice slice ? slice.ForResponse() : read.Records;
+        data.Records = read.Records;
+        if (read.Records.Slice is FileRecordsSlice slice)
+        {
+            slice.Scheduler = Io;
+            data.Records = slice.ForResponse();
+        }
         data.AbortedTransactions = read.AbortedTransactions is { } aborted ? InResponse(aborted) : null;
         return data;
     }

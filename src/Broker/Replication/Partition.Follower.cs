@@ -7,6 +7,18 @@ namespace Platform.Broker.Replication;
 /// of an old leader may arrive after the new one was announced.</content>
 internal sealed partial class Partition
 {
+    private volatile bool _isSpareFollower;
+
+    /// <summary>True if the partition has enough in-sync replicas without this one.</summary>
+    public bool IsSpareFollower
+    {
+        get => _isSpareFollower;
+        set => _isSpareFollower = value;
+    }
+
+    /// <summary>True if a follower's append must run on the threads of the log directory.</summary>
+    public bool DoFollowerAppendsBlock => Io.IsSlow || Log.Config is { FlushOnAck: true } or { FlushMessages: not long.MaxValue };
+
     /// <summary>What the log holds, for the next fetch.</summary>
     public FollowedLog Followed =>
         new(Log.LogStartOffset, Log.LogEndOffset, Log.HighWatermark, Log.LatestEpoch);
@@ -24,14 +36,14 @@ internal sealed partial class Partition
         var appended = AppendInEpoch(records, leaderEpoch, leaderHighWatermark, leaderLogStart);
         // Consumers may wait at a follower, too (KIP-392).
         if (Log.HighWatermark > watermark)
-            FetchWatchers.Check();
+            CheckConsumerFetches();
         return appended;
     }
 
     private LogAppendInfo AppendInEpoch(
         ReadOnlyMemory<byte> records, int leaderEpoch, long leaderHighWatermark, long leaderLogStart)
     {
-        lock (_lock)
+        using (BeginExclusiveWrite())
         {
             if (!IsFollowing(leaderEpoch))
                 return Refused(ErrorCode.FencedLeaderEpoch);
@@ -55,7 +67,7 @@ internal sealed partial class Partition
     /// <exception cref="KafkaStorageException">The log directory failed, now or before.</exception>
     public long? TruncateToLeader(int leaderEpoch, int epoch, long endOffset)
     {
-        lock (_lock)
+        using (BeginExclusiveWrite())
         {
             if (!IsFollowing(leaderEpoch))
                 return null;
@@ -70,7 +82,7 @@ internal sealed partial class Partition
     /// <exception cref="KafkaStorageException">The log directory failed, now or before.</exception>
     public bool ReturnToRange(int leaderEpoch, OutOfRangeStep step)
     {
-        lock (_lock)
+        using (BeginExclusiveWrite())
         {
             if (!IsFollowing(leaderEpoch))
                 return false;
@@ -88,7 +100,7 @@ internal sealed partial class Partition
     public bool RebuildFromRemote(int leaderEpoch, long localStart, long logStart, ReadOnlyMemory<byte> leaderEpochs,
         ReadOnlyMemory<byte> producerSnapshot)
     {
-        lock (_lock)
+        using (BeginExclusiveWrite())
         {
             if (!IsFollowing(leaderEpoch))
                 return false;
@@ -97,5 +109,9 @@ internal sealed partial class Partition
         }
     }
 
-    private bool IsFollowing(int leaderEpoch) => _leader is null && LeaderEpoch == leaderEpoch && LeaderId >= 0;
+    private bool IsFollowing(int leaderEpoch)
+    {
+        lock (_lock)
+            return _leader is null && LeaderEpoch == leaderEpoch && LeaderId >= 0;
+    }
 }

@@ -83,7 +83,7 @@ internal sealed partial class Partition
     /// <exception cref="KafkaStorageException">A log directory failed, now or before.</exception>
     public bool ReplaceWithFuture(int maxBytes, Func<UnifiedLog> replace)
     {
-        lock (_lock)
+        using (BeginExclusiveWrite())
         {
             for (var reads = 0; FutureLag > 0; reads++)
             {
@@ -99,6 +99,7 @@ internal sealed partial class Partition
                     future.Flush();
                 future.Config = Log.Config;
                 Volatile.Write(ref _log, replace());
+                Io.Directory = context.Disks.Of(Log.LogDirectory);
                 ListenToLog();
                 Volatile.Write(ref _future, null);
             }

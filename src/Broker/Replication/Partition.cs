@@ -1,3 +1,4 @@
+using Platform.Broker.Disks;
 using Platform.Cluster.Diagnosis;
 using Platform.Cluster.Replication;
 using Platform.Storage;
@@ -6,8 +7,8 @@ using Platform.Storage.Logs;
 namespace Platform.Broker.Replication;
 
 /// <summary>
-/// A partition that this broker hosts: its log, its role and who waits for it. Appends and changes of role take the
-/// partition's lock; operations that wait are completed after it is released.
+/// A partition that this broker hosts: its log, its role and who waits for it. The partition's lock guards the role,
+/// and is never held during a disk call. Operations that wait are completed after it is released.
 /// </summary>
 internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, PartitionContext context)
 {
@@ -28,6 +29,9 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
 
     /// <summary>The partition's log; another one once the partition has moved to another log directory.</summary>
     public UnifiedLog Log => Volatile.Read(ref _log);
+
+    /// <summary>The queues for its disk calls while its log directory is slow.</summary>
+    public PartitionIo Io { get; } = new(context.Disks.Of(log.LogDirectory));
 
     /// <summary>Broker that leads, or -1.</summary>
     public int LeaderId { get; private set; } = -1;
@@ -81,18 +85,11 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     public void ListenToLog() => Log.StartRaised = OnStartRaised;
 
     /// <summary>Takes or keeps the lead in an epoch. A new leader rejects producers until <paramref name="prepare"/> has succeeded.</summary>
+    /// <exception cref="KafkaStorageException">The disk is stalled or has failed. The caller retries.</exception>
     public void BecomeLeader(int leaderEpoch, ReplicaSet replicas, Action<Partition>? prepare = null)
     {
-        lock (_lock)
-        {
-            if (_leader is null)
-                _isPreparing = true;
-            if (_leader is { } leader && leader.LeaderEpoch == leaderEpoch)
-                leader.OnReplicasChanged(replicas, context.NowMs);
-            else
-                StartLeading(leaderEpoch, replicas);
-            PublishHighWatermark();
-        }
+        if (!TryKeepLeading(leaderEpoch, replicas))
+            StartLeading(leaderEpoch, replicas);
         NotifyWatchers();
         prepare?.Invoke(this);
         _isPreparing = false;
@@ -110,15 +107,17 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
         }
         if (wasLeader)
             NotifyWatchers();
-        // Its first fetch will tell the leader that this replica holds all that is in the log.
-        if (leaderId >= 0)
+        if (wasLeader && Io.Directory.HasStalled)
+            Io.DrainAppends();
+        // Its first fetch will tell the leader that this replica holds all that is in the log. The fetcher flushes a slow one.
+        if (leaderId >= 0 && !Io.IsSlow)
             FlushWhatCounts();
     }
 
     /// <summary>The topic's min.insync.replicas was changed.</summary>
     public void SetMinInSyncReplicas(int minInSyncReplicas)
     {
-        // Any config change calls this for all partitions, and a stalled write may hold the lock.
+        // Any config change calls this for all partitions.
         if (Volatile.Read(ref _leader) is not { } current || current.MinInSyncReplicas == minInSyncReplicas)
             return;
         lock (_lock)
@@ -133,7 +132,7 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     public ErrorCode CheckLeader(int currentLeaderEpoch)
     {
         var error = CheckEpoch(currentLeaderEpoch);
-        return error == ErrorCode.None && !IsLeader ? ErrorCode.NotLeaderOrFollower : error;
+        return error == ErrorCode.None && (!IsLeader || IsHandedOver) ? ErrorCode.NotLeaderOrFollower : error;
     }
 
     /// <summary>May a consumer that knows how to read from followers (KIP-392) read here? Not without a leader, whose high
@@ -141,7 +140,7 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     public ErrorCode CheckReadable(int currentLeaderEpoch)
     {
         var error = CheckEpoch(currentLeaderEpoch);
-        return error == ErrorCode.None && LeaderId < 0 ? ErrorCode.NotLeaderOrFollower : error;
+        return error == ErrorCode.None && (LeaderId < 0 || IsHandedOver) ? ErrorCode.NotLeaderOrFollower : error;
     }
 
     /// <summary>The code for a write with acks=all, made in an epoch, that the high watermark has passed.</summary>
@@ -177,51 +176,6 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     /// known (KIP-207).</summary>
     public bool IsWatermarkKnown => Volatile.Read(ref _leader) is { } leader && Log.HighWatermark >= leader.StartOffset;
 
-    /// <summary>Appends what a client or coordinator sent. The records are patched in place.</summary>
-    public LogAppendInfo AppendAsLeader(
-        Memory<byte> records, short acks, AppendOrigin origin, int expectedLeaderEpoch, long nowMs,
-        TransactionAppend transaction = default)
-    {
-        LogAppendInfo appended;
-        bool moved;
-        lock (_lock)
-        {
-            var error = CheckLeader(expectedLeaderEpoch);
-            if (error == ErrorCode.None && _isPreparing && origin == AppendOrigin.Client)
-                error = ErrorCode.NotLeaderOrFollower;
-            if (error == ErrorCode.None)
-                error = _leader!.CheckAppend(acks);
-            if (error != ErrorCode.None)
-                return RefuseForNow(records.Span, error, nowMs);
-            appended = AppendToLog(records, origin, nowMs, transaction);
-            if (appended.Error != ErrorCode.None || appended.IsDuplicate)
-                return appended;
-            moved = CountAppend();
-        }
-        if (moved)
-            NotifyWatchers();
-        else
-            TellFollowers();
-        return appended;
-    }
-
-    /// <summary>Moves the start of the log forward, as its leader.</summary>
-    /// <param name="offset">The first offset to keep; null to delete all that is committed.</param>
-    /// <returns>That offset and the epoch, by which to wait for the followers; or why nothing was deleted.</returns>
-    public (ErrorCode Error, long Offset, int LeaderEpoch) DeleteRecords(long? offset)
-    {
-        lock (_lock)
-        {
-            if (!IsLeader)
-                return (ErrorCode.NotLeaderOrFollower, -1, -1);
-            var first = offset ?? Log.HighWatermark;
-            if (first < 0 || first > Log.HighWatermark)
-                return (ErrorCode.OffsetOutOfRange, -1, -1);
-            Log.MaybeIncrementLogStartOffset(first);
-            return (ErrorCode.None, first, LeaderEpoch);
-        }
-    }
-
     /// <summary>Proposes to drop followers that lag for too long.</summary>
     public void ShrinkIsr()
     {
@@ -241,13 +195,22 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     {
         WatermarkListener?.Invoke(this);
         WatermarkWatchers.Check();
-        FetchWatchers.Check();
+        CheckConsumerFetches();
         if (hasOnlyWatermarkMoved && PostponesWatermarks)
             Followers.TellWatermark(context.NowMs);
         else
             Followers.Tell();
         FollowerWatchers.Check();
         LowWatermarkWatchers.Check();
+    }
+
+    // The check reads the new records.
+    private void CheckConsumerFetches()
+    {
+        if (Io.IsSlow && FetchWatchers.IsWatched && !Io.Directory.HasStalled)
+            Io.Queue(FetchWatchers.Check);
+        else
+            FetchWatchers.Check();
     }
 
     private void OnStartRaised()
@@ -271,6 +234,9 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
                 return _leader?.LowWatermark(Log.LogStartOffset) ?? Log.LogStartOffset;
         }
     }
+
+    // The metadata that names the new leader may be stuck on the same disk. A replica without followers has no successor.
+    private bool IsHandedOver => Io.Directory.IsHandedOver && Isr.Count > 1;
 
     private ErrorCode CheckEpoch(int current) => current < 0 || current == LeaderEpoch ? ErrorCode.None
         : current < LeaderEpoch ? ErrorCode.FencedLeaderEpoch
@@ -307,44 +273,50 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
             Id.TopicPartition.ToString(), change.Lags, answer.Isr, answer.PartitionEpoch, bytesPerRecord, context.WallClockMs));
     }
 
-    // A broken disk is the answer for this partition; partitions in other directories go on.
-    private LogAppendInfo AppendToLog(
-        Memory<byte> records, AppendOrigin origin, long nowMs, in TransactionAppend transaction)
+    private bool TryKeepLeading(int leaderEpoch, ReplicaSet replicas)
     {
-        try
+        lock (_lock)
         {
-            return Log.AppendAsLeader(records, LeaderEpoch, origin, nowMs, transaction, context.ClockSetBackMs(nowMs)) with { LeaderEpoch = LeaderEpoch };
-        }
-        catch (KafkaStorageException)
-        {
-            return Refused(ErrorCode.KafkaStorageError);
+            if (_leader is not { } leader || leader.LeaderEpoch != leaderEpoch)
+                return false;
+            leader.OnReplicasChanged(replicas, context.NowMs);
+            PublishHighWatermark();
+            return true;
         }
     }
 
-    // A moment later this broker may lead, or enough replicas be in sync, with the producer's next batches here already.
-    private LogAppendInfo RefuseForNow(ReadOnlySpan<byte> records, ErrorCode error, long nowMs)
-    {
-        Log.OnRefused(records, error, nowMs);
-        return Refused(error);
-    }
-
-    private static LogAppendInfo Refused(ErrorCode error) =>
-        new() { Error = error, FirstOffset = -1, LastOffset = -1, LogAppendTime = -1, LogStartOffset = -1 };
-
+    // An epoch starts at the log end offset, so no write may be in flight.
     private void StartLeading(int leaderEpoch, ReplicaSet replicas)
     {
         if (MetadataOfThePast.Is(leaderEpoch, Log.LatestEpoch))
         {
-            Follow(leaderId: -1, leaderEpoch);
+            BecomeFollower(leaderId: -1, leaderEpoch);
             return;
         }
+        if (!TryBeginExclusiveWriteUnlessStalled(out var write))
+        {
+            BecomeFollower(leaderId: -1, leaderEpoch);
+            throw new KafkaStorageException(Log.LogDirectory.Path, "The disk is stalled");
+        }
+        using (write)
+        {
+            FlushWhatCounts();
+            Log.AssignLeaderEpoch(leaderEpoch, Log.LogEndOffset);
+            lock (_lock)
+                Lead(leaderEpoch, replicas);
+        }
+    }
+
+    private void Lead(int leaderEpoch, ReplicaSet replicas)
+    {
         if (_leader is null)
+        {
+            _isPreparing = true;
             Volatile.Write(ref _tookOverMs, context.NowMs);
-        FlushWhatCounts();
+        }
         var leader = new LeaderReplica(context.BrokerId, leaderEpoch, replicas, Log.LogEndOffset, Log.HighWatermark,
             context.Rules, context.NowMs)
         { LeadsSinceEpoch = _leader?.LeadsSinceEpoch ?? leaderEpoch };
-        Log.AssignLeaderEpoch(leaderEpoch, Log.LogEndOffset);
         LeaderId = context.BrokerId;
         LeaderEpoch = leaderEpoch;
         Volatile.Write(ref _leader, leader);
@@ -355,11 +327,5 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
         Volatile.Write(ref _leader, null);
         LeaderId = leaderId;
         LeaderEpoch = leaderEpoch;
-    }
-
-    private void PublishHighWatermark()
-    {
-        if (_leader is { } leader)
-            Log.UpdateHighWatermark(leader.HighWatermark);
     }
 }

@@ -1,8 +1,7 @@
-using System.Collections.Concurrent;
+using Platform.Broker.Disks;
 using Platform.Cluster.Diagnosis;
 using Platform.Cluster.Quotas;
 using Platform.Cluster.Replication;
-using Platform.Storage.Directories;
 
 namespace Platform.Broker.Replication;
 
@@ -15,13 +14,12 @@ namespace Platform.Broker.Replication;
 internal sealed record PartitionContext(
     int BrokerId, ReplicationRules Rules, IIsrChannel IsrChanges, ReplicaCounters Counters, TimeProvider Time)
 {
-    // File systems combine concurrent flushes into one journal commit, so many at once cost little more than one.
-    private const int MaxFlushesPerDirectory = 64;
-
     // Jumps of less are the usual corrections.
     private const long SmallJumpMs = 60_000;
     private readonly long _steadyClockBehindMs = Time.GetUtcNow().ToUnixTimeMilliseconds() - Time.SteadyMs();
-    private readonly ConcurrentDictionary<LogDirectory, WorkerPool> _flushThreads = new();
+
+    /// <summary>Each log directory has its own threads, so that a slow one delays no other.</summary>
+    public DirectoryIoSet Disks { get; init; } = new(static () => BrokerConfigs.NumIoThreads.DefaultValue, Time);
 
     /// <summary>What this broker may send of replicas that are throttled where they are led (KIP-73).</summary>
     public RateQuota LeaderQuota { get; } = new(double.MaxValue);
@@ -46,10 +44,6 @@ internal sealed record PartitionContext(
 
     /// <summary>The time that others read, in ms since 1970.</summary>
     public long WallClockMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
-
-    /// <summary>Each log directory has its own threads, so that a slow one delays no other.</summary>
-    public WorkerPool FlushThreadsOf(LogDirectory directory) =>
-        _flushThreads.GetOrAdd(directory, static (_, time) => new WorkerPool("flush", MaxFlushesPerDirectory, time), Time);
 }
 
 /// <summary>Carries changes of in-sync replicas to the controller.</summary>

@@ -9,6 +9,11 @@ namespace Platform.Broker.Replication;
 /// </summary>
 internal sealed class ReplicaFetcher : IAsyncDisposable
 {
+    /// <summary>A loop that has not returned from the disk for this long is replaced.</summary>
+    private const int MaxBlockedMs = 500;
+
+    private const long NotOnDisk = long.MaxValue;
+
     private readonly int _number;
     private readonly ReplicaFetcherOptions _options;
     private readonly LeaderLink _leader;
@@ -17,16 +22,21 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _running;
 
+    // Since when the loop has been in code that can use the disk.
+    private long _onDiskSinceMs = NotOnDisk;
+
     // Confined to the loop.
     private readonly FollowerFetchSession _session = new();
     private readonly Dictionary<(Uuid TopicId, int Partition), FollowedPartition> _asked = [];
     private readonly PriorityQueue<FollowedPartition, long> _waiting = new();
+    private readonly QueuedFollowerAppends _appends;
 
     /// <summary>Starts to fetch as soon as there is a partition.</summary>
     public ReplicaFetcher(int leaderId, int number, ReplicaFetcherOptions options)
     {
         (_number, _options) = (number, options);
         _leader = new LeaderLink(leaderId, options);
+        _appends = new QueuedFollowerAppends(_leader, options, OnAppended);
         options.Logger.FetcherStarted(leaderId, number);
         _running = RunAsync();
     }
@@ -37,11 +47,14 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     /// <summary>The largest lag of a partition, in records.</summary>
     public long MaxLag => _partitions.MaxLag;
 
+    /// <summary>True if the loop is stuck on a disk that was not known to be slow.</summary>
+    public bool IsBlocked => Volatile.Read(ref _onDiskSinceMs) < _options.NowMs - MaxBlockedMs;
+
     /// <summary>Takes a partition on, or notes its leader's new epoch.</summary>
     public void Add(Partition partition, int leaderEpoch)
     {
-        if (_partitions.Add(new FollowedPartition(partition, new FollowerReplica(_leader.BrokerId, leaderEpoch))) && _changed.CurrentCount == 0)
-            _changed.Release();
+        if (_partitions.Add(new FollowedPartition(partition, new FollowerReplica(_leader.BrokerId, leaderEpoch))))
+            Wake();
     }
 
     /// <summary>Gives a partition up.</summary>
@@ -55,7 +68,20 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         _stopping.Cancel();
         _changed.Release();
         await Background.WhenEnded(_running);
+        await _appends.Completion;
         _leader.Dispose();
+    }
+
+    private void Wake()
+    {
+        if (_changed.CurrentCount == 0)
+            _changed.Release();
+    }
+
+    private void OnAppended(FollowedPartition followed)
+    {
+        _partitions.Touch(followed);
+        Wake();
     }
 
     private async Task RunAsync()
@@ -63,7 +89,9 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
         await Task.Yield();
         while (!_stopping.IsCancellationRequested)
         {
+            Volatile.Write(ref _onDiskSinceMs, _options.NowMs);
             LookAtChanged();
+            Volatile.Write(ref _onDiskSinceMs, NotOnDisk);
             if (_session.Count == 0)
                 await WaitUntilAsync(_waiting.TryPeek(out _, out var dueMs) ? dueMs : long.MaxValue);
             else if (!await TryFetchAsync())
@@ -148,19 +176,32 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
                 throw new KafkaException(response.ErrorCode);
             return;
         }
+        await TakeAsync(response);
+        await _appends.WaitBrieflyAsync();
+    }
+
+    private async ValueTask TakeAsync(FetchResponse response)
+    {
+        Volatile.Write(ref _onDiskSinceMs, _options.NowMs);
         foreach (var topic in response.Responses)
+        {
             foreach (var data in topic.Partitions)
-                if (_asked.GetValueOrDefault((topic.TopicId, data.PartitionIndex)) is { } followed)
-                {
+            {
+                // Another fetcher may have continued a partition that this one has given up.
+                if (_asked.GetValueOrDefault((topic.TopicId, data.PartitionIndex)) is not { IsGivenUp: false } followed)
+                    continue;
+                if (!_appends.TryStart(followed, data))
                     await new FetchedAnswer(followed, data, _leader, _options).TakeAsync(_stopping.Token);
-                    _partitions.Touch(followed);
-                }
+                _partitions.Touch(followed);
+            }
+        }
+        Volatile.Write(ref _onDiskSinceMs, NotOnDisk);
     }
 
     private FetchRequest Request() => new()
     {
         ReplicaState = new() { ReplicaId = _options.BrokerId, ReplicaEpoch = _options.BrokerEpoch() },
-        MaxWaitMs = _options.MaxWaitMs,
+        MaxWaitMs = _appends.MaxWaitMs,
         MinBytes = _options.MinBytes,
         MaxBytes = _options.ResponseMaxBytes,
     };

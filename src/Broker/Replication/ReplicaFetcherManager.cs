@@ -58,6 +58,21 @@ internal sealed class ReplicaFetcherManager(ReplicaFetcherOptions options) : IAs
         StopIdle();
     }
 
+    /// <summary>Gives the partitions of blocked fetchers to new ones, so that a stalled disk stops only its own replicas.</summary>
+    public void ReplaceBlocked()
+    {
+        lock (_lock)
+        {
+            foreach (var (key, fetcher) in _fetchers.Where(static entry => entry.Value.IsBlocked).ToList())
+            {
+                _fetchers.Remove(key);
+                foreach (var assigned in _assignments.Values.Where(assigned => assigned.Fetcher == fetcher).ToList())
+                    Assign(assigned.Partition, assigned.LeaderId, assigned.LeaderEpoch);
+                _stopping.Add(fetcher.DisposeAsync().AsTask());
+            }
+        }
+    }
+
     /// <summary>The partition is led here, has no leader, or is gone.</summary>
     public void Unfollow(TopicIdPartition partition)
     {

@@ -72,8 +72,11 @@ internal sealed record ReplicaFetcherOptions
                 RequestTimeoutMs = config[BrokerConfigs.ReplicaSocketTimeoutMs],
                 SocketConnectionSetupTimeoutMs = config[BrokerConfigs.ReplicaSocketTimeoutMs],
                 TimeProvider = time,
-                Connect = connect,
+                Connect = connect ?? PolledConnect(security, time),
                 Security = security,
             },
         };
+
+    private static Func<BrokerEndpoint, CancellationToken, Task<IBrokerTransport>>? PolledConnect(ClientSecurity? security, TimeProvider time) =>
+        PortableIo.UsesLinuxCalls ? LeaderTransport.Connector(security?.Tls, time) : null;
 }

@@ -33,6 +33,9 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
     /// <summary>The time by which followers lag, in ms; see <see cref="SteadyClock"/>.</summary>
     public long NowMs => context.NowMs;
 
+    /// <summary>False if no request can wait for a slow disk.</summary>
+    public bool IsAnyDiskSlow => context.Disks.IsAnySlow;
+
     /// <summary>Partitions hosted here.</summary>
     public ICollection<Partition> Partitions => _byId.Values;
 
@@ -120,6 +123,19 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
         return fetched;
     }
 
+    /// <summary>The first partition whose read would wait for a slow disk, or null.</summary>
+    public Partition? FindBlocking(IEnumerable<FetchTarget> targets, in FetchParams request)
+    {
+        if (!IsAnyDiskSlow)
+            return null;
+        foreach (var target in targets)
+        {
+            if (Find(target) is { } partition && partition.DoesReadBlock(target, request))
+                return partition;
+        }
+        return null;
+    }
+
     /// <summary>Reads a single target.</summary>
     public FetchedPartition Read(FetchTarget target, in FetchParams request) =>
         Read(target, request, request.MaxBytes, minOneMessage: true);
@@ -138,7 +154,7 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
     /// <summary>Reads as soon as there are enough bytes, or when the request's time is over.</summary>
     public ValueTask<List<FetchedPartition>> ReadAsync(IReadOnlyList<FetchTarget> targets, FetchParams request)
     {
-        var read = ReadLocalAsync(targets, request);
+        var read = FindBlocking(targets, request) is { } slow ? ReadSlowAsync(slow, targets, request) : ReadLocalAsync(targets, request);
         // Followers do not read from remote storage: they are told, and take what they need by themselves.
         if (ReadFromRemote is null || request.IsFollower || read.IsCompletedSuccessfully && !IsRemoteNeeded(read.Result))
             return read;
@@ -158,6 +174,12 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
             if (data.ErrorCode == ErrorCode.OffsetMovedToTieredStorage)
                 return true;
         return false;
+    }
+
+    private async ValueTask<List<FetchedPartition>> ReadSlowAsync(Partition slow, IReadOnlyList<FetchTarget> targets, FetchParams request)
+    {
+        await slow.Io.ToReadThread();
+        return await ReadLocalAsync(targets, request);
     }
 
     private ValueTask<List<FetchedPartition>> ReadLocalAsync(IReadOnlyList<FetchTarget> targets, FetchParams request)

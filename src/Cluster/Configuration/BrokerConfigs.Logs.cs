@@ -85,6 +85,11 @@ public static partial class BrokerConfigs
         doc: "Behavior of a log directory on a full disk. With refuse, appends fail with KAFKA_STORAGE_ERROR until space is available, and "
         + "everything else continues. With offline, the directory is offline until a restart, as in Kafka. Kafka has no such config.");
 
+    /// <summary>When a log directory counts as stalled.</summary>
+    public static readonly ConfigKey<int> LogDirStallTimeoutMs = Group.Int("platform.log.dir.stall.timeout.ms", 10_000, min: 0,
+        doc: "If a disk call takes this long, healthy in-sync replicas take over the partitions of its log directory until the disk "
+        + "has recovered. 0 disables this. Kafka has no such config.");
+
     /// <summary>Steady writing.</summary>
     public static readonly ConfigKey<int> LogWritebackBytes = Group.Int("platform.log.writeback.bytes", Size.MiB, min: 0,
         doc: "Start an asynchronous writeback after this many bytes are appended to a segment. This avoids large bursts that stall appends. 0"

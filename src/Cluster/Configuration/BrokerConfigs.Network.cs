@@ -148,8 +148,9 @@ public static partial class BrokerConfigs
     /// <summary>Request threads.</summary>
     public static readonly ConfigKey<int> NumIoThreads = Group.Int("num.io.threads", 8, min: 1,
         importance: Importance.High,
-        update: ConfigUpdateMode.ClusterWide, noEffect: "each request is processed on the thread that reads it",
-        doc: "In Kafka, the number of request handler threads.");
+        update: ConfigUpdateMode.ClusterWide,
+        doc: "Maximum number of parallel reads, and of parallel writes, in each slow log directory. Requests for a fast one run on the "
+        + "thread that receives them.");
 
     /// <summary>Background threads.</summary>
     public static readonly ConfigKey<int> BackgroundThreads = Group.Int("background.threads", 10, min: 1,

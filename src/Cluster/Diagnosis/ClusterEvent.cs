@@ -42,6 +42,8 @@ public enum ClusterEventKind
     PartitionsAdded,
     /// <summary>A setting of a topic, a group or brokers was set or taken back.</summary>
     SettingChanged,
+    /// <summary>A log directory of a broker stalled, or recovered from a stall.</summary>
+    LogDirectoryStall,
 }
 
 /// <summary>Something that an operator should know of, with its cause in words.</summary>

@@ -1,7 +1,7 @@
 namespace Platform.Cluster.FetchSessions;
 
 /// <summary>What the broker remembers of a consumer between fetches, so that both sides speak only of
-/// partitions that changed (KIP-227). Confined to the lock of its <see cref="FetchSessionCache"/>.</summary>
+/// partitions that changed (KIP-227). Its <see cref="FetchSessionCache"/> holds <see cref="Sync"/> to use it.</summary>
 public sealed class FetchSession
 {
     private readonly LinkedList<CachedPartition> _rotation = [];
@@ -13,6 +13,8 @@ public sealed class FetchSession
         UsesTopicIds = usesTopicIds;
         LastUsedMs = nowMs;
     }
+
+    internal Lock Sync { get; } = new();
 
     /// <summary>Number that the client sends.</summary>
     public int Id { get; }

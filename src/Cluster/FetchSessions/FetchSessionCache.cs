@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Platform.Cluster.FetchSessions;
 
 /// <summary>A bounded set of fetch sessions. A client that gets no slot is served without a session, never refused. Followers have sessions of
@@ -12,31 +14,24 @@ public sealed class FetchSessionCache(int maxSlots, Func<int> nextRandom)
     private const int InitialEpoch = 0;
     private const int FinalEpoch = -1;
     private const short FirstVersionWithTopicIds = 13;
-    private readonly Dictionary<int, FetchSession> _sessions = [];
+    private readonly ConcurrentDictionary<int, FetchSession> _sessions = new();
     private readonly ReplicaSessions _replicas = new(nextRandom);
+
+    // Guards the creation and removal of sessions. An incremental fetch takes only the lock of its session.
     private readonly Lock _lock = new();
 
     /// <summary>Sessions of consumers now.</summary>
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-                return _sessions.Count;
-        }
-    }
+    public int Count => _sessions.Count;
 
     /// <summary>What a request asks to be read: its own list, or that of its session.</summary>
     public FetchContext Begin(FetchRequest request, short version, long nowMs)
     {
         if (version < 7 || (request.SessionId == 0 && request.SessionEpoch == FinalEpoch))
             return FetchContext.Sessionless(request);
-        lock (_lock)
-        {
-            if (request.SessionEpoch is InitialEpoch or FinalEpoch)
-                return BeginFull(request, version, nowMs);
+        if (request.SessionEpoch is not (InitialEpoch or FinalEpoch))
             return _replicas.Continue(request, nowMs) ?? BeginIncremental(request, version, nowMs);
-        }
+        lock (_lock)
+            return BeginFull(request, version, nowMs);
     }
 
     /// <summary>The response to what was read: all of it, or for a session what the client does not know yet.</summary>
@@ -46,13 +41,12 @@ public sealed class FetchSessionCache(int maxSlots, Func<int> nextRandom)
             return FetchResponses.Of(fetched, sessionId: 0);
         if (context.Replica is { } replica)
             return replica.Answer(fetched, context.Kind == FetchKind.Full);
-        lock (_lock)
-            return context.Kind == FetchKind.Full ? FinishFull(context, fetched, nowMs) : FinishIncremental(context, fetched);
+        return context.Kind == FetchKind.Full ? FinishFull(context, fetched, nowMs) : FinishIncremental(context, fetched);
     }
 
     private FetchContext BeginFull(FetchRequest request, short version, long nowMs)
     {
-        _sessions.Remove(request.SessionId);
+        _sessions.TryRemove(request.SessionId, out _);
         _replicas.Close(request.SessionId);
         var usesTopicIds = version >= FirstVersionWithTopicIds;
         return request.SessionEpoch == FinalEpoch ? FetchContext.Sessionless(request)
@@ -64,31 +58,41 @@ public sealed class FetchSessionCache(int maxSlots, Func<int> nextRandom)
     {
         if (!_sessions.TryGetValue(request.SessionId, out var session))
             return FetchContext.Failed(ErrorCode.FetchSessionIdNotFound);
-        if (request.SessionEpoch != session.NextEpoch)
-            return FetchContext.Failed(ErrorCode.InvalidFetchSessionEpoch);
-        if (session.UsesTopicIds != version >= FirstVersionWithTopicIds)
-            return FetchContext.Failed(ErrorCode.FetchSessionTopicIdError);
-        session.Update(request, nowMs);
-        session.AdvanceEpoch();
-        return FetchContext.Incremental(session);
+        lock (session.Sync)
+        {
+            if (request.SessionEpoch != session.NextEpoch)
+                return FetchContext.Failed(ErrorCode.InvalidFetchSessionEpoch);
+            if (session.UsesTopicIds != version >= FirstVersionWithTopicIds)
+                return FetchContext.Failed(ErrorCode.FetchSessionTopicIdError);
+            session.Update(request, nowMs);
+            session.AdvanceEpoch();
+            return FetchContext.Incremental(session);
+        }
     }
 
     private FetchResponse FinishFull(FetchContext context, List<FetchedPartition> fetched, long nowMs)
     {
-        var session = TryCreate(context, nowMs);
-        if (session is not null)
+        FetchSession? session;
+        lock (_lock)
+            session = TryCreate(context, nowMs);
+        if (session is null)
+            return FetchResponses.Of(fetched, sessionId: 0);
+        lock (session.Sync)
+        {
             foreach (var (target, data) in fetched)
             {
                 session.AddOrUpdate(target);
                 session.MustSend(target, data);
             }
-        return FetchResponses.Of(fetched, session?.Id ?? 0);
+        }
+        return FetchResponses.Of(fetched, session.Id);
     }
 
     private static FetchResponse FinishIncremental(FetchContext context, List<FetchedPartition> fetched)
     {
         var session = context.Session!;
-        return FetchResponses.Of(fetched.FindAll(f => session.MustSend(f.Target, f.Data)), session.Id);
+        lock (session.Sync)
+            return FetchResponses.Of(fetched.FindAll(f => session.MustSend(f.Target, f.Data)), session.Id);
     }
 
     private FetchSession? TryCreate(FetchContext context, long nowMs)
@@ -105,6 +109,6 @@ public sealed class FetchSessionCache(int maxSlots, Func<int> nextRandom)
     private bool EvictOne(long nowMs)
     {
         var oldest = _sessions.Values.MinBy(static s => s.LastUsedMs);
-        return oldest is not null && nowMs - oldest.LastUsedMs > EvictionMs && _sessions.Remove(oldest.Id);
+        return oldest is not null && nowMs - oldest.LastUsedMs > EvictionMs && _sessions.TryRemove(oldest.Id, out _);
     }
 }

@@ -26,6 +26,7 @@ public sealed class ReplicaSession(int id, int brokerId)
     private List<SessionPartition> _listed = [];
     private Action? _wake;
     private bool _hasNews;
+    private bool _isClosed;
     private long _brokerEpoch = -1;
 
     /// <summary>Number that the follower sends.</summary>
@@ -133,14 +134,28 @@ public sealed class ReplicaSession(int id, int brokerId)
         return FetchResponses.Of(news, id);
     }
 
-    internal void AdvanceEpoch() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
+    /// <summary>Applies an incremental request. Returns false if it has the wrong epoch, or the session was just closed.</summary>
+    internal bool TryContinue(FetchRequest request, long nowMs)
+    {
+        lock (_lock)
+        {
+            if (_isClosed || request.SessionEpoch != NextEpoch)
+                return false;
+            Update(request, nowMs);
+            NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
+            return true;
+        }
+    }
 
     /// <summary>Lets the partitions know that they need not tell this session any more.</summary>
     internal void Close()
     {
         lock (_lock)
+        {
+            _isClosed = true;
             foreach (var partition in _partitions.Values)
                 partition.Leave();
+        }
     }
 
     internal List<FetchTarget> Targets()

@@ -1,14 +1,16 @@
+using System.Collections.Concurrent;
+
 namespace Platform.Cluster.FetchSessions;
 
-/// <summary>The sessions of followers: one for each fetcher of another broker. They take no slots from consumers. Confined to the lock of the
-/// <see cref="FetchSessionCache"/>.</summary>
+/// <summary>The sessions of followers: one for each fetcher of another broker. They take no slots from consumers. Only <see cref="Continue"/>
+/// is called without the lock of the <see cref="FetchSessionCache"/>.</summary>
 /// <param name="nextRandom">Source of session numbers.</param>
 internal sealed class ReplicaSessions(Func<int> nextRandom)
 {
     /// <summary>Most sessions; then the one that has been idle for longest goes.</summary>
     internal const int MaxSessions = 1_000;
 
-    private readonly Dictionary<int, ReplicaSession> _sessions = [];
+    private readonly ConcurrentDictionary<int, ReplicaSession> _sessions = new();
 
     public int Count => _sessions.Count;
 
@@ -31,17 +33,15 @@ internal sealed class ReplicaSessions(Func<int> nextRandom)
     {
         if (!_sessions.TryGetValue(request.SessionId, out var session) || session.BrokerId != request.ReplicaState.ReplicaId)
             return null;
-        if (request.SessionEpoch != session.NextEpoch)
-            return FetchContext.Failed(ErrorCode.InvalidFetchSessionEpoch);
-        session.Update(request, nowMs);
-        session.AdvanceEpoch();
-        return FetchContext.Of(session, FetchKind.Incremental);
+        return session.TryContinue(request, nowMs)
+            ? FetchContext.Of(session, FetchKind.Incremental)
+            : FetchContext.Failed(ErrorCode.InvalidFetchSessionEpoch);
     }
 
     /// <summary>Ends a session.</summary>
     public void Close(int id)
     {
-        if (_sessions.Remove(id, out var session))
+        if (_sessions.TryRemove(id, out var session))
             session.Close();
     }
 

@@ -21,6 +21,9 @@ internal sealed class FollowerProgress(int brokerId)
     /// <summary>The last moment at which it held everything that the leader had.</summary>
     public long CaughtUpAtMs { get; set; }
 
+    /// <summary>The high watermark waits for a follower outside the ISR only if it has caught up since this time.</summary>
+    public long AwaitedFromMs { get; set; } = long.MinValue;
+
     /// <summary>When a fetch of it last named this partition.</summary>
     public long LastFetchAtMs { get; private set; }
 

@@ -8,6 +8,10 @@ namespace Platform.Cluster.Replication;
 public sealed class LeaderReplica
 {
     private const short AcksAll = -1;
+
+    /// <summary>A follower that the controller removed from the ISR learns that within this time.</summary>
+    private const int RemovalNoticeMs = 2_000;
+
     private readonly int _brokerId;
     private readonly ReplicationRules _rules;
     private ReplicationRates? _rates;
@@ -92,6 +96,9 @@ public sealed class LeaderReplica
         if (replicas.PartitionEpoch > PartitionEpoch)
         {
             PartitionEpoch = replicas.PartitionEpoch;
+            // A follower with a stalled disk was caught up a moment ago. It must not count as about to join.
+            foreach (var follower in _followers.Where(follower => Isr.Contains(follower.BrokerId) && !replicas.Isr.Contains(follower.BrokerId)))
+                follower.AwaitedFromMs = nowMs + RemovalNoticeMs;
             (_isr, _offline) = (new CommittedIsr(replicas.Isr), replicas.Offline);
             SetFollowers(replicas.Replicas);
         }
@@ -110,7 +117,8 @@ public sealed class LeaderReplica
     {
         foreach (var follower in _followers)
             follower.OnLeaderAppend(_logEndOffset);
-        _logEndOffset = logEndOffset;
+        // Concurrent appends can be counted in another order than they were written.
+        _logEndOffset = Math.Max(_logEndOffset, logEndOffset);
         return AdvanceHighWatermark(nowMs);
     }
 
@@ -275,6 +283,7 @@ public sealed class LeaderReplica
     private bool HoldsBack(FollowerProgress follower, long nowMs) =>
         _isr.MayBeInSync(follower.BrokerId)
         || (follower.IsCaughtUp(_logEndOffset, nowMs, _rules.MaxLagMs)
+            && follower.CaughtUpAtMs >= follower.AwaitedFromMs
             && IsEligible(follower));
 
     private bool IsEligible(FollowerProgress follower)

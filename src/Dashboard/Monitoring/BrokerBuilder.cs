@@ -21,6 +21,7 @@ internal static class BrokerBuilder
                 Disk = state.Logs.GetValueOrDefault(id)?.Disk,
                 IsSilent = facts.Unresponsive.Contains(id),
                 Rates = state.BrokerPaces.GetValueOrDefault(id)?.Rates,
+                Wait = state.BrokerPaces.GetValueOrDefault(id)?.Counters.Wait,
                 TellsRates = state.BrokerPaces.ContainsKey(id),
             };
         })];

@@ -1,5 +1,6 @@
 using Platform.Client.Metadata;
 using Platform.Client.Observability;
+using Platform.Cluster.Diagnosis;
 
 namespace Platform.Dashboard.Monitoring;
 
@@ -16,7 +17,7 @@ internal sealed class BrokerMeters(AdminClient admin)
 
     private const string TopicChange = "kafka_server_broker_metadata_metrics_last_topic_change_offset";
 
-    private readonly BrokerMetricsReader _metrics = new(admin, BytesIn, BytesOut, Refused, Requests, TopicChange);
+    private readonly BrokerMetricsReader _metrics = new(admin, BytesIn, BytesOut, Refused, Requests, TopicChange, Waits.Metric);
 
     /// <summary>The counters now, of brokers that tell.</summary>
     public async Task<IReadOnlyDictionary<int, BrokerCounters>> ReadAsync(IEnumerable<BrokerInfo> brokers, CancellationToken cancellation) =>
@@ -30,6 +31,9 @@ internal sealed class BrokerMeters(AdminClient admin)
             sums.GetValueOrDefault(BytesIn), sums.GetValueOrDefault(BytesOut), sums.GetValueOrDefault(Requests), sums.GetValueOrDefault(Refused))
         {
             TopicsChangedAt = sums.TryGetValue(TopicChange, out var offset) ? offset : null,
+            Wait = samples.Where(static sample => sample.Name == Waits.Metric)
+                .Select(static sample => new BrokerWait(sample.Labels["resource"], sample.Labels["name"], sample.Value))
+                .MaxBy(static wait => (wait.Resource == Waits.StalledDisk, wait.Seconds)),
         };
     }
 }

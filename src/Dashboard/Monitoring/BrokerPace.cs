@@ -7,7 +7,16 @@ internal sealed record BrokerCounters(double BytesIn, double BytesOut, double Re
 {
     /// <summary>Metadata offset at which topics, partitions or brokers changed last; null when it does not tell.</summary>
     public double? TopicsChangedAt { get; init; }
+
+    /// <summary>Its worst lasting wait, or null.</summary>
+    public BrokerWait? Wait { get; init; }
 }
+
+/// <summary>A resource that a broker's requests have been waiting for.</summary>
+/// <param name="Resource">One of the constants of <see cref="Cluster.Diagnosis.Waits"/>.</param>
+/// <param name="Name">The log directory or pool.</param>
+/// <param name="Seconds">The duration so far.</param>
+public sealed record BrokerWait(string Resource, string Name, double Seconds);
 
 /// <summary>What a broker serves a second.</summary>
 /// <param name="BytesIn">Bytes taken from producers.</param>

@@ -123,6 +123,9 @@ public sealed record BrokerState(
     /// <summary>What it serves a second; null when it does not tell, or has only begun to.</summary>
     public BrokerRates? Rates { get; init; }
 
+    /// <summary>Its worst lasting wait for a disk, request memory or threads; null if it reports none.</summary>
+    public BrokerWait? Wait { get; init; }
+
     /// <summary>True when it tells what it serves, as brokers of this platform do.</summary>
     public bool TellsRates { get; init; }
 

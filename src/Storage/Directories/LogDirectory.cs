@@ -1,3 +1,4 @@
+using Platform.Storage.FileSystem;
 using Platform.Storage.Segments;
 
 namespace Platform.Storage.Directories;
@@ -67,6 +68,12 @@ public sealed class LogDirectory(string path)
 
     /// <summary>Writes out what logs of the directory got; null when that is left to the kernel.</summary>
     public WriteBehind? WriteBehind { get; internal init; }
+
+    /// <summary>The calls on the directory; null if they are not timed.</summary>
+    public DiskActivity? Activity { get; internal init; }
+
+    /// <summary>Null if every fetch reads from the files.</summary>
+    internal AppendCache? AppendCache { get; init; }
 
     /// <summary>A full disk takes the directory offline as a broken one does, so that other replicas lead.</summary>
     internal bool FailsWhenFull { get; init; }

@@ -111,9 +111,10 @@ internal sealed class LogAppender(
         var last = first + validated.OffsetCount - 1;
         AssignOffsets(validated.Records, first, leaderEpoch);
         var appended = Write(validated.Records, first, last, validated.MaxTimestamp, config, nowMs, transaction);
-        return appended.Error == ErrorCode.None
-            ? appended with { LogAppendTime = AppendTime(config, nowMs) }
-            : appended;
+        if (appended.Error != ErrorCode.None)
+            return appended;
+        log.Directory.AppendCache?.OnAppended(log.Segments.Active, validated.Records);
+        return appended with { LogAppendTime = AppendTime(config, nowMs) };
     }
 
     // Some producers restart at sequence 0 after their topic was deleted. Only the records distinguish that from a retry.

@@ -51,7 +51,7 @@ internal sealed class LogProducers(ProducerStateManager state, LogOffsets offset
     internal void OnRecords(in RecordBatchHeader batch)
     {
         state.Update(batch);
-        _refused.Forget(batch.ProducerId);
+        _refused.OnAppended(batch);
     }
 
     /// <summary>A control batch was appended.</summary>

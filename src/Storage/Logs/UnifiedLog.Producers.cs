@@ -6,15 +6,13 @@ namespace Platform.Storage.Logs;
 public sealed partial class UnifiedLog
 {
     /// <summary>Batches were refused before they came here, for a reason that passes: batches of the same producer that
-    /// are in flight behind them get the same error. See <see cref="RefusedBatches"/>.</summary>
+    /// are in flight behind them get the same error. See <see cref="RefusedBatches"/>. Never waits for an append.</summary>
     /// <param name="records">At least the header of the first batch.</param>
     /// <param name="error">The answer.</param>
     /// <param name="nowMs">The time, in ms since 1970.</param>
     public void OnRefused(ReadOnlySpan<byte> records, ErrorCode error, long nowMs)
     {
-        if (records.Length < RecordBatchHeader.Size)
-            return;
-        lock (_locks.State)
+        if (records.Length >= RecordBatchHeader.Size)
             _producers.OnRefused(records, error, message: null, nowMs);
     }
 

@@ -191,6 +191,9 @@ public sealed partial class UnifiedLog
     public FetchDataInfo Read(long startOffset, int maxBytes, FetchIsolation isolation, bool minOneMessage) =>
         _reader.Read(startOffset, maxBytes, isolation, minOneMessage);
 
+    /// <summary>True if <see cref="Read"/> finds the batch at an offset without the disk.</summary>
+    public bool IsCached(long offset) => _log.Segments.Active.File.Cached?.Find(offset) is not null;
+
     /// <summary>The bytes that a consumer may see from the start of an earlier read, whose slice may be disposed.</summary>
     /// <returns>Null if the slice is no longer in the active segment of a usable log.</returns>
     public int? VisibleBytesFrom(FileRecordsSlice start, FetchIsolation isolation) => _reader.VisibleBytesFrom(start, isolation);

@@ -18,6 +18,9 @@ internal sealed class LogDirectoryState : IDisposable
     private LogDirectoryState(
         IFileSystem files, string path, MetaProperties properties, IDisposable @lock, LogManagerOptions options)
     {
+        var activity = options.Time is { } time ? new DiskActivity(time) : null;
+        if (activity is not null)
+            files = new MonitoredFileSystem(files, activity);
         _files = files;
         _lock = @lock;
         _volume = files.OpenVolume(path);
@@ -26,6 +29,10 @@ internal sealed class LogDirectoryState : IDisposable
             Id = properties.DirectoryId,
             Reserve = options.ReserveBytes > 0 ? new DiskReserve(files, path, options.ReserveBytes) : null,
             FailsWhenFull = options.FailsWhenFull,
+            Activity = activity,
+            AppendCache = options.AppendCacheRings > 0
+                ? new AppendCache(options.AppendCacheRings, options.AppendCacheRingBytes, activity)
+                : null,
             WriteBehind = options.WritebackBytes > 0 ? new WriteBehind(options.WritebackBytes) : null,
         };
         Properties = properties;
@@ -46,6 +53,9 @@ internal sealed class LogDirectoryState : IDisposable
         RecoveryPoints = LogStartOffsets = HighWatermarks = CleanedOffsets = null!;
         CleanShutdown = null!;
     }
+
+    /// <summary>The file system for everything in this directory.</summary>
+    internal IFileSystem Files => _files;
 
     internal LogDirectory Directory { get; }
     internal MetaProperties Properties { get; }

@@ -102,7 +102,9 @@ public sealed partial class LogManager
                 lost.Directory.Path, $"{partition} is in a log directory that is offline", failure);
         var online = allowed.Where(static state => state.Directory.Failure is null)
             .OrderBy(state => state == wanted || state.Directory.Path == preferred ? 0 : 1)
-            .ThenBy(static state => state.Directory.IsCordoned).ThenBy(static state => state.LogCount).ToList();
+            .ThenBy(static state => state.Directory.IsCordoned)
+            .ThenBy(static state => state.Directory.Activity is { IsUnresponsive: true })
+            .ThenBy(static state => state.LogCount).ToList();
         return online.Count > 0 ? online : throw new KafkaStorageException(
             allowed[0].Directory.Path, $"Every log directory that may hold {partition} is offline");
     }

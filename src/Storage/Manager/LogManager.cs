@@ -236,7 +236,7 @@ public sealed partial class LogManager : IDisposable
     private LogLoadContext ContextOf(LogDirectoryState directory, TopicPartition partition, LogConfig? config, long nowMs, string? name = null)
     {
         var path = Path.Combine(directory.Directory.Path, name ?? partition.ToString());
-        return new LogLoadContext(_files, directory.Directory, path, partition, config ?? _options.DefaultConfig,
+        return new LogLoadContext(directory.Files, directory.Directory, path, partition, config ?? _options.DefaultConfig,
             directory.RecoveryPoints.At(partition), directory.LogStartOffsets.At(partition), WasCleanShutdown: true, nowMs)
         {
             CleanedOffset = directory.CleanedOffsets.Find(partition),

@@ -28,6 +28,13 @@ public sealed record LogManagerOptions
     /// <summary><c>platform.log.writeback.bytes</c>: bytes of a segment that its disk is asked to write out at once; 0 leaves all to
     /// the kernel. Else somebody must call <see cref="WriteBehind.WriteOut"/>.</summary>
     public int WritebackBytes { get; init; }
+    /// <summary>The clock that times disk calls; null to not time them. The host must then call
+    /// <see cref="FileSystem.DiskActivity.Sample"/>.</summary>
+    public TimeProvider? Time { get; init; }
+    /// <summary>Each directory caches the latest appends of its leaders in this many rings; 0 for no cache.</summary>
+    public int AppendCacheRings { get; init; }
+    /// <summary>The size of each ring, which is allocated at its first use.</summary>
+    public int AppendCacheRingBytes { get; init; } = 1024 * 1024;
     /// <summary>May a new partition be placed in a directory? Null: every partition in all of them.</summary>
     public Func<TopicPartition, string, bool>? MayHold { get; init; }
     /// <summary>False when a directory is missing that the node had before: what lay there is not known.</summary>

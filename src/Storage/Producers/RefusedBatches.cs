@@ -5,7 +5,7 @@ namespace Platform.Storage.Producers;
 /// a leader that does not lead yet), while the batches behind it are under way already. Those get the same answer. Any
 /// other would harm: appended, they would overtake it; answered OUT_OF_ORDER_SEQUENCE_NUMBER, librdkafka takes a new epoch
 /// for <em>all</em> of its partitions, and sends again under it what other leaders have appended but not yet acknowledged.
-/// Confined to the log's lock.
+/// Thread-safe, because a batch is also refused while a stalled append holds the log's lock.
 /// </summary>
 internal sealed class RefusedBatches
 {
@@ -15,6 +15,7 @@ internal sealed class RefusedBatches
     /// <summary>The most producers that are remembered at a time.</summary>
     internal const int Limit = 10_000;
 
+    // Locked on itself. Only the count is read without the lock.
     private readonly Dictionary<long, Refusal> _byProducer = [];
 
     internal int Count => _byProducer.Count;
@@ -24,10 +25,13 @@ internal sealed class RefusedBatches
     {
         if (!batch.HasProducerId || batch.IsControl || batch.BaseSequence < 0)
             return;
-        var known = _byProducer.TryGetValue(batch.ProducerId, out var earlier);
-        if (known ? earlier.Epoch == batch.ProducerEpoch && IsBehind(batch.BaseSequence, earlier.Sequence) : !HasRoom(nowMs))
-            return;
-        _byProducer[batch.ProducerId] = new Refusal(batch.ProducerEpoch, batch.BaseSequence, error, message, nowMs);
+        lock (_byProducer)
+        {
+            var known = _byProducer.TryGetValue(batch.ProducerId, out var earlier);
+            if (known ? earlier.Epoch == batch.ProducerEpoch && IsBehind(batch.BaseSequence, earlier.Sequence) : !HasRoom(nowMs))
+                return;
+            _byProducer[batch.ProducerId] = new Refusal(batch.ProducerEpoch, batch.BaseSequence, error, message, nowMs);
+        }
     }
 
     /// <summary>The answer to a batch that stands behind one that was refused; null when there is none.</summary>
@@ -37,25 +41,40 @@ internal sealed class RefusedBatches
     /// <param name="nowMs">The time, in ms since 1970.</param>
     internal (ErrorCode Error, string? Message)? Find(in RecordBatchHeader batch, ProducerStateEntry? producer, long nowMs)
     {
-        if (_byProducer.Count == 0 || !_byProducer.TryGetValue(batch.ProducerId, out var earlier) ||
-            earlier.Epoch != batch.ProducerEpoch || !IsBehind(batch.BaseSequence, earlier.Sequence))
+        if (Count == 0)
             return null;
-        if (!earlier.IsOver(nowMs) && !IsInLog(earlier, producer))
-            return (earlier.Error, earlier.Message);
-        _byProducer.Remove(batch.ProducerId);
-        return null;
+        lock (_byProducer)
+        {
+            if (RefusalOf(batch) is not { } earlier || !IsBehind(batch.BaseSequence, earlier.Sequence))
+                return null;
+            if (!earlier.IsOver(nowMs) && !IsInLog(earlier, producer))
+                return (earlier.Error, earlier.Message);
+            _byProducer.Remove(batch.ProducerId);
+            return null;
+        }
     }
 
     /// <summary>True for a retry of the producer's earliest refused batch.</summary>
-    internal bool IsEarliest(in RecordBatchHeader batch) =>
-        _byProducer.TryGetValue(batch.ProducerId, out var earliest) && earliest.Epoch == batch.ProducerEpoch && earliest.Sequence == batch.BaseSequence;
-
-    /// <summary>A batch of the producer was appended: it is in order again.</summary>
-    internal void Forget(long producerId)
+    internal bool IsEarliest(in RecordBatchHeader batch)
     {
-        if (_byProducer.Count > 0)
-            _byProducer.Remove(producerId);
+        lock (_byProducer)
+            return RefusalOf(batch)?.Sequence == batch.BaseSequence;
     }
+
+    /// <summary>The producer is in order again, unless this batch comes before the refused one and had waited for the disk.</summary>
+    internal void OnAppended(in RecordBatchHeader batch)
+    {
+        if (Count == 0)
+            return;
+        lock (_byProducer)
+        {
+            if (RefusalOf(batch) is not { } refusal || !IsBehind(refusal.Sequence, batch.LastSequence))
+                _byProducer.Remove(batch.ProducerId);
+        }
+    }
+
+    private Refusal? RefusalOf(in RecordBatchHeader batch) =>
+        _byProducer.TryGetValue(batch.ProducerId, out var refusal) && refusal.Epoch == batch.ProducerEpoch ? refusal : null;
 
     private bool HasRoom(long nowMs)
     {

@@ -34,6 +34,15 @@ public sealed class FileRecordsSlice : IRecordsSlice, IDisposable
     /// in memory: then <see cref="CopyTo(Span{byte})"/> is the only way. Hold a <see cref="Lease"/> while using it.</summary>
     public FileStream? Stream => _segment.SendStream;
 
+    /// <summary>The threads for reads that would block; null to read on any thread.</summary>
+    public IReadScheduler? Scheduler { get; set; }
+
+    /// <summary>True while the file's disk is slow.</summary>
+    public bool IsOnSlowDisk => Scheduler is { Activity.IsSlow: true };
+
+    /// <summary>True if a copy does not need the file.</summary>
+    public bool IsCached => _segment.Cached?.Contains(Position, SizeInBytes) == true;
+
     internal bool IsIn(SegmentFile file) => _segment == file;
 
     /// <summary>Keeps the file open until the result is disposed.</summary>
@@ -54,6 +63,8 @@ public sealed class FileRecordsSlice : IRecordsSlice, IDisposable
         ObjectDisposedException.ThrowIf(_disposed != 0, this);
         _segment.ThrowIfSlicesAreLost();
         var position = Position + from;
+        if (_segment.Cached?.TryRead(destination, position) == true)
+            return;
         var count = _segment.Read(destination, position);
         if (count < destination.Length)
             throw new CorruptLogException(
@@ -85,7 +96,7 @@ public sealed class FileRecordsSlice : IRecordsSlice, IDisposable
     public FileRecordsSlice Acquire()
     {
         ObjectDisposedException.ThrowIf(_disposed != 0 || !_segment.TryAcquire(), this);
-        return new FileRecordsSlice(_segment, Position, SizeInBytes) { IsOfOlderSegment = IsOfOlderSegment };
+        return new FileRecordsSlice(_segment, Position, SizeInBytes) { IsOfOlderSegment = IsOfOlderSegment, Scheduler = Scheduler };
     }
 
     /// <summary>The same as <see cref="Dispose"/>.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Platform.Storage.Batches;
 
 namespace Platform.Storage.Segments;
@@ -7,6 +8,11 @@ namespace Platform.Storage.Segments;
 /// each other.</content>
 internal sealed partial class LogSegment
 {
+    /// <summary>Up to this batch size, one read of all batches is cheaper than a read of each header.</summary>
+    private const int MaxBatchBytesReadWhole = 128 * 1024;
+
+    private const int MaxWindowBytes = 1024 * 1024;
+
     private int _ownFrom;
     private CheckedRange _checked = new(0, 0);
 
@@ -23,7 +29,26 @@ internal sealed partial class LogSegment
         var known = Volatile.Read(ref _checked);
         if (first.Position >= end || (first.Position >= known.From && end <= known.To))
             return;
-        Span<byte> window = stackalloc byte[HeaderScanner.WindowBytes];
+        var windowBytes = first.Header.SizeInBytes > MaxBatchBytesReadWhole
+            ? HeaderScanner.WindowBytes
+            : Math.Min(end - first.Position + RecordBatchHeader.Size, MaxWindowBytes);
+        var window = ArrayPool<byte>.Shared.Rent(windowBytes);
+        try
+        {
+            var checkedEnd = CheckOrder(first, end, isDense, window.AsSpan(0, windowBytes));
+            // Readers go forward: what lies behind the known part makes it longer.
+            var from = first.Position >= known.From && first.Position <= known.To ? known.From : first.Position;
+            Volatile.Write(ref _checked, new CheckedRange(from, checkedEnd));
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(window);
+        }
+    }
+
+    // Returns the position after the last batch that it checked.
+    private int CheckOrder(in BatchPosition first, int end, bool isDense, Span<byte> window)
+    {
         var scanner = new HeaderScanner(_file, window, first.Position, _size);
         var previous = first.Header.BaseOffset - 1;
         while (scanner.NextPosition < end)
@@ -32,9 +57,7 @@ internal sealed partial class LogSegment
                 throw OutOfOrder(scanner.Position, previous);
             previous = scanner.Current.LastOffset;
         }
-        // Readers go forward: what lies behind the known part makes it longer.
-        var from = first.Position >= known.From && first.Position <= known.To ? known.From : first.Position;
-        Volatile.Write(ref _checked, new CheckedRange(from, scanner.NextPosition));
+        return scanner.NextPosition;
     }
 
     private static bool Follows(long previous, in RecordBatchHeader batch, bool isDense) =>

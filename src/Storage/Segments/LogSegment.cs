@@ -267,6 +267,7 @@ internal sealed partial class LogSegment
     internal void CutAt(int position)
     {
         _recent.Clear();
+        _file.Cached?.Clear();
         Volatile.Write(ref _size, position);
         IsCleaned = false;
         _file.SetLength(position);
@@ -292,9 +293,11 @@ internal sealed partial class LogSegment
     internal void Reindex(ReadOnlySpan<byte> batch, int position, int indexIntervalBytes) =>
         Index(batch, position, batch.Length, indexIntervalBytes);
 
-    // The header is still read, so that a corrupt batch or a failing disk is noticed before the response is built.
+    // Unless it is cached, the header is read, so that a corrupt batch or a failing disk is noticed before the response is built.
     private BatchPosition? FindRecent(long offset, int limit)
     {
+        if (_file.Cached?.Find(offset) is { } cached && cached.Position + cached.Header.SizeInBytes <= limit)
+            return cached;
         if (_recent.Find(offset - BaseOffset) is not { } position || position >= limit)
             return null;
         Span<byte> window = stackalloc byte[RecordBatchHeader.Size];

@@ -33,6 +33,9 @@ internal sealed class SegmentFile(IFileSystem files, SegmentPath path) : Movable
     // The error of a flush that no caller waited for. Every later use of the file fails with it.
     private IOException? _flushFailure;
 
+    /// <summary>The latest appends, for fetches only: the scrubber and recovery must see what the disk has. Null if none was cached.</summary>
+    internal CachedAppends? Cached { get; set; }
+
     /// <summary>Called once the last owner has let go.</summary>
     internal Action? Gone { get; set; }
 

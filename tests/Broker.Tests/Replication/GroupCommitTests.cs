@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Platform.Broker.Disks;
 using Platform.Broker.Replication;
 
 namespace Platform.Broker.Tests.Replication;
@@ -6,7 +7,7 @@ namespace Platform.Broker.Tests.Replication;
 public sealed class GroupCommitTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private readonly WorkerPool _threads = new("test", maxThreads: 2, TimeProvider.System);
+    private readonly WorkerPool _threads = new("test", maxThreads: () => 2, TimeProvider.System);
 
     [Fact]
     public async Task Busy_partitions_take_turns_on_a_bounded_number_of_dedicated_threads()

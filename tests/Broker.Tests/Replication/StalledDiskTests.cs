@@ -10,13 +10,14 @@ public sealed class StalledDiskTests : IAsyncLifetime
     private readonly MemoryFileSystem[] _disks = [new(), new()];
     private readonly TaskCompletionSource _stalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _recovered = new();
+    private volatile string _stalledFile = ".log";
     private TestCluster _cluster = null!;
 
     public async Task InitializeAsync()
     {
         _disks[0].BeforeWrite = path =>
         {
-            if (!path.Contains("slow-0") || !path.EndsWith(".log"))
+            if (!path.Contains("slow-0") || !path.Contains(_stalledFile))
                 return;
             _stalled.TrySetResult();
             _recovered.Task.Wait();
@@ -25,6 +26,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
         {
             ["queued.max.request.bytes"] = $"{RequestMemoryBytes}",
             ["replica.lag.time.max.ms"] = "600000",
+            ["platform.log.dir.stall.timeout.ms"] = "0",
         };
         _cluster = await TestCluster.StartAsync(["broker,controller", "broker"], configs, files: id => _disks[id - 1]);
     }
@@ -53,45 +55,65 @@ public sealed class StalledDiskTests : IAsyncLifetime
     [Fact]
     public async Task The_controller_responds_while_its_broker_cannot_apply_metadata()
     {
-        await CreateAsync("slow", replicas: [1]);
-        var waiting = ProduceAsync("slow", broker: 1);
+        _stalledFile = "partition.metadata";
+        await CreateAsync("slow", replicas: [1], waitForReplicas: false);
         await _stalled.Task.WaitAsync(Eventually.Timeout);
 
-        // The broker needs the stalled partition's lock for this change.
-        var configs = new AlterConfigsRequest.AlterConfigsResource
-        {
-            ResourceType = (sbyte)ConfigResourceType.Topic,
-            ResourceName = "slow",
-            Configs = [new() { Name = "min.insync.replicas", Value = "2" }],
-        };
-        var altered = await SendAsync(new AlterConfigsRequest { Resources = [configs] }, broker: 2);
         await CreateAsync("other", replicas: [2]);
 
-        Assert.Equal(ErrorCode.None, altered.Responses[0].ErrorCode);
         Assert.False(Knows(broker: 1, "other"));
         _recovered.SetResult();
-        await waiting;
         await Eventually.TrueAsync(() => Knows(broker: 1, "other"));
+    }
+
+    [Fact]
+    public async Task A_stalled_partition_does_not_delay_the_other_partitions_of_its_broker()
+    {
+        await CreateAsync("slow", replicas: [1]);
+        await CreateAsync("other", replicas: [1]);
+        var waiting = ProduceAsync("slow", broker: 1, bytes: 100);
+        await _stalled.Task.WaitAsync(Eventually.Timeout);
+
+        await ProduceAsync("other", broker: 1, bytes: 100);
+
+        Assert.False(waiting.IsCompleted);
+        _recovered.SetResult();
+        await waiting;
+    }
+
+    [Fact]
+    public async Task A_stalled_follower_keeps_replicating_the_other_partitions_of_the_same_leader()
+    {
+        await CreateAsync("slow", replicas: [2, 1]);
+        await CreateAsync("other", replicas: [2, 1]);
+        var waiting = ProduceAsync("slow", broker: 2);
+        await _stalled.Task.WaitAsync(Eventually.Timeout);
+
+        await ProduceAsync("other", broker: 2);
+
+        Assert.False(waiting.IsCompleted);
+        _recovered.SetResult();
+        await waiting;
     }
 
     private bool Knows(int broker, string topic) => _cluster.Running[broker].Image.Topics.Find(topic) is not null;
 
-    private async Task CreateAsync(string name, List<int> replicas)
+    private async Task CreateAsync(string name, List<int> replicas, bool waitForReplicas = true)
     {
         var request = new CreateTopicsRequest
         {
             Topics = [new() { Name = name, NumPartitions = -1, ReplicationFactor = -1, Assignments = [new() { BrokerIds = replicas }] }],
         };
         Assert.Equal(ErrorCode.None, (await SendAsync(request, broker: 2)).Topics[0].ErrorCode);
-        await Eventually.TrueAsync(() => replicas.All(broker => Knows(broker, name)));
+        await Eventually.TrueAsync(() => !waitForReplicas || replicas.All(broker => Knows(broker, name)));
     }
 
-    private async Task ProduceAsync(string topic, int broker)
+    private async Task ProduceAsync(string topic, int broker, int bytes = RequestMemoryBytes)
     {
         var data = new ProduceRequest.TopicProduceData
         {
             TopicId = _cluster.Running[broker].Image.Topics.Find(topic)!.Id,
-            PartitionData = [new() { Records = new RecordsData(TestBatches.OfSize(RequestMemoryBytes)) }],
+            PartitionData = [new() { Records = new RecordsData(TestBatches.OfSize(bytes)) }],
         };
         var response = await SendAsync(new ProduceRequest { Acks = -1, TimeoutMs = 600_000, TopicData = [data] }, broker);
         Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);

@@ -118,7 +118,7 @@ public sealed class BrokerConfigTests
 
         var config = BrokerConfig.Parse(NodeProperties.Combined + """
             num.network.threads=8
-            num.io.threads=8
+            background.threads=10
             group.share.max.size=200
             zookeeper.connect=zk:2181
             ssl.keymanager.algorithm=Own
@@ -133,7 +133,7 @@ public sealed class BrokerConfigTests
              "num.network.threads has no effect: connections share one thread per CPU core",
              "ssl.keymanager.algorithm has no effect: not supported by this broker",
              "zookeeper.connect has no effect: metadata is stored in the controller quorum; set process.roles and controller.quorum.voters",
-             "these configs have no effect on this broker and can be removed: num.io.threads"], warnings);
+             "these configs have no effect on this broker and can be removed: background.threads"], warnings);
     }
 
     [Fact]

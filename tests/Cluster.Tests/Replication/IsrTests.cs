@@ -206,6 +206,19 @@ public sealed class IsrTests
         Assert.False(leader.IsrState.IsInFlight);
     }
 
+    [Fact]
+    public void The_high_watermark_does_not_wait_for_a_follower_that_the_controller_has_just_removed()
+    {
+        var leader = Leader(isr: [1, 2, 3]);
+        Fetch(leader, 3, 10);
+        leader.OnLocalAppend(20, nowMs: 1);
+        Fetch(leader, 2, 20, nowMs: 1);
+
+        leader.OnReplicasChanged(new ReplicaSet([1, 2, 3], [1, 2], 1, PartitionEpoch: 1), nowMs: 2);
+
+        Assert.Equal(20, leader.HighWatermark);
+    }
+
     private LeaderReplica Leader(int[] isr, int partitionEpoch = 0, int minInSync = 1)
     {
         var leader = new LeaderReplica(1, leaderEpoch: 7, new ReplicaSet([1, 2, 3], isr, minInSync, partitionEpoch),

@@ -33,6 +33,20 @@ public sealed class HealthRulesTests
         Assert.Equal(HealthLevel.Down,
             OfflinePartitionsRule.Evaluate(_cluster.WithTopic("orders", 3, [1], leader: -1).Snapshot())!.Level);
 
+    [Theory]
+    [InlineData("stalled_disk", "/data", HealthLevel.AtRisk, "On broker 1, the log directory /data has been stalled or recovering for ")]
+    [InlineData("request_memory", "large", HealthLevel.Degraded, "On broker 1, requests have waited for request memory (pool large) for ")]
+    public void A_broker_that_waits_for_a_resource_is_named_with_it(string resource, string name, HealthLevel level, string summary)
+    {
+        var snapshot = _cluster.Snapshot();
+        snapshot = snapshot with { Brokers = [snapshot.Brokers[0] with { Wait = new(resource, name, Seconds: 40) }, snapshot.Brokers[1]] };
+
+        var finding = Assert.Single(HealthRules.Evaluate(snapshot, [])).Finding;
+
+        Assert.Equal(level, finding.Level);
+        Assert.StartsWith(summary, finding.Summary);
+    }
+
     [Fact]
     public void A_missing_copy_degrades()
     {

@@ -127,6 +127,17 @@ public sealed class RefusedBatchTests
         Assert.Equal(ErrorCode.None, Send(sequence: int.MaxValue).Error);
     }
 
+    [Fact]
+    public void An_earlier_batch_that_waited_for_the_disk_does_not_end_the_refusal()
+    {
+        _log.OnRefused(Batch(sequence: 1), ErrorCode.KafkaStorageError, nowMs: 1);
+
+        Assert.Equal(ErrorCode.None, Send(sequence: 0).Error);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, Send(sequence: 2).Error);
+        Assert.Equal(ErrorCode.None, Send(sequence: 1).Error);
+    }
+
     private long FillDisk()
     {
         var available = _files.AvailableBytes("/data") - Large / 2;

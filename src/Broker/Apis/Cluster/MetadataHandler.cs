@@ -13,7 +13,12 @@ internal sealed class MetadataHandler(MetadataCache metadata, AutoTopicCreation 
 {
     private readonly DescribedTopics _all = new();
 
-    public async ValueTask<MetadataResponse?> HandleAsync(MetadataRequest request, RequestContext context)
+    // No error code makes a client ask another broker, but a closed connection does.
+    public ValueTask<MetadataResponse?> HandleAsync(MetadataRequest request, RequestContext context) => metadata.IsOutdated
+        ? throw new DisconnectException("this broker's metadata is outdated because its disk is stalled")
+        : DescribeAsync(request, context);
+
+    private async ValueTask<MetadataResponse?> DescribeAsync(MetadataRequest request, RequestContext context)
     {
         var wantsAll = request.Topics is null || (context.ApiVersion == 0 && request.Topics.Count == 0);
         if (wantsAll)

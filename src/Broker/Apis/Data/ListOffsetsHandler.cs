@@ -27,7 +27,24 @@ internal sealed class ListOffsetsHandler(
     private const short FirstVersionWithEpochs = 4;
     private const short FirstVersionWithOffsetNotAvailable = 5;
 
-    public ValueTask<ListOffsetsResponse?> HandleAsync(ListOffsetsRequest request, RequestContext context)
+    public ValueTask<ListOffsetsResponse?> HandleAsync(ListOffsetsRequest request, RequestContext context) =>
+        replicas.IsAnyDiskSlow && FindBlocking(request) is { } slow ? ListSlowAsync(slow, request, context) : ListAsync(request, context);
+
+    // Only a search by time reads the disk.
+    private Partition? FindBlocking(ListOffsetsRequest request) => (
+        from topic in request.Topics
+        from asked in topic.Partitions
+        where asked.Timestamp is >= 0 or MaxTimestamp
+        select replicas.Find(new TopicPartition(topic.Name, asked.PartitionIndex)))
+        .FirstOrDefault(static partition => partition is { IsLeader: true, Io.IsSlow: true });
+
+    private async ValueTask<ListOffsetsResponse?> ListSlowAsync(Partition slow, ListOffsetsRequest request, RequestContext context)
+    {
+        await slow.Io.ToReadThread();
+        return await ListAsync(request, context);
+    }
+
+    private ValueTask<ListOffsetsResponse?> ListAsync(ListOffsetsRequest request, RequestContext context)
     {
         var repeated = Repeated(request);
         var pending = new List<Task>();

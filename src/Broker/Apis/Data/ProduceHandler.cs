@@ -6,6 +6,7 @@ using Platform.Broker.Schemas;
 using Platform.Cluster.Quotas;
 using Platform.Protocol.Records;
 using Platform.Storage;
+using static Platform.Broker.Apis.Data.ProduceResults;
 
 namespace Platform.Broker.Apis.Data;
 
@@ -24,6 +25,7 @@ internal sealed class ProduceHandler(
     private const string Doubt = "This broker has had no recent contact with the controller, so another broker may be the leader by now.";
     private const string Early = "This broker has only just become the leader, and earlier batches of this producer may still be in flight.";
     private const string Restoring = "The topic is being restored from a backup (platform.restore.id), and accepts records when that has finished.";
+    private const string DiskBusy = "The log directory is slow or stalled, and too many requests already wait for it (queued.max.request.bytes).";
     private readonly LeaderHints _hints = new(replicas, metadata);
 
     public ValueTask<ProduceResponse?> HandleAsync(ProduceRequest request, RequestContext context)
@@ -33,10 +35,21 @@ internal sealed class ProduceHandler(
         // While a request waits for the transaction coordinator or the schema registry, later ones of its connection wait behind it.
         if (context.Connection.Appended is { IsCompleted: false } earlier)
             return AppendLater(request, context, earlier, default);
+        if (FindSlowInTransaction(request) is not null)
+            return AppendLater(request, context, Task.CompletedTask, default);
         var words = gate.AskAsync(request, context);
         return words.IsCompletedSuccessfully
             ? Append(request, context, words.Result)
             : AppendLater(request, context, null, words);
+    }
+
+    // The verification of a transaction takes the log's lock, which a slow append holds.
+    private Partition? FindSlowInTransaction(ProduceRequest request)
+    {
+        if (request.TransactionalId is null || !replicas.IsAnyDiskSlow)
+            return null;
+        return request.TopicData.SelectMany(topic => topic.PartitionData, (topic, data) => Find(topic, data.Index))
+            .FirstOrDefault(static partition => partition is { IsLeader: true, Io.IsSlow: true });
     }
 
     private ValueTask<ProduceResponse?> AppendLater(
@@ -57,6 +70,8 @@ internal sealed class ProduceHandler(
             if (earlier is not null)
             {
                 await earlier;
+                if (FindSlowInTransaction(request) is { } slow)
+                    await slow.Io.ToReadThread();
                 pending = gate.AskAsync(request, context);
             }
             answer = Append(request, context, await pending);
@@ -74,24 +89,67 @@ internal sealed class ProduceHandler(
             return new(Fail(request, words.Transaction.Error, ""));
         var response = new ProduceResponse();
         var next = 0;
-        List<ReplicationWait>? waits = null;
+        var pending = default(Pending);
         foreach (var topic in request.TopicData)
         {
             var topicResponse = new ProduceResponse.TopicProduceResponse { Name = topic.Name, TopicId = topic.TopicId };
             response.Responses.Add(topicResponse);
             foreach (var data in topic.PartitionData)
             {
-                var (error, append) = words.Transaction.Partitions is { } partitions ? partitions[next] : default;
+                var (error, transaction) = words.Transaction.Partitions is { } partitions ? partitions[next] : default;
                 var verdict = words.Schemas?[next];
                 next++;
-                topicResponse.PartitionResponses.Add(
-                    error != ErrorCode.None ? Failed(data.Index, error, null)
-                    : verdict is not null ? Refused(topic, data, verdict, context)
-                    : Append(request, topic, data, context, append, ref waits));
+                var answers = topicResponse.PartitionResponses;
+                if (error != ErrorCode.None)
+                    answers.Add(Failed(data.Index, error, null));
+                else if (verdict is not null)
+                    answers.Add(Refused(topic, data, verdict, context));
+                else if (Find(topic, data.Index) is not { } partition)
+                    answers.Add(Failed(data.Index, metadata.WhyNotHosted(topic.Name, topic.TopicId, data.Index), null));
+                else if (partition.MustQueueAppends)
+                    Queue(new(request, data, partition, transaction, context), answers, ref pending);
+                else
+                    answers.Add(Append(new(request, data, partition, transaction, context), ref pending.Waits));
             }
         }
         response.ThrottleTimeMs = quotas.Record(ClientQuotaKeys.ProducerByteRate, context, Bytes(request));
         // Up to here nothing was awaited, so that appends keep the order of requests on the connection.
+        return pending.Queued is null ? Finish(request, response, pending.Waits, context) : FinishQueuedAsync(request, response, pending, context);
+    }
+
+    // Adds the rejection as the answer. The append replaces it, unless it cannot be queued.
+    private void Queue(PartitionAppend append, List<ProduceResponse.PartitionProduceResponse> answers, ref Pending pending)
+    {
+        var index = answers.Count;
+        answers.Add(Failed(append.Data.Index, ErrorCode.KafkaStorageError, DiskBusy));
+        var allWaits = pending.Waits ??= [];
+        pending.Queued ??= new QueuedAppends(append.Context);
+        var isQueued = pending.Queued.TryAdd(append.Partition, append.Data.Records.SizeInBytes, () =>
+        {
+            List<ReplicationWait>? waits = null;
+            var answer = Append(append, ref waits);
+            lock (allWaits)
+            {
+                answers[index] = answer;
+                allWaits.AddRange(waits ?? []);
+            }
+        });
+        if (isQueued)
+            return;
+        append.Partition.Log.OnRefused(append.Data.Records.Memory.Span, ErrorCode.KafkaStorageError, append.Context.NowMs);
+        metrics.ProduceFailed(append.Partition.Id.Topic);
+    }
+
+    private async ValueTask<ProduceResponse?> FinishQueuedAsync(
+        ProduceRequest request, ProduceResponse response, Pending pending, RequestContext context)
+    {
+        await pending.Queued!.RunAsync();
+        return await Finish(request, response, pending.Waits, context);
+    }
+
+    private ValueTask<ProduceResponse?> Finish(
+        ProduceRequest request, ProduceResponse response, List<ReplicationWait>? waits, RequestContext context)
+    {
         if (request.Acks == Acks.None)
             return AnswerNothing(response);
         if (waits is null)
@@ -133,12 +191,9 @@ internal sealed class ProduceHandler(
         return response;
     }
 
-    private ProduceResponse.PartitionProduceResponse Append(
-        ProduceRequest request, ProduceRequest.TopicProduceData topic, ProduceRequest.PartitionProduceData data,
-        RequestContext context, in TransactionAppend transaction, ref List<ReplicationWait>? waits)
+    private ProduceResponse.PartitionProduceResponse Append(in PartitionAppend append, ref List<ReplicationWait>? waits)
     {
-        if (Find(topic, data.Index) is not { } partition)
-            return Failed(data.Index, metadata.WhyNotHosted(topic.Name, topic.TopicId, data.Index), null);
+        var (request, data, partition, transaction, context) = append;
         if (Refuse(partition, request, data.Records, context) is { } refusal)
             return Failed(data.Index, refusal.Error, refusal.Message);
         // The error is retriable, so an application that starts too early waits for the end of the restore.
@@ -222,32 +277,6 @@ internal sealed class ProduceHandler(
         return null;
     }
 
-    private static ProduceResponse.PartitionProduceResponse Answer(int index, LogAppendInfo appended)
-    {
-        if (appended.Error == ErrorCode.None)
-            return new ProduceResponse.PartitionProduceResponse
-            {
-                Index = index,
-                BaseOffset = appended.FirstOffset,
-                LogAppendTimeMs = appended.LogAppendTime,
-                LogStartOffset = appended.LogStartOffset,
-            };
-        var failed = Failed(index, appended.Error, appended.ErrorMessage);
-        foreach (var (batchIndex, message) in appended.RecordErrors)
-            failed.RecordErrors.Add(new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = batchIndex, BatchIndexErrorMessage = message });
-        return failed;
-    }
-
-    private static ProduceResponse.PartitionProduceResponse Failed(int index, ErrorCode error, string? message) => new()
-    {
-        Index = index,
-        ErrorCode = error,
-        ErrorMessage = string.IsNullOrEmpty(message) ? error.Describe() : message,
-        BaseOffset = -1,
-        LogAppendTimeMs = -1,
-        LogStartOffset = -1,
-    };
-
     // With acks=0 nobody reads an error: closing the connection makes the client look at its metadata again.
     private static ValueTask<ProduceResponse?> AnswerNothing(ProduceResponse response)
     {
@@ -285,6 +314,17 @@ internal sealed class ProduceHandler(
         if (hint.EndPoint is { } endPoint && response.NodeEndpoints.TrueForAll(known => known.NodeId != hint.LeaderId))
             response.NodeEndpoints.Add(
                 new() { NodeId = hint.LeaderId, Host = endPoint.Host, Port = endPoint.Port, Rack = hint.Rack });
+    }
+
+    private readonly record struct PartitionAppend(
+        ProduceRequest Request, ProduceRequest.PartitionProduceData Data, Partition Partition, TransactionAppend Transaction,
+        RequestContext Context);
+
+    // The work that a response waits for. Both are null for most requests without replication.
+    private struct Pending
+    {
+        public QueuedAppends? Queued;
+        public List<ReplicationWait>? Waits;
     }
 
     // Begun when the batch is appended, so that the time of a request runs once and not for each of its partitions.

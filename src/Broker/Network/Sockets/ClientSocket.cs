@@ -10,8 +10,8 @@ internal abstract class ClientSocket : IDisposable
     public virtual bool CanSendFiles => false;
 
     /// <summary>Takes over a socket that was just accepted.</summary>
-    public static ClientSocket Of(Socket socket, bool isController = false) => PortableIo.UsesLinuxCalls
-        ? new PolledSocket(socket, isController ? SocketPoller.ForControllers : SocketPoller.Shared)
+    public static ClientSocket Of(Socket socket, bool isController = false, bool readsAhead = false) => PortableIo.UsesLinuxCalls
+        ? new PolledSocket(socket, isController ? SocketPoller.ForControllers : SocketPoller.Shared) { ReadsAhead = readsAhead }
         : new PortableSocket(socket);
 
     /// <summary>Receives what is there, at least one byte; 0 when the client has closed. An empty buffer only waits until there is something.</summary>

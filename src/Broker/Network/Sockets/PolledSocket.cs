@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Platform.Storage.FileSystem;
 using Platform.Storage.Segments;
 
 namespace Platform.Broker.Network.Sockets;
@@ -16,10 +17,19 @@ internal sealed class PolledSocket : ClientSocket
     /// <summary>While so many bytes are copied, more have often come.</summary>
     private const int LargeReceiveBytes = 16 * 1024;
 
+    /// <summary>A larger buffer is filled directly, without a copy.</summary>
+    private const int MaxReadAheadForBytes = 4 * 1024;
+
+    // The bits of _state.
+    private const int SendingFile = 1;
+    private const int Closed = 2;
+
     private readonly Socket _socket;
     private readonly SafeHandle _handle;
     private readonly SocketWatch _watch;
     private int _receivesLeft = MaxReceivesPerTurn;
+    private ReadAhead _ahead;
+    private int _state;
 
     public PolledSocket(Socket socket, SocketPoller poller)
     {
@@ -31,9 +41,19 @@ internal sealed class PolledSocket : ClientSocket
     /// <inheritdoc/>
     public override bool CanSendFiles => true;
 
+    /// <summary>True to fill small buffers from a larger receive.</summary>
+    public bool ReadsAhead { get; init; }
+
     /// <inheritdoc/>
-    public override ValueTask<int> ReceiveAsync(Memory<byte> buffer) =>
-        _receivesLeft > 0 && TryReceive(buffer.Span) is { } count ? new(count) : ReceiveLaterAsync(buffer);
+    public override ValueTask<int> ReceiveAsync(Memory<byte> buffer)
+    {
+        if (!_ahead.IsEmpty)
+            return new(_ahead.Take(buffer.Span));
+        return _receivesLeft > 0 && TryReceive(buffer.Span) is { } count ? new(count) : ReceiveLaterAsync(buffer);
+    }
+
+    /// <summary>Completes when a send would make progress, or a connect has ended.</summary>
+    public ValueTask WhenWritableAsync() => _watch.WaitAsync(Readiness.Writable);
 
     /// <inheritdoc/>
     public override ValueTask SendAsync(ReadOnlyMemory<byte> bytes, bool hasMore = false)
@@ -49,6 +69,8 @@ internal sealed class PolledSocket : ClientSocket
         var end = position + slice.SizeInBytes;
         while (position < end)
         {
+            if (slice.IsOnSlowDisk)
+                await new ThreadSwitch(slice.Scheduler!.Queue);
             var sent = SendFile(slice, ref position, end);
             if (sent == 0)
                 throw new EndOfStreamException(
@@ -62,14 +84,43 @@ internal sealed class PolledSocket : ClientSocket
     public override void Dispose()
     {
         _watch.Dispose();
-        _socket.Dispose();
+        // Disposing waits for a sendfile, which can be stuck on the disk. The sender then disposes the socket.
+        var before = Interlocked.Or(ref _state, Closed);
+        if (before == SendingFile)
+            Shutdown();
+        else if (before == 0)
+            _socket.Dispose();
+    }
+
+    private void Shutdown()
+    {
+        try
+        {
+            _socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            // The client or the sender has closed it meanwhile.
+        }
     }
 
     // The file is held open for one call only, so that slow consumers do not take all descriptors.
     private int? SendFile(FileRecordsSlice slice, ref long position, long end)
     {
         using var file = slice.Lease();
-        return Count(Linux.SendFile(_handle, file.Stream!.SafeFileHandle, ref position, (nint)(end - position)));
+        var source = file.Stream!.SafeFileHandle;
+        var bytes = (int)(end - position);
+        ObjectDisposedException.ThrowIf(Interlocked.CompareExchange(ref _state, SendingFile, 0) != 0, this);
+        try
+        {
+            using var call = slice.Scheduler?.Activity?.Begin(DiskCallKind.Read, bytes) ?? default;
+            return Count(Linux.SendFile(_handle, source, ref position, bytes));
+        }
+        finally
+        {
+            if (Interlocked.And(ref _state, ~SendingFile) != SendingFile)
+                _socket.Dispose();
+        }
     }
 
     private async ValueTask<int> ReceiveLaterAsync(Memory<byte> buffer)
@@ -90,6 +141,15 @@ internal sealed class PolledSocket : ClientSocket
     {
         if (buffer.IsEmpty)
             return Count(Linux.Receive(_handle, stackalloc byte[1], 1, Linux.Peek)) is null ? null : 0;
+        if (!ReadsAhead || buffer.Length >= MaxReadAheadForBytes)
+            return Receive(buffer);
+        var count = Receive(_ahead.Begin());
+        _ahead.Commit(count ?? 0);
+        return count > 0 ? _ahead.Take(buffer) : count;
+    }
+
+    private int? Receive(Span<byte> buffer)
+    {
         var count = Count(Linux.Receive(_handle, buffer, buffer.Length, 0));
         var mayHaveMore = count == buffer.Length || count >= LargeReceiveBytes;
         _receivesLeft = mayHaveMore ? _receivesLeft - 1 : 0;

@@ -38,6 +38,12 @@ internal sealed class SocketPoller(int usualThreads)
     /// <summary>How many threads there are now.</summary>
     public int Threads => _threads;
 
+    /// <summary>The number of threads that are serving a socket.</summary>
+    public int BusyThreads => Math.Max(0, _threads - Volatile.Read(ref _freeThreads));
+
+    /// <summary>True if no thread is free, although extra threads have replaced blocked ones.</summary>
+    public bool IsBlocked => _threads >= usualThreads + MaxExtraThreads && Volatile.Read(ref _freeThreads) == 0;
+
     /// <summary>Takes in a watch, and returns its id. No id is used twice, unlike descriptors.</summary>
     public long Add(SocketWatch watch)
     {

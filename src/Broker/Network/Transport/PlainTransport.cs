@@ -34,7 +34,7 @@ internal sealed class PlainTransport(ClientSocket socket) : IConnectionTransport
     private static bool IsInFiles(ProtocolWriter response)
     {
         foreach (var place in response.Slices)
-            if (place.Slice is not FileRecordsSlice)
+            if (place.Slice is not FileRecordsSlice or FileRecordsSlice { IsOnSlowDisk: true, IsCached: true })
                 return false;
         // All logs of a node are in one file system. Asking each slice would open all of their files at once.
         using var file = ((FileRecordsSlice)response.Slices[0].Slice).Lease();
@@ -65,7 +65,7 @@ internal sealed class PlainTransport(ClientSocket socket) : IConnectionTransport
         try
         {
             var reader = new ResponseReader(response);
-            while (reader.Read(copy) is > 0 and var count)
+            while (await reader.ReadAsync(copy) is > 0 and var count)
                 await socket.SendAsync(copy.AsMemory(0, count));
         }
         catch (CorruptLogException error)

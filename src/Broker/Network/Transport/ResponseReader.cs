@@ -10,14 +10,21 @@ internal sealed class ResponseReader(ProtocolWriter response)
     private int _slice;
     private int _ofSlice;
 
-    /// <summary>Fills the buffer as far as there are bytes, and tells how many came.</summary>
-    public int Read(Span<byte> buffer)
+    /// <summary>Fills the buffer as far as there are bytes, and tells how many came. Slow disks are read on their own threads.</summary>
+    public async ValueTask<int> ReadAsync(Memory<byte> buffer)
     {
         var filled = 0;
         while (filled < buffer.Length && (_written < response.Position || _slice < _slices.Count))
         {
             var end = _slice < _slices.Count ? _slices[_slice].Position : response.Position;
-            filled += _written < end ? ReadWritten(buffer[filled..], end) : ReadSlice(buffer[filled..]);
+            if (_written < end)
+            {
+                filled += ReadWritten(buffer.Span[filled..], end);
+                continue;
+            }
+            if (_slices[_slice].Slice is FileRecordsSlice { IsOnSlowDisk: true, IsCached: false } slow)
+                await new ThreadSwitch(slow.Scheduler!.Queue);
+            filled += ReadSlice(buffer.Span[filled..]);
         }
         return filled;
     }

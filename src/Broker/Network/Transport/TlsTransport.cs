@@ -35,7 +35,7 @@ internal sealed class TlsTransport(SslStream stream) : IConnectionTransport
         try
         {
             var reader = new ResponseReader(response);
-            while (reader.Read(piece) is > 0 and var count)
+            while (await reader.ReadAsync(piece) is > 0 and var count)
                 await stream.WriteAsync(piece.AsMemory(0, count));
             await stream.FlushAsync();
         }

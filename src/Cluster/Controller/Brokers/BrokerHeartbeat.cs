@@ -21,6 +21,7 @@ public static class BrokerHeartbeat
             return ControllerResult<BrokerHeartbeatResponse>.NoChange(new() { ErrorCode = error });
 
         controller.Heartbeats.Touch(request.BrokerId, request.CurrentMetadataOffset, controller.NowMs);
+        controller.Heartbeats.SetDegradedLogDirs(request.BrokerId, request.DegradedLogDirs);
         var broker = controller.Image.Cluster.Broker(request.BrokerId)!;
         // The registration's own record is what a broker must have read before it may serve.
         var isCaughtUp = request.CurrentMetadataOffset >= broker.Epoch;
@@ -29,7 +30,9 @@ public static class BrokerHeartbeat
             controller.Heartbeats.BeginShutdown(broker.Id, controller.NextOffset);
         var offline = OfflineDirectories.Handle(controller, broker, request.OfflineLogDirs);
         var transition = Transition(FenceBroker.After(controller, offline), broker, next);
-        IReadOnlyList<IMetadataRecord> records = [.. offline, .. transition, .. Cordon(broker, request)];
+        // The changes of partitions must all be based on the same image.
+        var stalled = offline.Count + transition.Count == 0 ? StalledDirectories.Handle(controller, request) : [];
+        IReadOnlyList<IMetadataRecord> records = [.. offline, .. transition, .. stalled, .. Cordon(broker, request)];
         var isApplied = records.Count == 0 && IsApplied(controller, broker);
         if (!isApplied)
             controller.Heartbeats.Await(broker.Id, records.Count == 0 ? controller.Image.Offset : controller.NextOffset + records.Count - 1);
@@ -38,6 +41,7 @@ public static class BrokerHeartbeat
             IsCaughtUp = isCaughtUp,
             IsFenced = next is State.Fenced or State.ShutdownNow,
             ShouldShutDown = next == State.ShutdownNow,
+            HandoverOffset = controller.Heartbeats.HandoverOffsetOf(broker.Id),
         })
         { IsApplied = isApplied };
     }

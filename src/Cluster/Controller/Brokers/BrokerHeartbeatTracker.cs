@@ -21,6 +21,9 @@ public sealed class BrokerHeartbeatTracker(int sessionTimeoutMs)
 
         // Its heartbeat is answered once this is applied: until then it can send no other.
         public long AnswerOffset = -1;
+
+        public IReadOnlyList<Uuid> DegradedLogDirs = [];
+        public long HandoverOffset = -1;
     }
 
     /// <summary>Starts afresh, when this node becomes the active controller.</summary>
@@ -88,6 +91,16 @@ public sealed class BrokerHeartbeatTracker(int sessionTimeoutMs)
     public bool OthersKnowOfShutdown(int brokerId, ClusterImage cluster) =>
         cluster.Brokers.Values.Where(broker => broker.IsActive && broker.Id != brokerId)
             .All(broker => Of(broker.Id).MetadataOffset >= Of(brokerId).ShutdownOffset);
+
+    internal void SetDegradedLogDirs(int brokerId, IReadOnlyList<Uuid> directories) => Of(brokerId).DegradedLogDirs = directories;
+
+    /// <summary>The log directories that the broker's last heartbeat reported as unresponsive, stalled or recovering.</summary>
+    internal IReadOnlyList<Uuid> DegradedLogDirsOf(int brokerId) => _contacts.GetValueOrDefault(brokerId)?.DegradedLogDirs ?? [];
+
+    /// <summary>Notes the offset at which leaderships leave a stalled log directory of the broker.</summary>
+    internal void OnHandover(int brokerId, long offset) => Of(brokerId).HandoverOffset = offset;
+
+    internal long HandoverOffsetOf(int brokerId) => Of(brokerId).HandoverOffset;
 
     private Contact Of(int brokerId)
     {

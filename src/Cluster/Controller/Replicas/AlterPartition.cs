@@ -32,6 +32,8 @@ public static class AlterPartition
         var error = topic is null ? ErrorCode.UnknownTopicId
             : partition is null ? ErrorCode.UnknownTopicOrPartition
             : Check(controller.Image.Cluster, partition, leader, asked);
+        if (error == ErrorCode.None && AddsUnneededDegradedReplica(controller, topic!.Name, partition!, asked))
+            error = ErrorCode.IneligibleReplica;
         if (error != ErrorCode.None)
             return new Answer { PartitionIndex = asked.PartitionIndex, ErrorCode = error };
 
@@ -47,6 +49,15 @@ public static class AlterPartition
         // The proposal is in force, but it completed a reassignment that takes the leader away.
         return after.Leader == leader ? Describe(asked.PartitionIndex, after)
             : new Answer { PartitionIndex = asked.PartitionIndex, ErrorCode = ErrorCode.NewLeaderElected };
+    }
+
+    // A disk that stalls repeatedly would otherwise block producers each time.
+    private static bool AddsUnneededDegradedReplica(
+        ControllerContext controller, string topic, PartitionRegistration partition, Asked asked)
+    {
+        var joining = asked.NewIsrWithEpochs.Select(member => member.BrokerId).Concat(asked.NewIsr).Except(partition.Isr);
+        return joining.Any(replica => StalledDirectories.IsDegraded(controller, partition, replica))
+            && partition.Isr.Count >= controller.MinInSyncReplicas(topic);
     }
 
     private static ErrorCode Check(ClusterImage cluster, PartitionRegistration partition, int leader, Asked asked)

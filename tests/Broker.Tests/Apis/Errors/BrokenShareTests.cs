@@ -22,8 +22,9 @@ public sealed class BrokenShareTests
         await admin.CreateTopicsAsync([new NewTopic(Topic, 1, 1)]).ThrowIfAnyFailed();
         await using var member = await ShareMember.JoinAsync(cluster, Group, Topic);
         Assert.Null(ShareMember.Only(await member.FetchAsync()));
+        // A smaller record would be served from the append cache.
         await using (var producer = cluster.Producer())
-            await producer.SendAsync(new(Topic, "job"u8.ToArray()));
+            await producer.SendAsync(new(Topic, new byte[20_000]));
         var log = new[] { "/first", "/second" }.Select(static directory => directory + Log).Single(_disk.FileExists);
 
         _disk.Damage(log, PlaceOfFormat);

@@ -1,10 +1,10 @@
-namespace Platform.Broker.Replication;
+namespace Platform.Broker.Disks;
 
 /// <summary>
 /// Runs blocking work in the order of arrival, on threads that start on demand and exit when idle. On .NET's thread
 /// pool, such work would delay the timers and connections of the whole process.
 /// </summary>
-internal sealed class WorkerPool(string name, int maxThreads, TimeProvider time)
+internal sealed class WorkerPool(string name, Func<int> maxThreads, TimeProvider time)
 {
     private const int MaxIdleMs = 10_000;
 
@@ -13,6 +13,17 @@ internal sealed class WorkerPool(string name, int maxThreads, TimeProvider time)
 
     // Includes the threads that were woken and have not taken their work yet.
     private int _idleThreads;
+
+    /// <summary>The current limit. After it was lowered, the surplus threads exit when their work is done.</summary>
+    public int MaxThreads => maxThreads();
+
+    public int BusyThreads => Math.Max(0, Volatile.Read(ref _threads) - Volatile.Read(ref _idleThreads));
+
+    /// <summary>The number of queued items.</summary>
+    public int Waiting => _queue.Count;
+
+    /// <summary>True if new work would start at once. It is read without the lock, so it is only a hint.</summary>
+    public bool HasCapacity => BusyThreads + Waiting < MaxThreads;
 
     /// <summary>Returns at once. The work must not throw.</summary>
     public void Queue(Action work)
@@ -26,7 +37,7 @@ internal sealed class WorkerPool(string name, int maxThreads, TimeProvider time)
     {
         lock (_queue)
         {
-            if (_queue.Count >= _idleThreads && _threads < maxThreads && DedicatedThread.TryStart(name, RunAll) is not null)
+            if (_queue.Count >= _idleThreads && _threads < MaxThreads && DedicatedThread.TryStart(name, RunAll) is not null)
                 _threads++;
             if (_threads == 0)
                 return false;
@@ -48,6 +59,11 @@ internal sealed class WorkerPool(string name, int maxThreads, TimeProvider time)
     {
         lock (_queue)
         {
+            if (_threads > MaxThreads)
+            {
+                _threads--;
+                return null;
+            }
             _idleThreads++;
             var isWoken = true;
             while (_queue.Count == 0 && isWoken)

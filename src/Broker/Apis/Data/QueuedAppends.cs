@@ -1,0 +1,45 @@
+using Platform.Broker.Network;
+using Platform.Broker.Replication;
+
+namespace Platform.Broker.Apis.Data;
+
+/// <summary>
+/// The appends of one produce request that would block. They run in parallel on the threads of their log directories. Each
+/// partition's queue keeps the order of the requests.
+/// </summary>
+internal sealed class QueuedAppends(RequestContext context)
+{
+    private readonly List<(Partition Partition, Action Append)> _appends = [];
+    private int _bytes;
+
+    /// <summary>Returns false if the append would have to wait, and the waiting requests hold too much request memory.</summary>
+    public bool TryAdd(Partition partition, int bytes, Action append)
+    {
+        // The number of threads bounds the appends that start at once.
+        if (context.Frame?.TryHoldForDisk(ignoreLimit: partition.Io.Appends.CanStart) == false)
+            return false;
+        _appends.Add((partition, append));
+        _bytes += bytes;
+        return true;
+    }
+
+    /// <summary>Queues all appends before it returns. Even after a failure, it completes only when none uses the request.</summary>
+    public async Task RunAsync()
+    {
+        context.Connection.Order.OnQueuedForDisk(_bytes);
+        try
+        {
+            await Task.WhenAll(_appends.ConvertAll(static one => RunAsync(one.Partition, one.Append)));
+        }
+        finally
+        {
+            context.Connection.Order.OnQueuedForDisk(-_bytes);
+        }
+    }
+
+    private static async Task RunAsync(Partition partition, Action append)
+    {
+        await new ThreadSwitch(partition.Io.Appends.Queue);
+        append();
+    }
+}

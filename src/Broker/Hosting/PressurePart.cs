@@ -1,0 +1,122 @@
+using Platform.Broker.Disks;
+using Platform.Broker.Lifecycle;
+using Platform.Broker.Network;
+using Platform.Broker.Network.Sockets;
+using Platform.Broker.Observability;
+using Platform.Cluster.Diagnosis;
+using Platform.Cluster.Replication;
+
+namespace Platform.Broker.Hosting;
+
+/// <summary>Watches the disks, threads and request memory of a broker, on a thread that waits for none of them (ADR 35).</summary>
+internal sealed class PressurePart : BrokerPart
+{
+    private const int CheckIntervalMs = 100;
+    private const int ReportWaitAfterMs = 5_000;
+
+    // A single slow call already makes a directory slow for several seconds.
+    private const int ReportSlowDiskAfterMs = 30_000;
+
+    private readonly TimeProvider _time;
+    private readonly BrokerReplication _replication;
+    private readonly List<WatchedDirectory> _directories;
+    private readonly List<DirectoryIo> _dataDirectories;
+    private readonly ThreadPoolGuard _threadPool = new();
+    private readonly List<ResourceWait> _waits;
+    private readonly List<ResourceWait> _exhaustedMemory;
+    private readonly NodeMetrics[] _metrics;
+    private readonly WorkLoop _loop;
+    private volatile bool _isStopping;
+
+    public PressurePart(
+        NodeParts node, BrokerReplication replication, BrokerMembership membership, IRequestServer server, ILogger logger)
+    {
+        _time = node.Options.Time;
+        _replication = replication;
+        var timeoutMs = node.Config[BrokerConfigs.LogDirStallTimeoutMs];
+        var disks = node.Logs.Directories.Where(static directory => directory.Activity is not null).Select(replication.Disks.Of).ToList();
+        _dataDirectories = disks.FindAll(io => io.Directory.IsAmong(node.Config.Node.LogDirs));
+        _directories = disks.ConvertAll(io => new WatchedDirectory(io, timeoutMs, node.Options.Files, _time));
+        Watch = new DiskWatch(_directories, replication.Replicas, node.Metadata, logger)
+        {
+            OnHealthChanged = membership.SendHeartbeat,
+            OnHandover = server.CloseStuckConnections,
+            OnEvent = node.Tell,
+        };
+        _waits = [.. disks.SelectMany(WaitsOf), .. server.Memory.Pools.Select(WaitOf), .. ThreadWaits()];
+        _exhaustedMemory = [.. server.Memory.Pools.Select(ExhaustionOf)];
+        _metrics = [new DiskMetrics(node.NodeId, disks), new WaitMetrics(node.NodeId, () => LastingWaits)];
+        _loop = Background.Loop(_time, "disk watch", Check);
+    }
+
+    public DiskWatch Watch { get; }
+
+    /// <summary>The waits that an operator should know of.</summary>
+    public IReadOnlyList<ResourceWait> LastingWaits => _waits.FindAll(static wait => wait.IsLasting);
+
+    /// <summary>The reason if the broker cannot serve producers at all, or null.</summary>
+    public string? WhyNotReady
+    {
+        get
+        {
+            if (_dataDirectories.TrueForAll(static io => io.Health == DiskHealth.Stalled || io.Directory.Failure is not null))
+                return "all log directories are stalled or offline";
+            return _exhaustedMemory.Find(static wait => wait.IsLasting)?.ToString();
+        }
+    }
+
+    public override void Start() => _loop.Start();
+
+    public override async ValueTask StopAsync()
+    {
+        _isStopping = true;
+        _loop.Dispose();
+        _threadPool.Dispose();
+        await Task.WhenAll(_directories.Select(static directory => directory.ProbeCompletion));
+    }
+
+    public override void DisposeMetrics() => Array.ForEach(_metrics, static metrics => metrics.Dispose());
+
+    private static ResourceWait[] WaitsOf(DirectoryIo io) =>
+    [
+        new(Waits.StalledDisk, io.Directory.Path, reportAfterMs: 0, () => io.HasStalled),
+        new(Waits.SlowDisk, io.Directory.Path, ReportSlowDiskAfterMs, () => io is { IsSlow: true, HasStalled: false }),
+    ];
+
+    private static ResourceWait WaitOf(RequestMemoryPool pool) => new(Waits.RequestMemory, pool.Name, ReportWaitAfterMs, () => pool.Waiting > 0);
+
+    // Unlike a busy pool, an exhausted one grants nothing.
+    private static ResourceWait ExhaustionOf(RequestMemoryPool pool)
+    {
+        var grants = 0L;
+        return new(Waits.RequestMemory, pool.Name, 2 * ReportWaitAfterMs, () =>
+        {
+            var before = grants;
+            grants = pool.GrantsAfterWait;
+            return pool.Waiting > 0 && grants == before;
+        });
+    }
+
+    private IEnumerable<ResourceWait> ThreadWaits()
+    {
+        yield return new(Waits.Threads, "dotnet", ReportWaitAfterMs, () => _threadPool.IsStarved);
+        if (PortableIo.UsesLinuxCalls && _time is not IEventLoop)
+            yield return new(Waits.Threads, "requests", ReportWaitAfterMs, static () => PortableIo.UsesLinuxCalls && SocketPoller.Shared.IsBlocked);
+    }
+
+    private int? Check()
+    {
+        if (_isStopping)
+            return null;
+        Watch.Check();
+        var isAnyDiskSlow = _replication.Disks.IsAnySlow;
+        if (isAnyDiskSlow)
+            _replication.Fetchers.ReplaceBlocked();
+        if (_time is not IEventLoop)
+            _threadPool.Check(isAnyDiskSlow);
+        var nowMs = _time.SteadyMs();
+        foreach (var wait in _waits.Concat(_exhaustedMemory))
+            wait.Update(nowMs);
+        return CheckIntervalMs;
+    }
+}

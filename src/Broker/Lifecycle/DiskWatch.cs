@@ -1,0 +1,119 @@
+using Platform.Broker.Disks;
+using Platform.Broker.Metadata;
+using Platform.Broker.Replication;
+using Platform.Cluster.Diagnosis;
+using Platform.Cluster.Replication;
+
+namespace Platform.Broker.Lifecycle;
+
+/// <summary>
+/// Detects stalled log directories and reports them in heartbeats, so that the controller moves their leaderships (ADR 35). It
+/// never waits for a disk or a partition. One thread calls <see cref="Check"/>, and another the methods for heartbeats.
+/// </summary>
+internal sealed class DiskWatch(
+    IReadOnlyList<WatchedDirectory> directories, ReplicaManager replicas, MetadataCache metadata, ILogger logger)
+{
+    /// <summary>A broker that needs longer to apply a handover has its metadata on the stalled disk.</summary>
+    private const int MaxHandoverApplyMs = 1_000;
+
+    private readonly LostLeaderships _lost = new(metadata.NodeId, replicas);
+    private readonly Lock _handoverLock = new();
+
+    // The metadata offset of the last handover, and when the broker fell behind it. Guarded by the lock.
+    private long _handoverOffset = -1;
+    private long? _behindSinceMs;
+
+    /// <summary>Called when the controller must learn of a change at once.</summary>
+    public required Action OnHealthChanged { get; init; }
+
+    /// <summary>Called when the controller has moved leaderships away from this broker.</summary>
+    public required Action OnHandover { get; init; }
+
+    /// <summary>Receives the events for operators.</summary>
+    public required Action<ClusterEvent> OnEvent { get; init; }
+
+    /// <summary>Call it several times a second.</summary>
+    public void Check()
+    {
+        var hasPeers = metadata.Image.Cluster.Brokers.Count > 1;
+        foreach (var directory in directories)
+        {
+            var before = directory.Io.Health;
+            directory.Check(hasPeers, replicas.NowMs);
+            if (directory.Io.Health == before)
+                continue;
+            OnChanged(directory, before);
+            OnHealthChanged();
+        }
+        CheckHandover();
+    }
+
+    /// <summary>Adds the state of the directories to a heartbeat.</summary>
+    public void Report(BrokerHeartbeatRequest heartbeat)
+    {
+        foreach (var directory in directories)
+        {
+            var health = directory.Io.Health;
+            if (health != DiskHealth.Healthy)
+                heartbeat.DegradedLogDirs.Add(directory.Io.Directory.Id);
+            if (health == DiskHealth.Stalled)
+                heartbeat.StalledLogDirs.Add(directory.Io.Directory.Id);
+        }
+        heartbeat.ReclaimedPartitions = _lost.Reclaimable(metadata.Image);
+    }
+
+    /// <summary>Learns from the response to a heartbeat that leaderships have moved.</summary>
+    public void OnResponse(BrokerHeartbeatResponse response)
+    {
+        lock (_handoverLock)
+        {
+            if (response.HandoverOffset <= _handoverOffset)
+                return;
+            _handoverOffset = response.HandoverOffset;
+        }
+        CheckHandover();
+        OnHandover();
+    }
+
+    // Until the broker has applied the handover, it must neither act as the leader nor direct clients to itself.
+    private void CheckHandover()
+    {
+        lock (_handoverLock)
+        {
+            var isBehind = metadata.Image.Offset < _handoverOffset;
+            _behindSinceMs = isBehind ? _behindSinceMs ?? replicas.NowMs : null;
+            metadata.IsOutdated = replicas.NowMs - _behindSinceMs >= MaxHandoverApplyMs;
+            foreach (var directory in directories)
+                directory.Io.IsHandedOver = isBehind && (directory.Io.IsHandedOver || directory.Io.HasStalled);
+        }
+    }
+
+    private void OnChanged(WatchedDirectory directory, DiskHealth before)
+    {
+        var io = directory.Io;
+        if (io.Health == DiskHealth.Stalled)
+        {
+            _lost.Add(replicas.Partitions.Where(partition => partition.IsLeader && partition.Io.Directory == io));
+            logger.LogDirectoryStalled(io.Directory.Path);
+            Tell(io, "is stalled (platform.log.dir.stall.timeout.ms). Its partitions move to healthy in-sync replicas where there are any");
+        }
+        else if (io.Health == DiskHealth.Recovering)
+        {
+            logger.LogDirectoryResponds(io.Directory.Path, directory.RecoveryMs / 1000.0);
+        }
+        else if (before == DiskHealth.Recovering)
+        {
+            logger.LogDirectoryRecovered(io.Directory.Path);
+            Tell(io, "has recovered from its stall. The broker takes its leaderships back when its replicas are in sync");
+        }
+    }
+
+    private void Tell(DirectoryIo io, string what)
+    {
+        const ClusterEventKind kind = ClusterEventKind.LogDirectoryStall;
+        var nowMs = replicas.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        var broker = $"broker {metadata.NodeId}";
+        var text = $"the log directory {io.Directory.Path} of {broker} {what}";
+        OnEvent(new ClusterEvent(nowMs, kind, broker, text, $"{kind}:{io.Directory.Id}@{nowMs}") { IsFirstHand = true });
+    }
+}

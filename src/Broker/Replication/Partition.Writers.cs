@@ -1,0 +1,74 @@
+using System.Diagnostics;
+using Platform.Cluster.Replication;
+
+namespace Platform.Broker.Replication;
+
+/// <content>
+/// Access to the log for writes. A write does not hold the partition's lock, so a stalled disk delays neither a change of
+/// leader nor a follower's fetch. A leader's appends share the log, and validate their records in parallel. Every other write
+/// is exclusive.
+/// </content>
+internal sealed partial class Partition
+{
+    private const int StallCheckMs = 100;
+
+    // Taken before the partition's lock.
+    private readonly ReaderWriterLockSlim _logAccess = new();
+
+    // The number of writes in flight. Changed under the partition's lock.
+    private int _writers;
+
+    /// <summary>True while a write is in flight. It may have started in an earlier leader epoch.</summary>
+    public bool IsWriting => Volatile.Read(ref _writers) > 0;
+
+    private ExclusiveWrite BeginExclusiveWrite()
+    {
+        _logAccess.EnterWriteLock();
+        return new ExclusiveWrite(this);
+    }
+
+    // For the metadata publisher, which all other partitions wait for.
+    private bool TryBeginExclusiveWriteUnlessStalled(out ExclusiveWrite write)
+    {
+        while (Io.Directory.Health != DiskHealth.Stalled)
+        {
+            if (!_logAccess.TryEnterWriteLock(StallCheckMs))
+                continue;
+            write = new ExclusiveWrite(this);
+            return true;
+        }
+        write = default;
+        return false;
+    }
+
+    // The log's own lock may be held by a write. The last writer then publishes the high watermark when it has finished.
+    private void PublishHighWatermark()
+    {
+        Debug.Assert(_lock.IsHeldByCurrentThread);
+        if (_leader is { } leader && _writers == 0)
+            Log.UpdateHighWatermark(leader.HighWatermark);
+    }
+
+    private readonly ref struct ExclusiveWrite
+    {
+        private readonly Partition _partition;
+
+        /// <summary>Takes over the write lock.</summary>
+        public ExclusiveWrite(Partition partition)
+        {
+            _partition = partition;
+            lock (partition._lock)
+                partition._writers++;
+        }
+
+        public void Dispose()
+        {
+            lock (_partition._lock)
+            {
+                _partition._writers--;
+                _partition.PublishHighWatermark();
+            }
+            _partition._logAccess.ExitWriteLock();
+        }
+    }
+}

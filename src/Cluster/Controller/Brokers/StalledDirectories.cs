@@ -1,0 +1,84 @@
+using Platform.Cluster.Metadata;
+
+namespace Platform.Cluster.Controller;
+
+/// <summary>
+/// Moves leaderships from stalled log directories to healthy in-sync replicas, and back after the recovery (ADR 35). Every
+/// heartbeat repeats the state of the directories, so a new controller needs nothing from its predecessor.
+/// </summary>
+internal static class StalledDirectories
+{
+    /// <summary>Returns the partition changes that follow from a heartbeat. The next heartbeat continues a long list.</summary>
+    public static List<IMetadataRecord> Handle(ControllerContext controller, BrokerHeartbeatRequest request)
+    {
+        if (request is { StalledLogDirs: [], ReclaimedPartitions: [] } || !controller.Image.Cluster.IsActive(request.BrokerId))
+            return [];
+        var changes = HandOver(controller, request).Concat(Reclaim(controller, request))
+            .DistinctBy(static change => (change.TopicId, change.PartitionId))
+            .Take(ControllerLimits.MaxRecordsPerUserOperation)
+            .ToList();
+        if (changes.Exists(change => change.Leader >= 0 && change.Leader != request.BrokerId))
+            controller.Heartbeats.OnHandover(request.BrokerId, controller.NextOffset);
+        return [.. changes];
+    }
+
+    /// <summary>True if a replica's log directory is unresponsive, stalled or recovering.</summary>
+    public static bool IsDegraded(ControllerContext controller, PartitionRegistration partition, int brokerId) =>
+        IsIn(controller.Heartbeats.DegradedLogDirsOf(brokerId), controller, partition, brokerId);
+
+    // The directory of a new replica may be unassigned. It is then affected only if all of the broker's directories are.
+    private static bool IsIn(
+        IReadOnlyList<Uuid> directories, ControllerContext controller, PartitionRegistration partition, int brokerId)
+    {
+        if (directories.Count == 0)
+            return false;
+        return directories.Contains(partition.DirectoryOf(brokerId))
+            || (controller.Image.Cluster.Broker(brokerId) is { LogDirs.Count: > 0 } broker && broker.LogDirs.All(directories.Contains));
+    }
+
+    private static bool IsHealthy(ControllerContext controller, PartitionRegistration partition, int brokerId) =>
+        controller.Image.Cluster.IsActive(brokerId)
+        && controller.Image.Cluster.HasOnlineDirectory(partition, brokerId)
+        && controller.Heartbeats.HasSession(brokerId, controller.NowMs)
+        && !IsDegraded(controller, partition, brokerId);
+
+    private static IEnumerable<PartitionChangeRecord> HandOver(ControllerContext controller, BrokerHeartbeatRequest request)
+    {
+        if (request.StalledLogDirs.Count == 0)
+            yield break;
+        var stalled = request.BrokerId;
+        foreach (var (id, partition) in controller.Image.Topics.AllPartitions())
+        {
+            if (!partition.Isr.Contains(stalled) || !IsIn(request.StalledLogDirs, controller, partition, stalled))
+                continue;
+            var healthy = partition.Isr.Where(replica => replica != stalled && IsHealthy(controller, partition, replica)).ToList();
+            if (healthy.Count == 0)
+                continue;
+            var builder = PartitionChangeBuilder.For(
+                controller, id, partition, replica => healthy.Contains(replica) || (replica == partition.Leader && replica != stalled));
+            // Below min.insync.replicas, producers would wait for the replica to rejoin, and not only for its disk.
+            if (healthy.Count >= controller.MinInSyncReplicas(id.Topic))
+                builder.TargetIsr = [.. partition.Isr.Where(replica => replica != stalled)];
+            // A reassignment that this change completes may remove every healthy replica.
+            if (builder.Build() is { Leader: not PartitionRegistration.NoLeader } change)
+                yield return change;
+        }
+    }
+
+    private static IEnumerable<PartitionChangeRecord> Reclaim(ControllerContext controller, BrokerHeartbeatRequest request)
+    {
+        var recovered = request.BrokerId;
+        foreach (var reclaimed in request.ReclaimedPartitions)
+        {
+            var topic = controller.Image.Topics.Find(reclaimed.TopicId);
+            if (topic?.Partition(reclaimed.PartitionIndex) is not { } partition)
+                continue;
+            if (!partition.Isr.Contains(recovered) || !IsHealthy(controller, partition, recovered))
+                continue;
+            var id = new TopicIdPartition(topic.Id, new TopicPartition(topic.Name, reclaimed.PartitionIndex));
+            var change = PartitionChangeBuilder.For(controller, id, partition, replica => replica == recovered).Build();
+            if (change?.Leader == recovered)
+                yield return change;
+        }
+    }
+}
