@@ -10,6 +10,7 @@ internal sealed class PartitionIo(DirectoryIo directory) : IReadScheduler
     private WorkQueue? _appends;
     private WorkQueue? _coordinator;
     private WorkQueue? _reads;
+    private int _isCheckWaiting;
 
     /// <summary>Changes when the partition moves to another log directory.</summary>
     public DirectoryIo Directory
@@ -37,6 +38,18 @@ internal sealed class PartitionIo(DirectoryIo directory) : IReadScheduler
 
     /// <inheritdoc/>
     public void Queue(Action read) => (_reads ?? LazyInitializer.EnsureInitialized(ref _reads, NewReadQueue)).Queue(read);
+
+    /// <summary>Queues the check of the waiting fetches. One that has not started yet also covers this change.</summary>
+    public void QueueCheck(Action check)
+    {
+        if (Interlocked.Exchange(ref _isCheckWaiting, 1) == 1)
+            return;
+        Queue(() =>
+        {
+            Interlocked.Exchange(ref _isCheckWaiting, 0);
+            check();
+        });
+    }
 
     /// <summary>Continues on a thread that may block in a read of this partition.</summary>
     public ThreadSwitch ToReadThread() => new(Queue);

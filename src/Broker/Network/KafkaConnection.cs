@@ -207,7 +207,7 @@ internal sealed class KafkaConnection : IDisposable
         if (RequestDispatcher.TurnOf(_small.AsSpan(_smallStart, length < ApiKeySize ? 0 : ApiKeySize), Context) is { } turn)
         {
             await SendHeldAsync();
-            await turn;
+            await turn.WaitAsync(_closing.Token);
         }
         if (!pool.TryReserve(length))
         {
@@ -220,6 +220,8 @@ internal sealed class KafkaConnection : IDisposable
         try
         {
             await ReceiveFrameAsync(frame.Buffer, length);
+            // The client of a closed connection resends its requests, which the buffered ones must not follow.
+            _closing.Token.ThrowIfCancellationRequested();
             _dispatched++;
             pending = _dispatcher.DispatchAsync(frame.Buffer.AsMemory(0, length), Context, frame);
             // What follows a token must not run before the token is known to be right.

@@ -43,8 +43,10 @@ internal sealed partial class Partition
             NotifyWatchers();
         else if (IsNew(appended))
             TellFollowers();
-        // The new leader lacks these records, so not even acks=1 may acknowledge them.
-        if (appended.Error == ErrorCode.None && (!HasLedSince(appended.LeaderEpoch) || IsHandedOver))
+        // The new leader lacks these records, so not even acks=1 may acknowledge them. A coordinator that stays in its
+        // epoch must apply what its log holds.
+        var isHandedOver = IsHandedOver && origin != AppendOrigin.Coordinator;
+        if (appended.Error == ErrorCode.None && (isHandedOver || !HasLedSince(appended.LeaderEpoch)))
             return Refused(ErrorCode.NotLeaderOrFollower);
         return appended;
     }

@@ -45,7 +45,7 @@ internal sealed partial class Partition
     private void PublishHighWatermark()
     {
         Debug.Assert(_lock.IsHeldByCurrentThread);
-        if (_leader is { } leader && _writers == 0)
+        if (_leader is { } leader && _writers == 0 && leader.HighWatermark > Log.HighWatermark)
             Log.UpdateHighWatermark(leader.HighWatermark);
     }
 

@@ -208,7 +208,7 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     private void CheckConsumerFetches()
     {
         if (Io.IsSlow && FetchWatchers.IsWatched && !Io.Directory.HasStalled)
-            Io.Queue(FetchWatchers.Check);
+            Io.QueueCheck(FetchWatchers.Check);
         else
             FetchWatchers.Check();
     }

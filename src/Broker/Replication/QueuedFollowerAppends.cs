@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
+using Platform.Broker.Disks;
 using Platform.Protocol.Records;
 
 namespace Platform.Broker.Replication;
@@ -19,7 +21,9 @@ internal sealed class QueuedFollowerAppends(LeaderLink leader, ReplicaFetcherOpt
 
     private readonly List<Task> _running = [];
     private readonly List<Task> _prompt = [];
-    private long _queuedBytes;
+
+    // For each directory, so that a stalled one does not use up the limit of the others.
+    private readonly Dictionary<DirectoryIo, StrongBox<long>> _queuedBytes = [];
     private long _startedAtMs;
 
     /// <summary>The max wait of the next fetch. A partition whose append completes meanwhile has to wait for its response.</summary>
@@ -43,7 +47,10 @@ internal sealed class QueuedFollowerAppends(LeaderLink leader, ReplicaFetcherOpt
         var bytes = data.Records.SizeInBytes;
         if (bytes == 0 || data.ErrorCode != ErrorCode.None || data.DivergingEpoch.Epoch >= 0 || !followed.Partition.DoFollowerAppendsBlock)
             return false;
-        if (Volatile.Read(ref _queuedBytes) >= options.ResponseMaxBytes)
+        var directory = followed.Partition.Io.Directory;
+        if (!_queuedBytes.TryGetValue(directory, out var queuedBytes))
+            _queuedBytes[directory] = queuedBytes = new StrongBox<long>();
+        if (Volatile.Read(ref queuedBytes.Value) >= options.ResponseMaxBytes)
         {
             // The records are dropped and fetched again.
             followed.Follower.OnError(ErrorCode.RequestTimedOut, options.NowMs, QueueFullBackoffMs);
@@ -51,7 +58,7 @@ internal sealed class QueuedFollowerAppends(LeaderLink leader, ReplicaFetcherOpt
         }
         var isPrompt = !followed.WasAppendLate;
         _startedAtMs = options.NowMs;
-        _running.Add(AppendAsync(followed, data));
+        _running.Add(AppendAsync(followed, data, queuedBytes));
         if (isPrompt)
             _prompt.Add(_running[^1]);
         return true;
@@ -67,14 +74,14 @@ internal sealed class QueuedFollowerAppends(LeaderLink leader, ReplicaFetcherOpt
         await Background.WhenEnded(all.WaitAsync(TimeSpan.FromMilliseconds(PromptMs), options.Time));
     }
 
-    private async Task AppendAsync(FollowedPartition followed, FetchResponse.PartitionData data)
+    private async Task AppendAsync(FollowedPartition followed, FetchResponse.PartitionData data, StrongBox<long> queuedBytes)
     {
         // A copy, because a stalled append would otherwise keep the whole response.
         var bytes = data.Records.SizeInBytes;
         var copy = ArrayPool<byte>.Shared.Rent(bytes);
         data.Records.Memory.CopyTo(copy);
         data.Records = new RecordsData(copy.AsMemory(0, bytes));
-        Interlocked.Add(ref _queuedBytes, bytes);
+        Interlocked.Add(ref queuedBytes.Value, bytes);
         var queuedAtMs = options.NowMs;
         followed.IsAppending = true;
         var directory = followed.Partition.Io.Directory;
@@ -82,7 +89,7 @@ internal sealed class QueuedFollowerAppends(LeaderLink leader, ReplicaFetcherOpt
         if (!followed.IsGivenUp)
             await new FetchedAnswer(followed, data, leader, options).TakeAsync(CancellationToken.None);
         ArrayPool<byte>.Shared.Return(copy);
-        Interlocked.Add(ref _queuedBytes, -bytes);
+        Interlocked.Add(ref queuedBytes.Value, -bytes);
         followed.WasAppendLate = options.NowMs - queuedAtMs > PromptMs;
         followed.IsAppending = false;
         onAppended(followed);

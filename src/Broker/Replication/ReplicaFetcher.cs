@@ -182,7 +182,6 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
 
     private async ValueTask TakeAsync(FetchResponse response)
     {
-        Volatile.Write(ref _onDiskSinceMs, _options.NowMs);
         foreach (var topic in response.Responses)
         {
             foreach (var data in topic.Partitions)
@@ -190,6 +189,8 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
                 // Another fetcher may have continued a partition that this one has given up.
                 if (_asked.GetValueOrDefault((topic.TopicId, data.PartitionIndex)) is not { IsGivenUp: false } followed)
                     continue;
+                // An error can lead to long waits for the leader or for remote storage.
+                Volatile.Write(ref _onDiskSinceMs, data.ErrorCode == ErrorCode.None ? _options.NowMs : NotOnDisk);
                 if (!_appends.TryStart(followed, data))
                     await new FetchedAnswer(followed, data, _leader, _options).TakeAsync(_stopping.Token);
                 _partitions.Touch(followed);

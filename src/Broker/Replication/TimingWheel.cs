@@ -5,7 +5,10 @@ internal abstract class TimerNode
 {
     internal TimerNode? Previous { get; set; }
     internal TimerNode? Next { get; set; }
-    internal int Slot { get; set; } = -1;
+    internal int Slot { get; set; }
+
+    /// <summary>Null unless the node is armed.</summary>
+    internal TimingWheelStripe? Stripe { get; set; }
 
     /// <summary>When it is due, in ms of the wheel's clock.</summary>
     public long DeadlineMs { get; internal set; }
@@ -14,150 +17,39 @@ internal abstract class TimerNode
     public abstract void OnExpired();
 }
 
-/// <summary>
-/// Hashed timing wheel: constant cost to arm and cancel, and nothing allocated. Wakes only when something may be due, so that a broker at
-/// rest costs nothing. The simulator calls <see cref="Advance"/> itself.
-/// </summary>
-internal sealed class TimingWheel : IDisposable
+/// <summary>The deadlines of a broker's waiting requests. Threads are spread over several wheels, so that they do not share one lock.</summary>
+internal sealed class TimingWheel(TimeProvider time, int stripes) : IDisposable
 {
     /// <summary>Precision of deadlines, in ms.</summary>
     public const int TickMs = 10;
-    private const int SlotCount = 512;
 
-    private readonly TimerNode?[] _slots = new TimerNode?[SlotCount];
-    private readonly Lock _lock = new();
-    private readonly TimeProvider _time;
-    private readonly ITimer _ticker;
-    private long _currentTick;
-    private long _wakesAtTick = long.MaxValue;
-    private int _armed;
+    // Each stripe has its own timer, whose wakeups cost more than a few threads lose at one lock.
+    private const int CoresPerStripe = 4;
 
+    private readonly TimingWheelStripe[] _stripes = [.. Enumerable.Range(0, stripes).Select(_ => new TimingWheelStripe(time))];
+
+    /// <summary>The simulator gets one stripe, because a seed must give the same run on every machine.</summary>
     public TimingWheel(TimeProvider time)
+        : this(time, time is IEventLoop ? 1 : Math.Max(1, Environment.ProcessorCount / CoresPerStripe))
     {
-        _time = time;
-        _currentTick = NowMs / TickMs;
-        _ticker = time.CreateTimer(_ => Advance(NowMs), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The wheel's clock: monotonic, in ms.</summary>
-    public long NowMs => _time.SteadyMs();
+    public long NowMs => time.SteadyMs();
 
     /// <summary>Nodes that wait.</summary>
-    public int Count => Volatile.Read(ref _armed);
+    public int Count => _stripes.Sum(static stripe => stripe.Count);
 
     /// <summary>Arms a node that is not armed.</summary>
-    public void Schedule(TimerNode node, long delayMs)
-    {
-        lock (_lock)
-        {
-            if (_armed == 0)
-                _currentTick = NowMs / TickMs;
-            node.DeadlineMs = NowMs + Math.Max(0, delayMs);
-            // Never in the slot of the tick that is being handled: round up.
-            var tick = Math.Max(_currentTick + 1, (node.DeadlineMs + TickMs - 1) / TickMs);
-            Link(node, (int)(tick % SlotCount));
-            _armed++;
-            WakeAt(tick);
-        }
-    }
+    public void Schedule(TimerNode node, long delayMs) =>
+        _stripes[Environment.CurrentManagedThreadId % _stripes.Length].Schedule(node, delayMs);
 
     /// <summary>Disarms; false when the node had expired or was never armed.</summary>
-    public bool Cancel(TimerNode node)
-    {
-        lock (_lock)
-        {
-            if (node.Slot < 0)
-                return false;
-            Unlink(node);
-            return true;
-        }
-    }
+    public bool Cancel(TimerNode node) => node.Stripe?.Cancel(node) == true;
 
     /// <summary>Expires everything that was due at <paramref name="nowMs"/>.</summary>
-    public void Advance(long nowMs)
-    {
-        for (var due = TakeDue(nowMs); due is not null;)
-        {
-            var next = due.Next;
-            due.Next = null;
-            due.OnExpired();
-            due = next;
-        }
-    }
+    public void Advance(long nowMs) => Array.ForEach(_stripes, stripe => stripe.Advance(nowMs));
 
     /// <inheritdoc/>
-    public void Dispose() => _ticker.Dispose();
-
-    private void WakeAt(long tick)
-    {
-        if (tick >= _wakesAtTick)
-            return;
-        _wakesAtTick = tick;
-        _ticker.Change(TimeSpan.FromMilliseconds(Math.Max(1, tick * TickMs - NowMs)), Timeout.InfiniteTimeSpan);
-    }
-
-    // The first tick whose slot holds anything, perhaps of a later turn of the wheel.
-    private long NextTick()
-    {
-        for (var tick = _currentTick + 1; _armed > 0 && tick <= _currentTick + SlotCount; tick++)
-            if (_slots[tick % SlotCount] is not null)
-                return tick;
-        return long.MaxValue;
-    }
-
-    // A chain through Next of all nodes that are due.
-    private TimerNode? TakeDue(long nowMs)
-    {
-        TimerNode? due = null;
-        lock (_lock)
-        {
-            var tick = nowMs / TickMs;
-            var steps = Math.Min(tick - _currentTick, SlotCount);
-            for (var step = 1; step <= steps; step++)
-                TakeDueOfSlot((int)((_currentTick + step) % SlotCount), nowMs, ref due);
-            _currentTick = Math.Max(_currentTick, tick);
-            _wakesAtTick = long.MaxValue;
-            if (NextTick() is < long.MaxValue and var next)
-                WakeAt(next);
-        }
-        return due;
-    }
-
-    private void TakeDueOfSlot(int slot, long nowMs, ref TimerNode? due)
-    {
-        for (var node = _slots[slot]; node is not null;)
-        {
-            var next = node.Next;
-            if (node.DeadlineMs <= nowMs)
-            {
-                Unlink(node);
-                node.Next = due;
-                due = node;
-            }
-            node = next;
-        }
-    }
-
-    private void Link(TimerNode node, int slot)
-    {
-        node.Slot = slot;
-        node.Previous = null;
-        node.Next = _slots[slot];
-        if (node.Next is { } head)
-            head.Previous = node;
-        _slots[slot] = node;
-    }
-
-    private void Unlink(TimerNode node)
-    {
-        if (node.Previous is { } previous)
-            previous.Next = node.Next;
-        else
-            _slots[node.Slot] = node.Next;
-        if (node.Next is { } next)
-            next.Previous = node.Previous;
-        node.Slot = -1;
-        node.Previous = node.Next = null;
-        _armed--;
-    }
+    public void Dispose() => Array.ForEach(_stripes, static stripe => stripe.Dispose());
 }

@@ -20,17 +20,23 @@ internal sealed class RefusedBatches
 
     internal int Count => _byProducer.Count;
 
-    /// <summary>A batch was refused. One that stands behind another that was refused before changes nothing.</summary>
+    /// <summary>A batch was refused. One that stands behind another that was refused before only extends that refusal.</summary>
     internal void Add(in RecordBatchHeader batch, ErrorCode error, string? message, long nowMs)
     {
         if (!batch.HasProducerId || batch.IsControl || batch.BaseSequence < 0)
             return;
         lock (_byProducer)
         {
-            var known = _byProducer.TryGetValue(batch.ProducerId, out var earlier);
-            if (known ? earlier.Epoch == batch.ProducerEpoch && IsBehind(batch.BaseSequence, earlier.Sequence) : !HasRoom(nowMs))
-                return;
-            _byProducer[batch.ProducerId] = new Refusal(batch.ProducerEpoch, batch.BaseSequence, error, message, nowMs);
+            var earlier = RefusalOf(batch);
+            if (earlier is { } first && IsBehind(batch.BaseSequence, first.Sequence))
+            {
+                _byProducer[batch.ProducerId] = first.ExtendedTo(batch.BaseSequence);
+            }
+            else if (_byProducer.ContainsKey(batch.ProducerId) || HasRoom(nowMs))
+            {
+                var latest = earlier?.LatestSequence ?? batch.BaseSequence;
+                _byProducer[batch.ProducerId] = new Refusal(batch.ProducerEpoch, batch.BaseSequence, latest, error, message, nowMs);
+            }
         }
     }
 
@@ -47,10 +53,13 @@ internal sealed class RefusedBatches
         {
             if (RefusalOf(batch) is not { } earlier || !IsBehind(batch.BaseSequence, earlier.Sequence))
                 return null;
-            if (!earlier.IsOver(nowMs) && !IsInLog(earlier, producer))
-                return (earlier.Error, earlier.Message);
-            _byProducer.Remove(batch.ProducerId);
-            return null;
+            if (earlier.IsOver(nowMs) || IsInLog(earlier, producer))
+            {
+                _byProducer.Remove(batch.ProducerId);
+                return null;
+            }
+            _byProducer[batch.ProducerId] = earlier.ExtendedTo(batch.BaseSequence);
+            return (earlier.Error, earlier.Message);
         }
     }
 
@@ -61,15 +70,17 @@ internal sealed class RefusedBatches
             return RefusalOf(batch)?.Sequence == batch.BaseSequence;
     }
 
-    /// <summary>The producer is in order again, unless this batch comes before the refused one and had waited for the disk.</summary>
+    /// <summary>The producer is in order again, unless a later batch of it was refused too.</summary>
     internal void OnAppended(in RecordBatchHeader batch)
     {
         if (Count == 0)
             return;
         lock (_byProducer)
         {
-            if (RefusalOf(batch) is not { } refusal || !IsBehind(refusal.Sequence, batch.LastSequence))
+            if (RefusalOf(batch) is not { } refusal || !IsBehind(refusal.LatestSequence, batch.LastSequence))
                 _byProducer.Remove(batch.ProducerId);
+            else if (!IsBehind(refusal.Sequence, batch.LastSequence))
+                _byProducer[batch.ProducerId] = refusal with { Sequence = unchecked(batch.LastSequence + 1) & int.MaxValue };
         }
     }
 
@@ -95,9 +106,11 @@ internal sealed class RefusedBatches
     internal static bool IsBehind(int sequence, int earlier) =>
         sequence != earlier && ((sequence - earlier) & int.MaxValue) <= int.MaxValue / 2;
 
-    private readonly record struct Refusal(short Epoch, int Sequence, ErrorCode Error, string? Message, long RefusedMs)
+    private readonly record struct Refusal(short Epoch, int Sequence, int LatestSequence, ErrorCode Error, string? Message, long RefusedMs)
     {
-        // One from the future was refused before the clock was put back, nobody knows how long ago.
-        internal bool IsOver(long nowMs) => nowMs - RefusedMs is < 0 or >= LifetimeMs;
+        // Threads read the clock at slightly different times. A refusal from the far future was made before the clock was put back.
+        internal bool IsOver(long nowMs) => Math.Abs(nowMs - RefusedMs) >= LifetimeMs;
+
+        internal Refusal ExtendedTo(int sequence) => IsBehind(sequence, LatestSequence) ? this with { LatestSequence = sequence } : this;
     }
 }

@@ -304,6 +304,27 @@ public sealed class KafkaConnectionTests : IAsyncLifetime
         Assert.Equal(2, await response);
     }
 
+    [Fact]
+    public async Task A_stuck_connection_is_closed_without_running_the_request_that_waits_for_its_turn()
+    {
+        using var client = await ConnectAsync();
+        await client.SendAsync(Heartbeat(1, member: "held"));
+        await _heartbeats.Seen(1);
+        _heartbeats.LastConnection!.Order.Begun(ApiKey.Produce, version: 13);
+        await client.SendAsync(Heartbeat(2));
+
+        await Eventually.TrueAsync(() =>
+        {
+            _server.CloseStuckConnections();
+            while (_time.Held!.TryDequeue(out var endDelay))
+                endDelay();
+            return client.Poll(0, SelectMode.SelectRead);
+        });
+        _heartbeats.Release();
+
+        await Eventually.TrueAsync(() => _server.ConnectionCount == 0);
+    }
+
     private long UsedMemory => _server.Memory.Pools.Sum(pool => pool.UsedBytes);
 
     private async Task<Socket> ConnectAsync(int? port = null)

@@ -13,7 +13,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     private volatile string _stalledFile = ".log";
     private TestCluster _cluster = null!;
 
-    public async Task InitializeAsync()
+    public Task InitializeAsync()
     {
         _disks[0].BeforeWrite = path =>
         {
@@ -22,13 +22,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
             _stalled.TrySetResult();
             _recovered.Task.Wait();
         };
-        var configs = new Dictionary<string, string>
-        {
-            ["queued.max.request.bytes"] = $"{RequestMemoryBytes}",
-            ["replica.lag.time.max.ms"] = "600000",
-            ["platform.log.dir.stall.timeout.ms"] = "0",
-        };
-        _cluster = await TestCluster.StartAsync(["broker,controller", "broker"], configs, files: id => _disks[id - 1]);
+        return Task.CompletedTask;
     }
 
     public async Task DisposeAsync()
@@ -40,6 +34,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     [Fact]
     public async Task Requests_that_wait_for_a_stalled_follower_leave_their_memory_to_other_topics()
     {
+        await StartAsync();
         await CreateAsync("slow", replicas: [2, 1]);
         await CreateAsync("other", replicas: [2]);
         var waiting = ProduceAsync("slow", broker: 2);
@@ -55,6 +50,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     [Fact]
     public async Task The_controller_responds_while_its_broker_cannot_apply_metadata()
     {
+        await StartAsync();
         _stalledFile = "partition.metadata";
         await CreateAsync("slow", replicas: [1], waitForReplicas: false);
         await _stalled.Task.WaitAsync(Eventually.Timeout);
@@ -69,6 +65,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     [Fact]
     public async Task A_stalled_partition_does_not_delay_the_other_partitions_of_its_broker()
     {
+        await StartAsync();
         await CreateAsync("slow", replicas: [1]);
         await CreateAsync("other", replicas: [1]);
         var waiting = ProduceAsync("slow", broker: 1, bytes: 100);
@@ -84,6 +81,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     [Fact]
     public async Task A_stalled_follower_keeps_replicating_the_other_partitions_of_the_same_leader()
     {
+        await StartAsync();
         await CreateAsync("slow", replicas: [2, 1]);
         await CreateAsync("other", replicas: [2, 1]);
         var waiting = ProduceAsync("slow", broker: 2);
@@ -94,6 +92,50 @@ public sealed class StalledDiskTests : IAsyncLifetime
         Assert.False(waiting.IsCompleted);
         _recovered.SetResult();
         await waiting;
+    }
+
+    [Fact]
+    public async Task The_backlog_of_a_followers_stalled_directory_does_not_stop_its_other_directory()
+    {
+        await StartAsync(("log.dirs", "/first,/second"), ("metadata.log.dir", "/metadata"),
+            ("replica.fetch.response.max.bytes", "1000"), ("log.flush.interval.messages", "1"));
+        await CreateAsync("slow", replicas: [2, 1]);
+        await CreateAsync("other", replicas: [2, 1]);
+        var waiting = ProduceAsync("slow", broker: 2);
+        await _stalled.Task.WaitAsync(Eventually.Timeout);
+
+        await ProduceAsync("other", broker: 2);
+
+        Assert.False(waiting.IsCompleted);
+        _recovered.SetResult();
+        await waiting;
+    }
+
+    [Fact]
+    public async Task Requests_for_a_stalled_disk_get_a_retriable_error_before_they_use_up_the_memory()
+    {
+        await StartAsync();
+        await CreateAsync("slow", replicas: [1]);
+        var blocked = ProduceAsync("slow", broker: 1, bytes: 100);
+        await Eventually.TrueAsync(() => _cluster.Running[1].Logs.Directories[0].Activity!.IsSlow && _stalled.Task.IsCompleted);
+
+        // The first of these takes the partition's thread. Two fit into their pool, but not into half of it.
+        var requests = new[] { null, null, "transaction", "transaction" }
+            .Select(id => TryProduceAsync("slow", broker: 1, bytes: RequestMemoryBytes / 20, id)).ToList();
+
+        await Eventually.TrueAsync(() => requests.Count(static request => request.IsCompleted) == 3);
+        Assert.All(requests.Where(static request => request.IsCompleted), request => Assert.Equal(ErrorCode.KafkaStorageError, request.Result));
+        _recovered.SetResult();
+        await Task.WhenAll([blocked, .. requests]);
+    }
+
+    private async Task StartAsync(params (string Name, string Value)[] overrides)
+    {
+        var configs = overrides.ToDictionary();
+        configs["queued.max.request.bytes"] = $"{RequestMemoryBytes}";
+        configs["replica.lag.time.max.ms"] = "600000";
+        configs["platform.log.dir.stall.timeout.ms"] = "0";
+        _cluster = await TestCluster.StartAsync(["broker,controller", "broker"], configs, files: id => _disks[id - 1]);
     }
 
     private bool Knows(int broker, string topic) => _cluster.Running[broker].Image.Topics.Find(topic) is not null;
@@ -108,15 +150,18 @@ public sealed class StalledDiskTests : IAsyncLifetime
         await Eventually.TrueAsync(() => !waitForReplicas || replicas.All(broker => Knows(broker, name)));
     }
 
-    private async Task ProduceAsync(string topic, int broker, int bytes = RequestMemoryBytes)
+    private async Task ProduceAsync(string topic, int broker, int bytes = RequestMemoryBytes) =>
+        Assert.Equal(ErrorCode.None, await TryProduceAsync(topic, broker, bytes));
+
+    private async Task<ErrorCode> TryProduceAsync(string topic, int broker, int bytes, string? transactionalId = null)
     {
         var data = new ProduceRequest.TopicProduceData
         {
             TopicId = _cluster.Running[broker].Image.Topics.Find(topic)!.Id,
             PartitionData = [new() { Records = new RecordsData(TestBatches.OfSize(bytes)) }],
         };
-        var response = await SendAsync(new ProduceRequest { Acks = -1, TimeoutMs = 600_000, TopicData = [data] }, broker);
-        Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
+        var request = new ProduceRequest { Acks = -1, TimeoutMs = 600_000, TransactionalId = transactionalId, TopicData = [data] };
+        return (await SendAsync(request, broker)).Responses[0].PartitionResponses[0].ErrorCode;
     }
 
     private async Task<TResponse> SendAsync<TResponse>(IRequest<TResponse> request, int broker)

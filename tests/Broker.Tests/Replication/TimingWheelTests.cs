@@ -8,7 +8,7 @@ public sealed class TimingWheelTests : IDisposable
     private readonly FakeClock _time = new();
     private readonly TimingWheel _wheel;
 
-    public TimingWheelTests() => _wheel = new TimingWheel(_time);
+    public TimingWheelTests() => _wheel = new TimingWheel(_time, stripes: 3);
 
     public void Dispose() => _wheel.Dispose();
 

@@ -73,6 +73,16 @@ public sealed class StalledDirectoryTests
     }
 
     [Fact]
+    public void A_new_controller_tells_the_broker_of_its_predecessors_handover()
+    {
+        Stall(1);
+
+        _controller.Heartbeats.Activate(_controller.Image.Cluster, _controller.NowMs);
+
+        Assert.Equal(_controller.Image.Offset, Stall(1).HandoverOffset);
+    }
+
+    [Fact]
     public void A_replica_rejoins_and_leads_again_only_after_its_recovery()
     {
         Stall(1);

@@ -138,6 +138,29 @@ public sealed class RefusedBatchTests
         Assert.Equal(ErrorCode.None, Send(sequence: 1).Error);
     }
 
+    [Fact]
+    public void A_batch_that_arrived_before_the_latest_refusal_does_not_overtake_it()
+    {
+        _log.OnRefused(Batch(sequence: 0), ErrorCode.KafkaStorageError, nowMs: 2);
+
+        Assert.Equal(ErrorCode.KafkaStorageError, Send(sequence: 1).Error);
+    }
+
+    [Fact]
+    public void The_refusal_lasts_until_all_refused_batches_are_appended()
+    {
+        Send(sequence: 0);
+        _log.OnRefused(Batch(sequence: 1), ErrorCode.KafkaStorageError, nowMs: 1);
+        _log.OnRefused(Batch(sequence: 2), ErrorCode.KafkaStorageError, nowMs: 1);
+
+        int[] sequences = [1, 3, 2, 4, 3, 4, 6];
+
+        const ErrorCode Busy = ErrorCode.KafkaStorageError;
+        Assert.Equal(
+            [ErrorCode.None, Busy, ErrorCode.None, Busy, ErrorCode.None, ErrorCode.None, ErrorCode.OutOfOrderSequenceNumber],
+            Array.ConvertAll(sequences, sequence => Send(sequence).Error));
+    }
+
     private long FillDisk()
     {
         var available = _files.AvailableBytes("/data") - Large / 2;

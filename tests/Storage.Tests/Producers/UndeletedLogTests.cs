@@ -35,7 +35,7 @@ public sealed class UndeletedLogTests : IDisposable
     [Fact]
     public void A_gap_is_accepted_once_when_the_earliest_batch_is_retried()
     {
-        Assert.Equal([Retry, Retry, Retry, Retry, Accepted, Accepted], Send(21, 22, 20, 21, 20, 21));
+        Assert.Equal([Retry, Retry, Retry, Retry, Accepted, Accepted, Accepted], Send(21, 22, 20, 21, 20, 21, 22));
         Assert.Equal([OutOfOrder, OutOfOrder], Send(30, 30));
     }
 

@@ -32,10 +32,13 @@ internal sealed class ProduceHandler(
     {
         if (!Acks.IsValid(request.Acks))
             return new(Fail(request, ErrorCode.InvalidRequiredAcks, ""));
+        var slow = FindSlowInTransaction(request);
+        if (slow is not null && context.Frame?.TryHoldForDisk(ignoreLimit: slow.Io.Appends.CanStart) == false)
+            return new(RefuseAsBusy(request, context));
         // While a request waits for the transaction coordinator or the schema registry, later ones of its connection wait behind it.
         if (context.Connection.Appended is { IsCompleted: false } earlier)
             return AppendLater(request, context, earlier, default);
-        if (FindSlowInTransaction(request) is not null)
+        if (slow is not null)
             return AppendLater(request, context, Task.CompletedTask, default);
         var words = gate.AskAsync(request, context);
         return words.IsCompletedSuccessfully
@@ -52,6 +55,16 @@ internal sealed class ProduceHandler(
             .FirstOrDefault(static partition => partition is { IsLeader: true, Io.IsSlow: true });
     }
 
+    private ProduceResponse? RefuseAsBusy(ProduceRequest request, RequestContext context)
+    {
+        foreach (var topic in request.TopicData)
+        {
+            foreach (var data in topic.PartitionData)
+                Find(topic, data.Index)?.Log.OnRefused(data.Records.Memory.Span, ErrorCode.KafkaStorageError, context.NowMs);
+        }
+        return Fail(request, ErrorCode.KafkaStorageError, DiskBusy);
+    }
+
     private ValueTask<ProduceResponse?> AppendLater(
         ProduceRequest request, RequestContext context, Task? earlier, ValueTask<ProduceWords> words)
     {
@@ -64,6 +77,9 @@ internal sealed class ProduceHandler(
         ProduceRequest request, RequestContext context, Task? earlier, ValueTask<ProduceWords> pending,
         TaskCompletionSource appended)
     {
+        // This request or the earlier one may wait for a slow disk.
+        var waitingBytes = replicas.IsAnyDiskSlow ? (int)Bytes(request) : 0;
+        context.Connection.Order.OnQueuedForDisk(waitingBytes);
         ValueTask<ProduceResponse?> answer;
         try
         {
@@ -71,7 +87,7 @@ internal sealed class ProduceHandler(
             {
                 await earlier;
                 if (FindSlowInTransaction(request) is { } slow)
-                    await slow.Io.ToReadThread();
+                    await new ThreadSwitch(slow.Io.Appends.Queue);
                 pending = gate.AskAsync(request, context);
             }
             answer = Append(request, context, await pending);
@@ -79,6 +95,7 @@ internal sealed class ProduceHandler(
         finally
         {
             appended.SetResult();
+            context.Connection.Order.OnQueuedForDisk(-waitingBytes);
         }
         return await answer;
     }
@@ -109,7 +126,7 @@ internal sealed class ProduceHandler(
                 else if (partition.MustQueueAppends)
                     Queue(new(request, data, partition, transaction, context), answers, ref pending);
                 else
-                    answers.Add(Append(new(request, data, partition, transaction, context), ref pending.Waits));
+                    answers.Add(Append(new(request, data, partition, transaction, context), context.NowMs, ref pending.Waits));
             }
         }
         response.ThrottleTimeMs = quotas.Record(ClientQuotaKeys.ProducerByteRate, context, Bytes(request));
@@ -127,7 +144,7 @@ internal sealed class ProduceHandler(
         var isQueued = pending.Queued.TryAdd(append.Partition, append.Data.Records.SizeInBytes, () =>
         {
             List<ReplicationWait>? waits = null;
-            var answer = Append(append, ref waits);
+            var answer = Append(append, replicas.Time.GetUtcNow().ToUnixTimeMilliseconds(), ref waits);
             lock (allWaits)
             {
                 answers[index] = answer;
@@ -191,7 +208,7 @@ internal sealed class ProduceHandler(
         return response;
     }
 
-    private ProduceResponse.PartitionProduceResponse Append(in PartitionAppend append, ref List<ReplicationWait>? waits)
+    private ProduceResponse.PartitionProduceResponse Append(in PartitionAppend append, long nowMs, ref List<ReplicationWait>? waits)
     {
         var (request, data, partition, transaction, context) = append;
         if (Refuse(partition, request, data.Records, context) is { } refusal)
@@ -199,14 +216,14 @@ internal sealed class ProduceHandler(
         // The error is retriable, so an application that starts too early waits for the end of the restore.
         if (partition.Log.Config.IsRestoring && !request.IsRestore)
         {
-            partition.Log.OnRefused(data.Records.Memory.Span, ErrorCode.NotEnoughReplicas, context.NowMs);
+            partition.Log.OnRefused(data.Records.Memory.Span, ErrorCode.NotEnoughReplicas, nowMs);
             return Failed(data.Index, ErrorCode.NotEnoughReplicas, Restoring);
         }
 
         // This request owns the frame, so the log can write offsets and epochs into it. Both are outside the CRC.
         var records = MemoryMarshal.AsMemory(data.Records.Memory);
         var origin = request.IsRestore ? AppendOrigin.Restore : AppendOrigin.Client;
-        var appended = partition.AppendAsLeader(records, request.Acks, origin, expectedLeaderEpoch: -1, context.NowMs, transaction);
+        var appended = partition.AppendAsLeader(records, request.Acks, origin, expectedLeaderEpoch: -1, nowMs, transaction);
         if (appended.Error != ErrorCode.None)
         {
             metrics.ProduceFailed(partition.Id.Topic);

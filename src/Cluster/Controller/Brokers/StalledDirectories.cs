@@ -19,6 +19,8 @@ internal static class StalledDirectories
             .ToList();
         if (changes.Exists(change => change.Leader >= 0 && change.Leader != request.BrokerId))
             controller.Heartbeats.OnHandover(request.BrokerId, controller.NextOffset);
+        else if (controller.Heartbeats.HandoverOffsetOf(request.BrokerId) < 0 && WasHandedOver(controller, request))
+            controller.Heartbeats.OnHandover(request.BrokerId, controller.Image.Offset);
         return [.. changes];
     }
 
@@ -35,6 +37,12 @@ internal static class StalledDirectories
         return directories.Contains(partition.DirectoryOf(brokerId))
             || (controller.Image.Cluster.Broker(brokerId) is { LogDirs.Count: > 0 } broker && broker.LogDirs.All(directories.Contains));
     }
+
+    // The previous controller may have failed before its response reached the broker.
+    private static bool WasHandedOver(ControllerContext controller, BrokerHeartbeatRequest request) =>
+        controller.Image.Topics.AllPartitions().Select(static one => one.Registration).Any(partition =>
+            partition.HasLeader && partition.Replicas.Contains(request.BrokerId) && !partition.Isr.Contains(request.BrokerId)
+            && IsIn(request.StalledLogDirs, controller, partition, request.BrokerId));
 
     private static bool IsHealthy(ControllerContext controller, PartitionRegistration partition, int brokerId) =>
         controller.Image.Cluster.IsActive(brokerId)
