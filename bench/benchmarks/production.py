@@ -23,7 +23,7 @@ HALF = "At half of Kafka's highest rate: "
 class LoadedCluster:
     def __init__(self, stack: contextlib.ExitStack, side: Side, partitions: int) -> None:
         self.cluster = stack.enter_context(Cluster(side, NODES, secure=True))
-        self.cluster.nodes[1].wait_until(self._has_all_brokers)
+        self.cluster.nodes[1].wait_until(self.cluster.has_all_brokers)
         self.cluster.create_topic(TOPIC, partitions, NODES, "min.insync.replicas=2")
         self.cluster.nodes[1].wait_until(self._is_balanced)
         command = java("-Xms512m", "-Xmx512m", "Load", self.cluster.client_file, TOPIC, partitions)
@@ -53,11 +53,6 @@ class LoadedCluster:
         self.cluster.nodes[victim].wait_until(self._is_balanced)
         self.load(FAILOVER_RATE, min(5, seconds))
         return gap
-
-    def _has_all_brokers(self) -> bool:
-        with contextlib.suppress(BenchmarkError):
-            return len(self.cluster.query("brokers", "list")) == NODES
-        return False
 
     def _is_balanced(self) -> bool:
         # Both commands can fail while a node starts.

@@ -1,5 +1,6 @@
 """Nodes of Platform or Apache Kafka on loopback. Both get the same properties."""
 
+import contextlib
 import json
 import shutil
 import socket
@@ -8,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Self
 
-from harness.process import Process, execute, flags, free_port, new_directory, properties_file
+from harness.process import BenchmarkError, Process, execute, flags, free_port, new_directory, properties_file
 from harness.programs import java
 
 CLUSTER_ID = "cHJvZHVjdGlvbi1iZW5jaA"
@@ -46,6 +47,8 @@ class Cluster:
         self.side = side
         self.directory = new_directory()
         self.nodes: dict[int, Process] = {}
+        # Words that precede a node's command.
+        self.prefixes: dict[int, list[str]] = {}
         self._host = "localhost" if secure else "127.0.0.1"
         self._ports = {node: free_port() for node in range(1, size + 1)}
         self._voters = {node: f"{self._host}:{free_port()}" for node in self._ports if node <= MAX_VOTERS}
@@ -69,7 +72,7 @@ class Cluster:
 
     def command(self, node: int) -> list[object]:
         program = java(*KAFKA_JVM.split(), "kafka.Kafka") if self.side.is_peer else [self.side.binary, "broker"]
-        return [*program, self._files[node]]
+        return [*self.prefixes.get(node, []), *program, self._files[node]]
 
     def start(self, *nodes: int) -> None:
         for node in nodes:
@@ -85,6 +88,11 @@ class Cluster:
 
     def query(self, *arguments: object) -> Any:
         return json.loads(self.cli(*arguments, "--json"))
+
+    def has_all_brokers(self) -> bool:
+        with contextlib.suppress(BenchmarkError):
+            return len(self.query("brokers", "list")) == len(self._ports)
+        return False
 
     def create_topic(self, name: str, partitions: int = 1, replicas: int = 1, config: str = "") -> None:
         self.cli("topics", "create", name, "-p", partitions, "-r", replicas, *(["-c", config] if config else []))

@@ -20,6 +20,18 @@ public sealed class OneLeaderPerEpoch : ICheck
     }
 }
 
+/// <summary>For scenarios that harm neither the controllers' disks nor their network.</summary>
+public sealed class ControllerStays : ICheck
+{
+    /// <inheritdoc/>
+    public string Rule => "the active controller does not change";
+
+    /// <inheritdoc/>
+    public IEnumerable<string> Breaches(Evidence evidence) =>
+        evidence.Events.OfType<QuorumSeen>().DistinctBy(seen => seen.Epoch).Skip(1)
+            .Select(seen => $"node {seen.LeaderId} became the active controller in epoch {seen.Epoch}");
+}
+
 /// <summary>I10: what only grows does not shrink.</summary>
 public sealed class NothingGoesBack : ICheck
 {

@@ -5,7 +5,7 @@ namespace Platform.Chaos.Nodes;
 /// <summary>The processes of a scenario, their disks and their network.</summary>
 public sealed class ChaosCluster : IAsyncDisposable
 {
-    internal const int KafkaPort = 9092, ControllerPort = 9093;
+    internal const int KafkaPort = 9092, ControllerPort = 9093, HttpPort = 9404;
     private const string ClusterId = "5L6g3nShT-eMCtK--X86sw";
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(90);
     private readonly string _folder;
@@ -148,10 +148,14 @@ public sealed class ChaosCluster : IAsyncDisposable
         var disk = new NodeDisk(_folder, id, Shape.Disk);
         var settings = string.Join(' ', Settings(id, disk).Select(setting => $"--override '{setting.Key}={setting.Value}'"));
         var command = $"{Network.Prefix(id)}dotnet '{Artifacts.Binary}' broker {settings}";
-        return new ChaosNode(id, command, disk, Path.Combine(_folder, $"node-{id}.log"), _recorder)
+        var node = new ChaosNode(id, command, disk, Path.Combine(_folder, $"node-{id}.log"), _recorder)
         {
             Environment = { ["CLUSTER_ID"] = ClusterId },
         };
+        // In a container, .NET gives the heap three quarters of the limit.
+        if (Shape.MemoryLimitMiB > 0)
+            node.Environment["DOTNET_GCHeapHardLimit"] = $"{((long)Shape.MemoryLimitMiB << 20) * 3 / 4:x}";
+        return node;
     }
 
     private Dictionary<string, string> Settings(int id, NodeDisk disk)
@@ -183,6 +187,8 @@ public sealed class ChaosCluster : IAsyncDisposable
             ["group.initial.rebalance.delay.ms"] = "0",
             ["log.segment.bytes"] = "8388608",
         };
+        if (Shape.MemoryLimitMiB > 0)
+            settings["platform.http.listener"] = $"{address}:{HttpPort}";
         foreach (var (name, value) in (_keys?.SettingsOf(address) ?? []).Concat(Shape.Settings))
             settings[name] = value;
         return settings;

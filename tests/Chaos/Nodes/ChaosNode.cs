@@ -26,6 +26,9 @@ public sealed class ChaosNode(int id, string command, NodeDisk disk, string logF
     /// <summary>True while it is stopped by SIGSTOP.</summary>
     public bool IsPaused { get; private set; }
 
+    /// <summary>The id of its running process.</summary>
+    public int ProcessId => _process!.Id;
+
     /// <summary>Settings of the environment that the next start gets, for libraries that are preloaded.</summary>
     public Dictionary<string, string> Environment { get; } = [];
 
@@ -108,6 +111,7 @@ public sealed class ChaosNode(int id, string command, NodeDisk disk, string logF
         line.Contains("Unhandled exception", StringComparison.OrdinalIgnoreCase)
         || line.Contains("InvariantException", StringComparison.Ordinal)
         || line.Contains("UNKNOWN_SERVER_ERROR", StringComparison.Ordinal)
+        || line.Contains("OutOfMemoryException", StringComparison.Ordinal)
         || line.Contains("NullReferenceException", StringComparison.Ordinal));
 
     /// <summary>The number of lines in the logs of all its processes that match a regular expression.</summary>

@@ -19,6 +19,9 @@ public sealed record ClusterShape
     /// <summary>True when nodes and clients know each other by certificates, and nothing goes over the network in the clear.</summary>
     public bool IsSecured { get; init; }
 
+    /// <summary>Nodes get the heap limit of a container of this size; 0 for no limit.</summary>
+    public int MemoryLimitMiB { get; init; }
+
     /// <summary>Settings beside the usual ones.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 

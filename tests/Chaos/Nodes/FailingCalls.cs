@@ -2,8 +2,8 @@ namespace Platform.Chaos.Nodes;
 
 /// <summary>
 /// Calls to the operating system that fail on demand: a library, compiled from clients/faults.c, that nodes preload. It
-/// reads its orders from a file beside the log directory: <c>eio-write</c>, <c>eio-sync</c>, <c>eio-read</c> or
-/// <c>clock SECONDS</c>.
+/// reads its orders from a file beside the log directory: <c>eio-write</c>, <c>eio-sync</c>, <c>eio-read</c>,
+/// <c>slow MS</c>, <c>stall</c> or <c>clock SECONDS</c>.
 /// </summary>
 public static class FailingCalls
 {

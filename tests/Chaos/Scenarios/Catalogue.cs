@@ -5,7 +5,10 @@ public static class Catalogue
 {
     /// <summary>In the order of a whole campaign.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
-        [.. ProcessScenarios.All, .. NetworkScenarios.All, FailoverScenario.Instance, UndeleteScenario.Instance, .. DiskScenarios.All, .. ChurnScenarios.All];
+    [
+        .. ProcessScenarios.All, .. NetworkScenarios.All, FailoverScenario.Instance, UndeleteScenario.Instance,
+        .. DiskScenarios.All, PressureScenario.Instance, .. ChurnScenarios.All,
+    ];
 
     /// <summary>The scenarios that a word of the command line means: one, "all", or several separated by commas.</summary>
     /// <exception cref="ArgumentException">There is no such scenario.</exception>

@@ -36,9 +36,11 @@ public sealed class Run(Scenario scenario, TimeSpan duration, int seed, string f
             cluster = await ChaosCluster.StartAsync(scenario.Shape, folder, _recorder);
             await using var admin = cluster.Admin();
             await CreateTopicsAsync(admin);
+            var idle = cluster.Nodes.Where(_ => scenario.ReturnsToIdle).Select(node => new IdleUsage(cluster, node)).ToList();
             recoverySeconds = await WorkAsync(cluster, admin);
             await FinalReader.ReadAsync(cluster, _recorder, AllTopics);
             _hasFinalRead = true;
+            await Task.WhenAll(idle.Select(usage => usage.WhenBackAsync(_recorder)));
             await StopAsync(cluster, admin);
             compared = ReplicaComparison.Run(cluster, _recorder);
         }

@@ -34,6 +34,9 @@ public sealed record Scenario(string Name, string About, Func<Nemesis, Task> Scr
     /// <summary>Checks beside the usual ones.</summary>
     public IReadOnlyList<ICheck> Checks { get; init; } = [];
 
+    /// <summary>True if the nodes must return to their <see cref="IdleUsage"/> after the load has ended.</summary>
+    public bool ReturnsToIdle { get; init; }
+
     /// <summary>How often the script is run at least, however short the time.</summary>
     public int LeastRounds { get; init; } = 1;
 

@@ -1,4 +1,4 @@
-// Preloaded into a broker: makes calls on its data fail, and moves its wall clock, as a file says.
+// Preloaded into a broker: makes calls on its data fail or wait, and moves its wall clock, as a file says.
 // The runtime calls the 64 names; fsync and fdatasync come from the platform's own imports.
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sendfile.h>
 #include <sys/types.h>
 #include <sys/uio.h>
 #include <time.h>
@@ -48,7 +49,17 @@ static int is_data(int fd) {
     return strncmp(path, data, strlen(data)) == 0;
 }
 
+// "slow MS" delays each call. "stall" holds it until the orders change.
+static void delay(int fd) {
+    const char *slow = strstr(current_orders(), "slow ");
+    long ms = slow ? atol(slow + 5) : 0;
+    if ((!ms && !strstr(current_orders(), "stall")) || !is_data(fd)) return;
+    usleep(ms * 1000);
+    while (strstr(current_orders(), "stall")) usleep(20000);
+}
+
 static int fails(int fd, const char *what) {
+    delay(fd);
     if (!strstr(current_orders(), what) || !is_data(fd)) return 0;
     errno = EIO;
     return 1;
@@ -70,6 +81,33 @@ ssize_t pread64(int fd, void *buffer, size_t count, off64_t offset) {
     REAL(pread64);
     return fails(fd, "eio-read") ? -1 : real(fd, buffer, count, offset);
 }
+
+ssize_t sendfile(int socket, int fd, off_t *offset, size_t count) {
+    REAL(sendfile);
+    delay(fd);
+    return real(socket, fd, offset, count);
+}
+
+#ifdef JVM
+// bench/run also slows Apache Kafka down, which uses these calls.
+ssize_t write(int fd, const void *buffer, size_t count) {
+    REAL(write);
+    delay(fd);
+    return real(fd, buffer, count);
+}
+
+ssize_t sendfile64(int socket, int fd, off64_t *offset, size_t count) {
+    REAL(sendfile64);
+    delay(fd);
+    return real(socket, fd, offset, count);
+}
+#else
+// .NET resolves its imports in the library that it opens by name, where a preloaded one has no effect.
+void *dlopen(const char *name, int flags) {
+    REAL(dlopen);
+    return real(name && strcmp(name, "libc.so.6") == 0 ? getenv("LD_PRELOAD") : name, flags);
+}
+#endif
 
 int fsync(int fd) {
     REAL(fsync);
