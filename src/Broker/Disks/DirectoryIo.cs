@@ -10,6 +10,7 @@ internal sealed class DirectoryIo(LogDirectory directory, Func<int> ioThreads, T
     private const int MaxFlushes = 64;
 
     private volatile DiskHealth _health;
+    private volatile DiskHealth _ownHealth;
     private volatile bool _isHandedOver;
 
     public LogDirectory Directory => directory;
@@ -23,6 +24,8 @@ internal sealed class DirectoryIo(LogDirectory directory, Func<int> ioThreads, T
     /// <summary>True while reads and writes must run on this directory's threads.</summary>
     public bool IsSlow => directory.Activity is { IsSlow: true };
 
+    /// <summary>The health of this directory, or that of the metadata log's if it is worse. A broker that cannot apply metadata
+    /// can neither lead nor follow.</summary>
     public DiskHealth Health
     {
         get => _health;
@@ -31,6 +34,16 @@ internal sealed class DirectoryIo(LogDirectory directory, Func<int> ioThreads, T
 
     /// <summary>True from a stall until the end of the recovery.</summary>
     public bool HasStalled => Health is DiskHealth.Stalled or DiskHealth.Recovering;
+
+    /// <summary>The health of this directory alone, which operators are told.</summary>
+    public DiskHealth OwnHealth
+    {
+        get => _ownHealth;
+        set => _ownHealth = value;
+    }
+
+    /// <summary>Like <see cref="HasStalled"/>, for this directory alone.</summary>
+    public bool HasStalledItself => OwnHealth is DiskHealth.Stalled or DiskHealth.Recovering;
 
     /// <summary>True while the controller has moved leaderships away, and this broker has not applied that metadata.</summary>
     public bool IsHandedOver

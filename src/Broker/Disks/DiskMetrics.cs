@@ -14,7 +14,7 @@ internal sealed class DiskMetrics : NodeMetrics
         Gauges("platform_disk_slow", "1 while reads and writes of the log directory run on its own threads.",
             [Directory], () => directories, static io => [io.Directory.Path], static io => io.IsSlow ? 1 : 0);
         Gauges("platform_disk_stalled", "1 from a stall of the log directory until it has recovered.",
-            [Directory], () => directories, static io => [io.Directory.Path], static io => io.HasStalled ? 1 : 0);
+            [Directory], () => directories, static io => [io.Directory.Path], static io => io.HasStalledItself ? 1 : 0);
 
         List<Calls> calls =
         [

@@ -27,7 +27,7 @@ internal sealed class DiskProbe(DirectoryIo io, DiskActivity activity, IFileSyst
         var isIdle = calls == _calls;
         _checkedAtMs = nowMs;
         _calls = calls;
-        if (!isIdle && !io.HasStalled)
+        if (!isIdle && !io.HasStalledItself)
             return;
         // The probe's own flush must not make the directory look busy.
         _calls++;

@@ -39,7 +39,7 @@ public sealed class BrokerHost : IAsyncDisposable
         BrokerNode? node = null;
         // First of all: recovery may take long, and who waits for the node shall see how far it is.
         var http = await StartHttpAsync(config[BrokerConfigs.HttpListener], options,
-            () => WhyNotReady(Volatile.Read(ref node), loading), () => Volatile.Read(ref node)!);
+            () => WhyNotReady(Volatile.Read(ref node), loading), () => Volatile.Read(ref node));
         try
         {
             Volatile.Write(ref node, BrokerNode.Create(config, options, loading));
@@ -117,7 +117,7 @@ public sealed class BrokerHost : IAsyncDisposable
             && own.Host == server.Host && own.Port == server.Port);
 
     private static async Task<IAsyncDisposable?> StartHttpAsync(
-        string listener, BrokerHostOptions options, Func<string?> whyNotReady, Func<BrokerNode> node)
+        string listener, BrokerHostOptions options, Func<string?> whyNotReady, Func<BrokerNode?> node)
     {
         if (listener.Length == 0)
             return null;

@@ -17,10 +17,10 @@ internal static class HttpEndpoint
     /// <param name="metrics">What /metrics shows; <c>?name[]=N</c> leaves out all series but those of that name.</param>
     /// <param name="events">What /events shows; <c>?after=N</c> leaves out what the reader has.</param>
     /// <param name="whyNotReady">What /health/ready says: null once the node serves.</param>
-    /// <param name="node">The source of the other health checks. It is called only while the node serves.</param>
+    /// <param name="node">The source of the other health checks. It returns null while the logs are loading.</param>
     /// <param name="configureLogging">Changes the logging of the web server.</param>
     public static async Task<IAsyncDisposable> StartAsync(string listener, PrometheusExporter? metrics, ClusterEventRing events,
-        Func<string?> whyNotReady, Func<BrokerNode> node, Action<ILoggingBuilder>? configureLogging)
+        Func<string?> whyNotReady, Func<BrokerNode?> node, Action<ILoggingBuilder>? configureLogging)
     {
         // By default the host watches its content root, and that is the working directory with all that lies below it:
         // with the log directories there, every append would be told to a thread of the watcher.
@@ -42,9 +42,9 @@ internal static class HttpEndpoint
         });
         var app = builder.Build();
         app.MapGet("/health/live", () => Results.Text("alive"));
-        app.MapGet("/health/ready", () => whyNotReady() is { } reason ? Readiness(reason) : ReadinessUnder(node().Pressure));
-        app.MapGet("/health/in-sync", () => IfReadyAsync(whyNotReady(), async () => Readiness(await node().RestartChecks.WhyNotInSyncAsync())));
-        app.MapGet("/health/can-stop", () => IfReadyAsync(whyNotReady(), () => CanStopAsync(node().RestartChecks)));
+        app.MapGet("/health/ready", () => Readiness(whyNotReady(), node()?.Pressure));
+        app.MapGet("/health/in-sync", () => IfReadyAsync(whyNotReady(), async () => Readiness(await node()!.RestartChecks.WhyNotInSyncAsync())));
+        app.MapGet("/health/can-stop", () => IfReadyAsync(whyNotReady(), () => CanStopAsync(node()!.RestartChecks)));
         if (metrics is not null)
             app.MapGet("/metrics", context => TellAsync(context, metrics));
         app.MapGet("/events", (long? after) => Results.Bytes(events.ToJson(after ?? -1), "application/json"));
@@ -65,13 +65,11 @@ internal static class HttpEndpoint
         ? Results.Text("ready")
         : Results.Text($"not ready: {whyNotReady}", statusCode: StatusCodes.Status503ServiceUnavailable);
 
-    // A broker that still serves some requests stays ready, and lists its waits.
-    private static IResult ReadinessUnder(PressurePart? pressure)
+    // A broker that still serves some requests stays ready. In both cases it lists its waits, which may be the cause.
+    private static IResult Readiness(string? whyNotReady, PressurePart? pressure)
     {
-        if (pressure?.WhyNotReady is { } reason)
-            return Readiness(reason);
-        var warnings = pressure?.LastingWaits.Select(static wait => $"\nwarning: {wait}");
-        return Results.Text("ready" + string.Concat(warnings ?? []));
+        var warnings = string.Concat(pressure?.LastingWaits.Select(static wait => $"\nwarning: {wait}") ?? []);
+        return (whyNotReady ?? pressure?.WhyNotReady) is { } reason ? Readiness(reason + warnings) : Results.Text("ready" + warnings);
     }
 
     private static async Task<IResult> IfReadyAsync(string? whyNotReady, Func<Task<IResult>> check)

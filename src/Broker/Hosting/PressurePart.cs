@@ -37,8 +37,11 @@ internal sealed class PressurePart : BrokerPart
         var disks = node.Logs.Directories.Where(static directory => directory.Activity is not null).Select(replication.Disks.Of).ToList();
         _dataDirectories = disks.FindAll(io => io.Directory.IsAmong(node.Config.Node.LogDirs));
         _directories = disks.ConvertAll(io => new WatchedDirectory(io, timeoutMs, node.Options.Files, _time));
+        var metadataPath = StorageFormatter.MetadataDirectory(node.Options.Files, node.Config.Node);
         Watch = new DiskWatch(_directories, replication.Replicas, node.Metadata, logger)
         {
+            MetadataDirectory = disks.Find(io => io.Directory.Path == metadataPath),
+            OnMetadataResponsive = isResponsive => node.Quorum.IsLeaderInDoubt = !isResponsive,
             OnHealthChanged = membership.SendHeartbeat,
             OnHandover = server.CloseStuckConnections,
             OnEvent = node.Tell,
@@ -59,7 +62,7 @@ internal sealed class PressurePart : BrokerPart
     {
         get
         {
-            if (_dataDirectories.TrueForAll(static io => io.Health == DiskHealth.Stalled || io.Directory.Failure is not null))
+            if (_dataDirectories.TrueForAll(static io => io.OwnHealth == DiskHealth.Stalled || io.Directory.Failure is not null))
                 return "all log directories are stalled or offline";
             return _exhaustedMemory.Find(static wait => wait.IsLasting)?.ToString();
         }
@@ -79,8 +82,8 @@ internal sealed class PressurePart : BrokerPart
 
     private static ResourceWait[] WaitsOf(DirectoryIo io) =>
     [
-        new(Waits.StalledDisk, io.Directory.Path, reportAfterMs: 0, () => io.HasStalled),
-        new(Waits.SlowDisk, io.Directory.Path, ReportSlowDiskAfterMs, () => io is { IsSlow: true, HasStalled: false }),
+        new(Waits.StalledDisk, io.Directory.Path, reportAfterMs: 0, () => io.HasStalledItself),
+        new(Waits.SlowDisk, io.Directory.Path, ReportSlowDiskAfterMs, () => io is { IsSlow: true, HasStalledItself: false }),
     ];
 
     private static ResourceWait WaitOf(RequestMemoryPool pool) => new(Waits.RequestMemory, pool.Name, ReportWaitAfterMs, () => pool.Waiting > 0);

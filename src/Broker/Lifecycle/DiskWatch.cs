@@ -23,6 +23,12 @@ internal sealed class DiskWatch(
     private long _handoverOffset = -1;
     private long? _behindSinceMs;
 
+    /// <summary>The directory of the metadata log; null if it is not watched.</summary>
+    public required DirectoryIo? MetadataDirectory { get; init; }
+
+    /// <summary>Called after each check. While that directory does not respond, the node cannot learn of a new controller.</summary>
+    public required Action<bool> OnMetadataResponsive { get; init; }
+
     /// <summary>Called when the controller must learn of a change at once.</summary>
     public required Action OnHealthChanged { get; init; }
 
@@ -38,13 +44,18 @@ internal sealed class DiskWatch(
         var hasPeers = metadata.Image.Cluster.Brokers.Count > 1;
         foreach (var directory in directories)
         {
-            var before = directory.Io.Health;
+            var before = directory.Io.OwnHealth;
             directory.Check(hasPeers, replicas.NowMs);
-            if (directory.Io.Health == before)
-                continue;
-            OnChanged(directory, before);
-            OnHealthChanged();
+            if (directory.Io.OwnHealth != before)
+                Announce(directory, before);
         }
+        var metadataHealth = MetadataDirectory?.OwnHealth ?? DiskHealth.Healthy;
+        OnMetadataResponsive(metadataHealth == DiskHealth.Healthy || MetadataDirectory?.Directory.Activity is { IsUnresponsive: false });
+        var hasChanged = false;
+        foreach (var directory in directories)
+            hasChanged |= SetHealth(directory.Io, directory.Io.OwnHealth > metadataHealth ? directory.Io.OwnHealth : metadataHealth);
+        if (hasChanged)
+            OnHealthChanged();
         CheckHandover();
     }
 
@@ -88,16 +99,25 @@ internal sealed class DiskWatch(
         }
     }
 
-    private void OnChanged(WatchedDirectory directory, DiskHealth before)
+    private bool SetHealth(DirectoryIo io, DiskHealth health)
+    {
+        if (io.Health == health)
+            return false;
+        io.Health = health;
+        if (health == DiskHealth.Stalled)
+            _lost.Add(replicas.Partitions.Where(partition => partition.IsLeader && partition.Io.Directory == io));
+        return true;
+    }
+
+    private void Announce(WatchedDirectory directory, DiskHealth before)
     {
         var io = directory.Io;
-        if (io.Health == DiskHealth.Stalled)
+        if (io.OwnHealth == DiskHealth.Stalled)
         {
-            _lost.Add(replicas.Partitions.Where(partition => partition.IsLeader && partition.Io.Directory == io));
             logger.LogDirectoryStalled(io.Directory.Path);
             Tell(io, "is stalled (platform.log.dir.stall.timeout.ms). Its partitions move to healthy in-sync replicas where there are any");
         }
-        else if (io.Health == DiskHealth.Recovering)
+        else if (io.OwnHealth == DiskHealth.Recovering)
         {
             logger.LogDirectoryResponds(io.Directory.Path, directory.RecoveryMs / 1000.0);
         }

@@ -29,7 +29,7 @@ internal sealed class WatchedDirectory
     /// <inheritdoc cref="DiskProbe.Completion"/>
     public Task ProbeCompletion => _probe.Completion;
 
-    /// <summary>Samples the calls in flight, and updates <see cref="DirectoryIo.Health"/>.</summary>
+    /// <summary>Samples the calls in flight, and updates <see cref="DirectoryIo.OwnHealth"/>.</summary>
     /// <param name="hasPeers">False for the only broker, which nothing could take over from.</param>
     /// <param name="nowMs">The time of the steady clock.</param>
     public void Check(bool hasPeers, long nowMs)
@@ -37,7 +37,7 @@ internal sealed class WatchedDirectory
         var oldestCallMs = _activity.Sample();
         if (_detector is null)
             return;
-        Io.Health = _detector.Update(oldestCallMs, nowMs);
+        Io.OwnHealth = _detector.Update(oldestCallMs, nowMs);
         if (hasPeers && Io.Directory.Failure is null)
             _probe.Run(_detector.UnresponsiveMs, nowMs);
     }

@@ -15,6 +15,9 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
     /// <summary>A change that is committed is answered even when this node is slow to learn of it.</summary>
     private static readonly TimeSpan ApplyLimit = TimeSpan.FromSeconds(5);
 
+    /// <summary>While the leader is in doubt, a voter has this long to respond before the next one is asked.</summary>
+    private static readonly TimeSpan SearchLimit = TimeSpan.FromSeconds(2);
+
     private readonly ControllerLoop _controller;
     private readonly LocalControllerChannel _local;
     private readonly int _nodeId;
@@ -25,13 +28,16 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
     // Ends with the leader that requests are sent to.
     private CancellationTokenSource _reign = new();
 
+    // The index of the voter to ask while the leader is in doubt.
+    private uint _candidate;
+
     public ControllerChannel(
         ControllerLoop controller, LocalControllerChannel local, VoterConnections voters, TimeSpan timeout, TimeProvider time)
     {
         (_controller, _local, _nodeId) = (controller, local, controller.Local.Id);
         (_voters, _timeout, _time) = (voters, timeout, time);
-        // Off the quorum's thread, which would go on with whoever waits.
-        controller.LeaderChanged += _ => Background.Queue(time, Interlocked.Exchange(ref _reign, new()).Cancel);
+        controller.LeaderChanged += _ => EndReign();
+        controller.DoubtChanged += EndReign;
     }
 
     /// <inheritdoc/>
@@ -77,6 +83,9 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         _voters.Dispose();
     }
 
+    // Off the quorum's thread, which would go on with whoever waits.
+    private void EndReign() => Background.Queue(_time, Interlocked.Exchange(ref _reign, new()).Cancel);
+
     private static bool IsWorthAnotherTry(ErrorCode code) =>
         code is ErrorCode.NotController or ErrorCode.NotLeaderOrFollower or ErrorCode.NetworkException;
 
@@ -85,14 +94,18 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         where TResponse : class, IResponse, new()
     {
         var reign = Volatile.Read(ref _reign).Token;
+        // A heartbeat must get through to report a stalled metadata log, and it can be repeated safely.
+        var isHeartbeat = request.ApiKey == ApiKey.BrokerHeartbeat;
+        if (isHeartbeat && _controller.IsLeaderInDoubt && _voters.Ids is { Count: > 1 } voters)
+            return await SearchAsync(voters, request, client, cancellation);
         if (_controller.Leader.LeaderId is not { } leader)
             throw new KafkaException(ErrorCode.NotController, "the quorum has no leader");
-        if (leader == _nodeId)
+        if (leader == _nodeId && !isHeartbeat)
             return await SendLocallyAsync(request, client, cancellation);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(cancellation, reign);
         try
         {
-            return await AskAsync(leader, request, client, both.Token);
+            return await SendToAsync(leader, request, client, both.Token);
         }
         catch (OperationCanceledException) when (reign.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
@@ -100,6 +113,32 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
             throw new KafkaException(ErrorCode.NotController, $"node {leader} is no longer the quorum leader");
         }
     }
+
+    // Asks the voters in turn, and stays with the one that responds as the active controller.
+    private async ValueTask<TResponse> SearchAsync<TResponse>(
+        IReadOnlyList<int> voters, IRequest<TResponse> request, RequestContext? client, CancellationToken cancellation)
+        where TResponse : class, IResponse, new()
+    {
+        var candidate = Volatile.Read(ref _candidate);
+        var voter = voters[(int)(candidate % voters.Count)];
+        using var limit = new CancellationTokenSource(SearchLimit, _time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(cancellation, limit.Token);
+        try
+        {
+            return await SendToAsync(voter, request, client, both.Token);
+        }
+        catch (Exception error) when (!cancellation.IsCancellationRequested
+            && (error is OperationCanceledException || (error is KafkaException failure && IsWorthAnotherTry(failure.Code))))
+        {
+            Interlocked.CompareExchange(ref _candidate, candidate + 1, candidate);
+            throw new KafkaException(ErrorCode.NotController, $"node {voter} did not respond as the active controller", error);
+        }
+    }
+
+    private ValueTask<TResponse> SendToAsync<TResponse>(
+        int node, IRequest<TResponse> request, RequestContext? client, CancellationToken cancellation)
+        where TResponse : class, IResponse, new() =>
+        node == _nodeId ? SendLocallyAsync(request, client, cancellation) : AskAsync(node, request, client, cancellation);
 
     private async ValueTask<TResponse> SendLocallyAsync<TResponse>(
         IRequest<TResponse> request, RequestContext? client, CancellationToken cancellation)

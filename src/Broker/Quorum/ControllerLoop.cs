@@ -87,6 +87,22 @@ internal sealed class ControllerLoop : IQuorumWork, IRaftListener, IDisposable
     /// <summary>Called on the quorum's thread with every change of <see cref="Leader"/>.</summary>
     public event Action<LeaderAndEpoch>? LeaderChanged;
 
+    /// <summary>Called with every change of <see cref="IsLeaderInDoubt"/>.</summary>
+    public event Action? DoubtChanged;
+
+    /// <summary>True while the quorum's thread may be stuck on the disk, and so miss a change of <see cref="Leader"/>. One thread sets it.</summary>
+    public bool IsLeaderInDoubt
+    {
+        get => Volatile.Read(ref field);
+        set
+        {
+            if (field == value)
+                return;
+            Volatile.Write(ref field, value);
+            DoubtChanged?.Invoke();
+        }
+    }
+
     /// <summary>True while this node is the active controller. From any thread.</summary>
     public bool IsActive => Volatile.Read(ref _active) is not null;
 

@@ -11,6 +11,9 @@ internal sealed class VoterConnections(QuorumAddresses addresses, ClientOptions 
 {
     private readonly ConcurrentDictionary<int, VoterLink> _links = new();
 
+    /// <summary>The node ids of the known voters.</summary>
+    public IReadOnlyList<int> Ids => [.. addresses.Voters.Voters.Select(static voter => voter.Key.Id)];
+
     /// <summary>An open connection to a voter.</summary>
     /// <exception cref="KafkaException">It cannot be reached.</exception>
     public Task<BrokerConnection> ConnectAsync(int nodeId, CancellationToken cancellation) =>

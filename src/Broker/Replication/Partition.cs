@@ -33,6 +33,9 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     /// <summary>The queues for its disk calls while its log directory is slow.</summary>
     public PartitionIo Io { get; } = new(context.Disks.Of(log.LogDirectory));
 
+    /// <summary>True while the metadata that names a new leader may be stuck on the disk. A replica without followers has no successor.</summary>
+    public bool IsHandedOver => Io.Directory.IsHandedOver && Isr.Count > 1;
+
     /// <summary>Broker that leads, or -1.</summary>
     public int LeaderId { get; private set; } = -1;
 
@@ -234,9 +237,6 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
                 return _leader?.LowWatermark(Log.LogStartOffset) ?? Log.LogStartOffset;
         }
     }
-
-    // The metadata that names the new leader may be stuck on the same disk. A replica without followers has no successor.
-    private bool IsHandedOver => Io.Directory.IsHandedOver && Isr.Count > 1;
 
     private ErrorCode CheckEpoch(int current) => current < 0 || current == LeaderEpoch ? ErrorCode.None
         : current < LeaderEpoch ? ErrorCode.FencedLeaderEpoch

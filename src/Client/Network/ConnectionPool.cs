@@ -41,9 +41,11 @@ internal sealed class ConnectionPool(ClientOptions options) : IDisposable
 
     private int Preference(ConnectionSlot slot)
     {
-        if (slot.Current is { } open)
-            return open.InFlight;
-        return slot.InBackoff(options.NowMs) ? int.MaxValue : int.MaxValue - 1;
+        if (slot.Current is null && slot.InBackoff(options.NowMs))
+            return int.MaxValue;
+        if (slot.WasJustClosed(options.NowMs))
+            return int.MaxValue - 1;
+        return slot.Current?.InFlight ?? int.MaxValue - 2;
     }
 
     private ConnectionSlot Slot(BrokerEndpoint endpoint, ConnectionUse use) =>

@@ -6,18 +6,27 @@ namespace Platform.Client.Network;
 /// long.</summary>
 internal sealed class ConnectionSlot(BrokerEndpoint endpoint, ClientOptions options, CancellationToken closing)
 {
+    private const int ShortLifeMs = 2_000;
+
     private readonly Lock _lock = new();
     private readonly Backoff _backoff = new(options.ReconnectBackoffMs, options.ReconnectBackoffMaxMs, options.TimeProvider);
     private BrokerConnection? _current;
     private Task<BrokerConnection>? _connecting;
     private int _failures;
     private long _retryAtMs;
+    private long _connectedAtMs = long.MinValue;
+    private long _previousConnectedAtMs = long.MinValue;
 
     /// <summary>An open connection, when there is one.</summary>
     public BrokerConnection? Current => Volatile.Read(ref _current) is { IsOpen: true } open ? open : null;
 
     /// <summary>True while the last attempt to connect failed and its wait is not over.</summary>
     public bool InBackoff(long nowMs) => Volatile.Read(ref _retryAtMs) > nowMs;
+
+    /// <summary>True if the broker has just accepted a connection and closed it again, as one with outdated metadata does. It
+    /// stays true after a reconnect.</summary>
+    public bool WasJustClosed(long nowMs) =>
+        (Current is null ? Volatile.Read(ref _connectedAtMs) : Volatile.Read(ref _previousConnectedAtMs)) > nowMs - ShortLifeMs;
 
     /// <summary>The open connection, or a new one.</summary>
     public ValueTask<BrokerConnection> GetAsync(CancellationToken cancellation)
@@ -42,6 +51,7 @@ internal sealed class ConnectionSlot(BrokerEndpoint endpoint, ClientOptions opti
         {
             _current?.Dispose();
             var connection = await BrokerConnection.ConnectAsync(endpoint, options, closing);
+            Volatile.Write(ref _previousConnectedAtMs, Interlocked.Exchange(ref _connectedAtMs, options.NowMs));
             Volatile.Write(ref _current, connection);
             if (_failures > 0)
                 options.Logger?.Reconnected(endpoint.Host, endpoint.Port, _failures);

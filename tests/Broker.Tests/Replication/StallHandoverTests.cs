@@ -50,7 +50,7 @@ public sealed class StallHandoverTests : IAsyncLifetime
         Assert.Equal(1, during.Offset);
         await Eventually.TrueAsync(() => State.Leader != Leader && !State.Isr.Contains(Leader));
         using var readiness = await _http.GetAsync("/health/ready");
-        Assert.Equal("not ready: all log directories are stalled or offline", await readiness.Content.ReadAsStringAsync());
+        Assert.Matches("^not ready: .*\nwarning: the log directory .* has been stalled", await readiness.Content.ReadAsStringAsync());
 
         _recovered.SetResult();
 

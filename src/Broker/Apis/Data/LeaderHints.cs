@@ -26,6 +26,9 @@ internal sealed class LeaderHints(ReplicaManager replicas, MetadataCache metadat
         var hosted = topicId != Uuid.Zero
             ? replicas.Find(topicId, partition)
             : replicas.Find(new TopicPartition(topic, partition));
+        // After a handover that it has not applied, this broker would direct clients to itself.
+        if (metadata.IsOutdated || hosted is { IsLeader: true, IsHandedOver: true })
+            return null;
         // Partitions learn of a new leader before the image is shown.
         var (id, epoch) = hosted is not null && hosted.LeaderEpoch >= (registration?.LeaderEpoch ?? -1)
             ? (hosted.LeaderId, hosted.LeaderEpoch)
