@@ -35,7 +35,7 @@ internal sealed class DirectoryIo(LogDirectory directory, Func<int> ioThreads, T
     /// <summary>True from a stall until the end of the recovery.</summary>
     public bool HasStalled => Health is DiskHealth.Stalled or DiskHealth.Recovering;
 
-    /// <summary>The health of this directory alone, which operators are told.</summary>
+    /// <summary>The health of this directory alone, for logs and metrics.</summary>
     public DiskHealth OwnHealth
     {
         get => _ownHealth;

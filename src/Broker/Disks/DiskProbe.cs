@@ -46,7 +46,7 @@ internal sealed class DiskProbe(DirectoryIo io, DiskActivity activity, IFileSyst
         }
         catch (IOException)
         {
-            // An error is no stall. The next write to a log meets it too, and decides whether the directory goes offline.
+            // An error is not a stall. The next write to a log meets it too, and decides whether the directory goes offline.
         }
     }
 }

@@ -93,7 +93,7 @@ internal sealed class BrokerNode : IAsyncDisposable
     /// <summary>Partitions of the node; null when it is no broker.</summary>
     public ReplicaManager? Replicas => _broker?.Replicas;
 
-    /// <summary>The waits of the broker; null when the node is no broker.</summary>
+    /// <summary>The waits of the broker; null when the node is not a broker.</summary>
     public PressurePart? Pressure => _broker?.Pressure;
 
     /// <summary>Who may do what.</summary>

@@ -83,7 +83,7 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         _voters.Dispose();
     }
 
-    // Off the quorum's thread, which would go on with whoever waits.
+    // Off the quorum's thread, which would otherwise continue the waiting requests.
     private void EndReign() => Background.Queue(_time, Interlocked.Exchange(ref _reign, new()).Cancel);
 
     private static bool IsWorthAnotherTry(ErrorCode code) =>

@@ -112,7 +112,7 @@ internal sealed partial class Partition
 
     private static bool IsNew(in LogAppendInfo appended) => appended is { Error: ErrorCode.None, IsDuplicate: false };
 
-    // A broken disk is the answer for this partition; partitions in other directories go on.
+    // A failed disk is an error of this partition only.
     private LogAppendInfo AppendToLog(
         Memory<byte> records, int leaderEpoch, AppendOrigin origin, long nowMs, in TransactionAppend transaction)
     {

@@ -20,7 +20,7 @@ internal sealed class RefusedBatches
 
     internal int Count => _byProducer.Count;
 
-    /// <summary>A batch was refused. One that stands behind another that was refused before only extends that refusal.</summary>
+    /// <summary>A batch was refused. One that follows an earlier refused batch only extends that refusal.</summary>
     internal void Add(in RecordBatchHeader batch, ErrorCode error, string? message, long nowMs)
     {
         if (!batch.HasProducerId || batch.IsControl || batch.BaseSequence < 0)

@@ -43,7 +43,7 @@ public sealed class IdleUsage(ChaosCluster cluster, ChaosNode node)
 
     private static int CountThreads(ChaosNode node) => Directory.GetDirectories($"/proc/{node.ProcessId}/task").Length;
 
-    // One descriptor for each existing file is no leak: logs grow, and the runtime loads assemblies.
+    // One descriptor for each existing file is not a leak: logs grow, and the runtime loads assemblies.
     private static int CountDescriptors(ChaosNode node)
     {
         var targets = new DirectoryInfo($"/proc/{node.ProcessId}/fd").GetFileSystemInfos()

@@ -51,7 +51,7 @@ public sealed class StallDetectorTests
     }
 
     [Fact]
-    public void A_pause_of_the_process_is_no_stall() =>
+    public void A_pause_of_the_process_is_not_a_stall() =>
         Assert.Equal(DiskHealth.Healthy, _detector.Update(oldestCallMs: 6 * TimeoutMs, nowMs: 6 * TimeoutMs));
 
     private DiskHealth Block(int callMs)
