@@ -94,13 +94,13 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         where TResponse : class, IResponse, new()
     {
         var reign = Volatile.Read(ref _reign).Token;
-        // A heartbeat must get through to report a stalled metadata log, and it can be repeated safely.
-        var isHeartbeat = request.ApiKey == ApiKey.BrokerHeartbeat;
-        if (isHeartbeat && _controller.IsLeaderInDoubt && _voters.Ids is { Count: > 1 } voters)
+        // A heartbeat reports a stalled metadata log, and new producers ask any broker for their id. Both can be repeated safely.
+        var mustGetThrough = request.ApiKey is ApiKey.BrokerHeartbeat or ApiKey.AllocateProducerIds;
+        if (mustGetThrough && _controller.IsLeaderInDoubt && _voters.Ids is { Count: > 1 } voters)
             return await SearchAsync(voters, request, client, cancellation);
         if (_controller.Leader.LeaderId is not { } leader)
             throw new KafkaException(ErrorCode.NotController, "the quorum has no leader");
-        if (leader == _nodeId && !isHeartbeat)
+        if (leader == _nodeId && !mustGetThrough)
             return await SendLocallyAsync(request, client, cancellation);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(cancellation, reign);
         try

@@ -1,4 +1,5 @@
 using Platform.Client.Admin;
+using Platform.Client.Network;
 using Platform.Client.Producing;
 
 namespace Platform.Broker.Tests.Replication;
@@ -34,6 +35,8 @@ public sealed class StalledMetadataTests
             disks[victim - 1].BeforeWrite = path => (path.Contains("/metadata") ? recovered.Task : Task.CompletedTask).Wait();
             await Eventually.TrueAsync(() => Leader() != victim);
 
+            var endpoint = BrokerEndpoint.ParseList(cluster.Running[victim].BootstrapServers)[0];
+            await Eventually.EqualAsync(ErrorCode.None, () => RequestProducerIdAsync(endpoint));
             var victimFirst = string.Join(',', replicas.Select(id => cluster.Running[id].BootstrapServers));
             await using var producer = new KafkaProducer(new ProducerOptions { BootstrapServers = victimFirst });
             var sent = await producer.SendAsync(new ProducerRecord(Orders.Topic, "during"u8.ToArray()));
@@ -47,5 +50,19 @@ public sealed class StalledMetadataTests
         await Eventually.TrueAsync(() => cluster.Running[victim].Logs.Logs.Any(static log => log.LogDirectory.Path == "/data" && log.LogEndOffset == 1));
 
         int Leader() => cluster.Running[replicas[1]].Image.Topics.Find(Orders)!.Leader;
+    }
+
+    // The broker closes a connection whose request waits during the handover.
+    private static async Task<ErrorCode> RequestProducerIdAsync(BrokerEndpoint broker)
+    {
+        try
+        {
+            using var connection = await BrokerConnection.ConnectAsync(broker, new() { BootstrapServers = $"{broker.Host}:{broker.Port}" });
+            return (await connection.SendAsync(new InitProducerIdRequest { TransactionalId = null }, default, CancellationToken.None)).ErrorCode;
+        }
+        catch (KafkaException error)
+        {
+            return error.Code;
+        }
     }
 }
