@@ -24,8 +24,8 @@ internal sealed class DiskMetrics : NodeMetrics
         ];
         Counters("platform_disk_calls_total", "Completed disk calls: read, write, flush or other.",
             [Directory, "call"], () => calls, static one => one.Labels, static one => one.Total.Calls);
-        Counters("platform_disk_call_microseconds_total", "Time in completed disk calls. Divide by their number for the mean latency.",
-            [Directory, "call"], () => calls, static one => one.Labels, static one => (long)(one.Total.Seconds * 1e6));
+        FractionalCounters("platform_disk_call_seconds_total", "Time in completed disk calls. Divide by their number for the mean latency.",
+            [Directory, "call"], () => calls, static one => one.Labels, static one => one.Total.Seconds);
 
         var pools = directories.SelectMany(static io => new Pool[]
         {

@@ -29,17 +29,23 @@ internal abstract class NodeMetrics(int nodeId) : IDisposable
         string name, string help, string[] labels, Func<IEnumerable<T>> things, Func<T, object[]> values, Func<T, long> read) =>
         _meter.CreateObservableCounter(name, () => Each(labels, things, values, read), null, help, Labels(labels));
 
+    /// <summary>A counter of fractions, such as seconds, for each of several things.</summary>
+    protected void FractionalCounters<T>(
+        string name, string help, string[] labels, Func<IEnumerable<T>> things, Func<T, object[]> values, Func<T, double> read) =>
+        _meter.CreateObservableCounter(name, () => Each(labels, things, values, read), null, help, Labels(labels));
+
     /// <summary>Adds series of another kind.</summary>
     protected void Add(Action<Meter, KeyValuePair<string, object?>> series) => series(_meter, _node);
 
     private IEnumerable<KeyValuePair<string, object?>> Labels(string[] names) => PrometheusExporter.Labels([_node.Key, .. names]);
 
-    private IEnumerable<Measurement<long>> Each<T>(
-        string[] labels, Func<IEnumerable<T>> things, Func<T, object[]> values, Func<T, long> read)
+    private IEnumerable<Measurement<TValue>> Each<T, TValue>(
+        string[] labels, Func<IEnumerable<T>> things, Func<T, object[]> values, Func<T, TValue> read)
+        where TValue : struct
     {
         var all = things();
         return all.TryGetNonEnumeratedCount(out var count) && !PrometheusExporter.Takes(count) ? []
-            : all.Select(thing => new Measurement<long>(read(thing), Labelled(labels, values(thing))));
+            : all.Select(thing => new Measurement<TValue>(read(thing), Labelled(labels, values(thing))));
     }
 
     private KeyValuePair<string, object?>[] Labelled(string[] labels, object[] values)
