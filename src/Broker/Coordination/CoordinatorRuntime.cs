@@ -106,12 +106,22 @@ internal sealed class CoordinatorRuntime(CoordinatorSettings settings, TimeProvi
             ? led.Invoke(operation)
             : ErrorCode.NotCoordinator;
 
-    /// <summary>Runs an operation on all shards that are loaded here.</summary>
+    /// <summary>While the disk of a shard that is led here is slow, continues in that shard's queue.</summary>
+    public ThreadSwitch ToThreadIfSlow(int partition) =>
+        _partitions.TryGetValue(partition, out var led) && settings.Log.QueueWhileSlow(led.Partition) is { } queue ? new(queue.Queue) : default;
+
+    /// <summary>Runs an operation on all shards that are loaded here. It does not wait for those on a slow disk.</summary>
     public void InvokeAll(Func<ICoordinatorShard, long, CoordinatorResult> operation)
     {
         foreach (var partition in Partitions)
-            if (_partitions.TryGetValue(partition, out var led))
+        {
+            if (!_partitions.TryGetValue(partition, out var led))
+                continue;
+            if (settings.Log.QueueWhileSlow(led.Partition) is { } queue)
+                queue.Queue(() => led.Invoke(operation));
+            else
                 led.Invoke(operation);
+        }
     }
 
     /// <summary>The epoch in which this broker leads a partition; null when it does not.</summary>

@@ -134,8 +134,13 @@ internal sealed partial class GroupCoordinator
             error => request.ToError(error, null), transaction);
 
     /// <summary>Begins to ask whether a transaction has a group's partition; null when nobody need be asked.</summary>
-    public VerificationGuard? StartVerification(string groupId, long producerId, short epoch) =>
-        _log.StartVerification(new TopicPartition(Topic, PartitionFor(groupId)), producerId, epoch);
+    public async ValueTask<VerificationGuard?> StartVerificationAsync(string groupId, long producerId, short epoch)
+    {
+        var partition = PartitionFor(groupId);
+        // The verification takes the log's lock, which a slow append holds.
+        await _runtime.ToThreadIfSlow(partition);
+        return _log.StartVerification(new TopicPartition(Topic, partition), producerId, epoch);
+    }
 
     /// <summary>Appends the marker of a transaction that has offsets in a partition of <see cref="Topic"/>.</summary>
     public (ErrorCode Error, long EndOffset, int LeaderEpoch) EndTransaction(

@@ -18,7 +18,7 @@ internal sealed class MarkerWriter(
     public async ValueTask<WriteTxnMarkersResponse> WriteAsync(WriteTxnMarkersRequest request)
     {
         var response = new WriteTxnMarkersResponse();
-        List<(PartitionResult Result, ValueTask<ErrorCode> Replicated)>? waits = null;
+        var waits = new List<(PartitionResult Result, Task<ErrorCode> Replicated)>();
         foreach (var marker in request.Markers)
         {
             var markerResult = new WriteTxnMarkersResponse.WritableTxnMarkerResult { ProducerId = marker.ProducerId };
@@ -31,31 +31,27 @@ internal sealed class MarkerWriter(
                 {
                     var result = new PartitionResult { PartitionIndex = index };
                     topicResult.Partitions.Add(result);
-                    if (Append(marker, new TopicIdPartition(topic.TopicId, new TopicPartition(topic.Name, index)), result) is { } wait)
-                        (waits ??= []).Add((result, wait));
+                    var id = new TopicIdPartition(topic.TopicId, new TopicPartition(topic.Name, index));
+                    waits.Add((result, WriteAsync(marker, id)));
                 }
             }
         }
-        if (waits is null)
-            return response;
         foreach (var (result, replicated) in waits)
             result.ErrorCode = await replicated;
         return response;
     }
 
-    private ValueTask<ErrorCode>? Append(
-        WriteTxnMarkersRequest.WritableTxnMarker marker, TopicIdPartition id, PartitionResult result)
+    private async Task<ErrorCode> WriteAsync(WriteTxnMarkersRequest.WritableTxnMarker marker, TopicIdPartition id)
     {
         // A coordinator with the id of a deleted topic must retry: the result belongs to that topic, not to a new one with its name.
         var partition = id.TopicId == Uuid.Zero ? replicas.Find(id.TopicPartition) : replicas.Find(id.TopicId, id.Partition);
         if (partition is null)
-        {
-            result.ErrorCode = metadata.WhyNotHosted(id.Topic, id.TopicId, id.Partition);
-            return null;
-        }
+            return metadata.WhyNotHosted(id.Topic, id.TopicId, id.Partition);
+        // The caller can be the fetch of a follower that has just committed the decision.
+        if (partition.IsLeader)
+            await (id.Topic == InternalTopics.ConsumerOffsets ? partition.Io.ToCoordinatorThreadIfSlow() : partition.Io.ToAppendThreadIfSlow());
         var (error, offset, leaderEpoch) = Append(marker, partition);
-        result.ErrorCode = error;
-        return error == ErrorCode.None ? replicas.WhenReplicatedAsync(partition, offset, leaderEpoch, timeoutMs) : null;
+        return error == ErrorCode.None ? await replicas.WhenReplicatedAsync(partition, offset, leaderEpoch, timeoutMs) : error;
     }
 
     private (ErrorCode Error, long EndOffset, int LeaderEpoch) Append(

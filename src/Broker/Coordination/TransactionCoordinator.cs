@@ -24,7 +24,7 @@ internal sealed class TransactionCoordinator
     /// <param name="producerIds">Where producer ids come from.</param>
     /// <param name="version">Level of the feature <c>transaction.version</c>.</param>
     /// <param name="writeMarkers">Writes the markers of a decision and then calls
-    /// <see cref="OnMarkersWritten"/>: partition of <see cref="Topic"/>, its leader epoch, and the markers.</param>
+    /// <see cref="OnMarkersWrittenAsync"/>: partition of <see cref="Topic"/>, its leader epoch, and the markers.</param>
     /// <param name="time">The clock.</param>
     /// <param name="runLater">Runs the loading of partitions; see <see cref="CoordinatorSettings.RunLater"/>.</param>
     /// <param name="logger">Where problems are told.</param>
@@ -85,9 +85,12 @@ internal sealed class TransactionCoordinator
 
     /// <summary>All markers of a decision are written.</summary>
     /// <returns>None; or why that could not be noted.</returns>
-    public ErrorCode OnMarkersWritten(int partition, int leaderEpoch, WriteTransactionMarkers markers) =>
-        _runtime.Invoke(partition, leaderEpoch,
+    public async ValueTask<ErrorCode> OnMarkersWrittenAsync(int partition, int leaderEpoch, WriteTransactionMarkers markers)
+    {
+        await _runtime.ToThreadIfSlow(partition);
+        return _runtime.Invoke(partition, leaderEpoch,
             (shard, nowMs) => ((TransactionCoordinatorShard)shard).OnMarkersWritten(markers, nowMs));
+    }
 
     /// <summary>InitProducerId with a transactional id.</summary>
     public async ValueTask<InitProducerIdResponse> InitProducerIdAsync(

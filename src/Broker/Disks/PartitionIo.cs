@@ -54,6 +54,12 @@ internal sealed class PartitionIo(DirectoryIo directory) : IReadScheduler
     /// <summary>Continues on a thread that may block in a read of this partition.</summary>
     public ThreadSwitch ToReadThread() => new(Queue);
 
+    /// <summary>While the disk is slow, continues in the queue of the appends, behind those that wait.</summary>
+    public ThreadSwitch ToAppendThreadIfSlow() => new(MustQueueAppends ? Appends.Queue : null);
+
+    /// <summary>While the disk is slow, continues in the queue of the partition's coordinator.</summary>
+    public ThreadSwitch ToCoordinatorThreadIfSlow() => new(MustQueueCoordinator ? Coordinator.Queue : null);
+
     /// <summary>Runs the queued appends of a partition that is no longer led here, so that they are rejected without the disk.</summary>
     public void DrainAppends() => _appends?.Drain();
 

@@ -146,6 +146,7 @@ internal sealed class BrokerServer : IAsyncDisposable
 
     private async ValueTask StopAsync(bool inOrder)
     {
+        Pressure.WarnOfUnresponsiveDirectories();
         await _membership.LeaveAsync(inOrder);
         foreach (var part in Enumerable.Reverse(_parts))
             await part.StopAsync();

@@ -18,6 +18,7 @@ internal sealed class PressurePart : BrokerPart
     private const int ReportSlowDiskAfterMs = 30_000;
 
     private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly BrokerReplication _replication;
     private readonly List<WatchedDirectory> _directories;
     private readonly List<DirectoryIo> _dataDirectories;
@@ -32,6 +33,7 @@ internal sealed class PressurePart : BrokerPart
         NodeParts node, BrokerReplication replication, BrokerMembership membership, IRequestServer server, ILogger logger)
     {
         _time = node.Options.Time;
+        _logger = logger;
         _replication = replication;
         var timeoutMs = node.Config[BrokerConfigs.LogDirStallTimeoutMs];
         var disks = node.Logs.Directories.Where(static directory => directory.Activity is not null).Select(replication.Disks.Of).ToList();
@@ -69,6 +71,13 @@ internal sealed class PressurePart : BrokerPart
     }
 
     public override void Start() => _loop.Start();
+
+    /// <summary>Logs the directories that will delay a shutdown.</summary>
+    public void WarnOfUnresponsiveDirectories()
+    {
+        foreach (var io in _dataDirectories.Where(static io => io.Directory.Activity!.IsUnresponsive))
+            _logger.ShutdownWaitsForLogDirectory(io.Directory.Path);
+    }
 
     public override async ValueTask StopAsync()
     {

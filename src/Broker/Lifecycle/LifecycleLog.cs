@@ -42,6 +42,10 @@ internal static partial class LifecycleLog
         + "Its partitions move to healthy in-sync replicas where there are any. Check the disk")]
     public static partial void LogDirectoryStalled(this ILogger logger, string directory);
 
+    [LoggerMessage(LogLevel.Warning, "The shutdown waits for the log directory {Directory}, which does not respond. "
+        + "If the process exits first, its logs are recovered at the next start")]
+    public static partial void ShutdownWaitsForLogDirectory(this ILogger logger, string directory);
+
     [LoggerMessage(LogLevel.Information, "The log directory {Directory} responds again, and counts as recovered after {Seconds} s without a stall")]
     public static partial void LogDirectoryResponds(this ILogger logger, string directory, double seconds);
 

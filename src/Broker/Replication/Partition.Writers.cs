@@ -11,12 +11,16 @@ namespace Platform.Broker.Replication;
 internal sealed partial class Partition
 {
     private const int StallCheckMs = 100;
+    private const int MaxLogLockWaitMs = 2;
 
     // Taken before the partition's lock.
     private readonly ReaderWriterLockSlim _logAccess = new();
 
     // The number of writes in flight. Changed under the partition's lock.
     private int _writers;
+
+    // True while a high watermark waits for the log's lock on a thread of the directory. Guarded by the partition's lock.
+    private bool _isWatermarkQueued;
 
     /// <summary>True while a write is in flight. It may have started in an earlier leader epoch.</summary>
     public bool IsWriting => Volatile.Read(ref _writers) > 0;
@@ -45,8 +49,28 @@ internal sealed partial class Partition
     private void PublishHighWatermark()
     {
         Debug.Assert(_lock.IsHeldByCurrentThread);
-        if (_leader is { } leader && _writers == 0 && leader.HighWatermark > Log.HighWatermark)
-            Log.UpdateHighWatermark(leader.HighWatermark);
+        if (_leader is not { } leader || _writers > 0 || _isWatermarkQueued || leader.HighWatermark <= Log.HighWatermark)
+            return;
+        if (Log.TryUpdateHighWatermark(leader.HighWatermark, MaxLogLockWaitMs))
+            return;
+        // Retention and compaction also hold that lock during disk calls.
+        _isWatermarkQueued = true;
+        Io.Directory.Writes.Queue(PublishQueuedHighWatermark);
+    }
+
+    private void PublishQueuedHighWatermark()
+    {
+        using (BeginExclusiveWrite())
+        {
+            long highWatermark;
+            lock (_lock)
+            {
+                _isWatermarkQueued = false;
+                highWatermark = _leader?.HighWatermark ?? -1;
+            }
+            Log.UpdateHighWatermark(highWatermark);
+        }
+        NotifyWatchers();
     }
 
     private readonly ref struct ExclusiveWrite

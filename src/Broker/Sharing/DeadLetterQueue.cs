@@ -160,6 +160,8 @@ internal sealed class DeadLetterQueue(
     private async Task<SharedRecords> ReadAsync(Partition partition, long offset)
     {
         var read = new ShareRead(partition, partition.LeaderEpoch, offset, ReadBytes, FetchIsolation.HighWatermark);
+        if (read.WouldBlock)
+            await partition.Io.ToReadThread();
         var found = ShareLogReader.ReadLocal(read);
         if (found.IsRemote)
             found = await logs.ReadRemoteAsync(read);

@@ -120,7 +120,8 @@ internal sealed class LedSharePartition(
     {
         while (true)
         {
-            var local = AcquireLocal(demand, out var read);
+            if ((AcquireLocal(demand, out var read) ?? await AcquireFromSlowDiskAsync(demand, read)) is not { } local)
+                continue;
             if (!local.IsRemote || !demand.MayReadRemote)
                 return local;
             // Other members acquire and acknowledge while remote storage is read, so the lock is not held.
@@ -133,7 +134,17 @@ internal sealed class LedSharePartition(
         }
     }
 
-    private AcquiredRecords AcquireLocal(in ShareDemand demand, out ShareRead read)
+    // As with remote storage, the lock is not held during the read.
+    private async ValueTask<AcquiredRecords?> AcquireFromSlowDiskAsync(ShareDemand demand, ShareRead read)
+    {
+        await partition.Io.ToReadThread();
+        var found = ShareLogReader.ReadLocal(read);
+        lock (_lock)
+            return TryAcquire(demand, read.Offset, found);
+    }
+
+    // Returns null if the read would wait for a slow disk.
+    private AcquiredRecords? AcquireLocal(in ShareDemand demand, out ShareRead read)
     {
         var limits = demand.Settings.Limits;
         read = default;
@@ -142,6 +153,8 @@ internal sealed class LedSharePartition(
             while (_state.NextOffset(limits) is { } offset && !(demand.HasOtherRecords && _state.IsNextThrottled(limits)))
             {
                 read = new ShareRead(partition, leaderEpoch, offset, BytesFor(demand), demand.Settings.Isolation);
+                if (read.WouldBlock)
+                    return null;
                 if (TryAcquire(demand, offset, ShareLogReader.ReadLocal(read)) is { } acquired)
                     return acquired;
             }

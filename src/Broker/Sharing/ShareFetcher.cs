@@ -33,7 +33,7 @@ internal sealed class ShareFetcher(SharePartitions shares, ReplicaManager replic
             var isRemotePending = false;
             // One reading of the clock decides both steps. Otherwise a deadline between them would end the fetch without the available records.
             var isDue = time.SteadyMs() >= deadlineMs;
-            if (minBytes == 1 || read.Count > 0 || isDue || HasMinBytes(found, settings, minBytes))
+            if (minBytes == 1 || read.Count > 0 || isDue || await HasMinBytesAsync(found, settings, minBytes))
                 isRemotePending = await AcquireAsync(session, found, demand, read);
             if (read.Count > 0 || isDue)
                 return read;
@@ -102,9 +102,13 @@ internal sealed class ShareFetcher(SharePartitions shares, ReplicaManager replic
         return isRemotePending;
     }
 
-    private bool HasMinBytes(List<LedSharePartition> found, ShareSettings settings, int minBytes)
+    private async ValueTask<bool> HasMinBytesAsync(List<LedSharePartition> found, ShareSettings settings, int minBytes)
     {
-        var fetched = replicas.Read(Targets(found, settings), new FetchParams(settings.Isolation, minBytes, int.MaxValue, 0));
+        var targets = Targets(found, settings);
+        var request = new FetchParams(settings.Isolation, minBytes, int.MaxValue, 0);
+        if (replicas.FindBlocking(targets, request) is { } slow)
+            await slow.Io.ToReadThread();
+        var fetched = replicas.Read(targets, request);
         DelayedFetch.Release(fetched);
         return DelayedFetch.IsEnough(fetched, minBytes);
     }

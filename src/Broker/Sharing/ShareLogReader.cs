@@ -27,6 +27,9 @@ internal readonly record struct ShareRead(Partition Partition, int LeaderEpoch, 
 {
     public FetchTarget Target => new("", Partition.Id.TopicId, Partition.Id.Partition, Offset, MaxBytes,
         CurrentLeaderEpoch: -1, LastFetchedEpoch: -1, LogStartOffset: -1);
+
+    /// <summary>True if the read would wait for a slow disk.</summary>
+    public bool WouldBlock => Partition.DoesReadBlock(Target, new FetchParams(Isolation, MinBytes: 1, MaxBytes, 0));
 }
 
 /// <summary>Reads local and remote logs for share groups.</summary>
@@ -78,6 +81,8 @@ internal sealed class ShareLogReader(ReplicaManager replicas)
     {
         if (RemoteOffsets is { } remote && RemoteListOffsets.IsNeeded(partition.Log, timestamp))
             return (await remote.FindAsync(partition, timestamp, limitMs: 0, CancellationToken.None))?.Offset;
+        if (partition.Io.IsSlow)
+            await partition.Io.ToReadThread();
         return partition.Log.OffsetForTimestamp(timestamp)?.Offset;
     }
 

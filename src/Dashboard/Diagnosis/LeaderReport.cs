@@ -1,3 +1,4 @@
+using Platform.Cluster.Diagnosis;
 using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Diagnosis;
@@ -12,9 +13,12 @@ internal sealed record LeaderReport(IReadOnlyList<TopicPartition> Away, string I
         List<TopicPartition> away = [.. from topic in cluster.Topics
                                         from partition in topic.Partitions
                                         where partition is { IsOffline: false, Replicas: [var preferred, ..] } && partition.LeaderId != preferred
-                                            && partition.InSyncReplicas.Contains(preferred) && cluster.Broker(preferred) is { IsUp: true }
+                                            && partition.InSyncReplicas.Contains(preferred) && CanLead(cluster.Broker(preferred))
                                         select new TopicPartition(topic.Name, partition.Index)];
         var leads = string.Join(", ", cluster.Brokers.Select(broker => $"broker {broker.Id} leads {Words.Number(broker.Leaders)}"));
         return new LeaderReport(away, $"{Words.Count(away.Count, "partition")} {(away.Count == 1 ? "is" : "are")} not led by the preferred leader: {leads}");
     }
+
+    // The controller does not elect a replica on a stalled disk.
+    private static bool CanLead(BrokerState? broker) => broker is { IsUp: true } && broker.Wait?.Resource != Waits.StalledDisk;
 }

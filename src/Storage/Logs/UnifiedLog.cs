@@ -220,6 +220,23 @@ public sealed partial class UnifiedLog
         }
     }
 
+    /// <summary>Calls <see cref="UpdateHighWatermark"/> unless the log stays locked for a time, as during a slow disk call.</summary>
+    /// <returns>False if the log was locked.</returns>
+    public bool TryUpdateHighWatermark(long highWatermark, int timeoutMs)
+    {
+        if (!_locks.State.TryEnter(timeoutMs))
+            return false;
+        try
+        {
+            UpdateHighWatermark(highWatermark);
+            return true;
+        }
+        finally
+        {
+            _locks.State.Exit();
+        }
+    }
+
     /// <summary>Called when the log begins later than before, without the log's locks.</summary>
     public Action? StartRaised { set => _retention.StartRaised = value; }
 

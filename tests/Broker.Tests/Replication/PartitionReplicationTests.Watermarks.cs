@@ -9,6 +9,29 @@ namespace Platform.Broker.Tests.Replication;
 /// <content>When followers and consumers learn of a new high watermark.</content>
 public sealed partial class PartitionReplicationTests
 {
+    [Fact]
+    public async Task A_followers_fetch_does_not_wait_for_a_log_whose_roll_is_stalled()
+    {
+        var replicated = _one.WhenReplicatedAsync(Leader, Append("a").LastOffset + 1, leaderEpoch: 5, Forever).AsTask();
+        Copy();
+        var stalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var recovered = new TaskCompletionSource();
+        _disks[1].BeforeWrite = _ =>
+        {
+            stalled.TrySetResult();
+            recovered.Task.Wait(2 * Patience);
+        };
+        var rolled = Task.Run(Leader.Log.Roll);
+        await stalled.Task.WaitAsync(Patience);
+
+        await Task.Run(Copy).WaitAsync(Patience);
+
+        Assert.False(replicated.IsCompleted);
+        recovered.SetResult();
+        Assert.Equal(ErrorCode.None, await replicated.WaitAsync(Patience));
+        await rolled;
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,4 +1,7 @@
+using System.Collections.Concurrent;
+using Platform.Broker.Tests.Sharing;
 using Platform.Client.Network;
+using Platform.Storage.Logs;
 
 namespace Platform.Broker.Tests.Replication;
 
@@ -128,6 +131,81 @@ public sealed class StalledDiskTests : IAsyncLifetime
         _recovered.SetResult();
         await Task.WhenAll([blocked, .. requests]);
     }
+
+    [Fact]
+    public async Task A_stalled_partition_does_not_delay_the_transaction_markers_of_another()
+    {
+        var blocked = await StallOneOfTwoPartitionsAsync();
+        var marker = new WriteTxnMarkersRequest.WritableTxnMarker
+        {
+            ProducerId = 7,
+            Topics = [new() { Name = "slow", PartitionIndexes = [0] }, new() { Name = "other", PartitionIndexes = [0] }],
+        };
+
+        var written = SendAsync(new WriteTxnMarkersRequest { Markers = [marker] }, broker: 1);
+
+        await Eventually.TrueAsync(() => LogOf("other").LogEndOffset == 2);
+        _recovered.SetResult();
+        Assert.All((await written).Markers[0].Topics, topic => Assert.Equal(ErrorCode.None, topic.Partitions[0].ErrorCode));
+        await blocked;
+        Assert.Equal(2, LogOf("slow").LogEndOffset);
+    }
+
+    [Fact]
+    public async Task A_stalled_partition_does_not_delay_the_deletion_of_another_partitions_records()
+    {
+        var blocked = await StallOneOfTwoPartitionsAsync();
+        var request = new DeleteRecordsRequest
+        {
+            TimeoutMs = 600_000,
+            Topics = [new() { Name = "slow", Partitions = [new() { Offset = 1 }] }, new() { Name = "other", Partitions = [new() { Offset = 1 }] }],
+        };
+
+        var deleted = SendAsync(request, broker: 1);
+
+        await Eventually.TrueAsync(() => LogOf("other").LogStartOffset == 1);
+        _recovered.SetResult();
+        Assert.All((await deleted).Topics, topic => Assert.Equal(1, topic.Partitions[0].LowWatermark));
+        await blocked;
+    }
+
+    [Fact]
+    public async Task A_share_group_reads_from_a_slow_directory_on_the_threads_of_that_directory()
+    {
+        var blocked = await StallOneOfTwoPartitionsAsync();
+        await using var member = await ShareMember.JoinAsync(_cluster, "workers", "other");
+        Assert.Null(ShareMember.Only(await member.FetchAsync()));
+        // The second batch evicts the first from the append cache.
+        await ProduceAsync("other", broker: 1, bytes: 900_000);
+        await ProduceAsync("other", broker: 1, bytes: 900_000);
+        var readers = new ConcurrentBag<string?>();
+        _disks[0].Fault = (operation, path) =>
+        {
+            if (operation == DiskOperation.Read && path.Contains("other-0"))
+                readers.Add(Thread.CurrentThread.Name);
+            return null;
+        };
+
+        Assert.Equal([(1, 1, 1)], await member.TakeAsync());
+
+        Assert.Equal(["disk reads"], readers.Distinct());
+        _recovered.SetResult();
+        await blocked;
+    }
+
+    // Each topic gets one record. Returns the stalled request.
+    private async Task<Task> StallOneOfTwoPartitionsAsync()
+    {
+        await StartAsync();
+        await CreateAsync("slow", replicas: [1]);
+        await CreateAsync("other", replicas: [1]);
+        await ProduceAsync("other", broker: 1, bytes: 100);
+        var blocked = ProduceAsync("slow", broker: 1, bytes: 100);
+        await Eventually.TrueAsync(() => _stalled.Task.IsCompleted && LogOf("slow").LogDirectory.Activity!.IsSlow);
+        return blocked;
+    }
+
+    private UnifiedLog LogOf(string topic) => _cluster.Running[1].Logs.Get(new TopicPartition(topic, 0))!;
 
     private async Task StartAsync(params (string Name, string Value)[] overrides)
     {

@@ -48,6 +48,16 @@ public sealed class HealthRulesTests
     }
 
     [Fact]
+    public void No_election_is_advised_for_a_preferred_leader_whose_disk_is_stalled()
+    {
+        var healthy = _cluster.WithTopic("orders", 3, [1, 2], leader: 2).Snapshot();
+        var stalled = healthy with { Brokers = [healthy.Brokers[0] with { Wait = new("stalled_disk", "/data", Seconds: 40) }, healthy.Brokers[1]] };
+
+        Assert.NotNull(UnevenLeadersRule.Evaluate(healthy));
+        Assert.Null(UnevenLeadersRule.Evaluate(stalled));
+    }
+
+    [Fact]
     public void A_missing_copy_degrades()
     {
         var snapshot = _cluster.WithTopic("orders", 4, [1, 2, 3], isr: [1, 2]).Snapshot();

@@ -16,18 +16,15 @@ internal sealed class DeleteRecordsHandler(ReplicaManager replicas, MetadataCach
     public async ValueTask<DeleteRecordsResponse?> HandleAsync(DeleteRecordsRequest request, RequestContext context)
     {
         var response = new DeleteRecordsResponse();
-        var waits = new List<Wait>();
-        foreach (var topic in request.Topics)
+        // All partitions start before the first wait, so a slow one delays no other, and the timeout runs once.
+        var deletions = request.Topics.ConvertAll(topic =>
+            topic.Partitions.ConvertAll(partition => DeleteAsync(topic.Name, partition, request.TimeoutMs)));
+        foreach (var (topic, partitions) in request.Topics.Zip(deletions))
         {
             var result = new DeleteRecordsResponse.DeleteRecordsTopicResult { Name = topic.Name };
-            foreach (var partition in topic.Partitions)
-                result.Partitions.Add(Delete(topic.Name, partition, request.TimeoutMs, waits));
+            foreach (var deletion in partitions)
+                result.Partitions.Add(await deletion);
             response.Topics.Add(result);
-        }
-        foreach (var (partition, answer, deleted) in waits)
-        {
-            answer.ErrorCode = await deleted;
-            answer.LowWatermark = answer.ErrorCode == ErrorCode.None ? partition.LowWatermark : InvalidLowWatermark;
         }
         return response;
     }
@@ -41,15 +38,18 @@ internal sealed class DeleteRecordsHandler(ReplicaManager replicas, MetadataCach
         })],
     };
 
-    private DeleteRecordsResponse.DeleteRecordsPartitionResult Delete(
-        string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, int timeoutMs, List<Wait> waits)
+    private async Task<DeleteRecordsResponse.DeleteRecordsPartitionResult> DeleteAsync(
+        string topic, DeleteRecordsRequest.DeleteRecordsPartition asked, int timeoutMs)
     {
-        if (Refuse(topic, asked, out var partition) is var error && error != ErrorCode.None)
-            return Answer(asked.PartitionIndex, error);
-        var (failure, offset, leaderEpoch) = partition!.DeleteRecords(asked.Offset == ToHighWatermark ? null : asked.Offset);
-        var answer = Answer(asked.PartitionIndex, failure);
-        if (failure == ErrorCode.None)
-            waits.Add(new Wait(partition, answer, replicas.WhenDeletedAsync(partition, offset, leaderEpoch, timeoutMs)));
+        if (Refuse(topic, asked, out var partition) is var refusal && refusal != ErrorCode.None)
+            return Answer(asked.PartitionIndex, refusal);
+        await partition!.Io.ToAppendThreadIfSlow();
+        var (error, offset, leaderEpoch) = partition.DeleteRecords(asked.Offset == ToHighWatermark ? null : asked.Offset);
+        if (error == ErrorCode.None)
+            error = await replicas.WhenDeletedAsync(partition, offset, leaderEpoch, timeoutMs);
+        var answer = Answer(asked.PartitionIndex, error);
+        if (error == ErrorCode.None)
+            answer.LowWatermark = partition.LowWatermark;
         return answer;
     }
 
@@ -68,8 +68,4 @@ internal sealed class DeleteRecordsHandler(ReplicaManager replicas, MetadataCach
 
     private static DeleteRecordsResponse.DeleteRecordsPartitionResult Answer(int partition, ErrorCode error) =>
         new() { PartitionIndex = partition, ErrorCode = error, LowWatermark = InvalidLowWatermark };
-
-    // Followers of different partitions are waited for together: the time of a request runs once.
-    private readonly record struct Wait(
-        Partition Partition, DeleteRecordsResponse.DeleteRecordsPartitionResult Answer, ValueTask<ErrorCode> Deleted);
 }

@@ -39,7 +39,7 @@ internal sealed class TxnOffsetCommitHandler(
     {
         var implicitly = context.ApiVersion >= ImplicitVersion;
         var guard = implicitly || verificationEnabled()
-            ? groups.StartVerification(request.GroupId, request.ProducerId, request.ProducerEpoch)
+            ? await groups.StartVerificationAsync(request.GroupId, request.ProducerId, request.ProducerEpoch)
             : VerificationGuard.NotAsked;
         if (guard is not null && guard != VerificationGuard.NotAsked
             && await VerifyAsync(request, implicitly) is var error && error != ErrorCode.None)
