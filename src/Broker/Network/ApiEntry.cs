@@ -16,8 +16,14 @@ internal abstract class ApiEntry(ApiKeyInfo info, short lowest, short highest)
     public short HighestVersion { get; } = highest;
 
     /// <summary>Decodes the body and runs the handler.</summary>
-    public abstract ValueTask<IResponse?> InvokeAsync(ref ProtocolReader reader, RequestContext context);
+    public abstract HandlerCall Invoke(ref ProtocolReader reader, RequestContext context);
+
+    /// <summary>The response of a call whose pending task has completed.</summary>
+    public abstract IResponse? ResponseOf(HandlerCall call, RequestContext context);
 }
+
+/// <summary>A handler's response, or its pending task. The task is untyped, because generic async methods are slow for reference types.</summary>
+internal readonly record struct HandlerCall(IRequest Request, IResponse? Response, Task? Pending = null);
 
 /// <inheritdoc/>
 internal sealed class ApiEntry<TRequest, TResponse>(
@@ -27,30 +33,31 @@ internal sealed class ApiEntry<TRequest, TResponse>(
     where TResponse : class, IResponse, new()
 {
     /// <inheritdoc/>
-    public override ValueTask<IResponse?> InvokeAsync(ref ProtocolReader reader, RequestContext context)
+    public override HandlerCall Invoke(ref ProtocolReader reader, RequestContext context)
     {
         var request = new TRequest();
         request.Read(ref reader, context.ApiVersion);
         try
         {
             var pending = handler.HandleAsync(request, context);
-            return pending.IsCompletedSuccessfully ? new(pending.Result) : AwaitAsync(pending, request, context);
+            return pending.IsCompletedSuccessfully ? new(request, pending.Result) : new(request, Response: null, pending.AsTask());
         }
         catch (Exception error) when (error is not (ProtocolException or DisconnectException))
         {
-            return new(Fail(request, context, error));
+            return new(request, Fail(request, context, error));
         }
     }
 
-    private async ValueTask<IResponse?> AwaitAsync(ValueTask<TResponse?> pending, TRequest request, RequestContext context)
+    /// <inheritdoc/>
+    public override IResponse? ResponseOf(HandlerCall call, RequestContext context)
     {
         try
         {
-            return await pending;
+            return ((Task<TResponse?>)call.Pending!).GetAwaiter().GetResult();
         }
         catch (Exception error) when (error is not DisconnectException)
         {
-            return Fail(request, context, error);
+            return Fail((TRequest)call.Request, context, error);
         }
     }
 

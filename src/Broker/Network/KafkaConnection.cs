@@ -87,20 +87,7 @@ internal sealed class KafkaConnection : IDisposable
         {
             if (security is not null)
                 _transport = await security.OpenAsync(_socket, Context);
-            while (await ReadLengthAsync() is { } length)
-            {
-                LastActiveMs = _time.SteadyMs();
-                if (Context.MutedUntilMs - LastActiveMs is > 0 and var muteMs)
-                {
-                    await SendHeldAsync();
-                    await Task.Delay(TimeSpan.FromMilliseconds(muteMs), _time, _closing.Token);
-                    LastActiveMs = _time.SteadyMs();
-                }
-                await ServeAsync(length);
-                _served = _dispatched;
-                if (Context.Login is { Failure: { } reason })
-                    await RefuseAsync(reason);
-            }
+            await ServeAllAsync();
         }
         catch (Exception error)
         {
@@ -155,11 +142,34 @@ internal sealed class KafkaConnection : IDisposable
         _closing.Dispose();
     }
 
-    // Null when the client has closed between two requests.
-    private async ValueTask<int?> ReadLengthAsync()
+    // Returns when the client closes between two requests. The loop itself awaits the socket: each async method in between
+    // would be allocated and resumed for every request.
+    private async Task ServeAllAsync()
     {
-        if (!await FillSmallAsync(LengthSize))
-            return null;
+        while (true)
+        {
+            while (_smallEnd - _smallStart < LengthSize)
+            {
+                if (!OnSmallReceived(await ReceiveSmallAsync()))
+                    return;
+            }
+            var length = TakeLength();
+            LastActiveMs = _time.SteadyMs();
+            if (Context.MutedUntilMs - LastActiveMs is > 0 and var muteMs)
+            {
+                await SendHeldAsync();
+                await Task.Delay(TimeSpan.FromMilliseconds(muteMs), _time, _closing.Token);
+                LastActiveMs = _time.SteadyMs();
+            }
+            await ServeAsync(length);
+            _served = _dispatched;
+            if (Context.Login is { Failure: { } reason })
+                await RefuseAsync(reason);
+        }
+    }
+
+    private int TakeLength()
+    {
         var length = BinaryPrimitives.ReadInt32BigEndian(_small.AsSpan(_smallStart));
         _smallStart += LengthSize;
         return length >= 0 && length <= MaxFrameBytes ? length : throw new ProtocolException(DescribeBadLength(length));
@@ -167,26 +177,19 @@ internal sealed class KafkaConnection : IDisposable
 
     private int MaxFrameBytes => Context.Login is { IsDone: false } login ? login.MaxFrameBytes : _limits.MaxRequestBytes;
 
-    // False when the client closes before there are so many bytes.
-    private async ValueTask<bool> FillSmallAsync(int count)
-    {
-        while (_smallEnd - _smallStart < count)
-        {
-            if (_smallStart > 0)
-                MoveSmallToFront();
-            var received = await _transport.ReceiveAsync(_small.AsMemory(_smallEnd));
-            if (received == 0)
-                return false;
-            _smallEnd += received;
-        }
-        return true;
-    }
-
-    private void MoveSmallToFront()
+    private ValueTask<int> ReceiveSmallAsync()
     {
         _small.AsSpan(_smallStart, _smallEnd - _smallStart).CopyTo(_small);
         _smallEnd -= _smallStart;
         _smallStart = 0;
+        return _transport.ReceiveAsync(_small.AsMemory(_smallEnd));
+    }
+
+    // False if the client has closed the connection.
+    private bool OnSmallReceived(int count)
+    {
+        _smallEnd += count;
+        return count > 0;
     }
 
     // 0x16 0x03 opens a TLS handshake, ASCII letters an HTTP request: name the mistake that people make.
@@ -199,8 +202,11 @@ internal sealed class KafkaConnection : IDisposable
 
     private async ValueTask ServeAsync(int length)
     {
-        if (length >= ApiKeySize && _smallEnd - _smallStart < ApiKeySize && !await FillSmallAsync(ApiKeySize))
-            throw new EndOfStreamException("the client disconnected after sending only the size of a request");
+        while (length >= ApiKeySize && _smallEnd - _smallStart < ApiKeySize)
+        {
+            if (!OnSmallReceived(await ReceiveSmallAsync()))
+                throw new EndOfStreamException("the client disconnected after sending only the size of a request");
+        }
         var isProduce = length >= ApiKeySize && BinaryPrimitives.ReadInt16BigEndian(_small.AsSpan(_smallStart)) == (short)ApiKey.Produce;
         var pool = _memory.PoolFor(length, isProduce);
         // A request holds no memory while it waits for the earlier requests of its connection.

@@ -46,12 +46,12 @@ internal sealed class RequestDispatcher(ApiHandlerTable table, TimeProvider time
         };
         if (entry.Info.IsFlexible(version))
             reader.SkipTaggedFields();
-        var pending = entry.InvokeAsync(ref reader, context);
+        var call = entry.Invoke(ref reader, context);
         var handled = Metrics.Now();
-        if (pending.IsCompletedSuccessfully)
-            return new(Finish(entry.Info, context, pending.Result, received, handled));
+        if (call.Pending is null)
+            return new(Finish(entry.Info, context, call.Response, received, handled));
         connection.Order.Begun(context.ApiKey, version);
-        return FinishLaterAsync(entry.Info, context, pending, received, handled);
+        return FinishLaterAsync(entry, context, call, received, handled);
     }
 
     /// <summary>Completes when a frame may be dispatched: when what it may read is as the requests before it left it. Null when it
@@ -60,11 +60,12 @@ internal sealed class RequestDispatcher(ApiHandlerTable table, TimeProvider time
         frame.Length < sizeof(short) ? null : connection.Order.TurnOf((ApiKey)BinaryPrimitives.ReadInt16BigEndian(frame));
 
     private async ValueTask<ProtocolWriter?> FinishLaterAsync(
-        ApiKeyInfo api, RequestContext context, ValueTask<IResponse?> pending, long received, long handled)
+        ApiEntry entry, RequestContext context, HandlerCall call, long received, long handled)
     {
         try
         {
-            return Finish(api, context, await pending, received, handled);
+            await call.Pending!.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            return Finish(entry.Info, context, entry.ResponseOf(call, context), received, handled);
         }
         finally
         {

@@ -2,7 +2,8 @@ using Platform.Broker.Network;
 
 namespace Platform.Broker.Replication;
 
-/// <summary>A request that waits for a condition or its deadline, whichever comes first. Completes exactly once.</summary>
+/// <summary>A request that waits for a condition or its deadline, whichever comes first. Completes exactly once, which
+/// also cancels its timer.</summary>
 internal abstract class DelayedOperation : TimerNode
 {
     private int _completed;
@@ -19,6 +20,7 @@ internal abstract class DelayedOperation : TimerNode
     {
         if (Interlocked.Exchange(ref _completed, 1) != 0)
             return false;
+        Stripe?.Cancel(this);
         OnComplete();
         return true;
     }
@@ -40,6 +42,7 @@ internal sealed class OperationWatchers
     // Made when needed: brokers hold partitions by the ten thousand, and hardly anybody waits for most of them.
     private Lock? _lock;
     private List<(DelayedOperation Operation, int Place)>? _operations;
+    private Action? _checkNow;
     private volatile bool _any;
 
     /// <summary>True if an operation may be waiting.</summary>
@@ -68,7 +71,7 @@ internal sealed class OperationWatchers
     {
         // Most appends find nobody waiting: one volatile read.
         if (_any)
-            TurnQueue.Defer(CheckNow);
+            TurnQueue.Defer(_checkNow ??= CheckNow);
     }
 
     private void CheckNow()

@@ -27,7 +27,7 @@ internal readonly struct FetchedAnswer(
         {
             Fail(ErrorCode.KafkaStorageError, error.Message);
         }
-        catch (KafkaException error)
+        catch (KafkaException error) when (!cancellation.IsCancellationRequested)
         {
             Fail(error.Code, error.Message);
         }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Platform.Broker.Network;
 using Platform.Cluster.FetchSessions;
 
@@ -33,13 +34,12 @@ internal sealed class FollowerReads(ReplicaManager replicas)
         }
     }
 
-    private async Task WhenNewsAsync(ReplicaSession session, long timeoutMs)
+    private Task WhenNewsAsync(ReplicaSession session, long timeoutMs)
     {
         var wait = new NewsWait(replicas.Time);
         _timers.Schedule(wait, timeoutMs);
-        session.WakeOnNews(() => TurnQueue.Defer(() => wait.Complete()));
-        await wait.Ended;
-        _timers.Cancel(wait);
+        session.WakeOnNews(wait.OnNews);
+        return wait.Ended;
     }
 
     // In order until the request's bytes are used up. Who had to stand back goes first the next time.
@@ -76,7 +76,8 @@ internal sealed class FollowerReads(ReplicaManager replicas)
             else if (!isCaughtUp || !knowsWatermark)
                 session.Keep(partition);
         }
-        served?.ForEach(session.Keep);
+        foreach (var partition in CollectionsMarshal.AsSpan(served))
+            session.Keep(partition);
         return fetched;
     }
 
@@ -97,6 +98,8 @@ internal sealed class FollowerReads(ReplicaManager replicas)
         private readonly TaskCompletionSource _ended = new();
 
         public Task Ended => _ended.Task;
+
+        public void OnNews() => TurnQueue.Defer(OnExpired);
 
         protected override bool IsSatisfied(int place) => true;
 

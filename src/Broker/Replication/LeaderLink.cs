@@ -10,17 +10,10 @@ internal sealed class LeaderLink(int brokerId, ReplicaFetcherOptions options) : 
     private const long EarliestTimestamp = -2;
     private const long EarliestLocalTimestamp = -4;
     private BrokerConnection? _connection;
+    private CancellationTokenRegistration _closing;
 
     /// <summary>The leader.</summary>
     public int BrokerId { get; } = brokerId;
-
-    /// <summary>Fetches; records are valid until the answer is disposed.</summary>
-    /// <exception cref="KafkaException">The leader cannot be reached.</exception>
-    public async ValueTask<PooledResponse<FetchResponse>> FetchAsync(FetchRequest request, CancellationToken cancellation)
-    {
-        var connection = await ConnectAsync(cancellation);
-        return await connection.SendPooledAsync(request, new RequestSettings { ContinuesInline = true }, cancellation);
-    }
 
     /// <summary>Begin and end of the leader's log.</summary>
     /// <exception cref="KafkaException">The leader cannot be reached, or leads no more.</exception>
@@ -44,7 +37,11 @@ internal sealed class LeaderLink(int brokerId, ReplicaFetcherOptions options) : 
     }
 
     /// <summary>Closes the connection.</summary>
-    public void Dispose() => _connection?.Dispose();
+    public void Dispose()
+    {
+        _closing.Unregister();
+        _connection?.Dispose();
+    }
 
     private async ValueTask<(int Epoch, long EndOffset)> EndOfAsync(
         TopicIdPartition partition, int leaderEpoch, int epoch, CancellationToken cancellation)
@@ -92,13 +89,18 @@ internal sealed class LeaderLink(int brokerId, ReplicaFetcherOptions options) : 
         return (found.Offset, found.LeaderEpoch);
     }
 
-    private async ValueTask<BrokerConnection> ConnectAsync(CancellationToken cancellation)
+    /// <summary>The open connection, or a new one. The cancellation closes it.</summary>
+    /// <exception cref="KafkaException">The leader cannot be reached.</exception>
+    public ValueTask<BrokerConnection> ConnectAsync(CancellationToken cancellation) =>
+        _connection is { IsOpen: true } open ? new(open) : ReconnectAsync(cancellation);
+
+    private async ValueTask<BrokerConnection> ReconnectAsync(CancellationToken cancellation)
     {
-        if (_connection is { IsOpen: true } open)
-            return open;
-        _connection?.Dispose();
+        Dispose();
         var endpoint = options.EndpointOf(BrokerId)
             ?? throw new KafkaException(ErrorCode.BrokerNotAvailable, $"broker {BrokerId} is not registered");
-        return _connection = await BrokerConnection.ConnectAsync(endpoint, options.Client, cancellation);
+        _connection = await BrokerConnection.ConnectAsync(endpoint, options.Client, cancellation);
+        _closing = cancellation.Register(_connection.Dispose);
+        return _connection;
     }
 }

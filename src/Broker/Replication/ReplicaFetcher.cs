@@ -1,3 +1,4 @@
+using Platform.Client.Network;
 using Platform.Cluster.FetchSessions;
 using Platform.Cluster.Replication;
 
@@ -93,9 +94,22 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             LookAtChanged();
             Volatile.Write(ref _onDiskSinceMs, NotOnDisk);
             if (_session.Count == 0)
+            {
                 await WaitUntilAsync(_waiting.TryPeek(out _, out var dueMs) ? dueMs : long.MaxValue);
-            else if (!await TryFetchAsync())
-                await WaitUntilAsync(_options.NowMs + _options.BackoffMs);
+                continue;
+            }
+            // The loop itself awaits the response: each async method in between would be allocated and resumed for every fetch.
+            try
+            {
+                var connection = await _leader.ConnectAsync(_stopping.Token);
+                var (response, frame) = await connection.SendExclusiveAsync(NextRequest());
+                using var pooled = new PooledResponse<FetchResponse>(response, frame);
+                await TakeAsync(response);
+            }
+            catch (Exception error)
+            {
+                await BackOffAsync(error);
+            }
         }
     }
 
@@ -141,47 +155,26 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
     }
 
     // Whatever happens, the loop goes on after a pause: an end would stop replication without anybody noticing.
-    private async Task<bool> TryFetchAsync()
+    private Task BackOffAsync(Exception error)
     {
-        try
-        {
-            await FetchAsync();
-            return true;
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            return true;
-        }
-        catch (KafkaException error)
-        {
+        if (_stopping.IsCancellationRequested && error is (OperationCanceledException or KafkaException))
+            return Task.CompletedTask;
+        if (error is KafkaException)
             _options.Logger.LeaderUnreachable(_leader.BrokerId, _options.BackoffMs, error.Message);
-        }
-        catch (Exception error)
-        {
+        else
             _options.Logger.FetcherFailed(error, _leader.BrokerId, _number, _options.BackoffMs);
-        }
         _session.Reset();
-        return false;
+        return WaitUntilAsync(_options.NowMs + _options.BackoffMs);
     }
 
-    private async Task FetchAsync()
+    private async ValueTask TakeAsync(FetchResponse response)
     {
-        var request = Request();
-        _session.Fill(request);
-        using var answer = await _leader.FetchAsync(request, _stopping.Token);
-        var response = answer.Response;
         if (!_session.OnResponse(response))
         {
             if (!IsAboutSessions(response.ErrorCode))
                 throw new KafkaException(response.ErrorCode);
             return;
         }
-        await TakeAsync(response);
-        await _appends.WaitBrieflyAsync();
-    }
-
-    private async ValueTask TakeAsync(FetchResponse response)
-    {
         foreach (var topic in response.Responses)
         {
             foreach (var data in topic.Partitions)
@@ -197,15 +190,21 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             }
         }
         Volatile.Write(ref _onDiskSinceMs, NotOnDisk);
+        await _appends.WaitBrieflyAsync();
     }
 
-    private FetchRequest Request() => new()
+    private FetchRequest NextRequest()
     {
-        ReplicaState = new() { ReplicaId = _options.BrokerId, ReplicaEpoch = _options.BrokerEpoch() },
-        MaxWaitMs = _appends.MaxWaitMs,
-        MinBytes = _options.MinBytes,
-        MaxBytes = _options.ResponseMaxBytes,
-    };
+        var request = new FetchRequest
+        {
+            ReplicaState = new() { ReplicaId = _options.BrokerId, ReplicaEpoch = _options.BrokerEpoch() },
+            MaxWaitMs = _appends.MaxWaitMs,
+            MinBytes = _options.MinBytes,
+            MaxBytes = _options.ResponseMaxBytes,
+        };
+        _session.Fill(request);
+        return request;
+    }
 
     private static bool IsAboutSessions(ErrorCode code) => code is ErrorCode.FetchSessionIdNotFound
         or ErrorCode.InvalidFetchSessionEpoch or ErrorCode.FetchSessionTopicIdError;

@@ -206,7 +206,7 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
         partition.WatermarkWatchers.Watch(wait);
         // The watermark may have moved between the test and the watch.
         wait.TryComplete();
-        return new(CancelTimerAfterAsync(wait, wait.Result));
+        return new(wait.Result);
     }
 
     /// <summary>Waits until no replica that is there holds anything below <paramref name="offset"/>, which was deleted here in
@@ -220,7 +220,7 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
         partition.LowWatermarkWatchers.Watch(wait);
         // A follower may have fetched between the test and the watch.
         wait.TryComplete();
-        return new(CancelTimerAfterAsync(wait, wait.Result));
+        return new(wait.Result);
     }
 
     private Partition Host(TopicIdPartition id, LogConfig config, Uuid? directoryId)
@@ -267,14 +267,7 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
             if (partition.HasChanged(found[i], request))
                 fetch.TryComplete(i);
         }
-        return CancelTimerAfterAsync(fetch, result);
-    }
-
-    private async Task<T> CancelTimerAfterAsync<T>(DelayedOperation operation, Task<T> result)
-    {
-        var value = await result;
-        timers.Cancel(operation);
-        return value;
+        return result;
     }
 
     private static ErrorCode NotFound(FetchTarget target) =>

@@ -155,6 +155,18 @@ public sealed partial class BrokerConnection : IDisposable
         await sent.Task;
     }
 
+    /// <summary>
+    /// A cheaper <see cref="SendPooledAsync"/> for a caller with one request in flight. The caller continues on the receiving thread,
+    /// and cancels by disposing the connection.
+    /// </summary>
+    internal Task<(TResponse Response, byte[]? Frame)> SendExclusiveAsync<TResponse>(IRequest<TResponse> request)
+        where TResponse : IResponse, new()
+    {
+        var api = ApiKeys.Get(request.ApiKey);
+        var settings = new RequestSettings { ContinuesInline = true };
+        return Start(request, api, Versions.Pick(api, settings), FrameOwner.Caller, settings);
+    }
+
     /// <summary>Sends two requests in one piece.</summary>
     internal (ValueTask<TFirst> First, ValueTask<TSecond> Second) SendBoth<TFirst, TSecond>(
         IRequest<TFirst> first, RequestSettings settings, IRequest<TSecond> second)
@@ -248,7 +260,9 @@ public sealed partial class BrokerConnection : IDisposable
         {
             while (true)
             {
-                var (size, correlationId) = await _frames.ReadHeadAsync();
+                while (!_frames.HasHead)
+                    _frames.OnReceived(await _frames.ReceiveHeadAsync());
+                var (size, correlationId) = _frames.TakeHead();
                 await ReceiveResponseAsync(TakePending(correlationId), size);
             }
         }

@@ -10,6 +10,7 @@ internal sealed class FrameReader(IBrokerTransport transport, int maxFrameBytes)
     public const int BufferBytes = 32 * 1024;
 
     private const int SizeBytes = 4;
+    private const int HeadBytes = SizeBytes + 4;
     private const int TlsAlert = 0x1503;
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferBytes);
     private int _start;
@@ -17,10 +18,17 @@ internal sealed class FrameReader(IBrokerTransport transport, int maxFrameBytes)
 
     private int Buffered => _end - _start;
 
-    /// <summary>Waits for the next frame's size and correlation id, without consuming the id.</summary>
-    public async ValueTask<(int Size, int CorrelationId)> ReadHeadAsync()
+    /// <summary>True if <see cref="TakeHead"/> may be called.</summary>
+    public bool HasHead => Buffered >= HeadBytes;
+
+    /// <summary>Receives more of the next frame's head. The caller passes the result to <see cref="OnReceived"/>.</summary>
+    public ValueTask<int> ReceiveHeadAsync() => transport.ReceiveAsync(SpaceFor(HeadBytes));
+
+    public void OnReceived(int count) => _end += Checked(count);
+
+    /// <summary>The next frame's size and correlation id. The id is not consumed.</summary>
+    public (int Size, int CorrelationId) TakeHead()
     {
-        await FillAsync(SizeBytes + 4);
         var size = BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start));
         if (size >> 16 == TlsAlert)
             throw new ProtocolException("this port uses TLS: set security.protocol to SSL or SASL_SSL");
@@ -34,7 +42,8 @@ internal sealed class FrameReader(IBrokerTransport transport, int maxFrameBytes)
     /// <summary>Reads a frame of at most <see cref="BufferBytes"/>; the result is valid until the next read.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> ReadInPlaceAsync(int size)
     {
-        await FillAsync(size);
+        while (Buffered < size)
+            OnReceived(await transport.ReceiveAsync(SpaceFor(size)));
         var frame = _buffer.AsMemory(_start, size);
         _start += size;
         return frame;
@@ -47,10 +56,10 @@ internal sealed class FrameReader(IBrokerTransport transport, int maxFrameBytes)
         _buffer.AsMemory(_start, buffered).CopyTo(destination);
         _start += buffered;
         for (destination = destination[buffered..]; !destination.IsEmpty;)
-            destination = destination[await ReceiveAsync(destination)..];
+            destination = destination[Checked(await transport.ReceiveAsync(destination))..];
     }
 
-    private async ValueTask FillAsync(int count)
+    private Memory<byte> SpaceFor(int count)
     {
         if (_start == _end)
             _start = _end = 0;
@@ -59,15 +68,11 @@ internal sealed class FrameReader(IBrokerTransport transport, int maxFrameBytes)
             _buffer.AsSpan(_start, Buffered).CopyTo(_buffer);
             (_start, _end) = (0, Buffered);
         }
-        while (Buffered < count)
-            _end += await ReceiveAsync(_buffer.AsMemory(_end));
+        return _buffer.AsMemory(_end);
     }
 
-    private async ValueTask<int> ReceiveAsync(Memory<byte> buffer)
-    {
-        var received = await transport.ReceiveAsync(buffer);
-        return received > 0 ? received : throw new EndOfStreamException("the broker closed the connection");
-    }
+    private static int Checked(int received) =>
+        received > 0 ? received : throw new EndOfStreamException("the broker closed the connection");
 
     public void Dispose()
     {

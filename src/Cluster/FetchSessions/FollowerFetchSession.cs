@@ -8,6 +8,9 @@ public sealed class FollowerFetchSession
     private readonly Dictionary<(Uuid TopicId, int Partition), FetchTarget> _asked = [];
     private readonly HashSet<(Uuid TopicId, int Partition)> _changed = [];
     private readonly HashSet<(Uuid TopicId, int Partition)> _forgotten = [];
+
+    // The topics of the request that is being filled.
+    private readonly Dictionary<Uuid, FetchRequest.FetchTopic> _topics = [];
     private int _id;
     private int _epoch = InitialEpoch;
 
@@ -40,14 +43,19 @@ public sealed class FollowerFetchSession
     {
         (request.SessionId, request.SessionEpoch) = (_id, _epoch);
         if (_epoch == InitialEpoch)
-            Name(request, _asked.Values);
+        {
+            foreach (var target in _asked.Values)
+                Name(request, target);
+        }
         else
         {
-            Name(request, _changed.Select(key => _asked[key]));
+            foreach (var key in _changed)
+                Name(request, _asked[key]);
             if (_forgotten.Count > 0)
                 request.ForgottenTopicsData.AddRange(_forgotten.GroupBy(static key => key.TopicId, static key => key.Partition)
                     .Select(static topic => new FetchRequest.ForgottenTopic { TopicId = topic.Key, Partitions = [.. topic] }));
         }
+        _topics.Clear();
         _changed.Clear();
         _forgotten.Clear();
     }
@@ -74,18 +82,14 @@ public sealed class FollowerFetchSession
     /// <summary>The connection was lost, or an answer. The old session, if there is one, is closed by its id.</summary>
     public void Reset() => _epoch = InitialEpoch;
 
-    private static void Name(FetchRequest request, IEnumerable<FetchTarget> targets)
+    private void Name(FetchRequest request, FetchTarget target)
     {
-        var topics = new Dictionary<Uuid, FetchRequest.FetchTopic>();
-        foreach (var target in targets)
+        if (!_topics.TryGetValue(target.TopicId, out var topic))
         {
-            if (!topics.TryGetValue(target.TopicId, out var topic))
-            {
-                topics[target.TopicId] = topic = new FetchRequest.FetchTopic { Topic = target.Topic, TopicId = target.TopicId };
-                request.Topics.Add(topic);
-            }
-            topic.Partitions.Add(InRequest(target));
+            _topics[target.TopicId] = topic = new FetchRequest.FetchTopic { Topic = target.Topic, TopicId = target.TopicId };
+            request.Topics.Add(topic);
         }
+        topic.Partitions.Add(InRequest(target));
     }
 
     private static FetchRequest.FetchPartition InRequest(FetchTarget target) => new()

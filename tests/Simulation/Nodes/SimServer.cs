@@ -75,7 +75,9 @@ internal sealed class SimServer(
             var frames = new FrameReader(transport, limits.MaxRequestBytes);
             while (true)
             {
-                var frame = new byte[(await frames.ReadHeadAsync()).Size];
+                while (!frames.HasHead)
+                    frames.OnReceived(await frames.ReceiveHeadAsync());
+                var frame = new byte[frames.TakeHead().Size];
                 await frames.ReadIntoAsync(frame);
                 if (RequestDispatcher.TurnOf(frame, context) is { } turn)
                     await turn;

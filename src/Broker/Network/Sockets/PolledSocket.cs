@@ -27,6 +27,7 @@ internal sealed class PolledSocket : ClientSocket
     private readonly Socket _socket;
     private readonly SafeHandle _handle;
     private readonly SocketWatch _watch;
+    private readonly PendingReceive _pending;
     private int _receivesLeft = MaxReceivesPerTurn;
     private ReadAhead _ahead;
     private int _state;
@@ -36,6 +37,7 @@ internal sealed class PolledSocket : ClientSocket
         socket.Blocking = false;
         (_socket, _handle) = (socket, socket.SafeHandle);
         _watch = new SocketWatch(poller, _handle);
+        _pending = new PendingReceive(_watch, OnReadable);
     }
 
     /// <inheritdoc/>
@@ -49,7 +51,7 @@ internal sealed class PolledSocket : ClientSocket
     {
         if (!_ahead.IsEmpty)
             return new(_ahead.Take(buffer.Span));
-        return _receivesLeft > 0 && TryReceive(buffer.Span) is { } count ? new(count) : ReceiveLaterAsync(buffer);
+        return _receivesLeft > 0 && TryReceive(buffer.Span) is { } count ? new(count) : _pending.Begin(buffer);
     }
 
     /// <summary>Completes when a send would make progress, or a connect has ended.</summary>
@@ -123,17 +125,10 @@ internal sealed class PolledSocket : ClientSocket
         }
     }
 
-    private async ValueTask<int> ReceiveLaterAsync(Memory<byte> buffer)
+    private int? OnReadable(Memory<byte> buffer)
     {
-        while (true)
-        {
-            await _watch.WaitAsync(Readiness.Readable);
-            _receivesLeft = MaxReceivesPerTurn;
-            if (buffer.IsEmpty)
-                return 0;
-            if (TryReceive(buffer.Span) is { } count)
-                return count;
-        }
+        _receivesLeft = MaxReceivesPerTurn;
+        return buffer.IsEmpty ? 0 : TryReceive(buffer.Span);
     }
 
     // Null when there is nothing yet.
