@@ -5,13 +5,15 @@ using Platform.Storage.Tiering;
 namespace Platform.Storage.Logs;
 
 /// <summary>Where a log begins and ends, and how far readers see:
-/// <c>LogStart &lt;= LastStable &lt;= HighWatermark &lt;= End</c>. Changed under <see cref="LogLocks.State"/>; each is published by one
-/// write, so that readers take no lock.</summary>
+/// <c>LogStart &lt;= LastStable &lt;= HighWatermark &lt;= End</c>. Changed under <see cref="LogLocks.State"/>; readers take no lock.</summary>
 internal sealed class LogOffsets
 {
-    private LogOffsetMetadata _end;
-    private LogOffsetMetadata _highWatermark;
-    private LogOffsetMetadata? _firstUnstable;
+    private const long NoOffset = -1;
+
+    private PublishedOffset _end;
+    private PublishedOffset _highWatermark;
+    private PublishedOffset _firstUnstable;
+    private int _truncations;
     private long _logStart;
     private long _recoveryPoint;
     private long _cutWhileFlushing = long.MaxValue;
@@ -28,8 +30,10 @@ internal sealed class LogOffsets
         long logStart, long localStart, LogOffsetMetadata end, long highWatermark, long recoveryPoint, LogDirectory? directory = null)
     {
         _directory = directory;
-        (_logStart, _end, _recoveryPoint) = (logStart, end, recoveryPoint);
-        _highWatermark = PlaceOf(Math.Clamp(highWatermark, Math.Max(logStart, localStart), end.Offset));
+        (_logStart, _recoveryPoint) = (logStart, recoveryPoint);
+        _end.Write(end);
+        _highWatermark.Write(PlaceOf(Math.Clamp(highWatermark, Math.Max(logStart, localStart), end.Offset)));
+        _firstUnstable.Write(new LogOffsetMetadata(NoOffset));
     }
 
     /// <summary>True when upkeep need not hear of changes: whoever owns the log flushes it.</summary>
@@ -38,13 +42,13 @@ internal sealed class LogOffsets
     internal long LogStart => Volatile.Read(ref _logStart);
 
     /// <summary>Behind the last record.</summary>
-    internal LogOffsetMetadata End => Volatile.Read(ref _end);
+    internal LogOffsetMetadata End => _end.Read();
 
     /// <summary>Up to here records are replicated.</summary>
-    internal LogOffsetMetadata HighWatermark => Volatile.Read(ref _highWatermark);
+    internal LogOffsetMetadata HighWatermark => _highWatermark.Read();
 
     /// <summary>Where the first transaction begins that is open, or whose marker is not replicated; null for none.</summary>
-    internal LogOffsetMetadata? FirstUnstable => Volatile.Read(ref _firstUnstable);
+    internal LogOffsetMetadata? FirstUnstable => _firstUnstable.Read() is { Offset: not NoOffset } first ? first : null;
 
     /// <summary>Up to here records are replicated and no transaction is open.</summary>
     internal long LastStable
@@ -69,16 +73,16 @@ internal sealed class LogOffsets
 
     internal void Append(LogOffsetMetadata end)
     {
-        Volatile.Write(ref _end, end);
+        _end.Write(end);
         OnChanged();
     }
 
     /// <summary>The log goes on in a new segment.</summary>
     internal void Roll(long segmentBaseOffset)
     {
-        Volatile.Write(ref _end, new LogOffsetMetadata(_end.Offset, segmentBaseOffset, 0));
+        _end.Write(new LogOffsetMetadata(_end.Offset, segmentBaseOffset, 0));
         if (_highWatermark.Offset == _end.Offset)
-            Volatile.Write(ref _highWatermark, _end);
+            _highWatermark.Write(End);
         OnChanged();
     }
 
@@ -89,7 +93,7 @@ internal sealed class LogOffsets
         var wanted = Math.Min(offset, _end.Offset);
         if (wanted <= _highWatermark.Offset)
             return false;
-        Volatile.Write(ref _highWatermark, PlaceOf(wanted));
+        _highWatermark.Write(PlaceOf(wanted));
         OnChanged();
         return true;
     }
@@ -122,24 +126,25 @@ internal sealed class LogOffsets
     {
         if (offset < 0)
         {
-            if (_firstUnstable is not null)
-                Volatile.Write(ref _firstUnstable, null);
+            if (_firstUnstable.Offset != NoOffset)
+                _firstUnstable.Write(new LogOffsetMetadata(NoOffset));
             return;
         }
         offset = Math.Max(offset, _logStart);
-        if (_firstUnstable?.Offset != offset)
-            Volatile.Write(ref _firstUnstable, new LogOffsetMetadata(offset));
+        if (_firstUnstable.Offset != offset)
+            _firstUnstable.Write(new LogOffsetMetadata(offset, Truncations: _truncations));
     }
 
     /// <summary>The log was cut.</summary>
     internal void Truncate(LogOffsetMetadata end)
     {
-        Volatile.Write(ref _end, end);
+        _truncations++;
+        _end.Write(end);
         _cutWhileFlushing = Math.Min(_cutWhileFlushing, end.Offset);
         LowerRecoveryPoint(end.Offset);
         Volatile.Write(ref _logStart, Math.Min(_logStart, end.Offset));
         if (_highWatermark.Offset >= end.Offset)
-            Volatile.Write(ref _highWatermark, end);
+            _highWatermark.Write(end);
         HighestRemote = _highestRemote;
         OnChanged();
     }
@@ -147,12 +152,13 @@ internal sealed class LogOffsets
     /// <summary>The log is empty and begins at an offset.</summary>
     internal void StartOver(long offset)
     {
-        Volatile.Write(ref _end, new LogOffsetMetadata(offset, offset, 0));
+        _truncations++;
+        _end.Write(new LogOffsetMetadata(offset, offset, 0));
         _cutWhileFlushing = Math.Min(_cutWhileFlushing, offset);
         Volatile.Write(ref _logStart, offset);
         Volatile.Write(ref _recoveryPoint, offset);
         Volatile.Write(ref _highestRemote, RemoteCoverage.Nothing);
-        Volatile.Write(ref _highWatermark, _end);
+        _highWatermark.Write(End);
         OnChanged();
     }
 
@@ -160,8 +166,8 @@ internal sealed class LogOffsets
     /// those that did not move meanwhile.</summary>
     internal void SetPlace(LogOffsetMetadata offset, LogOffsetMetadata located)
     {
-        Interlocked.CompareExchange(ref _highWatermark, located, offset);
-        Interlocked.CompareExchange(ref _firstUnstable, located, offset);
+        _highWatermark.Write(located, expected: offset);
+        _firstUnstable.Write(located, expected: offset);
     }
 
     private void OnChanged()
@@ -170,5 +176,5 @@ internal sealed class LogOffsets
             _directory?.OnChanged();
     }
 
-    private LogOffsetMetadata PlaceOf(long offset) => offset == _end.Offset ? _end : new LogOffsetMetadata(offset);
+    private LogOffsetMetadata PlaceOf(long offset) => offset == _end.Offset ? End : new LogOffsetMetadata(offset, Truncations: _truncations);
 }

@@ -16,7 +16,7 @@ public sealed class LogOffsetsTests
         Assert.False(_offsets.RaiseHighWatermark(40));
         Assert.True(_offsets.RaiseHighWatermark(99));
 
-        Assert.Same(_offsets.End, _offsets.HighWatermark);
+        Assert.Equal(_offsets.End, _offsets.HighWatermark);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class LogOffsetsTests
 
         _offsets.RaiseHighWatermark(50);
         _offsets.Roll(50);
-        Assert.Same(_offsets.End, _offsets.HighWatermark);
+        Assert.Equal(_offsets.End, _offsets.HighWatermark);
     }
 
     [Fact]
@@ -78,11 +78,43 @@ public sealed class LogOffsetsTests
         var (asked, found) = (_offsets.HighWatermark, new LogOffsetMetadata(40, 20, 700));
 
         _offsets.SetPlace(asked, found);
-        Assert.Same(found, _offsets.HighWatermark);
+        Assert.Equal(found, _offsets.HighWatermark);
 
         _offsets.RaiseHighWatermark(45);
         _offsets.SetPlace(found, new LogOffsetMetadata(40, 20, 700));
         Assert.Equal(45, _offsets.HighWatermark.Offset);
+    }
+
+    [Fact]
+    public void A_place_that_was_found_before_a_truncation_is_not_given_to_the_same_offset_after_it()
+    {
+        var asked = _offsets.HighWatermark;
+        _offsets.Truncate(At(30));
+        _offsets.Append(At(50));
+        _offsets.RaiseHighWatermark(asked.Offset);
+
+        _offsets.SetPlace(asked, new LogOffsetMetadata(asked.Offset, 20, 700));
+
+        Assert.False(_offsets.HighWatermark.HasPlace);
+    }
+
+    [Fact]
+    public async Task A_reader_never_sees_an_offset_with_the_place_of_another()
+    {
+        _offsets.Append(new LogOffsetMetadata(50, 50, 50));
+        var appending = Task.Run(() =>
+        {
+            for (var offset = 51; offset < 1_000_000; offset++)
+                _offsets.Append(new LogOffsetMetadata(offset, offset, offset));
+        });
+
+        do
+        {
+            var end = _offsets.End;
+            Assert.True(end.SegmentBaseOffset == end.Offset && end.Position == end.Offset);
+        }
+        while (!appending.IsCompleted);
+        await appending;
     }
 
     private static LogOffsetMetadata At(long offset) => new(offset, 20, 1000);

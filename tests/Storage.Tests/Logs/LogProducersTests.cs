@@ -12,7 +12,7 @@ public sealed class LogProducersTests
     {
         _parts.Append(TestBatches.Transactional(producerId: 7, epoch: 0, sequence: 0, count: 3));
         _parts.Producers.PublishFirstUnstable();
-        Assert.Equal(0, _parts.Offsets.FirstUnstable!.Offset);
+        Assert.Equal(0, _parts.Offsets.FirstUnstable?.Offset);
 
         _parts.Append(TestBatches.Commit(producerId: 7, epoch: 0));
         RaiseHighWatermark(3);
