@@ -18,9 +18,10 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     {
         var cannotWait = isFull || request.MaxWaitMs <= 0;
         var deadlineMs = _timers.NowMs + request.MaxWaitMs;
+        var leadMs = 0;
         while (true)
         {
-            session.ListDueWatermarks(cannotWait ? long.MaxValue : replicas.NowMs);
+            session.ListDueWatermarks(cannotWait ? long.MaxValue : replicas.NowMs + leadMs);
             var taken = session.Take();
             if (replicas.IsAnyDiskSlow && replicas.FindBlocking(taken.Select(static one => one.Target), request) is { } slow)
                 await slow.Io.ToReadThread();
@@ -31,6 +32,7 @@ internal sealed class FollowerReads(ReplicaManager replicas)
             await WhenNewsAsync(session, Math.Min(deadlineMs - _timers.NowMs, session.TimeUntilWatermarkMs(replicas.NowMs)));
             // What the follower holds has been counted. What was read before is read again as long as the follower has to be told of it.
             request = request.Waiting();
+            leadMs = ReplicaSession.WatermarkLeadMs;
         }
     }
 

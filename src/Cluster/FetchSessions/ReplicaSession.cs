@@ -16,8 +16,11 @@ public sealed class ReplicaSession(int id, int brokerId)
     /// </summary>
     public const int WatermarkDelayMs = 500;
 
-    /// <summary>Due times are multiples of this, so that one response has the high watermarks of many partitions.</summary>
-    private const int WatermarkStepMs = 100;
+    /// <summary>
+    /// A response that is sent anyway takes along the high watermarks that are due within this time. A quiet session then needs few
+    /// responses, and a busy one has no bursts that delay records.
+    /// </summary>
+    public const int WatermarkLeadMs = 100;
 
     // In the order of the due times. An entry is stale if the partition has another due time by now.
     private readonly Queue<(SessionPartition Partition, long DueMs)> _postponed = new();
@@ -183,7 +186,7 @@ public sealed class ReplicaSession(int id, int brokerId)
         {
             if (partition.WatermarkDueMs is not null)
                 return;
-            var dueMs = (nowMs + WatermarkDelayMs) / WatermarkStepMs * WatermarkStepMs;
+            var dueMs = nowMs + WatermarkDelayMs;
             partition.WatermarkDueMs = dueMs;
             _postponed.Enqueue((partition, dueMs));
             if (_postponed.Count > 1)
