@@ -28,7 +28,6 @@ def measure_client(run: Run, name: str, produce: Callable[[Run, Cluster, int], d
     for side in run.turns(run.builds):
         with Cluster(side, 3, ["min.insync.replicas=2", "log.retention.check.interval.ms=30000"]) as cluster:
             cluster.create_topic(TOPIC, count, 3)
-            time.sleep(min(10, run.size.seconds))
             run.record_all(side, produce(run, cluster, count), f"{name}, {count:,} partitions: ")
 
 
@@ -36,7 +35,7 @@ def produce_with_perf(run: Run, cluster: Cluster, partitions: int) -> dict[str, 
     rate, seconds = run.size.rate, run.size.seconds
     # A batch has room for one record. Otherwise fewer partitions would mean fewer batches.
     options = {"batch_size": 200, "keys": partitions, "throughput": rate}
-    cluster.produce(TOPIC, rate * min(10, seconds), RECORD_BYTES, **options)
+    cluster.produce(TOPIC, rate * run.size.warmup, RECORD_BYTES, **options)
     records = rate * (seconds + 3)
     before = cluster.cpu_seconds()
     p99 = cluster.produce(TOPIC, records, RECORD_BYTES, warmup_records=rate * 3, **options)
@@ -44,7 +43,7 @@ def produce_with_perf(run: Run, cluster: Cluster, partitions: int) -> dict[str, 
 
 
 def produce_with_librdkafka(run: Run, cluster: Cluster, partitions: int) -> dict[str, float]:
-    """librdkafka sends one request per partition. The latency is that of the second half of the records."""
+    """librdkafka sends one request per partition."""
     latencies: list[float] = []
 
     def on_delivery(error: object, message: Message) -> None:
@@ -55,18 +54,24 @@ def produce_with_librdkafka(run: Run, cluster: Cluster, partitions: int) -> dict
     configs = {"bootstrap.servers": cluster.servers, "acks": "all", "linger.ms": 5, "on_delivery": on_delivery}
     producer = Producer(configs)
     producer.list_topics(TOPIC)
+
+    def send(seconds: int) -> None:
+        latencies.clear()
+        start = time.monotonic()
+        sent = 0
+        while (elapsed := time.monotonic() - start) < seconds:
+            while sent < elapsed * run.size.rate:
+                producer.produce(TOPIC, b"x" * RECORD_BYTES, partition=sent % partitions)
+                sent += 1
+            producer.poll(0)
+            time.sleep(0.001)
+        producer.flush()
+
+    send(run.size.warmup)
     before = cluster.cpu_seconds()
-    start = time.monotonic()
-    sent = 0
-    while (elapsed := time.monotonic() - start) < run.size.seconds:
-        while sent < elapsed * run.size.rate:
-            producer.produce(TOPIC, b"x" * RECORD_BYTES, partition=sent % partitions)
-            sent += 1
-        producer.poll(0)
-        time.sleep(0.001)
-    producer.flush()
-    measured = sorted(latencies[sent // 2 :])
-    return {P99: measured[len(measured) * 99 // 100] * 1000, CPU: (cluster.cpu_seconds() - before) * 1e6 / sent}
+    send(run.size.seconds)
+    count = len(latencies)
+    return {P99: sorted(latencies)[count * 99 // 100] * 1000, CPU: (cluster.cpu_seconds() - before) * 1e6 / count}
 
 
 def measure_restarts(run: Run, side: Side) -> None:
