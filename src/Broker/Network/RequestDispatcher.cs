@@ -64,7 +64,7 @@ internal sealed class RequestDispatcher(ApiHandlerTable table, TimeProvider time
     {
         try
         {
-            await call.Pending!.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Background.WhenEnded(call.Pending!);
             return Finish(entry.Info, context, entry.ResponseOf(call, context), received, handled);
         }
         finally
