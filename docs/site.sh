@@ -9,7 +9,8 @@ dotnet tool restore >/dev/null
 # The generated pages are added to a copy, which has the repository's layout so that relative links work.
 source=artifacts/obj/manual
 rm -rf "$source" artifacts/manual
-mkdir -p "$source"
+mkdir -p "$source/bench"
+cp bench/README.md "$source/bench"
 cp -R ./*.md docs docs/docfx.json deploy "$source"
 sed 's/<svg /<svg width="40" height="28" /' src/Dashboard/wwwroot/favicon.svg >"$source/docs/images/favicon.svg"
 cd "$source"

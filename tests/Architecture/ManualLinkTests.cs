@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
 namespace Platform.Architecture;
@@ -16,6 +17,26 @@ public sealed partial class ManualLinkTests
         var broken = pages.SelectMany(page => LinksOf(page).Where(link => !HasTarget(page, link)).Select(link => $"{Path.GetFileName(page)}: {link}"));
 
         Assert.Empty(broken);
+    }
+
+    // docfx fails on such a link, and so would a release.
+    [Fact]
+    public void No_page_of_the_site_links_to_a_file_that_the_site_lacks()
+    {
+        var build = JsonNode.Parse(File.ReadAllText(Path.Combine(Docs, "docfx.json")))!["build"]!;
+        var globs = build["content"]![0]!["files"]!.AsArray().Concat(build["resource"]![0]!["files"]!.AsArray())
+            .Select(glob => Regex.Escape((string)glob!).Replace(@"\*\*", ".*").Replace(@"\*", "[^/]*"));
+        var included = $"^(?!README.md)({string.Join('|', globs)}|docs/adr)$";
+        bool IsInSite(string file) =>
+            Regex.IsMatch(Path.GetRelativePath(SourceTree.Root, file).Replace('\\', '/'), included);
+
+        var missing =
+            from page in Pages.Concat(Directory.GetFiles(SourceTree.Root, "*.md")).Where(IsInSite)
+            from link in LinksOf(page).Where(link => !link.StartsWith('#'))
+            where !IsInSite(Path.Combine(Path.GetDirectoryName(page)!, link.Split('#')[0]))
+            select $"{Path.GetFileName(page)}: {link}";
+
+        Assert.Empty(missing);
     }
 
     [Fact]
