@@ -10,14 +10,15 @@ public sealed class RecordingServer : IDisposable
     private readonly HttpListener _listener = new();
     private readonly ConcurrentQueue<Request> _accepted = [];
 
-    public RecordingServer()
+    public RecordingServer(string? url = null)
     {
+        Url = url ?? $"http://127.0.0.1:{Ports.Free()}";
         _listener.Prefixes.Add($"{Url}/");
         _listener.Start();
         _ = ServeAsync();
     }
 
-    public string Url { get; } = $"http://127.0.0.1:{Ports.Free()}";
+    public string Url { get; }
 
     public Func<Request, (int Status, string Body)> Respond { get; set; } = _ => (200, "ok");
 

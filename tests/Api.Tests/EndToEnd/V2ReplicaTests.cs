@@ -81,6 +81,30 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
         Assert.Equal([2], await ReadAsync(second, consumer));
     }
 
+    [Fact, Requires(Need.Linux)]
+    public async Task No_record_is_skipped_when_a_relay_removes_the_headers_from_the_response_of_the_owner()
+    {
+        var owner = await StartAsync(restPort: Ports.Free(), advertisedHost: "127.0.0.2");
+        using var relay = new RecordingServer($"http://127.0.0.2:{owner.BaseAddress!.Port}")
+        {
+            Respond = request =>
+            {
+                using var response = owner.Send(new HttpRequestMessage(HttpMethod.Get, request.Path));
+                using var body = new StreamReader(response.Content.ReadAsStream());
+                return ((int)response.StatusCode, body.ReadToEnd());
+            },
+        };
+        await ProduceAsync("relayed", 1, 2, 3);
+        var consumer = await CreateAsync(owner, "relayed", """ "auto.commit.enable":"true" """, subscribeTo: "relayed");
+        Assert.Equal([1], await ReadAsync(owner, consumer, "&max_bytes=1"));
+        await PostAsync(owner, consumer + "/offsets", null);
+
+        var records = await ReadAsync(await StartAsync(), consumer);
+
+        Assert.Contains(relay.Accepted, request => request.Path.Contains("/records"));
+        Assert.Equal([2, 3], records);
+    }
+
     [Fact]
     public async Task A_forwarded_call_for_an_unknown_instance_is_returned_to_its_sender()
     {
@@ -179,13 +203,15 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
         }
     }
 
-    private async Task<HttpClient> StartAsync(TimeSpan? timeout = null, int registryPort = 0, int restPort = 0)
+    private async Task<HttpClient> StartAsync(
+        TimeSpan? timeout = null, int registryPort = 0, int restPort = 0, string? advertisedHost = null)
     {
         var app = CheckedApi.Build(new ApiOptions
         {
             BootstrapServers = cluster.BootstrapServers,
             RegistryPort = registryPort,
             RestPort = restPort,
+            AdvertisedHost = advertisedHost,
             ConsumerInstanceTimeout = timeout ?? TimeSpan.FromMinutes(5),
         });
         await app.StartAsync();
