@@ -36,10 +36,10 @@ public sealed class ConsumerFailoverTests(ITestOutputHelper output) : IDisposabl
             read.AddRange(await ReadAsync(through, path));
             await PostAsync(through, path + "/offsets", null);
             if (read.Count == Records / 2)
-                cluster.Send(cluster.Registries[0], signal);
+                await cluster.SendAsync(cluster.Registries[0], signal);
         }
         if (signal == Signal.Stop)
-            cluster.Send(cluster.Registries[0], Signal.Continue);
+            await cluster.SendAsync(cluster.Registries[0], Signal.Continue);
         await ProduceAsync(b, Records, 1);
 
         Assert.Equal(Enumerable.Range(0, Records), read);

@@ -69,9 +69,9 @@ public sealed class RegistryFailoverTests(ITestOutputHelper output)
         var paused = await cluster.LeaderAsync(cluster.Registries[0]);
         var other = cluster.Registries.Single(one => one != paused);
 
-        cluster.Send(paused, Signal.Stop);
+        await cluster.SendAsync(paused, Signal.Stop);
         var meanwhile = await RegisterAsync(http, [other], "meanwhile", 2, clock);
-        cluster.Send(paused, Signal.Continue);
+        await cluster.SendAsync(paused, Signal.Continue);
         var woken = await RegisterAsync(http, [paused], "woken", 3, clock);
 
         Assert.Equal([3, 4], [meanwhile.Id, woken.Id]);

@@ -88,8 +88,15 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
     /// <summary>kill -9 of a registry.</summary>
     public Task KillRegistryAsync(string registry) => KillAsync(new Uri(registry).Host);
 
-    /// <summary>SIGSTOP or SIGCONT to a registry.</summary>
-    public void Send(string registry, Signal signal) => _running[new Uri(registry).Host].Send(signal);
+    /// <summary>Sends a signal to a registry. SIGSTOP has taken effect when this returns.</summary>
+    public async Task SendAsync(string registry, Signal signal)
+    {
+        var process = _running[new Uri(registry).Host];
+        if (signal == Signal.Stop)
+            await process.FreezeAsync();
+        else
+            process.Send(signal);
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

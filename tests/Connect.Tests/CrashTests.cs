@@ -28,7 +28,7 @@ public sealed class CrashTests(KafkaFixture kafka, ITestOutputHelper output) : I
         await frozen.TasksAsync(_name, "RUNNING");
         await ProgressAsync();
 
-        frozen.Process.Send(Signal.Stop);
+        await frozen.Process.FreezeAsync();
         var clock = Stopwatch.StartNew();
         await using var successor = await TestWorker.StartAsync(cluster);
         await ProgressAsync();

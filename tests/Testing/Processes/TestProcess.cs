@@ -132,6 +132,14 @@ public partial class TestProcess : IAsyncDisposable
     public void Send(Signal signal) =>
         Assert.True(Kill(Id, (int)signal) == 0 || !IsRunning, $"Cannot send {signal} to {Current.Command}.");
 
+    /// <summary>Sends SIGSTOP, and waits for its effect: threads keep running until one of them has handled it.
+    /// Needs <see cref="Need.Linux"/>.</summary>
+    public Task FreezeAsync()
+    {
+        Send(Signal.Stop);
+        return UntilAsync(() => Directory.GetDirectories($"/proc/{Id}/task").All(IsStopped), "all threads to stop");
+    }
+
     /// <summary>Sends SIGTERM, and returns the exit code.</summary>
     public Task<int> TerminateAsync()
     {
@@ -168,6 +176,19 @@ public partial class TestProcess : IAsyncDisposable
         var output = Output.CopyFromAsync(process.StandardOutput.BaseStream, stopOutput.Token);
         var errors = Errors.CopyFromAsync(process.StandardError.BaseStream, CancellationToken.None);
         _run = new Run(command, process, stopOutput, output, Task.WhenAll(output, errors, process.WaitForExitAsync()));
+    }
+
+    private static bool IsStopped(string thread)
+    {
+        try
+        {
+            return File.ReadAllText($"{thread}/status").Contains("State:\tT");
+        }
+        catch (IOException)
+        {
+            // The thread has exited since it was listed.
+            return true;
+        }
     }
 
     private static ProcessStartInfo StartInfoOf(TestCommand command)
