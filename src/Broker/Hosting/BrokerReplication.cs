@@ -1,5 +1,6 @@
 using Platform.Broker.Disks;
 using Platform.Broker.Metadata;
+using Platform.Broker.Network.Sockets;
 using Platform.Broker.Quorum;
 using Platform.Broker.Replication;
 using Platform.Client.Network;
@@ -16,6 +17,7 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
     private readonly AlterPartitionManager _isrChanges;
     private ClusterImage _cluster = ClusterImage.Empty;
     private ITimer? _isrCheck;
+    private IDisposable? _lingerTimer;
     private volatile int _ioThreads;
 
     /// <summary>Hosts nothing yet.</summary>
@@ -39,7 +41,7 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
             IsInTouch = isInTouch,
             Disks = Disks,
         };
-        Replicas = new ReplicaManager(node.Logs, timers, context);
+        Replicas = new ReplicaManager(node.Logs, timers, context) { Linger = CreateLinger() };
         Fetchers = new ReplicaFetcherManager(ReplicaFetcherOptions.From(node.Config, node.Options.Time,
             context.Counters, brokerEpoch, EndpointOf, logging.CreateLogger<ReplicaFetcher>(), node.Options.Connect, node.BrokerSecurity));
     }
@@ -81,6 +83,18 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
         await Fetchers.DisposeAsync();
         await _isrChanges.DisposeAsync();
         _channel.Dispose();
+        _lingerTimer?.Dispose();
+    }
+
+    private FollowerLinger? CreateLinger()
+    {
+        var (lingerMs, time) = (_node.Config[BrokerConfigs.ReplicaFetchLingerMs], _node.Options.Time);
+        if (!PortableIo.UsesLinuxCalls || lingerMs == 0 || time is IEventLoop)
+            return null;
+        var timer = new PolledTimer(SocketPoller.Shared);
+        _lingerTimer = timer;
+        var load = new CpuLoad(time, CpuTotals.Read);
+        return new FollowerLinger(TimeSpan.FromMilliseconds(lingerMs), time, load.IsBusy, timer.DelayAsync);
     }
 
     private BrokerStanding StandingOf(int brokerId) => Volatile.Read(ref _cluster).Broker(brokerId) is { } broker

@@ -45,6 +45,7 @@ internal sealed class ConnectionContext
 
     private const string UserPrefix = "User:";
     private long _mutedUntilMs;
+    private int _replicating;
 
     /// <summary>Number of the connection within this process.</summary>
     public required long Id { get; init; }
@@ -102,6 +103,9 @@ internal sealed class ConnectionContext
 
     /// <summary>Completes when every Produce request so far has appended. Null as long as none had to wait.</summary>
     public Task? Appended { get; set; }
+
+    /// <summary>Changes the number of its Produce requests that wait for replication, and returns the new one.</summary>
+    public int CountReplicating(int change) => Interlocked.Add(ref _replicating, change);
 
     /// <summary>Cancelled when the connection closes.</summary>
     public CancellationToken Aborted { get; set; }

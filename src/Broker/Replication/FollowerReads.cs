@@ -18,28 +18,41 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     {
         var cannotWait = isFull || request.MaxWaitMs <= 0;
         var deadlineMs = _timers.NowMs + request.MaxWaitMs;
-        var leadMs = 0;
+        var hasWaited = false;
         while (true)
         {
+            var leadMs = hasWaited ? ReplicaSession.WatermarkLeadMs : 0;
             session.ListDueWatermarks(cannotWait ? long.MaxValue : replicas.NowMs + leadMs);
             var taken = session.Take();
             if (replicas.IsAnyDiskSlow && replicas.FindBlocking(taken.Select(static one => one.Target), request) is { } slow)
                 await slow.Io.ToReadThread();
             var fetched = Read(session, taken, request, mayPostpone: !cannotWait);
-            if (cannotWait || DelayedFetch.IsEnough(fetched, request.MinBytes) || _timers.NowMs >= deadlineMs)
+            var lingers = !cannotWait && !hasWaited && replicas.Linger?.ShouldLinger(session, fetched) == true;
+            var isComplete = cannotWait || DelayedFetch.IsEnough(fetched, request.MinBytes) || _timers.NowMs >= deadlineMs;
+            if (isComplete && !lingers)
+            {
+                replicas.Linger?.OnResponse(session, fetched);
                 return fetched;
+            }
             DelayedFetch.Release(fetched);
-            await WhenNewsAsync(session, Math.Min(deadlineMs - _timers.NowMs, session.TimeUntilWatermarkMs(replicas.NowMs)));
+            await (lingers ? WhenNextIntervalAsync() : WhenNewsAsync(session, deadlineMs));
             // What the follower holds has been counted. What was read before is read again as long as the follower has to be told of it.
             request = request.Waiting();
-            leadMs = ReplicaSession.WatermarkLeadMs;
+            hasWaited = true;
         }
     }
 
-    private Task WhenNewsAsync(ReplicaSession session, long timeoutMs)
+    private Task WhenNextIntervalAsync()
     {
         var wait = new NewsWait(replicas.Time);
-        _timers.Schedule(wait, timeoutMs);
+        replicas.Linger!.WakeInNextInterval(wait.OnNews);
+        return wait.Ended;
+    }
+
+    private Task WhenNewsAsync(ReplicaSession session, long deadlineMs)
+    {
+        var wait = new NewsWait(replicas.Time);
+        _timers.Schedule(wait, Math.Min(deadlineMs - _timers.NowMs, session.TimeUntilWatermarkMs(replicas.NowMs)));
         session.WakeOnNews(wait.OnNews);
         return wait.Ended;
     }

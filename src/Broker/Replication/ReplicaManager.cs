@@ -21,6 +21,9 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
     /// partition.</summary>
     public ReadFromRemote? ReadFromRemote { get; set; }
 
+    /// <summary>Null if responses to followers never wait for more records.</summary>
+    public FollowerLinger? Linger { get; init; }
+
     /// <summary>Running totals of replication.</summary>
     public ReplicaCounters Counters => context.Counters;
 

@@ -44,9 +44,6 @@ internal sealed class TimingWheel(TimeProvider time, int stripes) : IDisposable
     public void Schedule(TimerNode node, long delayMs) =>
         _stripes[Environment.CurrentManagedThreadId % _stripes.Length].Schedule(node, delayMs);
 
-    /// <summary>Disarms; false when the node had expired or was never armed.</summary>
-    public bool Cancel(TimerNode node) => node.Stripe?.Cancel(node) == true;
-
     /// <summary>Expires everything that was due at <paramref name="nowMs"/>.</summary>
     public void Advance(long nowMs) => Array.ForEach(_stripes, stripe => stripe.Advance(nowMs));
 

@@ -21,6 +21,12 @@ public static partial class BrokerConfigs
     public static readonly ConfigKey<int> ReplicaFetchWaitMaxMs = Group.Int("replica.fetch.wait.max.ms", 500, min: 0,
         importance: Importance.High, doc: "How long a leader may wait for data before it responds to a follower.");
 
+    /// <summary>The longest wait of a small response to a follower.</summary>
+    public static readonly ConfigKey<int> ReplicaFetchLingerMs = Group.Int(
+        "platform.replica.fetch.linger.ms", 2, min: 0, max: 100,
+        doc: "While the CPUs are at least half busy, a leader sends a stream of small appends to each follower only "
+            + "once in this time. That saves CPU time and adds latency. 0 disables it. Linux only.");
+
     /// <summary>Bytes that a fetch waits for.</summary>
     public static readonly ConfigKey<int> ReplicaFetchMinBytes = Group.Int("replica.fetch.min.bytes", 1, min: 0,
         importance: Importance.High, doc: "Bytes that a leader waits for before it responds to a follower.");

@@ -64,6 +64,15 @@ public readonly record struct FetchedPartition(FetchTarget Target, FetchResponse
 {
     /// <summary>Name of the topic where the partition is hosted here; requests by topic id do not tell it.</summary>
     public string? HostedTopic { get; init; }
+
+    /// <summary>The total size of the records.</summary>
+    public static long BytesOf(List<FetchedPartition> fetched)
+    {
+        long bytes = 0;
+        foreach (var read in fetched)
+            bytes += read.Data.Records.SizeInBytes;
+        return bytes;
+    }
 }
 
 /// <summary>Groups partitions by topic, as the response wants them.</summary>

@@ -44,6 +44,9 @@ public sealed class ReplicaSession(int id, int brokerId)
     /// <summary>When it was last heard of.</summary>
     public FollowerContact Contact { get; } = new();
 
+    /// <summary>Until when a fetch may wait for more records, because the last response had only a few.</summary>
+    public TimeSpan LingersUntil { get; set; }
+
     /// <summary>Partitions in the session.</summary>
     public int PartitionCount => _partitions.Count;
 

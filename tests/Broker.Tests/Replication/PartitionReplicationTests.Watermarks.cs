@@ -76,6 +76,13 @@ public sealed partial class PartitionReplicationTests
     // One fetch in a session, and what the follower makes of the response.
     private async Task ExchangeAsync(ReplicaManager leader, FollowerFetchSession follower)
     {
+        var response = await FetchInSessionAsync(leader, follower);
+        foreach (var data in response.Responses.SelectMany(static topic => topic.Partitions))
+            Take(data);
+    }
+
+    private async Task<FetchResponse> FetchInSessionAsync(ReplicaManager leader, FollowerFetchSession follower)
+    {
         follower.Ask(TargetOf(Follower));
         var request = new FetchRequest { ReplicaState = new() { ReplicaId = 2, ReplicaEpoch = 2 } };
         follower.Fill(request);
@@ -83,7 +90,6 @@ public sealed partial class PartitionReplicationTests
         var fetched = await new FollowerReads(leader).ReadAsync(fetch.Replica!, FollowerParams(), fetch.Kind == FetchKind.Full);
         var response = _sessions.Finish(fetch, fetched, nowMs: 0);
         follower.OnResponse(response);
-        foreach (var data in response.Responses.SelectMany(static topic => topic.Partitions))
-            Take(data);
+        return response;
     }
 }

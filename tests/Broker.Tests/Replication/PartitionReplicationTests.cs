@@ -227,7 +227,7 @@ public sealed partial class PartitionReplicationTests : IDisposable
         new MetaProperties("cluster", id, new Uuid(7, id)).Write(files, "/data");
         var logs = new LogManager(files, new LogManagerOptions { LogDirectories = ["/data"], NodeId = id });
         logs.LoadLogs(nowMs: 0);
-        return new ReplicaManager(logs, _timers, Context(id, prefersSameRack));
+        return new ReplicaManager(logs, _timers, Context(id, prefersSameRack)) { Linger = NewLinger() };
     }
 
     private PartitionContext Context(int id, bool prefersSameRack = true) => new(

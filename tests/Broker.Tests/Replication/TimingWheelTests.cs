@@ -36,11 +36,12 @@ public sealed class TimingWheelTests : IDisposable
         var node = new Node();
         _wheel.Schedule(node, 100);
 
-        Assert.True(_wheel.Cancel(node));
+        var stripe = node.Stripe!;
+        Assert.True(stripe.Cancel(node));
         _time.Advance(TimeSpan.FromSeconds(1));
 
         Assert.False(node.IsExpired);
-        Assert.False(_wheel.Cancel(node));
+        Assert.False(stripe.Cancel(node));
     }
 
     [Fact]

@@ -90,7 +90,7 @@ internal sealed class FetchHandler(
         }
         var response = sessions.Finish(fetch, fetched, replicas.NowMs);
         if (!isFollower)
-            response.ThrottleTimeMs = quotas.Record(ClientQuotaKeys.ConsumerByteRate, context, Bytes(fetched));
+            response.ThrottleTimeMs = quotas.Record(ClientQuotaKeys.ConsumerByteRate, context, FetchedPartition.BytesOf(fetched));
         if (hints is not null)
             response.NodeEndpoints = [.. hints.DistinctBy(hint => hint.LeaderId).Select(Describe)];
         return response;
@@ -113,14 +113,6 @@ internal sealed class FetchHandler(
             CountSent(read);
         else
             metrics.Fetched(read.HostedTopic, read.Data.Records.SizeInBytes);
-    }
-
-    private static long Bytes(List<FetchedPartition> fetched)
-    {
-        long bytes = 0;
-        foreach (var read in fetched)
-            bytes += read.Data.Records.SizeInBytes;
-        return bytes;
     }
 
     private void CountSent(in FetchedPartition read)

@@ -307,8 +307,11 @@ internal sealed class ProduceHandler(
     private async ValueTask<ProduceResponse?> AwaitReplicationAsync(
         ProduceResponse response, List<ReplicationWait> waits, RequestContext context)
     {
+        if (context.Connection.CountReplicating(+1) > 1)
+            replicas.Linger?.OnPipelinedProduce();
         foreach (var (answer, replicated) in waits)
             Tell(answer, await replicated);
+        context.Connection.CountReplicating(-1);
         return WithHints(response, context);
     }
 
