@@ -228,6 +228,8 @@ public sealed class LeaderReplica
         {
             // The controller says for certain that nothing changed.
             case ErrorCode.OperationNotAttempted or ErrorCode.IneligibleReplica:
+                if (error == ErrorCode.IneligibleReplica)
+                    StopAwaitingRejected(nowMs);
                 _isr = _isr.Committed;
                 AdvanceHighWatermark(nowMs);
                 return IsrOutcome.Refused;
@@ -238,6 +240,14 @@ public sealed class LeaderReplica
             default:
                 return IsrOutcome.Retry;
         }
+    }
+
+    // A follower whose metadata log has stalled keeps fetching an idle partition, but cannot append its next record.
+    private void StopAwaitingRejected(long nowMs)
+    {
+        foreach (var follower in _followers)
+            if (_isr.MayBeInSync(follower.BrokerId) && !Isr.Contains(follower.BrokerId))
+                follower.AwaitedFromMs = nowMs + RemovalNoticeMs;
     }
 
     // Up to the watermark, so that no committed record can be missing; and up to where this leader began, so that the

@@ -171,6 +171,19 @@ public sealed class IsrTests
         Assert.Null(leader.ProposeShrink(Brokers.MaxLagMs * 4));
     }
 
+    [Fact]
+    public void The_high_watermark_does_not_wait_for_a_follower_that_the_controller_has_just_rejected()
+    {
+        var leader = Leader(isr: [1, 2]);
+        Fetch(leader, 3, 10);
+        leader.OnIsrAnswer(leader.ProposeExpansion(3)!, IsrAnswer.Failed(ErrorCode.IneligibleReplica), nowMs: 0);
+
+        leader.OnLocalAppend(11, nowMs: 100);
+        Fetch(leader, 2, 11, 100);
+
+        Assert.Equal(11, leader.HighWatermark);
+    }
+
     [Theory]
     [InlineData(ErrorCode.IneligibleReplica, IsrOutcome.Refused)]
     [InlineData(ErrorCode.OperationNotAttempted, IsrOutcome.Refused)]
