@@ -20,8 +20,8 @@ internal sealed class MarkerSender(
     private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(100);
     private readonly CancellationTokenSource _stopped = new();
 
-    /// <summary>Begins to write. Markers of partitions that are led here are written when this returns, except on a slow disk,
-    /// and just after an election, when the metadata is still older than that.</summary>
+    /// <summary>Begins to write. Markers of partitions without followers that are led here are written when this returns, except on
+    /// a slow disk, and just after an election, when the metadata is still older than that.</summary>
     /// <param name="coordinator">Is told when all are written.</param>
     /// <param name="partition">Partition of the transaction topic that the decision is in.</param>
     /// <param name="coordinatorEpoch">The epoch in which it is led here.</param>

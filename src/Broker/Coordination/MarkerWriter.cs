@@ -12,6 +12,7 @@ internal sealed class MarkerWriter(
     ReplicaManager replicas, GroupCoordinator groups, MetadataCache metadata, TimeProvider time, int timeoutMs)
 {
     private const short AcksAll = -1;
+    private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Appends and waits until the markers are replicated. One result for each partition, in the order of the
     /// request.</summary>
@@ -47,12 +48,41 @@ internal sealed class MarkerWriter(
         var partition = id.TopicId == Uuid.Zero ? replicas.Find(id.TopicPartition) : replicas.Find(id.TopicId, id.Partition);
         if (partition is null)
             return metadata.WhyNotHosted(id.Topic, id.TopicId, id.Partition);
-        // The caller can be the fetch of a follower that has just committed the decision.
-        if (partition.IsLeader)
-            await (id.Topic == InternalTopics.ConsumerOffsets ? partition.Io.ToCoordinatorThreadIfSlow() : partition.Io.ToAppendThreadIfSlow());
-        var (error, offset, leaderEpoch) = Append(marker, partition);
-        return error == ErrorCode.None ? await replicas.WhenReplicatedAsync(partition, offset, leaderEpoch, timeoutMs) : error;
+        var leaderEpoch = partition.LeaderEpoch;
+        if (partition.Isr.Count <= 1)
+            return await AppendAndReplicateAsync(marker, partition, leaderEpoch);
+        // If the disk stalls, another replica takes over and needs the marker. So the caller must not block in the append.
+        var error = ErrorCode.NotLeaderOrFollower;
+        var write = Background.Run(time, async () => error = await AppendAndReplicateAsync(marker, partition, leaderEpoch));
+        while (!write.IsCompleted)
+        {
+            if (!IsLedSince(partition, leaderEpoch))
+                return ErrorCode.NotLeaderOrFollower;
+            await Background.WhenEnded(write.WaitAsync(LeaderCheckInterval, time));
+        }
+        await write;
+        return error;
     }
+
+    private async Task<ErrorCode> AppendAndReplicateAsync(
+        WriteTxnMarkersRequest.WritableTxnMarker marker, Partition partition, int leaderEpoch)
+    {
+        // The caller can be the fetch of a follower that has just committed the decision.
+        if (IsLedSince(partition, leaderEpoch))
+        {
+            await (partition.Id.Topic == InternalTopics.ConsumerOffsets
+                ? partition.Io.ToCoordinatorThreadIfSlow()
+                : partition.Io.ToAppendThreadIfSlow());
+        }
+        // After a break in the leadership, the marker was sent again, and this one could end the next transaction.
+        if (!IsLedSince(partition, leaderEpoch))
+            return ErrorCode.NotLeaderOrFollower;
+        var (error, offset, appendEpoch) = Append(marker, partition);
+        return error == ErrorCode.None ? await replicas.WhenReplicatedAsync(partition, offset, appendEpoch, timeoutMs) : error;
+    }
+
+    private static bool IsLedSince(Partition partition, int leaderEpoch) =>
+        partition.HasLedSince(leaderEpoch) && !partition.IsHandedOver;
 
     private (ErrorCode Error, long EndOffset, int LeaderEpoch) Append(
         WriteTxnMarkersRequest.WritableTxnMarker marker, Partition partition)
