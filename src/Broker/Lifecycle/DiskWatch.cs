@@ -96,8 +96,12 @@ internal sealed class DiskWatch(
             metadata.IsOutdated = replicas.NowMs - _behindSinceMs >= MaxHandoverApplyMs;
             foreach (var directory in directories)
                 directory.Io.IsHandedOver = isBehind && (directory.Io.IsHandedOver || directory.Io.HasStalled);
+            metadata.IsOutOfService = metadata.IsOutdated && !replicas.Partitions.Any(CanServe);
         }
     }
+
+    private static bool CanServe(Partition partition) =>
+        partition is { IsLeader: true, IsHandedOver: false, Io.Directory.OwnHealth: not DiskHealth.Stalled };
 
     private bool SetHealth(DirectoryIo io, DiskHealth health)
     {

@@ -12,6 +12,7 @@ internal sealed class MetadataCache(string clusterId, int nodeId)
 
     private MetadataImage _image = MetadataImage.Empty;
     private volatile bool _isOutdated;
+    private volatile bool _isOutOfService;
 
     /// <summary>Id of the cluster.</summary>
     public string ClusterId { get; } = clusterId;
@@ -31,6 +32,13 @@ internal sealed class MetadataCache(string clusterId, int nodeId)
     {
         get => _isOutdated;
         set => _isOutdated = value;
+    }
+
+    /// <summary>True while the image is outdated and this broker has no partition left to serve.</summary>
+    public bool IsOutOfService
+    {
+        get => _isOutOfService;
+        set => _isOutOfService = value;
     }
 
     /// <summary>Features that this software can run at.</summary>

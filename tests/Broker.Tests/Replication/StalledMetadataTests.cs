@@ -37,6 +37,7 @@ public sealed class StalledMetadataTests
 
             var endpoint = BrokerEndpoint.ParseList(cluster.Running[victim].BootstrapServers)[0];
             await Eventually.EqualAsync(ErrorCode.None, () => RequestProducerIdAsync(endpoint));
+            await Eventually.TrueAsync(() => RejectsOtherClientsAsync(endpoint));
             var victimFirst = string.Join(',', replicas.Select(id => cluster.Running[id].BootstrapServers));
             await using var producer = new KafkaProducer(new ProducerOptions { BootstrapServers = victimFirst });
             var sent = await producer.SendAsync(new ProducerRecord(Orders.Topic, "during"u8.ToArray()));
@@ -50,6 +51,13 @@ public sealed class StalledMetadataTests
         await Eventually.TrueAsync(() => cluster.Running[victim].Logs.Logs.Any(static log => log.LogDirectory.Path == "/data" && log.LogEndOffset == 1));
 
         int Leader() => cluster.Running[replicas[1]].Image.Topics.Find(Orders)!.Leader;
+    }
+
+    private static async Task<bool> RejectsOtherClientsAsync(BrokerEndpoint broker)
+    {
+        var versions = new ApiVersionsRequest { ClientSoftwareName = "librdkafka", ClientSoftwareVersion = "2.0.2" };
+        using var connection = await BrokerConnection.ConnectAsync(broker, new() { BootstrapServers = $"{broker.Host}:{broker.Port}" });
+        return await Record.ExceptionAsync(async () => await connection.SendAsync(versions)) is KafkaException;
     }
 
     // The broker closes a connection whose request waits during the handover.

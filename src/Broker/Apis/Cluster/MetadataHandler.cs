@@ -13,7 +13,7 @@ internal sealed class MetadataHandler(MetadataCache metadata, AutoTopicCreation 
 {
     private readonly DescribedTopics _all = new();
 
-    // No error code makes a client ask another broker, but a closed connection does.
+    // No error code makes a client ask another broker, but a closed connection does. See also ApiVersionsHandler.
     public ValueTask<MetadataResponse?> HandleAsync(MetadataRequest request, RequestContext context) => metadata.IsOutdated
         ? throw new DisconnectException("this broker's metadata is outdated because its disk is stalled")
         : DescribeAsync(request, context);
