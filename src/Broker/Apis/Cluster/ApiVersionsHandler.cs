@@ -30,7 +30,7 @@ internal sealed class ApiVersionsHandler(ApiHandlerTable table, MetadataCache me
         }
         // Others get the bytes that Kafka sends.
         var isOwnClient = request.ClientSoftwareName == BrokerConnection.SoftwareName;
-        // After this response, librdkafka would ask no other bootstrap broker for metadata. Other brokers and the CLI stay welcome.
+        // After this response, librdkafka would ask no other bootstrap broker for metadata. Platform's clients do.
         if (metadata.IsOutOfService && !connection.IsController && !isOwnClient)
             throw new DisconnectException("this broker serves no partition because its disk is stalled");
         var showsExtensions = !connection.IsController && isOwnClient;

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Platform.Broker.Network.Sockets;
 
-/// <summary>A timer for one waiter, who continues on a thread of a poller. .NET's timers are too coarse for a
+/// <summary>A timer for one waiter, which continues on a thread of a poller. .NET's timers are too coarse for a
 /// millisecond, and wake two threads.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class PolledTimer : IDisposable
