@@ -81,12 +81,16 @@ public sealed class TlsServerTests : IDisposable
     [Fact, Against(Attempt.ExpiringCertificate)]
     public async Task A_session_ends_with_the_certificate_that_opened_it()
     {
-        await using var listener = Listen("ssl.client.auth=required");
-        using var client = await ConnectAsync(listener.Port, _authority.Issue("CN=alice", lifetime: TimeSpan.FromSeconds(3)));
+        var clock = new FakeClock(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        await using var listener = Listen("ssl.client.auth=required", clock);
+        var certificate = _authority.Issue("CN=alice", lifetime: TimeSpan.FromDays(1));
+        using var client = await ConnectAsync(listener.Port, certificate);
+        await client.AskAsync(new HeartbeatRequest(), 4);
 
+        clock.Skew = TimeSpan.FromDays(2);
         await client.UntilEndedAsync();
 
-        Assert.NotEmpty(listener.Served);
+        Assert.Single(listener.Served);
         Assert.Equal(1, listener.Logins.Expired);
     }
 
