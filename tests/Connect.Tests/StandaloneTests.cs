@@ -31,10 +31,18 @@ public sealed class StandaloneTests(KafkaFixture kafka) : IClassFixture<KafkaFix
     [InlineData("\uFEFF{\"name\":\"a\",\"tasks.max\":2}")]
     [InlineData("{\"name\":\"a\", // a comment\n\"config\":{\"tasks.max\":\"2\",},}")]
     [InlineData("{\"config\":{\"name\":\"a\",\"tasks.max\":2}}")]
+    [InlineData("// Orders\n\n{\"name\":\"a\",\"tasks.max\":2}")]
+    [InlineData("/* Orders\n of today */ {\"name\":\"a\",\"tasks.max\":2}")]
+    [InlineData("# Orders\nname=a\ntasks.max=2")]
     public void A_connector_file_is_properties_or_JSON_as_people_save_them(string text)
     {
         var connector = ConnectorDefinition.FromFile(Encoding.UTF8.GetBytes(text));
 
         Assert.Equal(("a", "2", (TargetState?)null), (connector.Name, connector.Config["tasks.max"], connector.InitialState));
     }
+
+    [Fact]
+    public void JSON_below_a_comment_of_a_properties_file_is_a_syntax_error() => Assert.StartsWith(
+        "Malformed JSON at line 1",
+        Assert.Throws<FormatException>(() => ConnectorDefinition.FromFile("# Orders\n{\"name\":\"a\"}"u8.ToArray())).Message);
 }

@@ -36,20 +36,27 @@ internal sealed record ConnectorDefinition(string Name, Properties Config, Targe
     public static ConnectorDefinition FromFile(byte[] content)
     {
         var text = PropertiesFile.Decode(content);
-        if (!text.TrimStart().StartsWith('{'))
+        if (!IsMeantAsJson(text))
             return FromConfig(new Config(PropertiesFile.Parse(text)).Values);
         try
         {
             var json = JsonElement.Parse(text, new JsonDocumentOptions { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true });
+            RequireObject(json);
             var isRequest = json.TryGetProperty(ConfigField, out var config) && config.ValueKind == JsonValueKind.Object;
             var definition = isRequest ? FromRequest(json) : FromConfig(ReadConfig(json));
             return definition.Name.Length > 0 ? definition : FromConfig(definition.Config) with { InitialState = definition.InitialState };
         }
         catch (JsonException error)
         {
-            throw new FormatException($"Malformed JSON at line {error.LineNumber + 1}, byte {error.BytePositionInLine + 1}.", error);
+            var hint = text.TrimStart().StartsWith('#') ? " A comment in JSON starts with //, not with #." : "";
+            throw new FormatException($"Malformed JSON at line {error.LineNumber + 1}, byte {error.BytePositionInLine + 1}.{hint}", error);
         }
     }
+
+    // Any text is a valid properties file, so JSON below a comment would be misread without an error.
+    private static bool IsMeantAsJson(string text) => text
+        .Split(['\n', '\r'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        .FirstOrDefault(line => line is not (['#' or '!', ..] or ['/', '/', ..])) is ['{' or '[', ..] or ['/', '*', ..];
 
     /// <summary>Reads a flat object. Numbers and booleans become text, and the last value of a repeated name wins, as in Apache Kafka.</summary>
     public static Properties ReadConfig(JsonElement json) => ReadPatch(json).ToDictionary(

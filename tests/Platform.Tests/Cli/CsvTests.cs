@@ -36,6 +36,30 @@ public sealed class CsvTests
     public async Task Variants_give_the_same_records(string csv) => Assert.Equal(Expected, await ReadAsync(csv, Keyed, Avro));
 
     [Fact]
+    public async Task An_unnamed_column_is_addressed_by_its_number()
+    {
+        const string Pandas = ",a\n0,x\n1,y\n";
+
+        Assert.Equal("""={"a":"x"} ={"a":"y"}""", await ReadAsync(Pandas, new() { IgnoredColumns = ["#1"] }));
+        Assert.Equal("""0={"a":"x"} 1={"a":"y"}""", await ReadAsync(Pandas, new() { KeyColumn = "#1" }));
+        Assert.StartsWith("""={"n":"0","b":"x"}""", await ReadAsync(Pandas, new() { RenamedColumns = [("#1", "n"), ("a", "b")] }));
+        Assert.EndsWith("--ignore-column '#1'", (await Assert.ThrowsAsync<CommandException>(() => ReadAsync(Pandas, new()))).Message);
+        await Assert.ThrowsAsync<CommandException>(() => ReadAsync(Pandas, new() { IgnoredColumns = ["#3"] }));
+    }
+
+    [Theory]
+    [InlineData("t", "f")]
+    [InlineData("1", "0")]
+    [InlineData("TRUE", "False")]
+    [InlineData("Y", "no")]
+    public async Task Booleans_are_read_as_databases_export_them(string yes, string no)
+    {
+        var schema = SchemaCodec.Parse("AVRO", """{"type": "record", "name": "R", "fields": [{"name": "ok", "type": "boolean"}]}""");
+
+        Assert.Equal("""={"ok":true} ={"ok":false}""", await ReadAsync($"ok\n{yes}\n{no}\n", new(), schema));
+    }
+
+    [Fact]
     public async Task Other_encodings_give_the_same_text()
     {
         const string Csv = "name\nGröße €\n";

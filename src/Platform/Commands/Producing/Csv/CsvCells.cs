@@ -39,6 +39,8 @@ internal sealed class CsvCells(CsvNumbers numbers)
             return JsonMapping.Read(type, json.RootElement, JsonStyle.Plain);
         }
         var text = cell.Trim();
+        if (type.Kind == DataKind.Boolean)
+            return ReadBoolean(text);
         // Spreadsheets save a long id as 1.23457E+15, without its last digits.
         if (type.Kind is >= DataKind.Int32 and <= DataKind.UInt64 && text.Contains("E+", StringComparison.OrdinalIgnoreCase))
             throw new DataMismatchException($"\"{DataMismatchException.Excerpt(text)}\" may have lost digits. Format the column as a number or as text");
@@ -46,6 +48,14 @@ internal sealed class CsvCells(CsvNumbers numbers)
             text = numbers.WithPoint(text);
         return ValueText.TryParse(type, text, out var value) is { } problem ? throw new DataMismatchException(problem) : value;
     }
+
+    // Databases and spreadsheets each export their own spelling.
+    private static bool ReadBoolean(string text) => text.ToUpperInvariant() switch
+    {
+        "TRUE" or "T" or "1" or "YES" or "Y" => true,
+        "FALSE" or "F" or "0" or "NO" or "N" => false,
+        _ => throw new DataMismatchException($"true or false (also t, 1, yes, y; f, 0, no, n) is expected, not \"{DataMismatchException.Excerpt(text)}\""),
+    };
 
     // A string branch wins, because it keeps a cell such as 007 unchanged.
     private Value ReadUnion(DataType union, string cell)

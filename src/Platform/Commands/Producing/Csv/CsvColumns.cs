@@ -13,6 +13,7 @@ internal sealed class CsvColumns
 {
     private readonly CsvRow _header;
     private readonly string[] _names;
+    private readonly HashSet<int> _ignored;
 
     /// <param name="header">The header row.</param>
     /// <param name="options">Names the key column and the ignored columns.</param>
@@ -22,13 +23,15 @@ internal sealed class CsvColumns
     {
         _header = header;
         _names = Array.ConvertAll(header.Cells, cell => cell.Trim());
+        foreach (var (index, name) in options.RenamedColumns.Select(rename => (IndexOf(rename.Old), rename.New)).ToList())
+            _names[index] = name;
         KeyIndex = options.KeyColumn is null ? null : IndexOf(options.KeyColumn);
-        var ignored = options.IgnoredColumns.Select(IndexOf).ToHashSet();
+        _ignored = [.. options.IgnoredColumns.Select(IndexOf)];
         var fields = type?.Fields.ToLookup(field => Normalize(field.Name));
         var names = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, name) in _names.Index())
         {
-            if (name.Length == 0 || ignored.Contains(index))
+            if (name.Length == 0 || _ignored.Contains(index))
                 continue;
             var field = fields is null ? null : FindField(fields[Normalize(name)].ToList(), name);
             if (field is null && type is { Kind: DataKind.Struct, IsOpen: false })
@@ -36,7 +39,7 @@ internal sealed class CsvColumns
                 if (index == KeyIndex)
                     continue;
                 throw Error($"the schema has no field for the column '{Excerpt(name)}'. "
-                    + $"Its fields are {List(type.Fields.Select(one => one.Name))}. Rename the column, or use --ignore-column");
+                    + $"Its fields are {List(type.Fields.Select(one => one.Name))}. Use --rename-column or --ignore-column");
             }
             if (!names.Add(field?.Name ?? name))
                 throw Error($"the column '{Excerpt(name)}' appears twice");
@@ -63,14 +66,16 @@ internal sealed class CsvColumns
     /// <exception cref="CommandException">They do not.</exception>
     public void CheckShape(CsvRow row)
     {
-        if (row.Cells.Length <= Array.FindLastIndex(_names, name => name.Length > 0))
+        if (row.Cells.Length <= Math.Max(KeyIndex ?? -1, Array.FindLastIndex(_names, name => name.Length > 0)))
             throw InputError.At(row.Line, $"the row has {row.Cells.Length} cells, but the header row on line {_header.Line} has {_names.Length}");
         for (var index = 0; index < row.Cells.Length; index++)
         {
-            if (string.IsNullOrWhiteSpace(row.Cells[index]) || (index < _names.Length && _names[index].Length > 0))
+            if (string.IsNullOrWhiteSpace(row.Cells[index]) || IsAccountedFor(index))
                 continue;
-            throw InputError.At(row.Line, $"cell {index + 1} ('{Excerpt(row.Cells[index])}') has no column name on line {_header.Line}. "
-                + "Quote cells that contain the delimiter, name the column, or use --header-line");
+            var remedy = index < _names.Length
+                ? $"Use --rename-column '#{index + 1}=NAME' or --ignore-column '#{index + 1}'"
+                : "Quote cells that contain the delimiter, name the column, or use --header-line";
+            throw InputError.At(row.Line, $"cell {index + 1} ('{Excerpt(row.Cells[index])}') has no column name on line {_header.Line}. {remedy}");
         }
         if (_names.Length > 1 && row.Cells.AsSpan().SequenceEqual(_header.Cells))
             throw InputError.At(row.Line, "the header row is repeated. Load each file separately");
@@ -82,10 +87,15 @@ internal sealed class CsvColumns
 
     private static string List(IEnumerable<string> names) => string.Join(", ", names.Where(name => name.Length > 0).Take(30).Select(Excerpt));
 
+    private bool IsAccountedFor(int index) =>
+        index < _names.Length && (_names[index].Length > 0 || index == KeyIndex || _ignored.Contains(index));
+
     private int IndexOf(string name)
     {
         if (Array.IndexOf(_names, name) is >= 0 and var exact)
             return exact;
+        if (CsvOptions.NumberOf(name) is { } number)
+            return number >= 1 && number <= _names.Length ? number - 1 : throw Error($"there is no column {name}. The header row has {_names.Length}");
         if (_names.Index().Where(column => column.Item.Length > 0 && Normalize(column.Item) == Normalize(name)).ToList() is [var similar])
             return similar.Index;
         throw Error($"there is no column '{name}'. The columns are {List(_names)}");

@@ -47,8 +47,8 @@ internal sealed class CsvSource(Stream input, SourceContext context, CsvOptions 
         var sample = await text.ReadSampleAsync();
         if (sample is [['P', 'K', '\x03', '\x04', ..], ..])
             throw new CommandException("the input is a workbook or a ZIP archive. Save the sheet as CSV");
-        var names = (context.Value?.Type.WithoutNull.Fields ?? []).Select(field => field.Name).Concat(options.IgnoredColumns).Append(options.KeyColumn);
-        if (await CsvLayout.DetectAsync(sample, options, names.OfType<string>()) is not { } layout)
+        var names = (context.Value?.Type.WithoutNull.Fields ?? []).Select(field => field.Name).Concat(options.ColumnNames);
+        if (await CsvLayout.DetectAsync(sample, options, names) is not { } layout)
             return sample.Length < CsvLayout.SampleLines ? null : throw new CommandException($"the first {CsvLayout.SampleLines} lines have no header row");
         if (options.HeaderLine is null && layout.Titles.Any())
             context.Warn($"the header row is on line {layout.Header.Line}; the lines above it are skipped");
