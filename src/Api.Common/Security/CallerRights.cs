@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using Platform.Api.Kafka;
 using Platform.Client;
-using Platform.Client.Network;
-using Platform.Protocol.Messages;
 
 namespace Platform.Api.Security;
 
@@ -33,11 +31,7 @@ internal sealed class CallerRights(ClusterGateway gateway, TimeProvider time)
     {
         if (time.SteadyMs() < _cluster.EndsAtMs)
             return _cluster.Rights;
-        var answer = await gateway.Admin.Cluster.SendAsync(
-            new DescribeClusterRequest { IncludeClusterAuthorizedOperations = true }, Destination.Any, default, cancellation);
-        KafkaException.ThrowIfError(answer.ErrorCode, "cluster permissions");
-        IReadOnlyList<AclOperation> found = answer.ClusterAuthorizedOperations == int.MinValue ? []
-            : [.. Enum.GetValues<AclOperation>().Where(one => (answer.ClusterAuthorizedOperations >> (int)one & 1) != 0)];
+        var found = await gateway.Admin.AuthorizedClusterOperationsAsync(cancellation);
         _cluster = (found, End());
         return found;
     }

@@ -47,9 +47,20 @@ public sealed partial class AdminClient
         };
         var response = await SendAsync(request, Destination.Any, cancellation, answer => answer.ErrorCode);
         return response.Topics.Where(topic => topic.ErrorCode == ErrorCode.None && topic.TopicAuthorizedOperations != int.MinValue)
-            .ToDictionary(topic => topic.Name!, topic => (IReadOnlyList<AclOperation>)[.. Enum.GetValues<AclOperation>()
-                .Where(operation => (topic.TopicAuthorizedOperations >> (int)operation & 1) != 0)], StringComparer.Ordinal);
+            .ToDictionary(topic => topic.Name!, topic => OperationsIn(topic.TopicAuthorizedOperations), StringComparer.Ordinal);
     }
+
+    /// <summary>What this client may do with the cluster itself.</summary>
+    internal async Task<IReadOnlyList<AclOperation>> AuthorizedClusterOperationsAsync(CancellationToken cancellation)
+    {
+        var request = new DescribeClusterRequest { IncludeClusterAuthorizedOperations = true };
+        var response = await _cluster.SendAsync(request, Destination.Any, default, cancellation);
+        KafkaException.ThrowIfError(response.ErrorCode, "cluster permissions");
+        return response.ClusterAuthorizedOperations == int.MinValue ? [] : OperationsIn(response.ClusterAuthorizedOperations);
+    }
+
+    private static IReadOnlyList<AclOperation> OperationsIn(int bits) =>
+        [.. Enum.GetValues<AclOperation>().Where(operation => (bits >> (int)operation & 1) != 0)];
 
     /// <summary>The named topic.</summary>
     /// <exception cref="KafkaException">It does not exist, or may not be seen.</exception>

@@ -24,7 +24,7 @@ public sealed partial class SchemaRegistryClient
     public ValueTask<RegisteredCodec> GetCodecAsync(string subject, int? version = null, CancellationToken cancellation = default)
     {
         if (_codecsByVersion.TryGetValue((subject, version), out var cached)
-            && (version > 0 || options.TimeProvider.GetElapsedTime(cached.LoadedAt) < options.LatestCacheTtl))
+            && (version > 0 || Options.TimeProvider.GetElapsedTime(cached.LoadedAt) < Options.LatestCacheTtl))
             return new(cached.Codec);
         return new(LoadCodecAsync(subject, version, cancellation));
     }
@@ -53,7 +53,7 @@ public sealed partial class SchemaRegistryClient
         CallerContext.Leave();
         var schema = await GetSchemaAsync(subject, version, includeDeleted: false, cancellation);
         var codec = await ParseAsync(schema, schema.Subject ?? subject, cancellation);
-        Store(_codecsByVersion, (subject, version), (codec, options.TimeProvider.GetTimestamp()));
+        Store(_codecsByVersion, (subject, version), (codec, Options.TimeProvider.GetTimestamp()));
         return codec;
     }
 
@@ -73,7 +73,7 @@ public sealed partial class SchemaRegistryClient
 
     private void Store<TKey, TValue>(ConcurrentDictionary<TKey, TValue> cache, TKey key, TValue value) where TKey : notnull
     {
-        if (cache.Count >= options.MaxCachedSchemas)
+        if (cache.Count >= Options.MaxCachedSchemas)
             cache.Clear();
         cache[key] = value;
     }

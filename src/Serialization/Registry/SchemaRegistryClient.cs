@@ -8,16 +8,24 @@ namespace Platform.Serialization.Registry;
 /// <summary>A client for Platform's schema registry and any other that implements Confluent's HTTP API. It is thread-safe; share one
 /// instance. Every method throws <see cref="RegistryException"/> when the registry is unreachable or rejects the request.</summary>
 /// <remarks>A subject in a context is written <c>:.context:subject</c>.</remarks>
-/// <param name="options">The URLs, credentials and timeouts.</param>
-public sealed partial class SchemaRegistryClient(SchemaRegistryOptions options) : IDisposable
+public sealed partial class SchemaRegistryClient : IDisposable
 {
     private const int PageSize = 500;
 
     private static readonly RegistryJson Json = RegistryJson.Default;
 
-    private readonly RegistryHttp _http = new(options);
+    private readonly RegistryHttp _http;
 
-    internal SchemaRegistryOptions Options => options;
+    /// <summary>Creates a client. Nothing is connected before the first request.</summary>
+    /// <param name="options">The URLs, credentials and timeouts.</param>
+    public SchemaRegistryClient(SchemaRegistryOptions options)
+        : this(options, new RegistryHttp(options))
+    {
+    }
+
+    private SchemaRegistryClient(SchemaRegistryOptions options, RegistryHttp http) => (Options, _http) = (options, http);
+
+    internal SchemaRegistryOptions Options { get; }
 
     /// <summary>Lists the subjects.</summary>
     public Task<IReadOnlyList<string>> ListSubjectsAsync(bool includeDeleted = false, CancellationToken cancellation = default) =>
@@ -40,21 +48,33 @@ public sealed partial class SchemaRegistryClient(SchemaRegistryOptions options) 
     }
 
     /// <summary>Lists the version numbers of a subject.</summary>
-    public Task<IReadOnlyList<int>> ListVersionsAsync(string subject, bool includeDeleted = false, CancellationToken cancellation = default) =>
-        GetAsync($"{PathOf("subjects", subject)}/versions{Flag("deleted", includeDeleted)}", $"subject {subject}", Json.Numbers, cancellation);
+    public async Task<IReadOnlyList<int>> ListVersionsAsync(string subject, bool includeDeleted = false, CancellationToken cancellation = default)
+    {
+        CallerContext.Leave();
+        await RequireSubjectAsync(subject, cancellation);
+        return await GetAsync($"{PathOf("subjects", subject)}/versions{Flag("deleted", includeDeleted)}", $"subject {subject}", Json.Numbers, cancellation);
+    }
 
     /// <summary>Gets a version of a subject, or the latest if <paramref name="version"/> is null.</summary>
-    public Task<RegistrySchema> GetSchemaAsync(string subject, int? version = null, bool includeDeleted = false, CancellationToken cancellation = default)
+    public async Task<RegistrySchema> GetSchemaAsync(string subject, int? version = null, bool includeDeleted = false, CancellationToken cancellation = default)
     {
+        CallerContext.Leave();
         var what = version is null ? $"schema for the subject {subject}" : $"version {Number(version)} of the subject {subject}";
-        return GetSchemaAtAsync($"{PathOf("subjects", subject)}/versions/{Number(version)}{Flag("deleted", includeDeleted)}", what, cancellation);
+        var schema = await GetSchemaAtAsync($"{PathOf("subjects", subject)}/versions/{Number(version)}{Flag("deleted", includeDeleted)}", what, cancellation);
+        await RequireSubjectAsync(subject, cancellation);
+        // The subject may be an alias of another.
+        await RequireSubjectAsync(schema.Subject ?? subject, cancellation);
+        return schema;
     }
 
     /// <summary>Gets a schema by id or GUID. Ids are unique only within a context, which <paramref name="subject"/> selects.</summary>
-    public Task<RegistrySchema> GetSchemaAsync(SchemaTag tag, string? subject = null, CancellationToken cancellation = default)
+    public async Task<RegistrySchema> GetSchemaAsync(SchemaTag tag, string? subject = null, CancellationToken cancellation = default)
     {
+        CallerContext.Leave();
         var query = subject is null ? "" : $"?subject={Uri.EscapeDataString(subject)}";
-        return GetSchemaAtAsync(tag.Id is null ? $"schemas/guids/{tag}" : $"schemas/ids/{tag}{query}", $"schema {tag}", cancellation);
+        var schema = await GetSchemaAtAsync(tag.Id is null ? $"schemas/guids/{tag}" : $"schemas/ids/{tag}{query}", $"schema {tag}", cancellation);
+        await RequireSchemaAsync(tag, schema, subject, cancellation);
+        return schema;
     }
 
     /// <summary>Lists the versions of subjects that reference the given version.</summary>

@@ -12,6 +12,14 @@ internal static class SubjectContext
         return end < 0 ? $"{subject}:" : subject[..(end + 1)];
     }
 
+    /// <summary>The topic whose keys or values a subject describes, in any context. Null for another kind of subject.</summary>
+    public static string? TopicOf(string subject)
+    {
+        var name = subject[Math.Min(Of(subject)?.Length ?? 0, subject.Length)..];
+        var dash = name.LastIndexOf('-');
+        return dash > 0 && name[dash..] is "-key" or "-value" ? name[..dash] : null;
+    }
+
     /// <summary>An unqualified reference is in the context of the schema that contains it.</summary>
     public static string Qualify(string reference, string? parent) => Of(reference) is null ? Of(parent) + reference : reference;
 }

@@ -32,7 +32,8 @@ internal sealed class Assertions(SqlEngine engine, SqlCaller caller)
 
     public async Task<JsonObject> RunAsync(AssertSchema assert, CancellationToken cancellation)
     {
-        var registry = engine.Services.Registry ?? throw new SqlException("ASSERT SCHEMA needs a schema registry. Set schema.registry.url.", assert.Position);
+        var registry = CallerSchemas.Restrict(engine.Services.Registry, caller)
+            ?? throw new SqlException("ASSERT SCHEMA needs a schema registry. Set schema.registry.url.", assert.Position);
         await WaitAsync(assert.TimeoutMs, async () =>
             await ExistsAsync(registry, assert, cancellation) == assert.Exists
                 ? null : $"The schema {(assert.Exists ? "does not exist" : "exists")}.", cancellation);

@@ -10,7 +10,7 @@ internal sealed class CallerCluster(SqlCaller caller, SchemaRegistryClient? regi
 {
     private const string RetentionMs = "retention.ms";
 
-    public SchemaRegistryClient? Registry => registry;
+    public SchemaRegistryClient? Registry { get; } = CallerSchemas.Restrict(registry, caller);
 
     /// <summary>The topics that earlier statements of a request would create or, if null, delete. Only a dry run has any.</summary>
     public Dictionary<string, SqlTopic?> Planned { get; } = [];

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Client.Consuming;
 using Platform.Client.Producing;
 using Platform.Sql.Planning.Rows;
 using Platform.Streams;
@@ -23,7 +24,9 @@ internal sealed class ProcessingLogWriter(SqlEngineOptions options, AdminClient 
 
     public void Write(string queryId, SkippedRecord record)
     {
-        var value = options.LogsRecords && record.Value is { } bytes ? bytes[..Math.Min(bytes.Length, MaxLoggedRecordBytes)] : (ReadOnlyMemory<byte>?)null;
+        var value = options.LogsRecords && StoredSecrets.Hide(record.Value) is { } bytes
+            ? bytes[..Math.Min(bytes.Length, MaxLoggedRecordBytes)]
+            : (ReadOnlyMemory<byte>?)null;
         Write(queryId, "source", DeserializationError, "deserializationError", new JsonObject
         {
             ["errorMessage"] = Shorten(record.Reason),

@@ -13,9 +13,13 @@ namespace Platform.Sql.Engine;
 /// <summary>Runs PRINT. It shows data with a registered schema as JSON, text as it is, and anything else in hexadecimal.</summary>
 internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller caller)
 {
+    // Anyone who can produce can put any schema id into a record, and its JSON would reveal the fields of that schema.
+    private readonly SchemaRegistryClient? _registry = CallerSchemas.Restrict(registry, caller);
+    private readonly HashSet<SchemaTag> _forbidden = [];
+
     public async Task RunAsync(PrintTopic print, IResultSink sink, CancellationToken cancellation)
     {
-        var topic = await new CallerCluster(caller, registry).DescribeTopicAsync(print.Topic, cancellation)
+        var topic = await new CallerCluster(caller, registry: null).DescribeTopicAsync(print.Topic, cancellation)
             ?? throw new SqlException($"The topic '{print.Topic}' does not exist. Topic names are case-sensitive, and SHOW TOPICS lists them.", print.Position);
         await caller.RequireAsync(AclOperation.Read, [topic.Name], cancellation);
         await using var consumer = new KafkaConsumer(ConsumerOptions.From(caller.Client) with
@@ -34,7 +38,7 @@ internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller cal
                 continue;
             var time = new Timestamp(Math.Max(0, record.Timestamp) / 1_000, (int)(Math.Max(0, record.Timestamp) % 1_000) * 1_000_000);
             await sink.WriteTextAsync($"rowtime: {time}, key: {await ShowAsync(record.Key, cancellation)}, "
-                + $"value: {await ShowAsync(record.Value, cancellation)}, partition: {record.TopicPartition.Partition}\n", cancellation);
+                + $"value: {await ShowAsync(StoredSecrets.Hide(record.Value), cancellation)}, partition: {record.TopicPartition.Partition}\n", cancellation);
             remaining--;
         }
     }
@@ -52,15 +56,21 @@ internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller cal
     private async Task<string?> DecodeAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
         // A small BIGINT key also starts with zero bytes, but no schema has the id 0.
-        if (registry is null || SchemaTag.Read(bytes.Span, default, SchemaTag.ValueHeader, out var tagBytes) is not { Id: > 0 } tag)
+        if (_registry is null || SchemaTag.Read(bytes.Span, default, SchemaTag.ValueHeader, out var tagBytes) is not { Id: > 0 } tag
+            || _forbidden.Contains(tag))
             return null;
         try
         {
-            var codec = (await registry.GetCodecAsync(tag, cancellation: cancellation)).Codec;
+            var codec = (await _registry.GetCodecAsync(tag, cancellation: cancellation)).Codec;
             var json = new ArrayBufferWriter<byte>();
             using (var writer = new Utf8JsonWriter(json, Formats.JsonValues.Compact))
                 codec.ToJson(bytes[tagBytes..], writer, JsonStyle.Plain);
             return Encoding.UTF8.GetString(json.WrittenSpan);
+        }
+        catch (SqlServiceException)
+        {
+            _forbidden.Add(tag);
+            return null;
         }
         catch (Exception error) when (error is RegistryException or DataMismatchException)
         {

@@ -1,3 +1,4 @@
+using Platform.Client.Consuming;
 using Platform.Client.Serialization;
 using Platform.Connect;
 using Platform.Serialization.Schemas;
@@ -28,7 +29,11 @@ internal abstract class LocalRows(string name) : ISerde<Value[]?>, ICopyingDeser
     {
         try
         {
-            return new(data is { } bytes ? Read(bytes.Span) : null);
+            if (data is not { } bytes)
+                return default;
+            return StoredSecrets.AreIn(bytes.Span)
+                ? throw new DataMismatchException("the record can contain credentials of Connect or the schema registry")
+                : new(Read(bytes.Span));
         }
         catch (Exception error) when (IsDataError(error))
         {

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Text.RegularExpressions;
 
 namespace Platform.Sql.Tests.Server;
@@ -36,6 +37,58 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
             Assert.Equal((statement, 40301), (statement, (await ann.ErrorOfAsync(statement)).Code));
         Assert.Equal(403, (int)(await ann.Http.PostAsync("/ksql/terminate", content: null)).StatusCode);
         Assert.Contains("CTAS_SUMS", (await admin.RunAsync("SHOW QUERIES;")).ToJsonString());
+    }
+
+    [Fact]
+    public async Task A_caller_gets_no_schema_through_SQL_that_the_registry_would_deny()
+    {
+        await File.WriteAllTextAsync(dev.PathOf("bo-password"), "bo-secret");
+        await AdministerAsync("users", "set", "bo", "--password-file", dev.PathOf("bo-password"));
+        await AdministerAsync("acls", "create", "--allow-principal", "User:bo", "--topic", "bo-", "--resource-pattern-type", "prefixed");
+        await AdministerAsync("acls", "create", "--allow-principal", "User:bo", "--operation", "Describe", "--topic", "payroll");
+        using var admin = new SqlApi(dev.SqlUrl, Regex.Match(dev.Process.Log, @"curl -s -u (\S+)").Groups[1].Value);
+        using var bo = new SqlApi(dev.SqlUrl, "bo:bo-secret");
+        // This class registers no other schemas, so these have the ids 1 and 2.
+        await admin.RunAsync("CREATE STREAM payroll (salary_band STRING) WITH (KAFKA_TOPIC='payroll', VALUE_FORMAT='AVRO', PARTITIONS=1);");
+        await bo.RunAsync("""
+            CREATE STREAM notes (note STRING) WITH (KAFKA_TOPIC='bo-notes', VALUE_FORMAT='AVRO', PARTITIONS=1);
+            CREATE STREAM reused WITH (KAFKA_TOPIC='bo-reused', VALUE_FORMAT='AVRO', PARTITIONS=1, VALUE_SCHEMA_ID=2);
+            """);
+        await File.WriteAllBytesAsync(dev.PathOf("forged"), [0, 0, 0, 0, 1, 0, (byte)'\n']);
+        await AdministerAsync("produce", "bo-notes", "--file", dev.PathOf("forged"));
+
+        string[] statements =
+        [
+            "CREATE STREAM by_id WITH (KAFKA_TOPIC='bo-id', VALUE_FORMAT='AVRO', PARTITIONS=1, VALUE_SCHEMA_ID=1);",
+            "CREATE STREAM by_topic WITH (KAFKA_TOPIC='payroll', VALUE_FORMAT='AVRO');",
+            "EXPLAIN CREATE STREAM sink WITH (KAFKA_TOPIC='bo-sink', VALUE_SCHEMA_ID=1) AS SELECT * FROM notes;",
+            "ASSERT SCHEMA SUBJECT 'payroll-value';", "ASSERT SCHEMA ID 1;",
+        ];
+        foreach (var statement in statements)
+            Assert.Equal((statement, 40301), (statement, (await bo.ErrorOfAsync(statement)).Code));
+        Assert.Contains("SALARY_BAND", await PrintFirstAsync(admin, "bo-notes"));
+        Assert.Contains("0x000000000100", await PrintFirstAsync(bo, "bo-notes"));
+    }
+
+    [Fact]
+    public async Task SQL_does_not_show_the_stored_config_of_a_connector()
+    {
+        using var admin = new SqlApi(dev.SqlUrl, Regex.Match(dev.Process.Log, @"curl -s -u (\S+)").Groups[1].Value);
+        await admin.RunAsync("""
+            CREATE STREAM configs (text STRING) WITH (KAFKA_TOPIC='configs', VALUE_FORMAT='KAFKA', PARTITIONS=1);
+            INSERT INTO configs VALUES ('{"properties":{"connector.class":"C","password":"s3cret"}}'); INSERT INTO configs VALUES ('plain');
+            """);
+
+        Assert.Contains("[hidden", await PrintFirstAsync(admin, "configs"));
+        var rows = await admin.RowsAsync("SELECT * FROM configs;");
+        Assert.Contains("plain", rows);
+        Assert.DoesNotContain("s3cret", rows);
+    }
+
+    private static async Task<string> PrintFirstAsync(SqlApi api, string topic)
+    {
+        using var response = await api.Http.PostAsJsonAsync("/query", new { Ksql = $"PRINT '{topic}' FROM BEGINNING LIMIT 1;" });
+        return await response.Content.ReadAsStringAsync();
     }
 
     private async Task AdministerAsync(params string[] arguments)

@@ -1,5 +1,6 @@
 using Platform.Api.Http;
 using Platform.Api.Security;
+using Platform.Serialization.Registry;
 
 namespace Platform.Api.SchemaRegistry.Access;
 
@@ -11,8 +12,6 @@ internal sealed class RegistryAccess(Caller caller, CallerRights rights)
 {
     /// <summary>Ends the subject of a topic's values.</summary>
     public const string ValueEnding = "-value";
-
-    private static readonly string[] Endings = [ValueEnding, "-key"];
 
     /// <summary>False when callers do not authenticate, so that nothing is checked.</summary>
     public bool IsEnforced => caller.Login is not null;
@@ -41,12 +40,7 @@ internal sealed class RegistryAccess(Caller caller, CallerRights rights)
         || (await rights.OfClusterAsync(cancellation)).Contains(AclOperation.Describe);
 
     /// <summary>The topic that a subject is about, in whichever context; null for one of another kind.</summary>
-    public static string? TopicOf(string subject)
-    {
-        var name = SubjectNames.NameOf(subject);
-        return Endings.FirstOrDefault(ending => name.Length > ending.Length && name.EndsWith(ending, StringComparison.Ordinal)) is { } found
-            ? name[..^found.Length] : null;
-    }
+    public static string? TopicOf(string subject) => SubjectContext.TopicOf(subject);
 
     private async ValueTask<bool> MayAsync(string subject, bool changes, CancellationToken cancellation) =>
         TopicOf(subject) is { } topic && await rights.OfTopicAsync(topic, cancellation) is var own

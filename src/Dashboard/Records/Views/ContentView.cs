@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using Platform.Client.Consuming;
 using Platform.Dashboard.Records.Decoding;
 using Platform.Dashboard.Records.Masking;
 using Platform.Protocol.Records;
@@ -23,15 +24,16 @@ internal sealed class ContentView(string topic, RecordPart part, RecordDecoder d
     private JsonDocument? _json;
     private int _length = -1;
     private bool _isParsed;
+    private bool _hasSecrets;
 
     /// <summary>A schema that must be loaded before this record can be looked at.</summary>
     public SchemaTag? Missing { get; private set; }
 
     /// <summary>The bytes as they are in the log; null for none, and for those that nobody may see.</summary>
-    public ReadOnlyMemory<byte>? RawBytes => _mask is null ? (part == RecordPart.Key ? _record.Key : _record.Value) : null;
+    public ReadOnlyMemory<byte>? RawBytes => !IsMasked ? (part == RecordPart.Key ? _record.Key : _record.Value) : null;
 
-    /// <summary>True when a masking rule is about it.</summary>
-    public bool IsMasked => _mask is not null;
+    /// <summary>True when a masking rule is about it, or it holds the credentials of a connector or the registry.</summary>
+    public bool IsMasked => _mask is not null || _hasSecrets;
 
     /// <summary>What the bytes are.</summary>
     public Decoded Content => _content ??= Decode();
@@ -63,6 +65,7 @@ internal sealed class ContentView(string topic, RecordPart part, RecordDecoder d
     {
         Dispose();
         (_record, _content, _length, _isParsed, Missing) = (record, null, -1, false, null);
+        _hasSecrets = part != RecordPart.Key && record.Value is { } value && StoredSecrets.AreIn(value.Span);
     }
 
     public void Dispose()
@@ -73,6 +76,8 @@ internal sealed class ContentView(string topic, RecordPart part, RecordDecoder d
 
     private Decoded Decode()
     {
+        if (_hasSecrets)
+            return new Decoded(ContentKind.Text, StoredSecrets.Placeholder, "masked");
         _decodedBytes.ResetWrittenCount();
         // Another type could show bytes of what is masked.
         var read = decoder.Decode(topic, part, _record, _mask is null ? format : ContentFormat.Auto, _decodedBytes, out var missing);

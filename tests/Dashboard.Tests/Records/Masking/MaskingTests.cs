@@ -37,6 +37,16 @@ public sealed class MaskingTests
     public async Task A_filter_does_not_find_out_what_is_masked(string expression) =>
         Assert.Empty(await ReadAsync(Payment, ["* value.card.number last 4", "* headers[\"token\"] replace"], ExpressionParser.Parse(expression)));
 
+    [Theory]
+    [InlineData("""{"properties":{"connector.class":"JdbcSinkConnector","connection.password":"s3cret"}}""")]
+    [InlineData("""{"properties":{"task.class":"JdbcSinkTask","connection.url":"jdbc:x://u:s3cret@db"}}""")]
+    [InlineData("""{"key":"s3cret","algorithm":"HmacSHA256","creation-timestamp":1}""")]
+    public async Task The_stored_credentials_of_Connect_are_hidden_without_a_rule(string value)
+    {
+        Assert.Contains("[hidden", (await ReadAsync(value, [])).Single().Value.Text);
+        Assert.Empty(await ReadAsync(value, [], new TextFilter("s3cret")));
+    }
+
     [Fact]
     public async Task A_search_for_text_does_not_find_it_either()
     {
