@@ -13,7 +13,12 @@ internal static class OpenApiSchemas
         foreach (var (_, component) in document["components"]!["schemas"]!.AsObject())
         {
             if (component!["properties"] is not JsonObject properties)
+            {
+                // Without this, TypeScript generators take a JsonObject for an object that has no members.
+                if (component["type"]?.ToString() == "object" && component["additionalProperties"] is null)
+                    component["additionalProperties"] = true;
                 continue;
+            }
             foreach (var (name, property) in properties.ToList())
             {
                 // A default only repeats the C# constructor, and openapi-typescript makes a property with a default required.

@@ -16,6 +16,8 @@ internal sealed class SingleDocument(string name, string title, string descripti
         openApi.ShouldInclude = _ => true;
         openApi.AddOperationTransformer((operation, context, _) =>
         {
+            // Such an endpoint accepts any media type, but a generated client needs just one.
+            operation.RequestBody?.Content?.Remove("*/*");
             SharedResponses.AddTo(operation, context.Description, context.Document);
             return Task.CompletedTask;
         });

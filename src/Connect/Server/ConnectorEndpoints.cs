@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
 using Platform.Api.Http;
 using Platform.Connect.Rest;
 using Platform.Connect.Workers;
@@ -12,8 +13,8 @@ internal static class ConnectorEndpoints
     public static void MapConnectors(this RouteGroupBuilder connectors)
     {
         connectors.MapGet("", ListAsync).WithName("listConnectors").Produces<IReadOnlyList<string>>()
-            .WithSummary("List the connectors")
-            .WithDescription("With expand=status, info, topics or failed_records, the response is an object with those parts of each connector.");
+            .WithSummary("List the names of the connectors")
+            .WithDescription("With the parameter expand, this route responds like /connectors:expand, as in Apache Kafka.");
         connectors.MapPost("", CreateAsync).WithName("createConnector").Accepts<CreateConnectorRequest>(MediaTypes.Json)
             .WithSummary("Create a connector");
         connectors.MapGet("/{connector}", GetAsync).WithName("getConnector").WithSummary("Get a connector");
@@ -28,13 +29,25 @@ internal static class ConnectorEndpoints
         connectors.MapPut("/{connector}/fence", RejectInternal).ExcludeFromDescription();
     }
 
-    private static async Task<IResult> ListAsync(Worker worker, ConnectorViews views, string[]? expand, CancellationToken cancellation)
+    /// <summary>A generated client has one response type for each route, so the expanded list has a route of its own.</summary>
+    public static void MapExpandedConnectors(this RouteGroupBuilder api) =>
+        api.MapGet("/connectors:expand", ExpandAsync).WithName("listExpandedConnectors").WithTags("Connectors")
+            .WithSummary("List the connectors with their status and configs")
+            .WithDescription("expand selects status, info, topics or failed_records. The default is status and info.");
+
+    private static async Task<IResult> ListAsync(HttpRequest request, Worker worker, ConnectorViews views, CancellationToken cancellation)
     {
+        if (request.Query["expand"] is { Count: > 0 } expand)
+            return TypedResults.Ok(await ExpandAsync(worker, views, [.. expand.OfType<string>()], cancellation));
+        return TypedResults.Ok<IReadOnlyList<string>>([.. (await worker.ReadConfigAsync(cancellation)).Connectors.Keys]);
+    }
+
+    private static async Task<IReadOnlyDictionary<string, ExpandedConnector>> ExpandAsync(
+        Worker worker, ConnectorViews views, [FromQuery] string[]? expand, CancellationToken cancellation)
+    {
+        var parts = expand is null or [] ? ["status", "info"] : expand;
         var connectors = (await worker.ReadConfigAsync(cancellation)).Connectors;
-        if (expand is null or [])
-            return TypedResults.Ok<IReadOnlyList<string>>([.. connectors.Keys]);
-        return TypedResults.Ok<IReadOnlyDictionary<string, ExpandedConnector>>(
-            connectors.ToDictionary(connector => connector.Key, connector => views.Expand(connector.Value, expand)));
+        return connectors.ToDictionary(connector => connector.Key, connector => views.Expand(connector.Value, parts));
     }
 
     private static async Task<Created<ConnectorInfo>> CreateAsync(HttpContext context, ConnectorOperations operations, ConnectorViews views)

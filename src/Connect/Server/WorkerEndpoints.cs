@@ -24,6 +24,7 @@ internal static class WorkerEndpoints
             .WithError(MediaTypes.Json, new ProblemException(StatusCodes.Status404NotFound, "Connector orders not found"));
         api.MapGet("/", GetServerInfoAsync).WithName("serverInfo").WithTags("Worker").WithSummary("Get the version and the Kafka cluster id");
         api.MapGroup("/connectors").WithTags("Connectors").MapConnectors();
+        api.MapExpandedConnectors();
         api.MapGroup("/connectors/{connector}").WithTags("Connectors").MapLifecycle();
         api.MapGroup("/connectors/{connector}").WithTags("Offsets").MapOffsets();
         api.MapGroup("/connector-plugins").WithTags("Plugins").MapPlugins();

@@ -26,16 +26,47 @@ internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, Row
         // The stream stays open for as long as the client likes.
         if (context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
             rate.MinDataRate = null;
-        await new InsertsEndpoint(context, engine, writer, SqlMediaTypes.PrefersJson(context)).RunAsync();
+        var endpoint = new InsertsEndpoint(context, engine, writer, SqlMediaTypes.PrefersJson(context));
+        await endpoint.RunAsync(endpoint.InsertLinesAsync);
     }
 
-    private async Task RunAsync()
+    /// <summary>/inserts, for generated clients: the request and the response are each one JSON value.</summary>
+    public static async Task ServeAllAtOnceAsync(HttpContext context)
+    {
+        var request = await SqlRequests.ReadAsync<InsertRowsRequest>(context);
+        var (engine, session) = await SqlRequests.OpenAsync(context, new KsqlRequest(""));
+        await using var writer = new RowWriter(engine, session);
+        var endpoint = new InsertsEndpoint(context, engine, writer, isArray: true);
+        await endpoint.RunAsync(() => endpoint.InsertAllAsync(request));
+    }
+
+    private async Task InsertLinesAsync()
+    {
+        while (await ReadSomeAsync(context.Request.BodyReader))
+            await AcknowledgeAsync();
+    }
+
+    private async Task InsertAllAsync(InsertRowsRequest request)
+    {
+        var target = await OpenTargetAsync(request.Target);
+        foreach (var row in request.Rows)
+            _sent.Add(await writer.InsertAsync(target, JsonSerializer.SerializeToElement(row, SqlErrorMiddleware.Json), context.RequestAborted));
+    }
+
+    private async Task<SourceDefinition> OpenTargetAsync(string name)
+    {
+        var catalog = (await engine.Commands.CatchUpAsync(context.RequestAborted)).Catalog;
+        var target = catalog.GetSource(name is ['`' or '"', .. var quoted, '`' or '"'] ? quoted : name.ToUpperInvariant(), default);
+        await writer.InserterOfAsync(target, context.RequestAborted);
+        return _target = target;
+    }
+
+    private async Task RunAsync(Func<Task> insertRows)
     {
         context.Response.ContentType = isArray ? MediaTypes.Json : SqlMediaTypes.Delimited;
         try
         {
-            while (await ReadSomeAsync(context.Request.BodyReader))
-                await AcknowledgeAsync();
+            await insertRows();
             await AcknowledgeAsync();
         }
         catch (Exception error) when (_target is not null && SqlErrorMiddleware.Describe(error) is { } description)
@@ -80,11 +111,7 @@ internal sealed class InsertsEndpoint(HttpContext context, SqlEngine engine, Row
             return;
         if (_target is null)
         {
-            var name = SqlRequests.Parse<InsertsHeader>(line).Target;
-            var catalog = (await engine.Commands.CatchUpAsync(context.RequestAborted)).Catalog;
-            var target = catalog.GetSource(name is ['`' or '"', .. var quoted, '`' or '"'] ? quoted : name.ToUpperInvariant(), default);
-            await writer.InserterOfAsync(target, context.RequestAborted);
-            _target = target;
+            await OpenTargetAsync(SqlRequests.Parse<InsertsHeader>(line).Target);
             return;
         }
         try

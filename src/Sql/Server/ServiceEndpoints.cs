@@ -57,7 +57,7 @@ internal static class ServiceEndpoints
         return new() { ["scope"] = new JsonObject { ["path"] = new JsonArray(), ["clusters"] = clusters }, ["id"] = "" };
     }
 
-    private static async Task<JsonArray> TerminateAsync(HttpRequest request)
+    private static async Task<IEnumerable<JsonObject>> TerminateAsync(HttpRequest request)
     {
         var context = request.HttpContext;
         var body = await JsonBody.ReadAllAsync(context);
@@ -66,7 +66,7 @@ internal static class ServiceEndpoints
         var runner = await SqlEndpoints.NewRunnerAsync(context, new KsqlRequest(script));
         // A client that disconnects must not leave half of the definitions.
         await runner.RunAsync(script, CancellationToken.None);
-        return runner.Results;
+        return runner.Results.Select(static entity => entity!.AsObject());
     }
 
     private static async Task<ServiceState> StateAsync(HttpContext context) =>

@@ -21,12 +21,16 @@ internal static class SqlEndpoints
             api.MapPost(path, (HttpRequest request) => serve(request.HttpContext)).WithName(name).WithSummary(summary)
                 .Accepts<TRequest>(MediaTypes.Json, "*/*");
 
-        Post<KsqlRequest>("/ksql", "runStatements", "Run statements other than SELECT and PRINT", RunStatementsAsync).Produces<JsonArray>();
-        Post<KsqlRequest>("/query", "query", "Run a push or pull query", QueryAsync).Produces<JsonArray>(contentType: SqlMediaTypes.Ksql);
+        Post<KsqlRequest>("/ksql", "runStatements", "Run statements other than SELECT and PRINT", RunStatementsAsync).Produces<JsonObject[]>();
+        Post<KsqlRequest>("/query", "query", "Run a push or pull query", QueryAsync).Produces<JsonObject[]>(contentType: SqlMediaTypes.Ksql);
         Post<QueryStreamRequest>("/query-stream", "streamQuery", "Run a push or pull query, with one row on each line", StreamQueryAsync)
-            .Produces<string>(contentType: SqlMediaTypes.Delimited);
-        Post<InsertsHeader>("/inserts-stream", "insertRows", "Insert the rows on the lines that follow the target", InsertsEndpoint.ServeAsync)
-            .Produces<string>(contentType: SqlMediaTypes.Delimited);
+            // Generated clients return a stream only for a media type that they know.
+            .Produces<string>(StatusCodes.Status200OK, MediaTypes.OctetStream, SqlMediaTypes.Delimited).WithMetadata(new UnparsedBody());
+        Post<InsertRowsRequest>("/inserts", "insertRows", "Insert rows into a stream or table", InsertsEndpoint.ServeAllAtOnceAsync)
+            .Produces<InsertAcknowledgement[]>();
+        api.MapPost("/inserts-stream", (HttpRequest request) => InsertsEndpoint.ServeAsync(request.HttpContext)).WithName("streamRows")
+            .WithSummary("Insert the rows on the lines that follow a line with the target").Accepts<Stream>(MediaTypes.OctetStream, "*/*")
+            .Produces<string>(StatusCodes.Status200OK, MediaTypes.OctetStream, SqlMediaTypes.Delimited).WithMetadata(new UnparsedBody());
         Post<CloseQueryRequest>("/close-query", "closeQuery", "End a push query", CloseQueryAsync);
         // With HTTP/2, a browser opens a WebSocket with CONNECT.
         api.MapMethods("/ws/query", [HttpMethods.Get, HttpMethods.Connect], QuerySocket.ServeAsync).ExcludeFromDescription();

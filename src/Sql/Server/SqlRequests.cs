@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
@@ -33,6 +34,18 @@ internal sealed record TerminateRequest(string?[]? DeleteTopicList = null);
 /// <param name="Target">The name of a stream or table.</param>
 internal sealed record InsertsHeader(string Target);
 
+/// <summary>The body of /inserts.</summary>
+/// <param name="Target">The name of a stream or table.</param>
+/// <param name="Rows">Each row has its values by column name.</param>
+internal sealed record InsertRowsRequest(string Target, JsonObject[] Rows);
+
+/// <summary>The result for a row. No row after an error is inserted.</summary>
+/// <param name="Status">ok or error.</param>
+/// <param name="Seq">The index of the row.</param>
+/// <param name="ErrorCode">The code of an error.</param>
+/// <param name="Message">The cause of an error.</param>
+internal sealed record InsertAcknowledgement(string Status, long Seq, [property: JsonPropertyName("error_code")] int? ErrorCode, string? Message);
+
 /// <summary>A pull query that one server sends to another.</summary>
 internal sealed record PartitionRequest(KsqlRequest Query, int[] Partitions);
 
@@ -42,6 +55,7 @@ internal sealed record PartitionRequest(KsqlRequest Query, int[] Partitions);
 [JsonSerializable(typeof(CloseQueryRequest))]
 [JsonSerializable(typeof(TerminateRequest))]
 [JsonSerializable(typeof(InsertsHeader))]
+[JsonSerializable(typeof(InsertRowsRequest))]
 [JsonSerializable(typeof(PartitionRequest))]
 internal sealed partial class SqlJson : JsonSerializerContext;
 
