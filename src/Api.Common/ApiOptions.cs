@@ -73,6 +73,21 @@ public sealed record ApiOptions
     /// </summary>
     public string? ConsumerInstancesTopic { get; init; } = "_rest_consumer_instances";
 
+    /// <summary>Topic in which all REST proxies of the cluster store idempotency keys.</summary>
+    public string IdempotencyKeysTopic { get; init; } = "_rest_idempotency_keys";
+
+    /// <summary>How long an Idempotency-Key holds after its first request.</summary>
+    public TimeSpan IdempotencyKeyLifetime { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>The configs of the consumers and producers that serve callers.</summary>
+    internal ClientConfigs ClientConfigs { get; init; } = ClientConfigs.None;
+
+    /// <summary>How long a v2 read waits if neither the request nor the instance says (consumer.request.timeout.ms).</summary>
+    public int ConsumerRequestTimeoutMs { get; init; } = 1_000;
+
+    /// <summary>Bytes of keys and values in the response to a v2 read (consumer.request.max.bytes).</summary>
+    public int ConsumerRequestMaxBytes { get; init; } = 64 * 1024 * 1024;
+
     /// <summary>
     /// Host by which other registries of the group, and other replicas of the REST proxy, reach this process (host.name);
     /// by default the address that it listens

@@ -65,8 +65,13 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(8);
 
     [Fact, Requires(Need.Node)]
-    public async Task Clients_of_three_generators_compile_and_work() =>
-        AssertAllSteps(await RunAsync("node", "generated/generate.mjs"), "openapi-typescript", "hey-api", "orval");
+    public async Task Clients_of_three_generators_compile_and_work()
+    {
+        var output = await RunAsync("node", "generated/generate.mjs");
+
+        AssertAllSteps(output, "openapi-typescript", "hey-api", "orval");
+        Assert.Contains("Connect and SQL: openapi-typescript", output, StringComparison.Ordinal);
+    }
 
     [Fact, Requires(Need.Bash)]
     public async Task Clients_of_Kiota_and_NSwag_compile_and_work()
@@ -75,6 +80,7 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
 
         AssertAllSteps(output, "kiota", "nswag");
         Assert.Contains("payment 2: 7.50", output, StringComparison.Ordinal);
+        Assert.Contains("Connect and SQL: kiota, nswag", output, StringComparison.Ordinal);
         using var http = new HttpClient { BaseAddress = clusters.Target.Rest };
         foreach (var topic in GeneratedClientFixture.Topics.Where(topic => topic.Value.TryGetProperty("sample", out _)))
         {
@@ -93,11 +99,14 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
         Assert.Empty(problems.EnumerateArray().Select(problem => problem.GetString()));
     }
 
+    private IEnumerable<string> TargetUrls =>
+        new[] { clusters.Target.Rest, clusters.Target.Registry, clusters.Target.Connect, clusters.Target.Sql }.Select(Url);
+
     private static string Url(Uri address) => address.ToString().TrimEnd('/');
 
     private Task<string> RunAsync(string command, string script) => ClientScript.RunAsync(
         command,
-        [ClientScript.PathOf(script), Url(clusters.Source.Rest), Url(clusters.Target.Rest), Url(clusters.Target.Registry)],
+        [ClientScript.PathOf(script), Url(clusters.Source.Rest), .. TargetUrls],
         input: null, Limit);
 
     private static void AssertAllSteps(string output, params string[] clients) => Assert.Equal(

@@ -1,8 +1,11 @@
 using System.CommandLine;
 using Platform.Api;
+using Platform.Client.Consuming;
+using Platform.Client.Producing;
 using Platform.Cluster.Configuration;
 using Platform.Commands;
 using Platform.Hosting;
+using Platform.Protocol.Records;
 
 namespace Platform.Tests;
 
@@ -171,6 +174,28 @@ public sealed class HttpSettingsTests
         Assert.Equal("prod.bootstrap.servers: is missing. Set it to the cluster's brokers, as host:port", missing.Message);
         Assert.StartsWith("clusters=prod,Prod: must be a comma-separated list of unique names", twice.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void The_clients_of_the_proxy_take_configs_from_the_file_the_environment_and_the_command_config()
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory.PathOf("client.properties"), "isolation.level=read_committed\nacks=0\n");
+
+        var api = ProcessConfig.Parse(HttpConfigs.Group, "producer.compression.type=lz4\nconsumer.request.timeout.ms=7",
+            Settings($"command.config={directory.PathOf("client.properties")}"), Settings("PLATFORM_CONSUMER_MAX_POLL_RECORDS=3")).ForApi();
+
+        var (consumer, producer) = (api.ClientConfigs.ApplyTo(new ConsumerOptions()), api.ClientConfigs.ApplyTo(new ProducerOptions()));
+        Assert.Equal((IsolationLevel.ReadCommitted, 3, 7), (consumer.IsolationLevel, consumer.MaxPollRecords, api.ConsumerRequestTimeoutMs));
+        Assert.Equal((CompressionType.Lz4, Acks.All), (producer.CompressionType, producer.Acks));
+    }
+
+    [Theory]
+    [InlineData("consumer.isolation.levl=read_committed", "Did you mean consumer.isolation.level?")]
+    [InlineData("consumer.isolation.level=strict", "consumer.isolation.level must be read_uncommitted or read_committed")]
+    [InlineData("consumer.group.id=g", "consumer.group.id is set by the REST proxy")]
+    [InlineData("producer.sasl.mechanism=PLAIN", "Set sasl.mechanism in the file that command.config names")]
+    public void A_client_config_that_would_have_no_effect_is_an_error(string config, string message) =>
+        Assert.Contains(message, Assert.Throws<FormatException>(() => ProcessConfig.Parse(HttpConfigs.Group, config).ForApi()).Message);
 
     private static ProcessConfig OfClusters(string text) => ProcessConfig.Parse(HttpConfigs.Group, text, parts: HttpConfigs.OfCluster);
 

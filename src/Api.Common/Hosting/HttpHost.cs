@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Hosting;
-using Platform.Api.Http.Idempotency;
 using Platform.Api.Http.Middleware;
 using Platform.Api.Kafka;
 using Platform.Api.Security;
@@ -17,6 +16,9 @@ internal static class HttpHost
 
     /// <summary>Connections beyond this are refused, so that they cannot use up file descriptors.</summary>
     private const int MaxConnections = 10_000;
+
+    /// <summary>How long running requests may take after SIGTERM. Containers are usually killed after 30 s.</summary>
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Prepares a web application with the logging, limits and services that all HTTP APIs share. The caller adds the listeners.</summary>
     public static WebApplicationBuilder CreateBuilder(ApiOptions options)
@@ -77,12 +79,12 @@ internal static class HttpHost
         app.UseMiddleware<SurfaceMiddleware>();
         if (decodesBodies)
             app.UseMiddleware<BodyCodingMiddleware>();
-        app.UseMiddleware<IdempotencyMiddleware>();
     }
 
     private static void AddServices(IServiceCollection services, ApiOptions options) => services
         .AddSingleton(options)
         .AddSingleton(options.Time)
+        .Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownTimeout)
         .Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true)
         .AddSingleton<ListenerTls>()
         .AddSingleton<DelegatedLogins>()

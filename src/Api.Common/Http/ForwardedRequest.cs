@@ -16,8 +16,8 @@ internal static class ForwardedRequest
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
 
-    private static readonly string[] Headers =
-        ["Accept", "If-Match", "Idempotency-Key", IdHeader];
+    // Not the Idempotency-Key: this process has claimed it, so the other one would wait for this one.
+    private static readonly string[] Headers = ["Accept", "If-Match", IdHeader];
 
     /// <summary>The request for another process.</summary>
     /// <param name="url">Its base address.</param>

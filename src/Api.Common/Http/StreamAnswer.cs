@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Hosting;
+
 namespace Platform.Api.Http;
 
 /// <summary>Answers that go on while somebody reads them.</summary>
@@ -9,5 +11,24 @@ internal static class StreamAnswer
         response.ContentType = contentType;
         response.Headers.CacheControl = "no-store";
         response.Headers["X-Accel-Buffering"] = "no";
+    }
+
+    /// <summary>For streams and long polls, which must not delay a shutdown. The caller disposes the result.</summary>
+    public static CancellationTokenSource UntilAbortedOrStopping(this HttpContext context) =>
+        CancellationTokenSource.CreateLinkedTokenSource(
+            context.RequestAborted, context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+
+    /// <summary>Runs a wait that a shutdown ends early, without an error.</summary>
+    public static async Task RunUntilStoppingAsync(this HttpContext context, Func<CancellationToken, Task> wait)
+    {
+        using var until = context.UntilAbortedOrStopping();
+        try
+        {
+            await wait(until.Token);
+        }
+        catch (OperationCanceledException) when (until.IsCancellationRequested && !context.RequestAborted.IsCancellationRequested)
+        {
+            // The caller responds with what it has.
+        }
     }
 }

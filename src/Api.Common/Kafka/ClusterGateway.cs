@@ -1,6 +1,7 @@
 using Platform.Api.Http;
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Client.Consuming;
 using Platform.Client.Network;
 
 namespace Platform.Api.Kafka;
@@ -10,6 +11,9 @@ internal sealed class ClusterGateway : IAsyncDisposable
 {
     /// <summary>How long an operation is retried before the client gets an error.</summary>
     public const int OperationTimeoutMs = 15_000;
+
+    /// <summary>After a proxy fails, its streams keep their partitions for this long.</summary>
+    private const int ReaderSessionTimeoutMs = 15_000;
 
     private readonly KafkaCluster _cluster;
     private volatile string? _clusterId;
@@ -22,12 +26,20 @@ internal sealed class ClusterGateway : IAsyncDisposable
             DefaultApiTimeoutMs = OperationTimeoutMs,
             RequestTimeoutMs = OperationTimeoutMs,
         };
+        Consumer = options.ClientConfigs.ApplyTo(ConsumerOptions.From(Options) with
+        {
+            ClientId = "platform-api-reader",
+            SessionTimeoutMs = ReaderSessionTimeoutMs,
+        });
         _cluster = new KafkaCluster(Options);
         Admin = new AdminClient(_cluster);
     }
 
     /// <summary>Settings that every client here shares.</summary>
     public ClientOptions Options { get; }
+
+    /// <summary>The options from which the REST proxy's readers start.</summary>
+    public ConsumerOptions Consumer { get; }
 
     /// <summary>Describes and changes the cluster.</summary>
     public AdminClient Admin { get; }

@@ -76,6 +76,8 @@ internal static class ApiDocumentation
         });
         openApi.AddOperationTransformer((operation, context, _) =>
         {
+            // The registry accepts this type, but a generator that sees it makes the body a file.
+            operation.RequestBody?.Content?.Remove(MediaTypes.OctetStream);
             QueryLists.Describe(operation, context.Description);
             SharedParameters.AddTo(operation, context.Description);
             OperationExamples.AddTo(operation, context.Description);

@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Platform.Api.Http;
 using Platform.Api.Http.Middleware;
+using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.TopicSchemas;
 using Platform.Api.SchemaRegistry.Contexts;
 using Platform.Api.SchemaRegistry.Leadership;
@@ -26,6 +28,7 @@ public static class ApiHost
     /// <summary>As <see cref="Build(ApiOptions)"/>; tests replace services by <paramref name="replace"/>.</summary>
     internal static WebApplication Build(ApiOptions options, Action<IServiceCollection> replace)
     {
+        RecordProducer.Validate(options);
         var builder = HttpHost.CreateBuilder(options);
         builder.WebHost.ConfigureKestrel(kestrel => Listen(kestrel, options));
         builder.Services.AddApi(options);
@@ -34,6 +37,7 @@ public static class ApiHost
         app.UseSharedMiddleware(
             documentation: () => app.UseApiDocumentation(), pathAliases: () => UsePathAliases(app, options),
             decodesBodies: true);
+        app.UseMiddleware<IdempotencyMiddleware>();
         app.MapSchemaRegistry();
         app.MapRestProxy();
         app.MapHealth();

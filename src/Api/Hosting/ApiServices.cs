@@ -1,5 +1,6 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.V2.Consumers;
 using Platform.Api.RestProxy.V2.Instances;
 using Platform.Api.RestProxy.V3.Records;
@@ -27,6 +28,9 @@ internal static class ApiServices
         .AddScoped<IBodyLimits, TopicBodyLimits>()
         .AddScoped(scope => new RecordProducer(scope.GetRequiredService<Caller>().Options))
         .AddScoped(scope => new TransactionalProducers(scope.GetRequiredService<Caller>().Options))
+        .AddScoped<SequenceSlots>()
+        .AddKeyedSingleton(RecordProducer.ForState, (_, _) => RecordProducer.CreateForState(options))
+        .AddSingleton<IdempotencyLog>()
         .AddSingleton(new StreamLimits(options.Time, options.StreamingConnectionMaxDuration,
             options.StreamingConnectionMaxDurationGracePeriod)
         { MaxRecordBytes = options.MaxBodyBytes })

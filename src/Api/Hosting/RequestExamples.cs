@@ -76,6 +76,8 @@ internal static class RequestExamples
             {"records":[{"topic_name":"orders","value":{"type":"JSON","data":{"amount":7}}}],
              "offsets":[{"consumer_group_id":"payments","topic_name":"orders","partition_id":0,"offset":0}]}
             """,
+        ["pollRecords"] = """{"group":"invoices","member":"worker-1","max_records":10}""",
+        ["commitRecords"] = """{"group":"audit","position":"0:0"}""",
         ["deleteRecords"] = """{"data":[{"partition_id":0,"offset":0}]}""",
         ["consumeRecordsWithProgress"] = """{"from_beginning":true,"max_poll_records":10}""",
         ["createConsumerV2"] = """{"name":"reader","format":"json","auto.offset.reset":"earliest"}""",

@@ -9,13 +9,13 @@ using Platform.Api.RestProxy.V3.Acls;
 using Platform.Api.RestProxy.V3.Brokers;
 using Platform.Api.RestProxy.V3.Clusters;
 using Platform.Api.RestProxy.V3.Configs;
+using Platform.Api.RestProxy.V3.Consume;
 using Platform.Api.RestProxy.V3.Consume.Viewer;
 using Platform.Api.RestProxy.V3.ConsumerGroups;
 using Platform.Api.RestProxy.V3.Partitions;
 using Platform.Api.RestProxy.V3.Records;
 using Platform.Api.RestProxy.V3.Topics;
 using Platform.Api.RestProxy.V3.Transactions;
-using ConsumeV3 = Platform.Api.RestProxy.V3.Consume.ConsumeEndpoints;
 
 namespace Platform.Api.Hosting;
 
@@ -49,7 +49,8 @@ internal static class RestProxyEndpoints
         v3.MapBatches();
         v3.MapTransactions();
         v3.MapDeleteRecords();
-        ConsumeV3.MapConsume(v3);
+        v3.MapTopicReads();
+        v3.MapGroupReads();
         v3.MapViewer();
         var v2 = endpoints.MapGroup("").WithMetadata(new SurfaceMetadata(Surface.RestV2, V2))
             .WithErrors(MediaTypes.KafkaV2, V2Problems.TopicNotFound(), V2Problems.ConsumerExists());

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Mvc.ApiExplorer;
 using Microsoft.OpenApi;
 using Platform.Api.Http;
-using Platform.Api.Http.Idempotency;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.RestProxy.V3.Consume;
 using Platform.Api.RestProxy.V3.Topics;
@@ -22,7 +22,7 @@ internal static class SharedParameters
         }
         if (endpoint.HttpMethod == HttpMethods.Post && IdempotencyMiddleware.IsTakenBy(EndpointMetadata.SurfaceOf(endpoint)))
             Add(operation, ParameterLocation.Header, IdempotencyMiddleware.Header, JsonSchemaType.String,
-                "Requests with the same key are executed once, and all receive the response of the first.");
+                IdempotencyMiddleware.Description);
         if (endpoint.ActionDescriptor.EndpointMetadata.OfType<OwnMediaTypes>().Any(own => own.Types.Contains(ConsumeEndpoints.EventStream)))
             Add(operation, ParameterLocation.Header, "Last-Event-ID", JsonSchemaType.String,
                 "Id of the last event that the client received. The stream resumes after it.");

@@ -57,6 +57,8 @@ namespace Platform.Api.Hosting;
 [JsonSerializable(typeof(DeleteRecordsRequest))]
 [JsonSerializable(typeof(DeleteRecordsResponse))]
 [JsonSerializable(typeof(KafkaRecordList))]
+[JsonSerializable(typeof(PollRecordsRequest))]
+[JsonSerializable(typeof(CommitRecordsRequest))]
 [JsonSerializable(typeof(ResetOffsetsRequest))]
 [JsonSerializable(typeof(ResetOffsetsResponse))]
 [JsonSerializable(typeof(OffsetHistoryResponse))]

@@ -4,8 +4,11 @@ using Platform.Client.Producing;
 namespace Platform.Api.Kafka;
 
 /// <summary>The one Kafka producer that all requests of a caller share, so that their records share batches.</summary>
-internal sealed class RecordProducer : IAsyncDisposable
+internal sealed class RecordProducer : IRecordSender, IAsyncDisposable
 {
+    /// <summary>The service key of the producer for the proxy's own topics.</summary>
+    public const string ForState = "state";
+
     /// <summary>How long a request waits for a topic to appear, or for buffer memory, before it is refused.</summary>
     public const int MaxWaitMs = 3_000;
 
@@ -17,19 +20,48 @@ internal sealed class RecordProducer : IAsyncDisposable
 
     private readonly KafkaProducer _producer;
 
-    public RecordProducer(ApiOptions options) => _producer = new KafkaProducer(ProducerOptions.From(options.Client) with
+    public RecordProducer(ApiOptions options)
     {
-        ClientId = "platform-api-producer",
-        Acks = Acks.All,
-        // Batches form while earlier ones are under way; waiting longer would only delay a lone request.
-        LingerMs = 0,
-        MaxBlockMs = MaxWaitMs,
-        // A record is never larger than the body that brings it. What a topic takes, its brokers decide.
-        MaxRequestSize = LargestRecord(options),
-        BufferMemory = BufferMemoryFor(options),
-        RequestTimeoutMs = ClusterGateway.OperationTimeoutMs,
-        DeliveryTimeoutMs = DeliveryTimeoutMs,
+        Options = OptionsOf(options);
+        _producer = new KafkaProducer(Options);
+    }
+
+    public ProducerOptions Options { get; }
+
+    /// <summary>Configs such as producer.acks=0 and the limits of requests must not apply to the proxy's own state.</summary>
+    public static RecordProducer CreateForState(ApiOptions options) => new(options with
+    {
+        ClientConfigs = ClientConfigs.None,
+        MaxBodyBytes = ApiOptions.DefaultMaxBodyBytes,
+        BodiesFollowTopics = true,
     });
+
+    public static ProducerOptions OptionsOf(ApiOptions options) => options.ClientConfigs.ApplyTo(
+        ProducerOptions.From(options.Client) with
+        {
+            ClientId = "platform-api-producer",
+            // Batches form while earlier ones are in flight; waiting longer would only delay a lone request.
+            LingerMs = 0,
+            MaxBlockMs = MaxWaitMs,
+            // A record is never larger than the body that brings it. What a topic takes, its brokers decide.
+            MaxRequestSize = LargestRecord(options),
+            BufferMemory = BufferMemoryFor(options),
+            RequestTimeoutMs = ClusterGateway.OperationTimeoutMs,
+            DeliveryTimeoutMs = DeliveryTimeoutMs,
+        });
+
+    /// <exception cref="FormatException">The producer.* configs contradict each other or the proxy's defaults.</exception>
+    public static void Validate(ApiOptions options)
+    {
+        try
+        {
+            OptionsOf(options).Validate();
+        }
+        catch (ArgumentException error)
+        {
+            throw new FormatException($"producer.{error.Message}", error);
+        }
+    }
 
     /// <summary>The topic; one that does not exist may be created by the broker, as for every producer.</summary>
     /// <param name="topic">Its name.</param>
@@ -51,8 +83,10 @@ internal sealed class RecordProducer : IAsyncDisposable
         in ProducerRecord record, out Task accepted, CancellationToken cancellation) =>
         _producer.SendAsync(record, out accepted, cancellation);
 
+    Task IRecordSender.FlushAsync() => Task.CompletedTask;
+
     /// <summary>Memory for records that are under way.</summary>
-    public static long BufferMemoryFor(ApiOptions options) =>
+    private static long BufferMemoryFor(ApiOptions options) =>
         Math.Max(Math.Max(LeastBufferMemory, LargestRecord(options)), LargestRecordsAtOnce * options.MaxBodyBytes);
 
     private static int LargestRecord(ApiOptions options) =>

@@ -18,7 +18,8 @@ internal static class StateTopic
         var found = (await admin.DescribeTopicsAsync([topic], cancellation))[0];
         if (found.Partitions.Count > 0)
         {
-            await CheckAsync(admin, topic, found.Partitions.Count, cancellation);
+            var policy = settings.GetValueOrDefault(CleanupPolicy) ?? Compact;
+            await CheckAsync(admin, topic, found.Partitions.Count, policy, cancellation);
             return;
         }
         if (found.Error is not (ErrorCode.UnknownTopicOrPartition or ErrorCode.None))
@@ -31,17 +32,18 @@ internal static class StateTopic
     }
 
     // The policy is not set here: the topic may be somebody else's, whose records compaction would destroy.
-    private static async Task CheckAsync(AdminClient admin, string topic, int partitions, CancellationToken cancellation)
+    private static async Task CheckAsync(
+        AdminClient admin, string topic, int partitions, string wanted, CancellationToken cancellation)
     {
         if (partitions != 1)
             throw new KafkaException(ErrorCode.InvalidPartitions,
                 $"The topic {topic} has {partitions} partitions, but must have one, because the order of its records matters.");
         var settings = await admin.DescribeConfigsAsync([ConfigResource.Topic(topic)], cancellation: cancellation);
         var policy = settings.SelectMany(one => one.Entries).FirstOrDefault(entry => entry.Name == CleanupPolicy)?.Value;
-        if (policy is not (null or Compact))
+        if (policy is not null && policy != wanted)
             throw new KafkaException(ErrorCode.InvalidConfig,
-                $"The topic {topic} has {CleanupPolicy}={policy}, so its records would eventually be deleted. "
-                + $"If it is the registry's topic, run: platform configs alter --topic {topic} --set {CleanupPolicy}={Compact}");
+                $"The topic {topic} has {CleanupPolicy}={policy}, so records would be deleted while they are needed. "
+                + $"If no other program uses it, run: platform configs alter --topic {topic} --set {CleanupPolicy}={wanted}");
     }
 
     // Three, or as many as there are brokers. Where topics have more by default, the cluster is just starting: then it
@@ -61,6 +63,9 @@ internal static class StateTopic
     private static NewTopic Definition(string topic, int replicas, IReadOnlyDictionary<string, string?> settings) =>
         new(topic, Partitions: 1, ReplicationFactor: (short)replicas)
         {
-            Configs = new Dictionary<string, string?>(settings) { [CleanupPolicy] = Compact },
+            Configs = new Dictionary<string, string?>(settings)
+            {
+                [CleanupPolicy] = settings.GetValueOrDefault(CleanupPolicy) ?? Compact,
+            },
         };
 }

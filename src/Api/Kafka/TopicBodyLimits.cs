@@ -21,10 +21,18 @@ internal sealed class TopicBodyLimits(ClusterGateway gateway, ApiOptions options
         var route = context.Request.RouteValues;
         if (!options.BodiesFollowTopics || (route["topic"] ?? route["topicName"]) is not string topic)
             return options.MaxBodyBytes;
-        var described = await gateway.Admin.DescribeConfigsAsync([ConfigResource.Topic(PathSegment.Decode(topic))], cancellation: context.RequestAborted);
         // Who may not read the settings has the limit of everybody.
+        return await MaxMessageBytesAsync(gateway, PathSegment.Decode(topic), context.RequestAborted) is { } bytes
+            ? Math.Max(options.MaxBodyBytes, InJson(bytes))
+            : options.MaxBodyBytes;
+    }
+
+    /// <summary>Null if the caller may not describe the topic's configs.</summary>
+    public static async Task<int?> MaxMessageBytesAsync(ClusterGateway gateway, string topic, CancellationToken cancellation)
+    {
+        var described = await gateway.Admin.DescribeConfigsAsync([ConfigResource.Topic(topic)], cancellation: cancellation);
         var setting = described[0].Entries.FirstOrDefault(entry => entry.Name == MaxMessageBytes)?.Value;
-        return int.TryParse(setting, CultureInfo.InvariantCulture, out var bytes) ? Math.Max(options.MaxBodyBytes, InJson(bytes)) : options.MaxBodyBytes;
+        return int.TryParse(setting, CultureInfo.InvariantCulture, out var bytes) ? bytes : null;
     }
 
     // Base64 makes four letters of three bytes.

@@ -6,7 +6,7 @@ using Platform.Client.Consuming;
 namespace Platform.Api.Kafka;
 
 /// <summary>
-/// A compacted topic of one partition that holds state: its records are applied in order, from the first one on, for as long as
+/// A topic of one partition that holds state: its records are applied in order, from the first one on, for as long as
 /// the process runs. Creates the topic when it is missing.
 /// </summary>
 internal abstract class TopicReader(string topic, ApiOptions options, ClusterGateway gateway, ILogger logger)
@@ -37,7 +37,10 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
     /// <summary>Offset of the next record to apply: everything below it was applied.</summary>
     public long NextOffset => _applied.Next;
 
-    /// <summary>Settings of the topic besides that it is compacted.</summary>
+    /// <summary>Why the topic cannot be read at present, or null.</summary>
+    protected string? LastFailure => _lastFailure;
+
+    /// <summary>Configs of the topic. It is compacted unless they have another cleanup.policy.</summary>
     protected virtual IReadOnlyDictionary<string, string?> TopicSettings { get; } = new Dictionary<string, string?>();
 
     /// <summary>Completes when the record at <paramref name="offset"/> was applied.</summary>

@@ -10,8 +10,9 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
 {
     private const int ConcurrentGroups = 8;
 
-    // These describe the remote segments, the live consumers and the topic ids of one cluster, so they would be wrong in another one.
-    private static readonly string[] ClusterBoundTopics = ["__remote_log_metadata", "_rest_consumer_instances", OffsetHistoryTopic.Name];
+    // These describe the remote segments, the live consumers, and the producer and topic ids of one cluster, so they would be wrong in another one.
+    private static readonly string[] ClusterBoundTopics =
+        ["__remote_log_metadata", "_rest_consumer_instances", "_rest_idempotency_keys", OffsetHistoryTopic.Name];
     private static readonly TimeSpan CommitWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CommitPollInterval = TimeSpan.FromMilliseconds(20);
 

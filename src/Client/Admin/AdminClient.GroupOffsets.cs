@@ -19,12 +19,20 @@ public sealed partial class AdminClient
     }
 
     /// <summary>Sets committed offsets of a group that has no members.</summary>
-    public async Task<IReadOnlyList<ItemResult<TopicPartition>>> AlterGroupOffsetsAsync(
+    public Task<IReadOnlyList<ItemResult<TopicPartition>>> AlterGroupOffsetsAsync(
         string groupId, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
-        CancellationToken cancellation = default)
+        CancellationToken cancellation = default) =>
+        CommitOffsetsAsync(groupId, member: null, offsets, cancellation);
+
+    /// <summary>Commits on behalf of a member, which may run in another process.</summary>
+    internal async Task<IReadOnlyList<ItemResult<TopicPartition>>> CommitOffsetsAsync(
+        string groupId, (string Id, int Epoch)? member, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets,
+        CancellationToken cancellation)
     {
         CallerContext.Leave();
         var request = OffsetCommits.Request(groupId, offsets);
+        if (member is { } committer)
+            (request.MemberId, request.GenerationIdOrMemberEpoch) = committer;
         var response = await _cluster.RetryAsync(
             async token =>
             {

@@ -24,15 +24,20 @@ internal static class ClientOptionsReader
     private static readonly (string, IsolationLevel)[] IsolationChoices =
         [("read_uncommitted", IsolationLevel.ReadUncommitted), ("read_committed", IsolationLevel.ReadCommitted)];
 
-    public static ClientOptions ReadClient(PropertyReader reader)
+    public static ClientOptions ReadClient(PropertyReader reader) => ReadClient(reader, new ClientOptions());
+
+    public static ProducerOptions ReadProducer(PropertyReader reader) => ReadProducer(reader, new ProducerOptions());
+
+    public static ConsumerOptions ReadConsumer(PropertyReader reader) => ReadConsumer(reader, new ConsumerOptions());
+
+    private static ClientOptions ReadClient(PropertyReader reader, ClientOptions defaults)
     {
         // These values describe what the client always does. Files from other clients often contain them.
         reader.Choice(["use_all_dns_ips"], "client.dns.lookup");
         reader.Choice(["rebootstrap"], "metadata.recovery.strategy");
-        var defaults = new ClientOptions();
         return defaults with
         {
-            BootstrapServers = reader.Text("bootstrap.servers", "metadata.broker.list") ?? "",
+            BootstrapServers = reader.Text("bootstrap.servers", "metadata.broker.list") ?? defaults.BootstrapServers,
             ClientId = reader.Text("client.id") ?? defaults.ClientId,
             RequestTimeoutMs = reader.Int32(min: 1, "request.timeout.ms") ?? defaults.RequestTimeoutMs,
             DefaultApiTimeoutMs = reader.Int32(min: 0, "default.api.timeout.ms") ?? defaults.DefaultApiTimeoutMs,
@@ -47,11 +52,11 @@ internal static class ClientOptionsReader
         };
     }
 
-    public static ProducerOptions ReadProducer(PropertyReader reader)
+    public static ProducerOptions ReadProducer(PropertyReader reader, ProducerOptions defaults)
     {
         if (reader.Int32(min: 0, "retries", "message.send.max.retries") is not (null or int.MaxValue))
             throw new FormatException($"retries can only be {int.MaxValue}. Remove it, and limit retries with delivery.timeout.ms");
-        var defaults = ProducerOptions.From(ReadClient(reader));
+        defaults = (ProducerOptions)ReadClient(reader, defaults);
         var compression = reader.Choice(ByName<CompressionType>(), "compression.type", "compression.codec") ?? defaults.CompressionType;
         return defaults with
         {
@@ -75,9 +80,9 @@ internal static class ClientOptionsReader
         };
     }
 
-    public static ConsumerOptions ReadConsumer(PropertyReader reader)
+    public static ConsumerOptions ReadConsumer(PropertyReader reader, ConsumerOptions defaults)
     {
-        var defaults = ConsumerOptions.From(ReadClient(reader));
+        defaults = (ConsumerOptions)ReadClient(reader, defaults);
         return defaults with
         {
             GroupId = reader.Text("group.id"),

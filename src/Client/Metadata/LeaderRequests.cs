@@ -42,6 +42,21 @@ internal sealed class LeaderRequests<TValue>(
         return done;
     }
 
+    /// <summary>As <see cref="RunAsync"/>, for one partition.</summary>
+    public async Task<(ErrorCode Error, TValue Value)> RunOneAsync(
+        TopicPartition partition, Func<Destination, CancellationToken, Task<(ErrorCode, TValue)>> ask,
+        CancellationToken cancellation)
+    {
+        var results = await RunAsync(
+            [partition],
+            async (nodeId, _, token) => new Dictionary<TopicPartition, (ErrorCode Error, TValue Value)>
+            {
+                [partition] = await ask(Destination.Node(nodeId), token),
+            },
+            cancellation);
+        return results[partition];
+    }
+
     private async Task RoundAsync(
         IReadOnlyCollection<TopicPartition> partitions,
         Dictionary<TopicPartition, (ErrorCode Error, TValue Value)> done,

@@ -9,6 +9,17 @@ public sealed partial class KafkaProducer
     private TransactionManager Transactions => _transactions
         ?? throw new InvalidOperationException("transactions need transactional.id");
 
+    /// <summary>Identifies the open transaction to other processes.</summary>
+    internal TransactionHandle OpenTransaction
+    {
+        get
+        {
+            Transactions.ThrowIfNotOpen();
+            var (producerId, epoch) = Transactions.Identity!;
+            return new(_options.TransactionalId!, producerId, epoch, HasOwnEpoch: !Transactions.AddsPartitionsFirst);
+        }
+    }
+
     /// <summary>Takes the transactional id over. To be called once, before the first transaction: it aborts what an
     /// earlier producer of that id left open, and fences that producer.</summary>
     /// <exception cref="KafkaException">The coordinator refused.</exception>

@@ -81,7 +81,7 @@ internal static class ProduceExchange
         return answers;
     }
 
-    private static string? MessageOf(ProduceResponse.PartitionProduceResponse answer) =>
+    public static string? MessageOf(ProduceResponse.PartitionProduceResponse answer) =>
         answer.RecordErrors.Find(record => record.BatchIndexErrorMessage is not null)?.BatchIndexErrorMessage
             ?? answer.ErrorMessage;
 

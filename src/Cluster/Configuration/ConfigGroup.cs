@@ -9,8 +9,13 @@ public sealed class ConfigGroup(ConfigScope scope)
     /// <summary>Every key, in the order of declaration.</summary>
     public IReadOnlyList<ConfigKey> Keys => _keys;
 
+    /// <summary>Prefixes of configs that are not declared here. The component that reads them validates them.</summary>
+    internal IReadOnlyList<string> OpenPrefixes { get; init; } = [];
+
     /// <summary>The key of that name, or null.</summary>
     public ConfigKey? Find(string name) => _byName.GetValueOrDefault(name);
+
+    internal bool HasOpenPrefix(string name) => OpenPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
 
     internal ConfigKey<bool> Boolean(string name, bool defaultValue, string doc,
         Importance importance = Importance.Medium,

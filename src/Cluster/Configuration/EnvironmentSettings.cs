@@ -47,7 +47,7 @@ public static partial class EnvironmentSettings
         from variable in variables
         where variable.Key.StartsWith(ProcessPrefix, StringComparison.Ordinal) && !IsServiceLink(variable.Key, variable.Value)
         let name = ToKey(variable.Key[ProcessPrefix.Length..])
-        where known.Find(name) is not null || ConfigOverrides.IsProviderConfig(name)
+        where known.Find(name) is not null || known.HasOpenPrefix(name) || ConfigOverrides.IsProviderConfig(name)
         select new KeyValuePair<string, string>(name, variable.Value);
 
     /// <summary>The configs in the variables with another prefix: for <c>CONNECT_</c>, <c>CONNECT_GROUP_ID</c> is group.id.</summary>

@@ -54,6 +54,8 @@ public sealed class ProcessConfig : ConfigValues
     {
         if (known.Find(name) is { } key)
             return key.Validate(value, out var problem) ? null : problem;
+        if (known.HasOpenPrefix(name))
+            return null;
         var meant = KeySuggestion.For(name, known.Keys.Select(other => other.Name));
         return new(name, SettingsCheck.Printable(name, value),
             "is not a known config; " + (meant is null ? "docs/reference/configuration.md lists them all" : $"did you mean {meant}?"));

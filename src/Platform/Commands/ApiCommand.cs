@@ -19,7 +19,7 @@ internal static class ApiCommand
             BootstrapServers, CommandConfig, RegistryPort, RestPort, HttpConfigs.Host, AdvertisedHost, RequestsPerSecond, ConsumerInstancesTopic,
             StreamingConnectionMaxDurationMs, StreamingConnectionGracePeriodMs, AllowOrigin, PathPrefix, KmsTimeoutMs, KmsMaxCalls,
             MaxExporters, ExporterTimeoutMs, ExporterHost, PreserveProtoFieldNames, RejectEmptySubject, ProduceBatchMaximumEntries,
-            ConsumerInstanceTimeoutMs, IncompatibleSchemaErrorCode, MaxBodyBytes,
+            ConsumerInstanceTimeoutMs, IncompatibleSchemaErrorCode, MaxBodyBytes, IdempotencyKeysTopic, IdempotencyKeyLifetimeMs,
             .. Callers.Options,
         ]);
         command.SetServer((parsed, token) => ServeAsync(settings(parsed), token));

@@ -22,6 +22,22 @@ internal static class ClientProperties
         });
     }
 
+    /// <summary>Reads the security configs and <c>isolation.level</c>, which applies to the REST proxy's reads.</summary>
+    /// <exception cref="FormatException">A security config is wrong or missing.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public static (ClientSecurity? Security, string? IsolationLevel) ReadForProxy(string? path)
+    {
+        if (path is null)
+            return (null, null);
+        return PropertyReader.ReadFile(path, parsed =>
+        {
+            var properties = parsed.ToList();
+            string[] names = ["consumer.isolation.level", "isolation.level"];
+            var reader = new PropertyReader(properties, names.Contains);
+            return (Warned(path, ClientSecurity.FromParsedFile(properties)), reader.Text(names[0]) ?? reader.Text(names[1]));
+        });
+    }
+
     /// <summary>How to reach a secured cluster; null when no file is named. What has no effect is told on standard error.</summary>
     /// <exception cref="FormatException">A setting is wrong or missing.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>

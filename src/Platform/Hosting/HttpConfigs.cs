@@ -12,7 +12,7 @@ namespace Platform.Hosting;
 /// variables and options are read; who serves is handed typed options (<see cref="HttpOptions"/>), whose defaults are the ones.</summary>
 internal static partial class HttpConfigs
 {
-    public static readonly ConfigGroup Group = new(ConfigScope.Process);
+    public static readonly ConfigGroup Group = new(ConfigScope.Process) { OpenPrefixes = ClientConfigs.Prefixes };
 
     private const int MaxPort = 65_535;
     private static readonly ApiOptions Api = new() { BootstrapServers = "localhost:9092" };
@@ -111,6 +111,21 @@ internal static partial class HttpConfigs
 
     public static readonly ConfigKey<int> ConsumerInstanceTimeoutMs = Milliseconds("consumer.instance.timeout.ms",
         Api.ConsumerInstanceTimeout, "Idle time after which a v2 consumer instance expires.", min: 1);
+
+    public static readonly ConfigKey<int> ConsumerRequestTimeoutMs = Group.Int("consumer.request.timeout.ms",
+        Api.ConsumerRequestTimeoutMs, "How long a v2 read waits for records, unless the request or the instance sets a time.", min: 0);
+
+    public static readonly ConfigKey<int> ConsumerRequestMaxBytes = Group.Int("consumer.request.max.bytes",
+        Api.ConsumerRequestMaxBytes, "Maximum size of the keys and values in the response to a v2 read.", min: 1,
+        max: Api.ConsumerRequestMaxBytes);
+
+    public static readonly ConfigKey<string> IdempotencyKeysTopic = Group.String("idempotency.keys.topic", Api.IdempotencyKeysTopic,
+        "Topic in which all REST proxies of a cluster store idempotency keys.");
+
+    // A retry relies on the brokers' producer state, which expires after a day by default.
+    public static readonly ConfigKey<int> IdempotencyKeyLifetimeMs = Group.Int("idempotency.key.lifetime.ms",
+        (int)Api.IdempotencyKeyLifetime.TotalMilliseconds, "How long an Idempotency-Key holds after its first request.",
+        min: (int)TimeSpan.MillisecondsPerMinute, max: (int)TimeSpan.MillisecondsPerDay);
 
     public static readonly ConfigKey<int> StreamingConnectionMaxDurationMs = Milliseconds("streaming.connection.max.duration.ms",
         Api.StreamingConnectionMaxDuration, "Maximum duration of a produce stream. Later records are rejected.");

@@ -11,11 +11,8 @@ internal static class HttpOptions
 
     public static ApiOptions ForApi(this ProcessConfig config)
     {
-        var standard = new ApiOptions
-        {
-            BootstrapServers = config[HttpConfigs.BootstrapServers],
-            Security = ClientProperties.Read(config.Get(HttpConfigs.CommandConfig)),
-        };
+        var (security, isolationLevel) = ClientProperties.ReadForProxy(config.Get(HttpConfigs.CommandConfig));
+        var standard = new ApiOptions { BootstrapServers = config[HttpConfigs.BootstrapServers], Security = security };
         return standard with
         {
             ConfigureLogging = ConsoleLogging.ForWebServers,
@@ -35,6 +32,11 @@ internal static class HttpOptions
             PathPrefix = config.Get(HttpConfigs.PathPrefix),
             ConsumerInstancesTopic = config[HttpConfigs.ConsumerInstancesTopic] is { Length: > 0 } topic ? topic : null,
             ConsumerInstanceTimeout = config.Time(HttpConfigs.ConsumerInstanceTimeoutMs),
+            ConsumerRequestTimeoutMs = config[HttpConfigs.ConsumerRequestTimeoutMs],
+            ConsumerRequestMaxBytes = config[HttpConfigs.ConsumerRequestMaxBytes],
+            ClientConfigs = config.ForProxyClients(isolationLevel),
+            IdempotencyKeysTopic = config[HttpConfigs.IdempotencyKeysTopic],
+            IdempotencyKeyLifetime = config.Time(HttpConfigs.IdempotencyKeyLifetimeMs),
             IncompatibleSchemaErrorCode = int.Parse(config[HttpConfigs.IncompatibleSchemaErrorCode]),
             StreamingConnectionMaxDuration = config.Time(HttpConfigs.StreamingConnectionMaxDurationMs),
             StreamingConnectionMaxDurationGracePeriod = config.Time(HttpConfigs.StreamingConnectionGracePeriodMs),
@@ -70,6 +72,14 @@ internal static class HttpOptions
                 + $"set {HttpConfigs.SignIn.UsersFile.Name} or {HttpConfigs.SignIn.Issuer.Name}";
         if (config.Has(HttpConfigs.Callers.KeystoreLocation.Name))
             yield return $"{Ssl}* configs do not apply to the dashboard, which serves plain HTTP; terminate TLS in a reverse proxy";
+    }
+
+    private static ClientConfigs ForProxyClients(this ProcessConfig config, string? isolationLevel)
+    {
+        var configs = config.Beginning(ClientConfigs.Prefixes).Where(one => HttpConfigs.Group.Find(one.Key) is null).ToList();
+        if (isolationLevel is not null)
+            configs.Insert(0, new("consumer.isolation.level", isolationLevel));
+        return configs.Count == 0 ? ClientConfigs.None : new ClientConfigs(configs);
     }
 
     private static DashboardOptions ForCluster(this ProcessConfig config, string name)

@@ -1,6 +1,10 @@
 using System.Net;
+using Platform.Api.Hosting;
 using Platform.Api.Http;
 using Platform.Api.Security;
+using Platform.Api.Tests.EndToEnd;
+using Platform.Client.Admin;
+using Platform.Protocol;
 
 namespace Platform.Api.Tests.Callers;
 
@@ -155,6 +159,38 @@ public sealed class RestCallerTests(SecuredCluster cluster) : IClassFixture<Secu
         var his = await bob.CallAsync(HttpMethod.Post, cluster.Cluster + "/topics/hers/records", Record);
 
         Assert.Equal((200, 403), (hers.Status, his.Status));
+    }
+
+    [Fact]
+    public async Task A_proxy_without_access_to_the_topic_of_keys_keeps_them_for_itself_and_says_so()
+    {
+        await using var app = CheckedApi.Build(cluster.Options with { IdempotencyKeysTopic = "forbidden" });
+        await app.StartAsync();
+        using var alice = SecuredCluster.Client(app.Addresses().Rest, SecuredCluster.Alices);
+        alice.DefaultRequestHeaders.Add("Idempotency-Key", "local");
+        var path = cluster.Cluster + "/topics/hers/records";
+
+        var first = await alice.CallAsync(HttpMethod.Post, path, Record);
+        using var retry = await alice.PostAsync(path, new StringContent(Record, Encoding.UTF8, "application/json"));
+
+        Assert.Equal(first.Body.Text(), (await retry.Content.ReadAsStringAsync()).Trim());
+        Assert.Equal(["process"], retry.Headers.GetValues("Idempotency-Scope"));
+    }
+
+    [Fact]
+    public async Task A_stream_is_rejected_with_its_status_if_the_caller_may_only_describe_the_topic_or_the_group()
+    {
+        AclBinding Describe(AclResourceType type) =>
+            new(type, "seen", AclPatternType.Literal, "User:alice", AclBinding.Wildcard, AclOperation.Describe, AclPermission.Allow);
+        await cluster.Admin.CreateTopicsAsync([new NewTopic("seen", 1, 1)]).ThrowIfAnyFailed();
+        await cluster.Admin.CreateAclsAsync([Describe(AclResourceType.Topic), Describe(AclResourceType.Group)]);
+        using var alice = cluster.Rest(SecuredCluster.Alices);
+
+        foreach (var path in (string[])["hers/records?group=his", "hers/records?group=seen", "seen/records"])
+        {
+            using var stream = await EventSource.OpenAsync(alice, $"{cluster.Cluster}/topics/{path}");
+            Assert.Equal((path, 403), (path, stream.Status));
+        }
     }
 
     [Fact]

@@ -74,7 +74,7 @@ public class SecuredCluster : IAsyncLifetime
         await Admin.CreateAclsAsync(
         [
             Rule(AclResourceType.Topic, "_schema", "api"), Rule(AclResourceType.Topic, "_dek_registry_keys", "api"),
-            Rule(AclResourceType.Topic, "_rest_consumer_instances", "api"), Rule(AclResourceType.Group, "schema-registry", "api"),
+            Rule(AclResourceType.Topic, "_rest_", "api"), Rule(AclResourceType.Group, "schema-registry", "api"),
             Rule(AclResourceType.TransactionalId, "schema-registry", "api"),
             TokenRule(AclOperation.CreateTokens), TokenRule(AclOperation.DescribeTokens),
             Rule(AclResourceType.Cluster, AclBinding.ClusterName, "api") with

@@ -1,9 +1,11 @@
 using Platform.Api.Http;
-using Platform.Api.Http.Idempotency;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.Reading;
+using Platform.Api.RestProxy.TopicSchemas;
 using Platform.Api.RestProxy.V2.Instances;
 using Platform.Api.RestProxy.V2.Records;
 using Platform.Api.RestProxy.V3;
+using Platform.Api.RestProxy.V3.Consume;
 using Platform.Api.RestProxy.V3.Records;
 using Platform.Api.RestProxy.V3.Transactions;
 using Platform.Serialization.Schemas;
@@ -50,6 +52,11 @@ public sealed class RequestLimitTests(ClusterFixture cluster) : IClassFixture<Cl
     [Theory]
     [InlineData("consumer instances", ConsumerInstances.MaxInstances)]
     [InlineData("Idempotency-Key", IdempotencyMiddleware.MaxKeyChars)]
+    [InlineData("unexpired idempotency keys", IdempotencyLog.MaxKeys)]
+    [InlineData("records in a request with a key", KeyedSender.MaxRecords)]
+    [InlineData("stored response", IdempotencyMiddleware.MaxResponseBytes)]
+    [InlineData("records in a typed batch", TypedProduce.MaxBatchRecords)]
+    [InlineData("headers in a filter", RecordFilter.MaxHeaders)]
     [InlineData("request body", ApiOptions.DefaultMaxBodyBytes)]
     [InlineData("concurrent reads", ReaderSlot.MaxReaders)]
     [InlineData("partitions in a `position`", PositionVector.MaxPartitions)]

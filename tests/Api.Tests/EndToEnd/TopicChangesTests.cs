@@ -104,7 +104,7 @@ public sealed class TopicChangesTests(ClusterFixture cluster) : IClassFixture<Cl
         await AddPartitionAsync("grown-stream");
         await cluster.PostAsync("/topics/grown-stream/partitions/1", RecordOfV2, V2Json);
 
-        Assert.Equal("id: 0:1,1:1", await FirstIdAsync(events));
+        Assert.StartsWith("0:1,1:1@", await FirstIdAsync(events));
     }
 
     [Fact]
@@ -116,25 +116,15 @@ public sealed class TopicChangesTests(ClusterFixture cluster) : IClassFixture<Cl
 
         using var events = await OpenAsync("grown-pause", lastEventId: "0:1");
 
-        Assert.Equal("id: 0:1,1:1", await FirstIdAsync(events));
+        Assert.StartsWith("0:1,1:1@", await FirstIdAsync(events));
     }
 
-    private async Task<HttpResponseMessage> OpenAsync(string topic, string? lastEventId)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Get, TopicPath(topic) + "/records?offset=latest");
-        request.Headers.TryAddWithoutValidation("Accept", "text/event-stream");
-        if (lastEventId is not null)
-            request.Headers.TryAddWithoutValidation("Last-Event-ID", lastEventId);
-        return await cluster.Rest.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-    }
+    private Task<EventSource> OpenAsync(string topic, string? lastEventId) =>
+        EventSource.OpenAsync(cluster.Rest, TopicPath(topic) + "/records?offset=latest", lastEventId);
 
-    private static async Task<string?> FirstIdAsync(HttpResponseMessage events)
+    private static async Task<string?> FirstIdAsync(EventSource events)
     {
-        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(40));
-        using var reader = new StreamReader(await events.Content.ReadAsStreamAsync(late.Token));
-        var line = await reader.ReadLineAsync(late.Token);
-        while (line?.StartsWith("id: ", StringComparison.Ordinal) == false)
-            line = await reader.ReadLineAsync(late.Token);
-        return line;
+        await events.ReadAsync();
+        return events.LastEventId;
     }
 }

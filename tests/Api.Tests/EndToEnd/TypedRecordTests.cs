@@ -193,7 +193,7 @@ public sealed class TypedRecordTests(ClusterFixture cluster) : IClassFixture<Clu
 
     private async Task<JsonElement> CallAsync(HttpMethod method, string topic, string? body, int expected)
     {
-        var (path, _) = Assert.Single((await DocumentAsync(topic))["paths"]!.AsObject());
+        var (path, _) = Assert.Single((await DocumentAsync(topic))["paths"]!.AsObject(), item => item.Value!["get"] is not null);
         var (status, response) = await cluster.Rest.CallAsync(method, path + (body is null ? "?wait_ms=0" : ""), body);
         Assert.True(status == expected, response.Text());
         return response;

@@ -65,7 +65,7 @@ public sealed class V3ConsumeEndToEndTests(ClusterFixture cluster) : IClassFixtu
 
         var (_, secondData) = await FirstEventAsync($"{topic}/records", firstId);
 
-        Assert.Equal("0:1", firstId);
+        Assert.StartsWith("0:1@", firstId);
         Assert.Contains("\"data\":\"a\"", firstData, StringComparison.Ordinal);
         Assert.Contains("\"data\":\"b\"", secondData, StringComparison.Ordinal);
     }
@@ -190,16 +190,9 @@ public sealed class V3ConsumeEndToEndTests(ClusterFixture cluster) : IClassFixtu
 
     private async Task<(string Id, string Data)> FirstEventAsync(string path, string? lastEventId)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, path);
-        request.Headers.TryAddWithoutValidation("Accept", "text/event-stream");
-        if (lastEventId is not null)
-            request.Headers.TryAddWithoutValidation("Last-Event-ID", lastEventId);
-        using var response = await cluster.Rest.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        using var reader = new StreamReader(await response.Content.ReadAsStreamAsync(), Encoding.UTF8);
-        var id = await reader.ReadLineAsync();
-        while (id?.StartsWith("id: ", StringComparison.Ordinal) == false)
-            id = await reader.ReadLineAsync();
-        return (id![4..], (await reader.ReadLineAsync())!);
+        using var events = await EventSource.OpenAsync(cluster.Rest, path, lastEventId);
+        var data = (await events.ReadAsync())!.Value.Text();
+        return (events.LastEventId!, data);
     }
 
     [Theory]

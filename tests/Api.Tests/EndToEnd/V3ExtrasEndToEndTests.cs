@@ -166,7 +166,7 @@ public sealed class V3ExtrasEndToEndTests(ClusterFixture cluster) : IClassFixtur
         var second = await MessageAsync(
             $"/topics/socketed/records?position={first.GetProperty("position").GetString()}");
 
-        Assert.Equal("0:1", first.GetProperty("position").GetString());
+        Assert.StartsWith("0:1@", first.GetProperty("position").GetString());
         Assert.Equal("b", second.GetProperty("record").GetProperty("value").GetProperty("data").GetString());
     }
 
@@ -184,12 +184,12 @@ public sealed class V3ExtrasEndToEndTests(ClusterFixture cluster) : IClassFixtur
     }
 
     [Fact]
-    public async Task A_stream_with_a_group_goes_on_where_the_group_has_committed()
+    public async Task A_stream_with_auto_commit_resumes_where_the_group_has_committed()
     {
         await cluster.CreateTopicAsync("grouped", 1);
         foreach (var value in new[] { "a", "b" })
             await PostAsync("/topics/grouped/records", $$$"""{"value":{"type":"STRING","data":"{{{value}}}"}}""", "g" + value);
-        const string stream = "/topics/grouped/records?group=streaming&offset=earliest";
+        const string stream = "/topics/grouped/records?group=streaming&offset=earliest&auto_commit=true";
 
         var before = await MessageAsync(stream);
         await CommittedAsync("streaming", "grouped", 2);
@@ -211,7 +211,7 @@ public sealed class V3ExtrasEndToEndTests(ClusterFixture cluster) : IClassFixtur
         var read = await socket.ReceiveAsync(buffer.AsMemory(), CancellationToken.None);
         var message = JsonElement.Parse(buffer.AsSpan(0, read.Count));
         // What the group was handed is committed by the time it says goodbye or earlier: both records came in one poll.
-        if (path.Contains("group=", StringComparison.Ordinal) && message.GetProperty("position").GetString() == "0:1")
+        if (path.Contains("group=", StringComparison.Ordinal) && message.GetProperty("record").GetProperty("offset").GetInt32() == 0)
             await socket.ReceiveAsync(buffer.AsMemory(), CancellationToken.None);
         await WhenLagIsGoneAsync(path);
         await socket.CloseAsync(System.Net.WebSockets.WebSocketCloseStatus.NormalClosure, null, CancellationToken.None);

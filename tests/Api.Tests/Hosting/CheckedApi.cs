@@ -58,12 +58,15 @@ internal static class CheckedApi
             var request = context.Request;
             var operationId = context.GetEndpoint()?.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName;
             OpenApiContract? contract = null;
-            if (request.RouteValues["topicName"] is string topic && request.Path == TypedRecordEndpoints.PathOf(topic))
+            if (request.RouteValues["topicName"] is string topic && request.Path.Value!.Split(':')[0] == TypedRecordEndpoints.PathOf(topic))
             {
                 // topics.json changes with every registration, so this takes the content that it has now.
                 var services = context.RequestServices;
                 var document = new TopicDocument(services.GetRequiredService<RegistryReader>(), services.GetRequiredService<ApiOptions>()).Write([topic]);
                 operationId = (string?)document["paths"]![request.Path.Value!]?[request.Method.ToLowerInvariant()]?["operationId"];
+                // The document has no topic without a schema.
+                if (operationId is null && context.Response.StatusCode < StatusCodes.Status400BadRequest)
+                    return;
                 contract = new OpenApiContract(document.ToJsonString()) { AllowsUndeclaredMembers = true };
             }
             var mediaType = context.Response.ContentType?.Split(';')[0];

@@ -82,7 +82,7 @@ internal sealed class OpenApiContract
         if ((described ?? responses["default"]!)["content"] is not { } content)
             return response.Body.Length == 0 ? [] : ["the body is not documented"];
         if (response.OperationId is "consumeRecords" or "consumePartitionRecords" && response.MediaType is "text/event-stream" or "application/x-ndjson")
-            return StreamedRecords(response).SelectMany(record => Validate(Component("KafkaRecord"), record, isClosed: true));
+            return StreamedRecords(response).SelectMany(record => Validate(ComponentOfLine(record), record, isClosed: true));
         if (response.MediaType is null || content[response.MediaType]?["schema"] is not { } schema)
             return response is { IsAborted: true, Body: "" } ? [] : ["the media type is not documented"];
         if ((string?)schema["format"] == "binary" || !response.MediaType.EndsWith("json", StringComparison.Ordinal) || response.OperationId == "exportSchemas")
@@ -95,6 +95,9 @@ internal sealed class OpenApiContract
     // The last line is incomplete or empty.
     private static IEnumerable<string> StreamedRecords(RecordedResponse response) => response.Body.Split('\n').SkipLast(1)
         .Select(line => line.StartsWith("data: ", StringComparison.Ordinal) ? line["data: ".Length..] : line).Where(line => line.StartsWith('{'));
+
+    private static string ComponentOfLine(string line) =>
+        Component(line.StartsWith("{\"error_code\"", StringComparison.Ordinal) ? nameof(ErrorResponse) : "KafkaRecord");
 
     private static string Component(string name) => $$"""{"$ref":"#/$defs/{{name}}"}""";
 

@@ -28,6 +28,10 @@ public sealed class PlatformProcess : TestProcess
 
     public Uri Registry => new(AddressOf("registry"));
 
+    public Uri Connect => new(AddressOf("connect"));
+
+    public Uri Sql => new(AddressOf("sql"));
+
     public Uri Dashboard => new(AddressOf("dashboard"));
 
     public static Task<PlatformProcess> StartAsync(int brokers = 1, params string[] options) =>

@@ -17,7 +17,8 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
 
     private static readonly string ExposedHeaders = string.Join(
         ", ", HeaderNames.ETag, HeaderNames.Location, ForwardedRequest.IdHeader, HeaderNames.RetryAfter,
-        RateLimits.LimitHeader, RateLimits.RemainingHeader, RateLimits.ResetHeader);
+        RateLimits.LimitHeader, RateLimits.RemainingHeader, RateLimits.ResetHeader,
+        ExtensionHeaders.IdempotencyReplayed, ExtensionHeaders.IdempotencyScope, ExtensionHeaders.StreamPosition);
 
     public Task InvokeAsync(HttpContext context)
     {

@@ -1,16 +1,12 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
-using Platform.Client.Admin;
+using Platform.Client;
 using Platform.Client.Consuming;
+using Platform.Client.Metadata;
 
 namespace Platform.Api.RestProxy.Reading;
 
-/// <summary>Where a reader begins: at the next offset of each partition, at a place in each, or at one offset of all.</summary>
-internal readonly record struct ReadStart(PositionVector? Position, OffsetSpec? Place, long? Offset);
-
-/// <summary>
-/// Reads partitions without a group: where it is, is in the <see cref="Position"/> that the client keeps.
-/// </summary>
+/// <summary>Reads a topic for one request. Its state is the <see cref="Position"/>, which the client keeps.</summary>
 internal sealed class RecordReader : IAsyncDisposable
 {
     /// <summary>Records of one answer.</summary>
@@ -20,20 +16,29 @@ internal sealed class RecordReader : IAsyncDisposable
     private const int PartitionsMaxAgeMs = 5_000;
 
     private readonly KafkaConsumer _consumer;
-    private readonly IReadOnlyDictionary<TopicPartition, long> _ends;
-    private readonly bool _commits;
+    private readonly TopicMetadata _topic;
+    private readonly IReadOnlyDictionary<int, long> _ends;
 
-    private RecordReader(KafkaConsumer consumer, PositionVector position,
-        IReadOnlyDictionary<TopicPartition, long> ends, bool commits = false)
+    private RecordReader(
+        ClusterGateway gateway, TopicOffsets offsets, PositionVector start, IReadOnlyDictionary<int, long> ends, string? group)
     {
-        _consumer = consumer;
-        _ends = ends;
-        _commits = commits;
-        Position = position;
+        (_topic, _ends, Position) = (offsets.Topic, ends, start);
+        _consumer = new KafkaConsumer(gateway.Consumer with
+        {
+            GroupId = group,
+            EnableAutoCommit = false,
+            IsolationLevel = offsets.IsolationLevel,
+            AutoOffsetReset = offsets.From.SkipsMissing ? AutoOffsetReset.Earliest : AutoOffsetReset.None,
+            AllowAutoCreateTopics = false,
+            MetadataMaxAgeMs = PartitionsMaxAgeMs,
+        });
     }
 
     /// <summary>The next offset of every partition.</summary>
     public PositionVector Position { get; }
+
+    /// <summary>Null unless the reader is a stream in a group.</summary>
+    public StreamMember? Member { get; private set; }
 
     /// <summary>Read also partitions that are added to the topic, from their start.</summary>
     public bool IncludesAdded { get; set; }
@@ -42,105 +47,84 @@ internal sealed class RecordReader : IAsyncDisposable
     public bool IsAtEnd => !Unread.Any();
 
     /// <summary>Partitions that have not been read to the end that they had at the start.</summary>
-    public IEnumerable<int> Unread => _ends.Where(end => Position.Next[end.Key.Partition] < end.Value)
-        .Select(end => end.Key.Partition);
+    public IEnumerable<int> Unread => _ends.Where(end => Position.Next[end.Key] < end.Value).Select(end => end.Key);
 
-    /// <exception cref="ProblemException">400 for an offset beyond the end, 404 for an unknown partition.</exception>
+    /// <exception cref="ProblemException">The start does not fit the topic.</exception>
+    public static async Task<RecordReader> OpenAsync(ClusterGateway gateway, TopicOffsets offsets, CancellationToken cancellation) =>
+        await OpenAsync(gateway, offsets, await offsets.StartAsync(cancellation), cancellation);
+
+    /// <summary>Opens a reader at a position that has been checked.</summary>
     public static async Task<RecordReader> OpenAsync(
-        ClusterGateway gateway, IReadOnlyList<TopicPartition> partitions, ReadStart from,
-        CancellationToken cancellation)
+        ClusterGateway gateway, TopicOffsets offsets, PositionVector start, CancellationToken cancellation)
     {
-        var ends = await OffsetsAsync(gateway, partitions, OffsetSpec.Latest, cancellation);
-        var starts = from.Place is { } first ? await OffsetsAsync(gateway, partitions, first, cancellation) : null;
-        var position = new PositionVector();
-        foreach (var partition in partitions)
-        {
-            var end = ends[partition];
-            // A timestamp after the last record has no offset: the reader waits at the end.
-            var start = from.Position?.Next.GetValueOrDefault(partition.Partition, -1) is long known and >= 0 ? known
-                : from.Offset ?? (starts![partition] is var found and >= 0 ? found : end);
-            // One offset for all partitions of a topic means as far as each of them goes.
-            if (start > end && partitions.Count > 1)
-                start = end;
-            if (start > end)
-                throw new ProblemException(40002,
-                    $"Offset {start} of {partition} is beyond the log end offset, {end}.");
-            position.Advance(partition.Partition, start);
-        }
-        var consumer = new KafkaConsumer(ConsumerOptions.From(gateway.Options) with
-        {
-            ClientId = "platform-api-reader",
-            // Below the start retention has deleted what was asked for; the offsets in the answer tell it.
-            AutoOffsetReset = AutoOffsetReset.Earliest,
-            AllowAutoCreateTopics = false,
-            MetadataMaxAgeMs = PartitionsMaxAgeMs,
-        });
-        consumer.Assign(partitions);
-        foreach (var partition in partitions)
-            consumer.Seek(partition, position.Next[partition.Partition]);
-        return new RecordReader(consumer, position, ends);
+        var reader = new RecordReader(gateway, offsets, start, await offsets.EndsAsync(cancellation), group: null);
+        reader._consumer.Assign(start.Next.Keys.Select(offsets.At));
+        foreach (var (partition, next) in start.Next)
+            reader._consumer.Seek(offsets.At(partition), next);
+        return reader;
     }
 
-    /// <summary>Reads as a member of a group, from where the group has committed.</summary>
-    public static RecordReader Join(ClusterGateway gateway, string topic, string group, ReadStart from)
+    /// <summary>Reads as a member of a group, and commits the position with which the client has reconnected.</summary>
+    public static async Task<RecordReader> JoinAsync(
+        ClusterGateway gateway, TopicOffsets offsets, string group, CancellationToken cancellation)
     {
-        var consumer = new KafkaConsumer(ConsumerOptions.From(gateway.Options) with
-        {
-            ClientId = "platform-api-reader",
-            GroupId = group,
-            EnableAutoCommit = false,
-            AutoOffsetReset = from.Place == OffsetSpec.Earliest ? AutoOffsetReset.Earliest : AutoOffsetReset.Latest,
-            AllowAutoCreateTopics = false,
-        });
-        consumer.Subscribe([topic]);
-        return new RecordReader(consumer, new PositionVector(), new Dictionary<TopicPartition, long>(), commits: true);
+        var groupOffsets = new GroupOffsets(gateway, group, offsets);
+        var start = await groupOffsets.StartAsync(member: null, cancellation);
+        await groupOffsets.TryCommitAsync(offsets.Resumed(), offsets.From.Position?.Member, cancellation);
+        await groupOffsets.RequireReadAsync(start, cancellation);
+        var reader = new RecordReader(gateway, offsets, start, new Dictionary<int, long>(), group);
+        reader.Member = new StreamMember(reader._consumer, groupOffsets, start, offsets.Topic.Name);
+        reader._consumer.Subscribe([offsets.Topic.Name], reader.Member);
+        return reader;
     }
 
-    /// <summary>Everything that was polled has been handed to the client: a group goes on behind it.</summary>
-    public async ValueTask DeliveredAsync(CancellationToken cancellation)
-    {
-        if (_commits && Position.Next.Count > 0)
-            await _consumer.CommitAsync(cancellation);
-    }
-
-    public ValueTask<IReadOnlyList<ConsumeResult>> PollAsync(TimeSpan timeout, CancellationToken cancellation)
+    /// <exception cref="ProblemException">410 if the topic was replaced, or no longer has the next record.</exception>
+    public async ValueTask<IReadOnlyList<ConsumeResult>> PollAsync(TimeSpan timeout, CancellationToken cancellation)
     {
         if (IncludesAdded)
             AssignAdded();
-        return _consumer.PollAsync(timeout, cancellation);
+        try
+        {
+            var records = await _consumer.PollAsync(timeout, cancellation);
+            RequireSameTopic();
+            return StoredSecrets.Hide(records);
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.OffsetOutOfRange)
+        {
+            RequireSameTopic();
+            throw ReadProblems.OutOfRange(_topic.Name);
+        }
     }
 
-    private void AssignAdded()
-    {
-        var assigned = _consumer.Assignment;
-        var topic = _consumer.Cluster.Metadata.Topics.GetValueOrDefault(assigned[0].Topic);
-        if (topic is null || topic.Partitions.Count <= assigned.Count)
-            return;
-        var added = topic.Partitions.Select(one => new TopicPartition(topic.Name, one.Index)).Except(assigned).ToList();
-        _consumer.Assign([.. assigned, .. added]);
-        _consumer.SeekToBeginning(added);
-    }
-
-    /// <summary>Passes over offsets that hold no record, such as those that compaction removed.</summary>
+    /// <summary>Passes over offsets without a record to return: compacted, aborted or transaction markers.</summary>
+    /// <remarks>Only for a caller that has handled every polled record.</remarks>
     public void SkipHoles()
     {
-        foreach (var partition in _ends.Keys)
+        foreach (var partition in _consumer.Assignment)
         {
-            if (_consumer.Position(partition) is { } next && next > Position.Next[partition.Partition])
+            if (_consumer.Position(partition) is { } next && next > Position.Next.GetValueOrDefault(partition.Partition, -1))
                 Position.Advance(partition.Partition, next);
         }
     }
 
     public ValueTask DisposeAsync() => _consumer.DisposeAsync();
 
-    private static async Task<Dictionary<TopicPartition, long>> OffsetsAsync(ClusterGateway gateway,
-        IReadOnlyList<TopicPartition> partitions, OffsetSpec spec, CancellationToken cancellation)
+    // A consumer keeps its offsets when a topic is created again under the same name.
+    private void RequireSameTopic()
     {
-        var found = await gateway.Admin.ListOffsetsAsync(partitions, spec, cancellation);
-        var offsets = new Dictionary<TopicPartition, long>();
-        foreach (var (partition, result) in found)
-            offsets[partition] = result.Error == ErrorCode.None ? result.Offset : throw new ProblemException(
-                KafkaProblems.CodeOf(result.Error), $"{partition}: {result.Error.Describe()}");
-        return offsets;
+        var id = _consumer.Cluster.Metadata.TopicId(_topic.Name);
+        if (id != Uuid.Zero && id != _topic.Id)
+            throw ReadProblems.TopicReplaced(_topic.Name);
+    }
+
+    private void AssignAdded()
+    {
+        var assigned = _consumer.Assignment;
+        var topic = _consumer.Cluster.Metadata.Topics.GetValueOrDefault(_topic.Name);
+        if (topic is null || topic.Partitions.Count <= assigned.Count)
+            return;
+        var added = topic.Partitions.Select(one => new TopicPartition(topic.Name, one.Index)).Except(assigned).ToList();
+        _consumer.Assign([.. assigned, .. added]);
+        _consumer.SeekToBeginning(added);
     }
 }

@@ -52,7 +52,8 @@ internal sealed class TopicDocument(RegistryReader registry, ApiOptions options)
         _names[name] = topic;
         var value = Describe(valueSchema, $"{name}Value");
         var key = Latest($"{topic}-key") is { } keySchema ? Describe(keySchema, $"{name}Key") : null;
-        _paths[TypedRecordEndpoints.PathOf(topic)] = new TopicOperations(_schemas, topic, name).Write(key, value);
+        foreach (var (suffix, item) in new TopicOperations(_schemas, topic, name).Write(key, value))
+            _paths[TypedRecordEndpoints.PathOf(topic) + suffix] = item;
     }
 
     private StoredSchema? Latest(string subject) =>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Platform.Api.Http;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.V3.Consume;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
@@ -23,7 +24,23 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
           "ProduceResult": {"type": "object", "required": ["error_code", "topic_name", "partition_id", "offset", "timestamp"], "properties": {
             "error_code": {"type": "integer", "format": "int32", "description": "Always 200. A rejected record gets an HTTP error."},
             "topic_name": {"type": "string"}, "partition_id": {"type": "integer", "format": "int32"},
-            "offset": {"type": "integer", "format": "int64"}, "timestamp": {"type": "string", "format": "date-time"}}}
+            "offset": {"type": "integer", "format": "int64"}, "timestamp": {"type": "string", "format": "date-time"}}},
+          "ProduceResults": {"type": "object", "required": ["data"], "properties": {
+            "data": {"type": "array", "items": {"$ref": "#/components/schemas/ProduceResult"}}}},
+          "PollRequest": {"type": "object", "required": ["group"], "properties": {
+            "group": {"type": "string"},
+            "member": {"type": ["null", "string"], "description": "The name of the worker. It must be unique in the group."},
+            "position": {"type": ["null", "string"], "description": "The position of the previous page."},
+            "offset": {"type": ["null", "string"], "description": "Where a new group starts: earliest (the default) or latest."},
+            "max_records": {"type": ["null", "integer"], "format": "int32"},
+            "wait_ms": {"type": ["null", "integer"], "format": "int32"},
+            "isolation_level": {"type": ["null", "string"], "description": "read_committed or read_uncommitted."},
+            "skip_missing": {"type": ["null", "boolean"], "description": "Continue at the oldest record if records were deleted."},
+            "key": {"type": ["null", "string"], "description": "Selects the records with this key."},
+            "headers": {"type": ["null", "array"], "items": {"type": "string"}, "description": "Selects by name=value."}}},
+          "CommitRequest": {"type": "object", "required": ["group", "position"], "properties": {
+            "group": {"type": "string"}, "position": {"type": "string"},
+            "leave_group": {"type": ["null", "boolean"], "description": "Hands the member's partitions to the others at once."}}}
         }
         """;
 
@@ -40,8 +57,8 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
     /// <summary>The components that all topics share.</summary>
     public static JsonObject NewSchemas() => JsonNode.Parse(SharedSchemas)!.AsObject();
 
-    /// <summary>Returns the path item. A topic without a key schema has text keys.</summary>
-    public JsonObject Write(JsonObject? keySchema, JsonObject valueSchema)
+    /// <summary>Returns the path items, by what follows the path of the records. A topic without a key schema has text keys.</summary>
+    public Dictionary<string, JsonObject> Write(JsonObject? keySchema, JsonObject valueSchema)
     {
         var key = keySchema is null ? "TextKey" : AddPart("Key", keySchema);
         var value = AddPart("Value", valueSchema);
@@ -63,7 +80,14 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
             ["value"] = OpenApiJson.OrNull(OpenApiJson.Reference(value)),
         });
         var page = Add("Page", ["position", "data"], new JsonObject { ["position"] = OpenApiJson.Scalar("string"), ["data"] = ArrayOf(consumed) });
-        return new JsonObject { ["post"] = Produce(produced), ["get"] = Consume(page) };
+        var batch = Add("Batch", ["records"], new JsonObject { ["records"] = ArrayOf(produced) });
+        return new()
+        {
+            [""] = new() { ["post"] = Produce(produced), ["get"] = Consume(page) },
+            [":batch"] = new() { ["post"] = ProduceBatch(batch) },
+            [":poll"] = new() { ["post"] = Poll(page) },
+            [":commit"] = new() { ["post"] = Commit() },
+        };
     }
 
     // A consumed key or value that cannot be decoded has "error" and "raw" instead of "data".
@@ -91,8 +115,38 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
         ["operationId"] = $"produce{name}",
         ["summary"] = $"Produce a record to {topic}",
         ["description"] = "Keys and values are written with the latest schema of their subject, or with schema_id if it is set.",
-        ["requestBody"] = new JsonObject { ["required"] = true, ["content"] = Content(record) },
+        ["parameters"] = IdempotencyKey(),
+        ["requestBody"] = Body(record),
         ["responses"] = Responses("ProduceResult"),
+    };
+
+    private JsonObject ProduceBatch(string batch) => new()
+    {
+        ["operationId"] = $"batchProduce{name}",
+        ["summary"] = $"Produce up to {TypedProduce.MaxBatchRecords} records to {topic}",
+        ["description"] = "An invalid record rejects the whole batch. After any other error, some records may have been written: "
+            + "a retry with the same Idempotency-Key writes only the others.",
+        ["parameters"] = IdempotencyKey(),
+        ["requestBody"] = Body(batch),
+        ["responses"] = Responses("ProduceResults"),
+    };
+
+    private JsonObject Poll(string page) => new()
+    {
+        ["operationId"] = $"poll{name}",
+        ["summary"] = $"Read records of {topic} as a member of a consumer group",
+        ["description"] = GroupReadEndpoints.PollDescription,
+        ["requestBody"] = Body("PollRequest"),
+        ["responses"] = Responses(page),
+    };
+
+    private JsonObject Commit() => new()
+    {
+        ["operationId"] = $"commit{name}",
+        ["summary"] = $"Commit a position in {topic} for a consumer group",
+        ["description"] = GroupReadEndpoints.CommitDescription,
+        ["requestBody"] = Body("CommitRequest"),
+        ["responses"] = Responses(success: null),
     };
 
     private JsonObject Consume(string page) => new()
@@ -105,16 +159,32 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
             Query("position", OpenApiJson.Scalar("string"), "The position of the previous page."),
             Query("max_records", OpenApiJson.Scalar("integer", "int32"), $"The default is {ConsumeQuery.DefaultRecords}."),
             Query("wait_ms", OpenApiJson.Scalar("integer", "int32"), $"How long to wait for records. The default is {ConsumeQuery.DefaultWaitMs}."),
-            Query("timestamp", OpenApiJson.Scalar("string"), "The time to start at, in ISO 8601 or in milliseconds since 1970.")),
+            Query("timestamp", OpenApiJson.Scalar("string"), "The time to start at, in ISO 8601 or in milliseconds since 1970."),
+            Query("isolation_level", OpenApiJson.Scalar("string"), "read_committed or read_uncommitted."),
+            Query("skip_missing", OpenApiJson.Scalar("boolean"), "Continue at the oldest record if records were deleted."),
+            Query("key", OpenApiJson.Scalar("string"), "Selects the records with this key."),
+            Query("header", new() { ["type"] = "array", ["items"] = OpenApiJson.Scalar("string") }, "Selects by name=value.")),
         ["responses"] = Responses(page),
     };
 
     private static JsonObject Query(string parameter, JsonObject schema, string description) =>
         new() { ["name"] = parameter, ["in"] = "query", ["description"] = description, ["schema"] = schema };
 
-    private static JsonObject Responses(string success)
+    private static JsonArray IdempotencyKey() => new(new JsonObject
     {
-        var responses = new JsonObject { ["200"] = new JsonObject { ["description"] = "OK", ["content"] = Content(success) } };
+        ["name"] = IdempotencyMiddleware.Header,
+        ["in"] = "header",
+        ["description"] = IdempotencyMiddleware.Description,
+        ["schema"] = OpenApiJson.Scalar("string"),
+    });
+
+    private static JsonObject Body(string component) => new() { ["required"] = true, ["content"] = Content(component) };
+
+    private static JsonObject Responses(string? success)
+    {
+        var responses = success is null
+            ? new JsonObject { ["204"] = new JsonObject { ["description"] = "No Content" } }
+            : new JsonObject { ["200"] = new JsonObject { ["description"] = "OK", ["content"] = Content(success) } };
         foreach (var (status, description) in Errors)
             responses[status] = new JsonObject { ["description"] = description, ["content"] = Content(nameof(ErrorResponse)) };
         return responses;

@@ -1,13 +1,11 @@
-using System.Buffers;
 using Platform.Api.Http;
-using Platform.Api.Http.Idempotency;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.RestProxy.V3.Consume;
 using Platform.Api.RestProxy.V3.Records;
 using Platform.Api.SchemaRegistry.Registration;
 using Platform.Api.Serialization;
-using Platform.Client;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
 
@@ -18,59 +16,45 @@ internal static class TypedRecordEndpoints
 
     public static void MapTypedRecords(this RouteGroupBuilder v3)
     {
-        var records = v3.MapGroup("/topics/{topicName}/records").ExcludeFromDescription();
-        records.MapPost("", ProduceAsync).Takes<ProduceRequest>();
-        records.MapGet("", ConsumeAsync).WithMetadata(ConsumeEndpoints.StreamTypes, new RefusesHead());
+        var topic = v3.MapGroup("/topics/{topicName}").ExcludeFromDescription();
+        topic.MapPost("/records", (HttpContext context, string topicName) => ProduceAsync(context, topicName, isBatch: false))
+            .Takes<ProduceRequest>().WithMetadata(OwnIdempotency.WithPlan);
+        topic.MapPost("/records:batch", (HttpContext context, string topicName) => ProduceAsync(context, topicName, isBatch: true))
+            .Takes<ProduceRequest>().WithMetadata(OwnIdempotency.WithPlan);
+        topic.MapGet("/records", ConsumeAsync).WithMetadata(ConsumeEndpoints.StreamTypes, new RefusesHead());
+        topic.MapPost("/records:poll", PollAsync).Takes<PollRecordsRequest>().WithMetadata(OwnIdempotency.ReadOnly);
+        topic.MapPost("/records:commit", GroupReadEndpoints.CommitAsync).Takes<CommitRecordsRequest>();
     }
 
-    // A request has exactly one record, so that the HTTP status can report a failure. Generated clients throw only for a status.
-    private static async Task ProduceAsync(
-        HttpContext context, ClusterGateway gateway, RecordProducer producer, RegistryReader registry, SchemaSerializer serializer, string topicName)
+    private static async Task ProduceAsync(HttpContext context, string topicName, bool isBatch)
     {
-        var cancellation = context.RequestAborted;
-        var clusterId = await gateway.ClusterIdAsync(cancellation);
-        var topic = await RecordEndpoints.TopicAsync(producer, PathSegment.Decode(topicName), partition: 0, cancellation);
+        var services = context.RequestServices;
+        var producer = services.GetRequiredService<RecordProducer>();
+        var clusterId = await services.GetRequiredService<ClusterGateway>().ClusterIdAsync(context.RequestAborted);
+        var topic = await RecordEndpoints.TopicAsync(producer, PathSegment.Decode(topicName), partition: 0, context.RequestAborted);
+        var target = new ProduceTarget(context, producer, services.GetRequiredService<SchemaSerializer>(), topic);
+        var produce = new TypedProduce(context, target, clusterId, () => HasKeySchema(context, topic.Name));
         using var body = await JsonBody.ReadDocumentAsync(context);
-        var record = ProduceRecordParser.Parse(body.RootElement);
-        try
-        {
-            // A generated client omits data that the caller forgot to set, and a tombstone deletes the key.
-            if (record.Value?.Pending is { Data: null })
-                throw ProblemException.Invalid("value.data is missing. To write a tombstone, set value to null.");
-            if (record.Key?.Pending is { Type: null, Choice.IsEmpty: true, Data: { } text } && !HasKeySchema(registry, serializer, topic.Name))
-                record = record with { Key = PlainData.Encode("key", "STRING", text) };
-            record = await RecordStream.ResolveAsync(serializer, topic.Name, record, cancellation, isTyped: true);
-            var whole = await RecordStream.ToRecordAsync(producer, topic, record, TraceHeaders.Of(context), cancellation);
-            var sent = producer.SendAsync(whole, out var accepted, cancellation);
-            await accepted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var result = new ArrayBufferWriter<byte>();
-            using var writer = new ProduceResultWriter(clusterId, topic.Name);
-            writer.Write(result, await sent, PartSummary.Of(record.Key), PartSummary.Of(record.Value));
-            await JsonAnswer.WriteAsync(context, result.WrittenSpan.ToArray(), MediaTypes.Json);
-        }
-        catch (KafkaException error) when (error.IsOutcomeUnknown)
-        {
-            // The record may have been written, so a retry with the same Idempotency-Key must not write it again.
-            RecordOutcomes.Of(context)?.Add(error);
-            throw;
-        }
-        finally
-        {
-            record.Release();
-        }
+        await (isBatch ? produce.ProduceBatchAsync(body.RootElement) : produce.ProduceOneAsync(body.RootElement));
     }
 
     private static Task ConsumeAsync(
-        HttpContext context, ClusterGateway gateway, RegistryReader registry, SchemaSerializer serializer, string topicName,
-        [AsParameters] ConsumeParameters query)
+        HttpContext context, ClusterGateway gateway, string topicName, [AsParameters] ConsumeParameters query) =>
+        ConsumeEndpoints.ReadTypedAsync(context, gateway, topicName, query, KeyFormatOf(context, topicName));
+
+    private static async Task PollAsync(HttpContext context, ClusterGateway gateway, string topicName)
     {
-        var hasKeySchema = HasKeySchema(registry, serializer, PathSegment.Decode(topicName));
-        return ConsumeEndpoints.ReadTypedAsync(context, gateway, topicName, query, hasKeySchema ? RecordFormat.Typed : RecordFormat.String);
+        var links = await ResourceLinks.ForAsync(context, gateway, await gateway.ClusterIdAsync(context.RequestAborted));
+        var self = $"{links.VersionUrl}/topics/{Uri.EscapeDataString(PathSegment.Decode(topicName))}/records";
+        await GroupReadEndpoints.PollAsync(context, gateway, topicName, self, KeyFormatOf(context, topicName));
     }
 
-    private static bool HasKeySchema(RegistryReader registry, SchemaSerializer serializer, string topic)
+    private static RecordFormat KeyFormatOf(HttpContext context, string topicName) =>
+        HasKeySchema(context, PathSegment.Decode(topicName)) ? RecordFormat.Typed : RecordFormat.String;
+
+    private static bool HasKeySchema(HttpContext context, string topic)
     {
-        serializer.CheckLoaded();
-        return TopicDocument.LatestOf(registry, $"{topic}-key") is not null;
+        context.RequestServices.GetRequiredService<SchemaSerializer>().CheckLoaded();
+        return TopicDocument.LatestOf(context.RequestServices.GetRequiredService<RegistryReader>(), $"{topic}-key") is not null;
     }
 }

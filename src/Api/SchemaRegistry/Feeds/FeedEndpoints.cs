@@ -34,17 +34,23 @@ internal static class FeedEndpoints
     private static async Task StreamChangesAsync(HttpContext context, SchemaChangeFeed feed, ApiOptions options)
     {
         var last = context.Request.Headers["Last-Event-ID"].ToString();
-        long? after = long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var seen) ? seen : null;
+        long? after = long.TryParse(last, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seen) ? seen : null;
         using var subscription = feed.Subscribe(after) ?? throw new ProblemException(
             StatusCodes.Status429TooManyRequests, $"The limit of {SchemaChangeFeed.MaxListeners} clients of /changes is reached. Retry later.");
+        if (subscription.HasGap)
+        {
+            throw new ProblemException(StatusCodes.Status410Gone, $"More than the limit of {SchemaChangeFeed.MaxKept} changes "
+                + "have happened since this Last-Event-ID. Connect without it, and read /export.");
+        }
         context.Response.SetStreamHeaders(EventStream);
-        await context.Response.WriteAsync(": here are the changes\n\n", context.RequestAborted);
+        await context.Response.WriteAsync(
+            string.Create(CultureInfo.InvariantCulture, $": here are the changes\nid: {subscription.StartsAfter}\n\n"), context.RequestAborted);
         foreach (var change in subscription.Missed)
             await WriteAsync(context, change);
         await context.Response.Body.FlushAsync(context.RequestAborted);
         try
         {
-            await FollowAsync(context, subscription, options.Time);
+            await context.RunUntilStoppingAsync(cancellation => FollowAsync(context, subscription, options.Time, cancellation));
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
@@ -53,12 +59,12 @@ internal static class FeedEndpoints
     }
 
     private static async Task FollowAsync(
-        HttpContext context, SchemaChangeFeed.Subscription subscription, TimeProvider time)
+        HttpContext context, SchemaChangeFeed.Subscription subscription, TimeProvider time, CancellationToken cancellation)
     {
-        var more = subscription.Changes.WaitToReadAsync(context.RequestAborted).AsTask();
+        var more = subscription.Changes.WaitToReadAsync(cancellation).AsTask();
         while (true)
         {
-            if (await Task.WhenAny(more, Task.Delay(KeepAlive, time, context.RequestAborted)) != more)
+            if (await Task.WhenAny(more, Task.Delay(KeepAlive, time, cancellation)) != more)
             {
                 await context.Response.WriteAsync(": still here\n\n", context.RequestAborted);
             }
@@ -68,9 +74,9 @@ internal static class FeedEndpoints
                     return;
                 while (subscription.Changes.TryRead(out var change))
                     await WriteAsync(context, change);
-                more = subscription.Changes.WaitToReadAsync(context.RequestAborted).AsTask();
+                more = subscription.Changes.WaitToReadAsync(cancellation).AsTask();
             }
-            await context.Response.Body.FlushAsync(context.RequestAborted);
+            await context.Response.Body.FlushAsync(cancellation);
         }
     }
 

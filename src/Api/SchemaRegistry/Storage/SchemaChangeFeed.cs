@@ -48,6 +48,8 @@ internal sealed class SchemaChangeFeed
     private readonly Lock _lock = new();
     private readonly Queue<SchemaChange> _kept = new();
     private readonly List<Channel<SchemaChange>> _listeners = [];
+    private long _lastOffset = -1;
+    private long _lastDroppedOffset = -1;
 
     public void Publish(SchemaChange change)
     {
@@ -56,8 +58,9 @@ internal sealed class SchemaChangeFeed
         lock (_lock)
         {
             _kept.Enqueue(change);
+            _lastOffset = change.Offset;
             if (_kept.Count > MaxKept)
-                _kept.Dequeue();
+                _lastDroppedOffset = _kept.Dequeue().Offset;
             _listeners.RemoveAll(listener => !listener.Writer.TryWrite(change) && listener.Writer.TryComplete());
         }
     }
@@ -66,7 +69,10 @@ internal sealed class SchemaChangeFeed
     public void Clear()
     {
         lock (_lock)
+        {
             _kept.Clear();
+            _lastOffset = _lastDroppedOffset = -1;
+        }
     }
 
     /// <summary>Changes after an offset that are still known, and from then on every new one.</summary>
@@ -80,7 +86,11 @@ internal sealed class SchemaChangeFeed
             var channel = Channel.CreateBounded<SchemaChange>(MaxBehind);
             _listeners.Add(channel);
             return new Subscription(this, channel,
-                afterOffset is { } after ? [.. _kept.Where(change => change.Offset > after)] : []);
+                afterOffset is { } after ? [.. _kept.Where(change => change.Offset > after)] : [])
+            {
+                StartsAfter = afterOffset ?? _lastOffset,
+                HasGap = afterOffset < _lastDroppedOffset,
+            };
         }
     }
 
@@ -96,6 +106,12 @@ internal sealed class SchemaChangeFeed
     {
         /// <summary>What happened since the listener was last here.</summary>
         public IReadOnlyList<SchemaChange> Missed { get; } = missed;
+
+        /// <summary>The offset with which the listener can resume before its first change.</summary>
+        public long StartsAfter { get; init; }
+
+        /// <summary>True if some of the changes that the listener has missed are no longer kept.</summary>
+        public bool HasGap { get; init; }
 
         /// <summary>What happens from now on.</summary>
         public ChannelReader<SchemaChange> Changes => channel.Reader;

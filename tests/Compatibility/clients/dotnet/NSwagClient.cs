@@ -25,7 +25,8 @@ internal sealed class NSwagClient(string restUrl, string registryUrl) : IClient
         var clusterId = await ClusterIdAsync();
         var part = new ProduceData { Type = type, Schema_id = schemaId, Data = JsonConvert.DeserializeObject(data) };
         await _rest.ProduceRecordAsync(clusterId, topic, null, new() { Key = part, Value = part });
-        var record = (await _rest.ConsumeRecordsAsync(clusterId, topic, null, null, null, null, null, null, null, null, null, null)).Data.Single();
+        var record = (await _rest.ConsumeRecordsAsync(
+            clusterId, topic, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null)).Data.Single();
         return (JsonConvert.SerializeObject(record.Key.Data), JsonConvert.SerializeObject(record.Value.Data));
     }
 
@@ -52,7 +53,8 @@ internal sealed class NSwagClient(string restUrl, string registryUrl) : IClient
         };
         try
         {
-            return ((await _topics.ProduceOrdersAsync(new() { Key = new() { Data = key }, Value = new() { Data = data } })).Partition_id, null);
+            var batch = new Typed.OrdersBatch { Records = [new() { Key = new() { Data = key }, Value = new() { Data = data } }] };
+            return ((await _topics.BatchProduceOrdersAsync(idempotency_Key: key, batch)).Data.Single().Partition_id, null);
         }
         catch (Typed.ApiException<Typed.ErrorResponse> error)
         {
@@ -62,7 +64,7 @@ internal sealed class NSwagClient(string restUrl, string registryUrl) : IClient
 
     public async Task<Order> ConsumeOrderAsync(string key)
     {
-        var data = (await _topics.ConsumeOrdersAsync(null, null, null, null, null)).Data.Single(record => record.Key.Data == key).Value.Data;
+        var data = (await _topics.ConsumeOrdersAsync(null, null, null, null, null, null, null, key, null)).Data.Single().Value.Data;
         var line = data.Lines.Single();
         return new Order(data.Id, data.Amount, data.At, DateOnly.FromDateTime(data.Day.DateTime), Convert.ToBase64String(data.Payload), line.Sku,
             line.Quantity, data.Note, data.Discount, data.Gift is not null);
@@ -70,9 +72,9 @@ internal sealed class NSwagClient(string restUrl, string registryUrl) : IClient
 
     public async Task CopySamplesAsync()
     {
-        await _topics.ProduceAvroAsync(new() { Value = (await _topics.ConsumeAvroAsync(null, null, null, null, null)).Data.First().Value });
-        await _topics.ProduceProtobufAsync(new() { Value = (await _topics.ConsumeProtobufAsync(null, null, null, null, null)).Data.First().Value });
-        await _topics.ProduceJsonAsync(new() { Value = (await _topics.ConsumeJsonAsync(null, null, null, null, null)).Data.First().Value });
+        await _topics.ProduceAvroAsync(null, new() { Value = (await _topics.PollAvroAsync(new() { Group = "avro" })).Data.First().Value });
+        await _topics.ProduceProtobufAsync(null, new() { Value = (await _topics.PollProtobufAsync(new() { Group = "protobuf" })).Data.First().Value });
+        await _topics.ProduceJsonAsync(null, new() { Value = (await _topics.PollJsonAsync(new() { Group = "json" })).Data.First().Value });
     }
 
     private async Task<string> ClusterIdAsync() => (await _rest.ListKafkaClustersAsync(null, null)).Data.First().Cluster_id;

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 
-const [source, rest, registry] = process.argv.slice(2);
+const [source, rest, registry, connect, sql] = process.argv.slice(2);
 const here = dirname(fileURLToPath(import.meta.url));
 const modules = join(here, 'node_modules');
 const folder = mkdtempSync(join(tmpdir(), 'generated-clients-'));
@@ -19,15 +19,21 @@ try {
   symlinkSync(modules, join(folder, 'node_modules'));
   writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
   const names = ['v1', 'topics'];
-  // Both downloads come first, because the server closes an idle connection while a generator blocks this process.
+  // The downloads come first, because the server closes an idle connection while a generator blocks this process.
   for (const name of names)
     writeFileSync(join(folder, `${name}.json`), await (await fetch(`${source}/openapi/${name}.json`)).text());
+  const services = { connect, sql };
+  for (const [name, url] of Object.entries(services))
+    writeFileSync(join(folder, `${name}.json`), await (await fetch(`${url}/openapi/${name}.json`)).text());
   for (const name of names) {
     for (const command of documented)
       run(command.replaceAll('topics', name));
   }
+  for (const name of Object.keys(services))
+    run(documented[0].replaceAll('topics', name));
 
-  copyFileSync(join(here, 'scenario.ts'), join(folder, 'scenario.ts'));
+  for (const file of ['scenario.ts', 'services.ts'])
+    copyFileSync(join(here, file), join(folder, file));
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({
     compilerOptions: {
       strict: true, target: 'es2022', module: 'es2022', moduleResolution: 'bundler', skipLibCheck: true,
@@ -37,9 +43,11 @@ try {
   }));
   run('tsc -p tsconfig.json');
   buildSync({
-    absWorkingDir: folder, entryPoints: ['out/scenario.js'], bundle: true, format: 'esm', outfile: 'scenario.mjs',
+    absWorkingDir: folder, entryPoints: ['out/scenario.js', 'out/services.js'], bundle: true, format: 'esm', outdir: 'bundled',
   });
-  const { scenario } = await import(join(folder, 'scenario.mjs'));
+  const { useServices } = await import(join(folder, 'bundled/services.js'));
+  await useServices(connect, sql);
+  const { scenario } = await import(join(folder, 'bundled/scenario.js'));
   console.log(JSON.stringify(await scenario(rest, registry)));
 } catch (error) {
   console.error(`${error.stdout ?? ''}${error.stderr ?? ''}${error.stack}`);

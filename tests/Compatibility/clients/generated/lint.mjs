@@ -2,14 +2,15 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-const [rest] = process.argv.slice(2);
+const [rest, , , connect, sql] = process.argv.slice(2);
 const redocly = fileURLToPath(new URL('node_modules/@redocly/cli/bin/cli.js', import.meta.url));
 const env = { ...process.env, REDOCLY_TELEMETRY: 'off', REDOCLY_SUPPRESS_UPDATE_NOTICE: 'true' };
 
 // The documents of the single APIs are subsets of v1. One of them checks that a subset is complete.
-const problems = ['v1', 'v1-3.0', 'rest-v2', 'topics'].flatMap(name => {
+const servers = { v1: rest, 'v1-3.0': rest, 'rest-v2': rest, topics: rest, connect, sql };
+const problems = Object.entries(servers).flatMap(([name, server]) => {
   const { stdout, stderr } = spawnSync(
-    process.execPath, [redocly, 'lint', `${rest}/openapi/${name}.json`, '--format=json', '--max-problems=10000'], { env, encoding: 'utf8' });
+    process.execPath, [redocly, 'lint', `${server}/openapi/${name}.json`, '--format=json', '--max-problems=10000'], { env, encoding: 'utf8' });
   if (!stdout)
     throw new Error(stderr);
   return JSON.parse(stdout).problems

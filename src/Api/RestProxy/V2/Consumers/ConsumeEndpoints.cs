@@ -8,16 +8,8 @@ namespace Platform.Api.RestProxy.V2.Consumers;
 /// <summary>Reading records.</summary>
 internal static class ConsumeEndpoints
 {
-    /// <summary>
-    /// How long a read waits when neither the client nor the instance says (consumer.request.timeout.ms).
-    /// </summary>
-    public const int DefaultTimeoutMs = 1_000;
-
     /// <summary>A read waits no longer than this, so that connections are not held for ever.</summary>
     public const int MaxTimeoutMs = 60_000;
-
-    /// <summary>Bytes of keys and values of one answer (consumer.request.max.bytes).</summary>
-    public const long MaxBytes = 64 * 1024 * 1024;
 
     public static void MapConsume(this RouteGroupBuilder v2) =>
         v2.MapGet(ConsumerEndpoints.InstancePath + "/records", ReadAsync).WithName("consumeRecordsV2")
@@ -29,7 +21,7 @@ internal static class ConsumeEndpoints
             .WithSummary("Fetch records, waiting until some are available or the timeout expires");
 
     private static async Task ReadAsync(HttpContext context, ConsumerInstances instances, ClusterGateway gateway,
-        SchemaSerializer serializer, string group, string instance, int? timeout, long? max_bytes, string? fields)
+        SchemaSerializer serializer, ApiOptions options, string group, string instance, int? timeout, long? max_bytes, string? fields)
     {
         var consumer = instances.Require(group, instance);
         var more = ExtraFieldNames.Of(fields, context.Request.Headers.Accept);
@@ -37,13 +29,13 @@ internal static class ConsumeEndpoints
         await using var turn = await instances.EnterAsync(consumer, context);
         await consumer.AutoCommitAsync(context.RequestAborted);
         await LookForTopicsAsync(consumer, gateway, context.RequestAborted);
-        var deadline = consumer.NowMs + TimeoutOf(timeout, consumer.Settings.RequestTimeoutMs);
+        var deadline = consumer.NowMs + TimeoutOf(timeout, consumer.Settings.RequestTimeoutMs, options);
         using var page = new RecordPage(consumer.Settings.Format, serializer, more);
-        var maxBytes = Math.Clamp(max_bytes ?? MaxBytes, 0, MaxBytes);
+        var maxBytes = MaxBytesOf(max_bytes, options);
         var arrived = false;
         try
         {
-            await FillAsync(page, consumer, deadline, maxBytes, context.RequestAborted);
+            await context.RunUntilStoppingAsync(cancellation => FillAsync(page, consumer, deadline, maxBytes, cancellation));
             await page.WriteAsync(context);
             arrived = !context.RequestAborted.IsCancellationRequested;
         }
@@ -90,10 +82,13 @@ internal static class ConsumeEndpoints
     }
 
     /// <summary>How long a read waits.</summary>
-    public static int TimeoutOf(int? asked, int? own)
+    public static int TimeoutOf(int? asked, int? own, ApiOptions options)
     {
-        var timeout =
-            asked is { } first && own is { } second ? Math.Min(first, second) : asked ?? own ?? DefaultTimeoutMs;
-        return Math.Clamp(timeout, 0, MaxTimeoutMs);
+        var timeout = asked is { } first && own is { } second ? Math.Min(first, second) : asked ?? own;
+        return Math.Clamp(timeout ?? options.ConsumerRequestTimeoutMs, 0, MaxTimeoutMs);
     }
+
+    /// <summary>Bytes of keys and values of one response.</summary>
+    public static long MaxBytesOf(long? asked, ApiOptions options) =>
+        Math.Clamp(asked ?? long.MaxValue, 0, options.ConsumerRequestMaxBytes);
 }

@@ -41,7 +41,7 @@ internal static class ConsumerEndpoints
     {
         var request = await JsonBody.ReadOptionalAsync<CreateConsumerRequest>(context);
         var settings = ConsumerSettings.From(
-            PathSegment.Decode(group), request ?? new CreateConsumerRequest(),
+            PathSegment.Decode(group), request ?? new CreateConsumerRequest(), caller.Options.ClientConfigs,
             newName: () => $"rest-consumer-{Guid.CreateVersion7()}");
         // Instances that no other process can go on with are made without a word to the cluster.
         if (instances.AreKept)

@@ -105,8 +105,8 @@ internal sealed class OwnerClient(ApiOptions options, ListenerTls tls) : IDispos
         await response.StartAsync(context.RequestAborted);
     }
 
-    private static TimeSpan WaitOf(InstanceState state, HttpContext context) =>
+    private TimeSpan WaitOf(InstanceState state, HttpContext context) =>
         TimeSpan.FromMilliseconds(ConsumeEndpoints.TimeoutOf(
             int.TryParse(context.Request.Query["timeout"], CultureInfo.InvariantCulture, out var asked) ? asked : null,
-            state.Settings.RequestTimeoutMs));
+            state.Settings.RequestTimeoutMs, options));
 }

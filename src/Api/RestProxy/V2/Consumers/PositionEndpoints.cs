@@ -4,6 +4,7 @@ using Platform.Api.RestProxy.V2.Instances;
 using Platform.Api.RestProxy.V2.Metadata;
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Client.Consuming;
 
 namespace Platform.Api.RestProxy.V2.Consumers;
 
@@ -41,7 +42,7 @@ internal static class PositionEndpoints
         foreach (var item in request.Timestamps ?? [])
         {
             var spec = OffsetSpec.ForTimestamp(Math.Max(0, item.Timestamp.ToUnixTimeMilliseconds()));
-            target.AddRange(await LookUpAsync(gateway, [item.ToTopicPartition()], spec, context.RequestAborted));
+            target.AddRange(await LookUpAsync(gateway, consumer, [item.ToTopicPartition()], spec, context.RequestAborted));
         }
         await MoveAsync(consumer, instances.AreKept, target, context.RequestAborted);
         return NoContentAnswer.Instance;
@@ -60,15 +61,16 @@ internal static class PositionEndpoints
                 committed is not null && committed.TryGetValue(partition, out var found) ? found.Offset : -1);
     }
 
-    private static async Task<IEnumerable<(TopicPartition At, long Offset)>> LookUpAsync(ClusterGateway gateway,
+    private static async Task<IEnumerable<(TopicPartition At, long Offset)>> LookUpAsync(ClusterGateway gateway, ConsumerInstance consumer,
         IReadOnlyList<TopicPartition> partitions, OffsetSpec spec, CancellationToken cancellation)
     {
-        var found = await gateway.Admin.ListOffsetsAsync(partitions, spec, cancellation);
+        var readCommitted = consumer.Settings.IsolationLevel == IsolationLevel.ReadCommitted;
+        var found = await gateway.Admin.ListOffsetsAsync(partitions.ToDictionary(one => one, _ => spec), readCommitted, cancellation);
         foreach (var partition in partitions)
             KafkaException.ThrowIfError(found[partition].Error, $"offset of {partition}");
         // No record is that young: then the end is the place.
         var young = partitions.Where(partition => found[partition].Offset < 0).ToList();
-        var ends = young.Count == 0 ? [] : await LookUpAsync(gateway, young, OffsetSpec.Latest, cancellation);
+        var ends = young.Count == 0 ? [] : await LookUpAsync(gateway, consumer, young, OffsetSpec.Latest, cancellation);
         return partitions.Except(young).Select(partition => (partition, found[partition].Offset)).Concat(ends);
     }
 
@@ -88,7 +90,7 @@ internal static class PositionEndpoints
         var partitions = (request.Partitions ?? []).Select(one => one.ToTopicPartition()).Distinct().ToList();
         foreach (var partition in partitions)
             consumer.RequireAssigned(partition);
-        var target = await LookUpAsync(gateway, partitions, edge, context.RequestAborted);
+        var target = await LookUpAsync(gateway, consumer, partitions, edge, context.RequestAborted);
         await MoveAsync(consumer, instances.AreKept, [.. target], context.RequestAborted);
         return NoContentAnswer.Instance;
     }

@@ -23,6 +23,7 @@ internal sealed class ConsumerInstance : IRebalanceListener
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly Deliveries _deliveries = new();
     private readonly Dictionary<TopicPartition, StoredPosition> _stored = [];
+    private readonly Dictionary<string, Uuid> _topicIds = [];
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private bool _isAssigned;
@@ -203,7 +204,11 @@ internal sealed class ConsumerInstance : IRebalanceListener
     public void Restore(InstanceState state)
     {
         foreach (var position in state.Positions ?? [])
+        {
             _stored[new TopicPartition(position.Topic, position.Partition)] = position;
+            if (Uuid.TryParse(position.TopicId, out var id))
+                _topicIds[position.Topic] = id;
+        }
         if (state.Partitions is { } partitions)
             Assign([.. partitions.Select(one => one.ToTopicPartition())]);
         else if (state.Topics is { Count: > 0 } || state.Pattern is not null)
@@ -257,11 +262,33 @@ internal sealed class ConsumerInstance : IRebalanceListener
     private async Task PollAsync(TimeSpan time, CancellationToken cancellation)
     {
         var before = _consumer.LastTruncation;
-        _deliveries.Add(await _consumer.PollAsync(time, cancellation));
+        _deliveries.Add(StoredSecrets.Hide(await _consumer.PollAsync(time, cancellation)));
+        RestartReplacedTopics();
         if (_consumer.LastTruncation is { } truncation && truncation != before)
             _logger.WentBack(truncation.Partition, truncation.Position, truncation.EndOffset, Settings.Group, Settings.Name);
         // A rebalance may have moved partitions whose records were fetched before.
         _deliveries.Drop(one => !_consumer.Assignment.Contains(one));
+    }
+
+    // A consumer keeps its offsets when a topic is created again under the same name, and would skip the new records.
+    private void RestartReplacedTopics()
+    {
+        var topics = Assignment.ToLookup(partition => partition.Topic);
+        // A topic that the group assigns again later starts at the committed offsets.
+        foreach (var gone in _topicIds.Keys.Where(topic => !_mustRejoin && !topics.Contains(topic)).ToList())
+            _topicIds.Remove(gone);
+        foreach (var partitions in topics)
+        {
+            var id = _consumer.Cluster.Metadata.TopicId(partitions.Key);
+            if (id == Uuid.Zero)
+                continue;
+            if (_topicIds.TryGetValue(partitions.Key, out var known) && known != id)
+            {
+                _deliveries.Drop(partition => partition.Topic == partitions.Key);
+                _consumer.SeekToBeginning(partitions);
+            }
+            _topicIds[partitions.Key] = id;
+        }
     }
 
     // A member of a group joins it again: before that it may not commit, and does not know what it is assigned.
@@ -303,6 +330,7 @@ internal sealed class ConsumerInstance : IRebalanceListener
         .Select(one => _stored.TryGetValue(one, out var stored)
             ? stored : _deliveries.PositionOf(one, _consumer.Position(one)))
         .OfType<StoredPosition>()
+        .Select(one => _topicIds.TryGetValue(one.Topic, out var id) ? one with { TopicId = id.ToString() } : one)
         .Concat(_mustRejoin ? _stored.Values.Where(one =>
             !Assignment.Contains(new TopicPartition(one.Topic, one.Partition))) : [])
         .OrderBy(one => one.Topic, StringComparer.Ordinal).ThenBy(one => one.Partition);

@@ -164,8 +164,9 @@ internal sealed class ConsumerInstances : IAsyncDisposable
     private ConsumerInstance New(ConsumerSettings settings, Caller caller, int epoch, string? formerMember = null) =>
         new(settings, OptionsFor(settings, caller.Options.Client) with { FormerMemberId = formerMember }, _logger) { Epoch = epoch, Login = caller.Login };
 
-    private ConsumerOptions OptionsFor(ConsumerSettings settings, ClientOptions client) => ConsumerOptions.From(client) with
+    private ConsumerOptions OptionsFor(ConsumerSettings settings, ClientOptions client) => ConsumerOptionsOf(client) with
     {
+        IsolationLevel = settings.IsolationLevel,
         ClientId = settings.Name,
         GroupId = settings.Group,
         GroupProtocol = settings.Protocol,
@@ -174,6 +175,8 @@ internal sealed class ConsumerInstances : IAsyncDisposable
         EnableAutoCommit = false,
         MaxPollIntervalMs = (int)_options.ConsumerInstanceTimeout.TotalMilliseconds,
     };
+
+    private ConsumerOptions ConsumerOptionsOf(ClientOptions client) => _options.ClientConfigs.ApplyTo(ConsumerOptions.From(client));
 
     // KIP-345: the process that goes on with an instance takes its predecessor's place in the group without a rebalance,
     // and the predecessor is fenced. Kafka takes only the characters of topic names.

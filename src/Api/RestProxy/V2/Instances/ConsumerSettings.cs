@@ -1,4 +1,5 @@
 using Platform.Api.Http;
+using Platform.Api.RestProxy.Reading;
 using Platform.Client.Consuming;
 
 namespace Platform.Api.RestProxy.V2.Instances;
@@ -21,14 +22,18 @@ internal sealed record ConsumerSettings(
     /// <summary>How it takes part in its group.</summary>
     public GroupProtocol Protocol { get; init; }
 
+    /// <summary>It is stored with the instance, so that it does not change with the proxy that serves it.</summary>
+    public IsolationLevel IsolationLevel { get; init; }
+
     public const int MaxFetchMinBytes = 10_000_000;
 
     /// <summary>Characters of a group's name, and of an instance's.</summary>
     public const int MaxNameLength = 255;
 
     /// <summary>Checks a request. Throws 422, 42204 or 40001 with the setting, its value and what is allowed.</summary>
-    public static ConsumerSettings From(string group, CreateConsumerRequest request, Func<string> newName)
+    public static ConsumerSettings From(string group, CreateConsumerRequest request, ClientConfigs configs, Func<string> newName)
     {
+        var defaults = configs.ApplyTo(new ConsumerOptions { EnableAutoCommit = true });
         var minBytes = request.FetchMinBytes ?? request.ResponseMinBytes ?? 1;
         var timeoutMs = request.ConsumerRequestTimeoutMs ?? request.RequestWaitMs;
         if (minBytes is < -1 or > MaxFetchMinBytes)
@@ -36,8 +41,11 @@ internal sealed record ConsumerSettings(
         if (timeoutMs < 0)
             throw V2Problems.OutOfRange("consumer.request.timeout.ms", timeoutMs, 0, int.MaxValue);
         return new ConsumerSettings(
-            NameOf("group", group), NameOf("name", request.Name ?? request.Id ?? newName()), FormatOf(request.Format), ResetOf(request.AutoOffsetReset),
-            request.AutoCommitEnable ?? true, minBytes, timeoutMs);
+            NameOf("group", group), NameOf("name", request.Name ?? request.Id ?? newName()), FormatOf(request.Format),
+            ResetOf(request.AutoOffsetReset) ?? defaults.AutoOffsetReset, request.AutoCommitEnable ?? defaults.EnableAutoCommit, minBytes, timeoutMs)
+        {
+            IsolationLevel = ReadStart.ParseIsolationLevel("isolation.level", request.IsolationLevel) ?? defaults.IsolationLevel,
+        };
     }
 
     private static string NameOf(string what, string name) => name.Length is > 0 and <= MaxNameLength ? name
@@ -53,9 +61,10 @@ internal sealed record ConsumerSettings(
         _ => throw ProblemException.Invalid($"Invalid format type. '{format}' is unknown; use binary, json, avro, jsonschema or protobuf."),
     };
 
-    private static AutoOffsetReset ResetOf(string? reset) => reset?.ToLowerInvariant() switch
+    private static AutoOffsetReset? ResetOf(string? reset) => reset?.ToLowerInvariant() switch
     {
-        null or "latest" or "largest" => AutoOffsetReset.Latest,
+        null => null,
+        "latest" or "largest" => AutoOffsetReset.Latest,
         "earliest" or "smallest" => AutoOffsetReset.Earliest,
         "none" => AutoOffsetReset.None,
         _ => throw V2Problems.InvalidConsumerConfig(

@@ -11,7 +11,8 @@ internal sealed record CreateConsumerRequest(
     [property: JsonPropertyName("fetch.min.bytes")] int? FetchMinBytes = null,
     [property: JsonPropertyName("consumer.request.timeout.ms")] int? ConsumerRequestTimeoutMs = null,
     [property: JsonPropertyName("responseMinBytes")] int? ResponseMinBytes = null,
-    [property: JsonPropertyName("requestWaitMs")] int? RequestWaitMs = null);
+    [property: JsonPropertyName("requestWaitMs")] int? RequestWaitMs = null,
+    [property: JsonPropertyName("isolation.level")] string? IsolationLevel = null);
 
 /// <summary>A new consumer instance and the base URL for its requests.</summary>
 internal sealed record CreateConsumerResponse(string InstanceId, string BaseUri);

@@ -9,7 +9,8 @@ namespace Platform.Api.RestProxy.V2.Instances;
 /// is read from the first call on that has to do with an instance, and made with the first instance.
 /// </summary>
 internal sealed class InstanceLog(
-    ApiOptions options, ClusterGateway gateway, RecordProducer producer, OwnAddress address, ILogger<InstanceLog> logger)
+    ApiOptions options, ClusterGateway gateway, [FromKeyedServices(RecordProducer.ForState)] RecordProducer producer,
+    OwnAddress address, ILogger<InstanceLog> logger)
     : TopicReader(options.ConsumerInstancesTopic ?? "", options, gateway, logger)
 {
     /// <summary>How long a call waits for the topic.</summary>

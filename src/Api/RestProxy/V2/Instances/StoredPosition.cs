@@ -10,6 +10,9 @@ namespace Platform.Api.RestProxy.V2.Instances;
 /// </param>
 internal sealed record StoredPosition(string Topic, int Partition, long Offset, long? SoughtOver = null)
 {
+    /// <summary>The id of the topic that the offset belongs to. Null if it is not known yet.</summary>
+    public string? TopicId { get; init; }
+
     /// <summary>True when the instance goes on here rather than at what its group has committed.</summary>
     /// <param name="committed">The committed offset, or -1 when there is none.</param>
     public bool IsNewerThan(long committed) => committed == SoughtOver || Offset > committed;

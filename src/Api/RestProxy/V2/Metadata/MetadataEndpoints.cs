@@ -73,7 +73,7 @@ internal static class MetadataEndpoints
         ClusterGateway gateway, string topic, int partition, CancellationToken cancellation) =>
         (await RequireAsync(gateway, topic, cancellation)).Partition(partition) ?? throw V2Problems.PartitionNotFound();
 
-    private static async Task<TopicMetadata> RequireAsync(
+    public static async Task<TopicMetadata> RequireAsync(
         ClusterGateway gateway, string topic, CancellationToken cancellation)
     {
         var found = (await gateway.Admin.DescribeTopicsAsync([PathSegment.Decode(topic)], cancellation))[0];

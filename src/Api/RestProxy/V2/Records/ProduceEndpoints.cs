@@ -1,6 +1,6 @@
 using Platform.Api.Http;
-using Platform.Api.Http.Idempotency;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.Serialization;
 using Platform.Client;
 using Platform.Client.Metadata;
@@ -17,7 +17,7 @@ internal static class ProduceEndpoints
 
     public static void MapProduce(this RouteGroupBuilder v2)
     {
-        var topics = v2.MapGroup("/topics/{topic}").WithTags("Records (v2)");
+        var topics = v2.MapGroup("/topics/{topic}").WithTags("Records (v2)").WithMetadata(OwnIdempotency.WithPlan);
         topics.MapPost("", ToTopicAsync).WithName("produceToTopicV2").TakesRecords()
             .WithSummary("Produce records to a topic");
         topics.MapPost("/partitions/{partition:int}", ToPartitionAsync).WithName("produceToPartitionV2").TakesRecords()
@@ -52,10 +52,12 @@ internal static class ProduceEndpoints
         var schemas = await RecordSchemas.ForAsync(format, serializer, topic.Name, request, context.RequestAborted);
         var trace = TraceHeaders.Of(context);
         var records = request.Records!.Select((item, i) => trace.AddTo(ToRecord(topic, schemas, item!, i, partition))).ToArray();
-        var sent = Array.ConvertAll(records, record => SendAsync(producer, topic, record, context.RequestAborted));
+        var sender = KeyedSender.For(context, producer, topic);
+        var sent = Array.ConvertAll(records, record => SendAsync(sender, topic, record, context.RequestAborted));
+        await sender.FlushAsync();
         var offsets = new List<ProducedOffset>(sent.Length);
         foreach (var record in sent)
-            offsets.Add(await AnswerAsync(record, RecordOutcomes.Of(context)));
+            offsets.Add(await AnswerAsync(record));
         return new(WithStatus(context, new ProduceRecordsResponse(offsets, schemas.Key?.Id, schemas.Value?.Id)));
     }
 
@@ -91,23 +93,21 @@ internal static class ProduceEndpoints
 
     // A partition that there is not fails its own record only; it may come, and so the record may be sent again.
     private static Task<RecordMetadata> SendAsync(
-        RecordProducer producer, TopicMetadata topic, in ProducerRecord record, CancellationToken cancellation) =>
+        IRecordSender sender, TopicMetadata topic, in ProducerRecord record, CancellationToken cancellation) =>
         record.Partition is { } partition && topic.Partition(partition) is null
             ? Task.FromException<RecordMetadata>(new KafkaException(
                 ErrorCode.UnknownTopicOrPartition, $"{topic.Name} has {topic.Partitions.Count} partitions, so partition {partition} does not exist"))
-            : producer.SendAsync(record, cancellation).AsTask();
+            : sender.SendAsync(record, out _, cancellation).AsTask();
 
-    private static async Task<ProducedOffset> AnswerAsync(Task<RecordMetadata> sent, RecordOutcomes? outcomes)
+    private static async Task<ProducedOffset> AnswerAsync(Task<RecordMetadata> sent)
     {
         try
         {
             var metadata = await sent;
-            outcomes?.Add(null);
             return new ProducedOffset(metadata.TopicPartition.Partition, metadata.Offset, null, null);
         }
         catch (KafkaException error)
         {
-            outcomes?.Add(error);
             return new ProducedOffset(null, null, CodeOf(error), error.Message);
         }
     }

@@ -1,11 +1,7 @@
-using System.Buffers;
-using System.Text;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Reading;
 using Platform.Api.RestProxy.V3.Topics;
-using Platform.Api.Serialization;
-using Platform.Client.Consuming;
 
 namespace Platform.Api.RestProxy.V3.Consume;
 
@@ -17,9 +13,11 @@ internal static class ConsumeEndpoints
 
     public static readonly OwnMediaTypes StreamTypes = new(EventStream, NdJson);
 
-    private static readonly TimeSpan FirstFetch = TimeSpan.FromSeconds(5);
+    /// <summary>The parameters that the URL of the next page repeats.</summary>
+    private static readonly string[] KeptParameters =
+        ["max_records", "max_bytes", "wait_ms", "key_format", "value_format", "isolation_level", "skip_missing", "key", "header"];
 
-    public static void MapConsume(this RouteGroupBuilder v3)
+    public static void MapTopicReads(this RouteGroupBuilder v3)
     {
         var topic = v3.MapGroup("/{clusterId}/topics/{topicName}").WithTags("Records (v3)");
         topic.MapGet("/records", (HttpContext context, ClusterGateway gateway, string clusterId, string topicName,
@@ -44,7 +42,9 @@ internal static class ConsumeEndpoints
         .WithDescription("offset is a number, earliest or latest. timestamp is in milliseconds or ISO 8601. The formats are AUTO, BINARY, "
             + "STRING and JSON. metadata.next is the URL of the next page. To stream KafkaRecord objects, accept text/event-stream or "
             + "application/x-ndjson, or open a WebSocket. The id of an event is the position after it, so Last-Event-ID resumes a stream. "
-            + "With group, the stream joins that consumer group and commits the records that it delivers.");
+            + "With group, a stream joins that consumer group, and commits the position with which it is opened. auto_commit commits "
+            + "what was sent instead, and can lose records. isolation_level is read_committed or read_uncommitted. key and header "
+            + "(name=value) select records. A position whose records no longer exist fails with 410, unless skip_missing is true.");
 
     private static async Task ReadAsync(HttpContext context, ClusterGateway gateway, string clusterId,
         (string Topic, int? Partition) place, ConsumeParameters parameters, RecordFormat? typedKeys = null)
@@ -56,20 +56,22 @@ internal static class ConsumeEndpoints
             throw V3Problems.NotFound();
         var isSocket = context.WebSockets.IsWebSocketRequest;
         var stream = isSocket ? null : StreamType(context.Request.Headers.Accept);
-        var query = ConsumeQuery.Read(
-            parameters, context.Request.Headers["Last-Event-ID"].ToString(), isSocket || stream is not null);
-        if (typedKeys is { } keys)
-            query = query with { Keys = keys, Values = RecordFormat.Typed };
-        TopicPartition[] partitions = [.. topic.Partitions.Where(one => partitionId is null || one.Index == partitionId)
-            .Select(one => new TopicPartition(topic.Name, one.Index))];
+        var isStream = isSocket || stream is not null;
+        var query = ConsumeQuery.Read(parameters, context.Request.Headers["Last-Event-ID"].ToString(), isStream, typedKeys);
+        if (query.Group is not null && partitionId is not null)
+            throw ProblemException.Invalid("group: a group assigns its own partitions. Read the whole topic, or omit group.");
+        var offsets = partitionId is { } only
+            ? new TopicOffsets(gateway, topic, [only], query.From)
+            : TopicOffsets.ForAllPartitions(gateway, topic, query.From);
         using var slot = ReaderSlot.Take();
         await using var reader = query.Group is { } group
-            ? RecordReader.Join(gateway, topic.Name, group, query.From)
-            : await RecordReader.OpenAsync(gateway, partitions, query.From, context.RequestAborted);
-        if (isSocket || stream is not null)
+            ? await RecordReader.JoinAsync(gateway, offsets, group, context.RequestAborted)
+            : await RecordReader.OpenAsync(gateway, offsets, context.RequestAborted);
+        if (isStream)
         {
+            await RequireReadAsync(context, topic.Name);
             reader.IncludesAdded = partitionId is null && query.Group is null;
-            await RecordStreaming.RunAsync(context, reader, query, stream);
+            await new RecordStreaming(context, reader, query).RunAsync(stream);
         }
         else if (typedKeys is not null)
             await PageAsync(context, reader, query, $"{links.VersionUrl}/topics/{Uri.EscapeDataString(topic.Name)}/records");
@@ -79,6 +81,15 @@ internal static class ConsumeEndpoints
                 : links.Url("topics", topic.Name, "records"));
     }
 
+    // Offsets need only Describe. The first fetch would fail after the status of the stream was sent.
+    private static async Task RequireReadAsync(HttpContext context, string topic)
+    {
+        var gateway = context.RequestServices.GetRequiredService<ClusterGateway>();
+        var allowed = await gateway.Admin.AuthorizedOperationsAsync([topic], context.RequestAborted);
+        if (allowed.GetValueOrDefault(topic) is { Count: > 0 } operations && !operations.Contains(AclOperation.Read))
+            throw new ProblemException(40301, $"Not authorized. This requires Read on the topic '{topic}'.");
+    }
+
     private static string? StreamType(string? accept) =>
         accept is null || MediaTypes.Accepts(accept, [MediaTypes.Json]) ? null
             : MediaTypes.Accepts(accept, [EventStream]) ? EventStream
@@ -86,59 +97,12 @@ internal static class ConsumeEndpoints
 
     private static async Task PageAsync(HttpContext context, RecordReader reader, ConsumeQuery query, string self)
     {
-        var records = new ArrayBufferWriter<byte>();
-        var services = context.RequestServices;
-        await FillAsync(records, reader, query, services.GetRequiredService<SchemaSerializer>(),
-            services.GetRequiredService<TimeProvider>(), context.RequestAborted);
-        var position = reader.Position.ToString();
-        var next = $"{self}?position={Uri.EscapeDataString(position)}{Kept(context.Request)}";
-        var head = $$"""
-            {"kind":"KafkaRecordList","metadata":{"self":"{{self}}","next":"{{next}}"},"position":"{{position}}","data":[
-            """;
-        context.Response.ContentType = MediaTypes.Json;
-        byte[] body = [.. Encoding.UTF8.GetBytes(head.TrimEnd()), .. records.WrittenSpan, .. "]}"u8];
-        await AnswerBody.WriteAsync(context, body);
+        var page = new RecordPages(context, query);
+        await page.FillAsync(reader, TimeSpan.FromMilliseconds(query.WaitMs));
+        var kept = from name in KeptParameters
+                   from value in context.Request.Query[name]
+                   select $"&{name}={Uri.EscapeDataString(value ?? "")}";
+        var next = $"{self}?position={Uri.EscapeDataString(reader.Position.ToString())}{string.Concat(kept)}";
+        await page.WriteAsync(reader.Position, self, next);
     }
-
-    private static string Kept(HttpRequest request) => string.Concat(
-        ((string[])["max_records", "max_bytes", "wait_ms", "key_format", "value_format"])
-            .Where(request.Query.ContainsKey)
-            .Select(name => $"&{name}={Uri.EscapeDataString(request.Query[name].ToString())}"));
-
-    // Returns with the first records that are there. What lies before the end is waited for longer than wait_ms, or a
-    // first read would come back empty.
-    private static async Task FillAsync(ArrayBufferWriter<byte> page, RecordReader reader, ConsumeQuery query,
-        SchemaSerializer serializer, TimeProvider time, CancellationToken cancellation)
-    {
-        using var writer = new RecordWriter(page, serializer, query.Keys, query.Values);
-        var wait = TimeSpan.FromMilliseconds(query.WaitMs);
-        var started = time.GetTimestamp();
-        var count = 0;
-        while (count < query.MaxRecords)
-        {
-            var left = (reader.IsAtEnd || wait > FirstFetch ? wait : FirstFetch) - time.GetElapsedTime(started);
-            if (left < TimeSpan.Zero && count == 0)
-                return;
-            var polled = await reader.PollAsync(
-                count > 0 || left < TimeSpan.Zero ? TimeSpan.Zero : left, cancellation);
-            foreach (var record in polled)
-            {
-                // One record larger than the limit is returned alone, or it could never be read.
-                if (count == query.MaxRecords || (count > 0 && page.WrittenCount + SizeOf(record) > query.MaxBytes))
-                    return;
-                if (count++ > 0)
-                    page.Write(","u8);
-                await serializer.AuthorizeAsync(record, cancellation);
-                writer.Write(record);
-                reader.Position.Advance(record.TopicPartition.Partition, record.Offset + 1);
-            }
-            if (polled.Count > 0)
-                continue;
-            reader.SkipHoles();
-            if (count > 0)
-                return;
-        }
-    }
-
-    private static long SizeOf(in ConsumeResult record) => (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
 }

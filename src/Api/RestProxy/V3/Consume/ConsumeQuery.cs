@@ -35,12 +35,27 @@ internal sealed class ConsumeParameters
 
     [FromQuery(Name = "group")]
     public string? Group { get; init; }
+
+    [FromQuery(Name = "auto_commit")]
+    public bool? AutoCommit { get; init; }
+
+    [FromQuery(Name = "isolation_level")]
+    public string? IsolationLevel { get; init; }
+
+    [FromQuery(Name = "skip_missing")]
+    public bool? SkipMissing { get; init; }
+
+    [FromQuery(Name = "key")]
+    public string? Key { get; init; }
+
+    [FromQuery(Name = "header")]
+    public string[]? Headers { get; init; }
 }
 
 /// <summary>What a reader asks for, checked; every limit has a name.</summary>
 internal sealed record ConsumeQuery(
     ReadStart From, int MaxRecords, long MaxBytes, int WaitMs,
-    RecordFormat Keys, RecordFormat Values, string? Group)
+    RecordFormat Keys, RecordFormat Values, RecordFilter Filter)
 {
     public const int DefaultRecords = 500;
     public const long DefaultBytes = 1024 * 1024;
@@ -48,32 +63,78 @@ internal sealed record ConsumeQuery(
     public const int DefaultWaitMs = 500;
     public const int MostWaitMs = 60_000;
 
+    /// <summary>The group of a stream.</summary>
+    public string? Group { get; private init; }
+
+    public bool CommitsWhatIsSent { get; private init; }
+
+    /// <param name="query">The parameters.</param>
+    /// <param name="lastEventId">The header, which replaces the position unless it is empty.</param>
+    /// <param name="isStream">False for a page.</param>
+    /// <param name="typedKeys">The format of keys on a typed route.</param>
     /// <exception cref="ProblemException">422, with the parameter that is wrong.</exception>
-    public static ConsumeQuery Read(ConsumeParameters query, string lastEventId, bool isStream)
+    public static ConsumeQuery Read(ConsumeParameters query, string lastEventId, bool isStream, RecordFormat? typedKeys)
+    {
+        var read = new ConsumeQuery(
+            StartOf(query, lastEventId, isStream),
+            (int)Limit("max_records", query.MaxRecords, DefaultRecords, RecordReader.MostRecords),
+            Limit("max_bytes", query.MaxBytes, DefaultBytes, MostBytes),
+            (int)Limit("wait_ms", query.WaitMs, DefaultWaitMs, MostWaitMs),
+            RecordFormats.Parse(query.KeyFormat), RecordFormats.Parse(query.ValueFormat),
+            new RecordFilter(query.Key, query.Headers ?? [], isTyped: typedKeys is not null))
+        {
+            Group = GroupOf(query, isStream),
+            CommitsWhatIsSent = query.AutoCommit == true,
+        };
+        return typedKeys is { } keys ? read with { Keys = keys, Values = RecordFormat.Typed } : read;
+    }
+
+    /// <exception cref="ProblemException">422, with the field that is wrong.</exception>
+    public static ConsumeQuery ForPoll(PollRecordsRequest request, RecordFormat? typedKeys)
+    {
+        var parameters = new ConsumeParameters
+        {
+            Offset = request.Offset,
+            Position = request.Position,
+            MaxRecords = request.MaxRecords,
+            MaxBytes = request.MaxBytes,
+            WaitMs = request.WaitMs,
+            KeyFormat = request.KeyFormat,
+            ValueFormat = request.ValueFormat,
+            IsolationLevel = request.IsolationLevel,
+            SkipMissing = request.SkipMissing,
+            Key = request.Key,
+            Headers = request.Headers?.ToArray(),
+        };
+        if (request.Offset is [>= '0' and <= '9', ..])
+            throw ProblemException.Invalid($"offset '{request.Offset}': a new group starts at earliest or latest.");
+        return Read(parameters, lastEventId: "", isStream: false, typedKeys);
+    }
+
+    private static ReadStart StartOf(ConsumeParameters query, string lastEventId, bool isStream)
     {
         if (query is { Offset.Length: > 0, Timestamp.Length: > 0 })
             throw ProblemException.Invalid("offset and timestamp are mutually exclusive.");
         var start = query.Offset ?? "";
         var position = PositionVector.Parse(lastEventId.Length > 0 ? lastEventId : query.Position);
-        var begin = new ReadStart(
-            position, query.Timestamp is { Length: > 0 } time ? At(Timestamp(time)) : Named(start, isStream), Number(start));
-        return new ConsumeQuery(
-            // A partition that the position lacks was added since, so that all of it is new to the reader.
-            position is null ? begin : begin with { Place = OffsetSpec.Earliest, Offset = null },
-            (int)Limit("max_records", query.MaxRecords, DefaultRecords, RecordReader.MostRecords),
-            Limit("max_bytes", query.MaxBytes, DefaultBytes, MostBytes),
-            (int)Limit("wait_ms", query.WaitMs, DefaultWaitMs, MostWaitMs),
-            RecordFormats.Parse(query.KeyFormat), RecordFormats.Parse(query.ValueFormat), GroupOf(query, isStream));
+        var place = query.Timestamp is { Length: > 0 } time ? At(Timestamp(time)) : Named(start, isStream);
+        var begin = new ReadStart(position, place, Number(start))
+        {
+            IsolationLevel = ReadStart.ParseIsolationLevel("isolation_level", query.IsolationLevel),
+            SkipsMissing = query.SkipMissing == true,
+        };
+        // A partition that the position lacks was added since, so that all of it is new to the reader.
+        return position is null or { Next.Count: 0 } ? begin : begin with { Place = OffsetSpec.Earliest, Offset = null };
     }
 
     private static string? GroupOf(ConsumeParameters query, bool isStream)
     {
         if (string.IsNullOrEmpty(query.Group))
-            return null;
+            return query.AutoCommit == true ? throw ProblemException.Invalid("auto_commit needs a group.") : null;
         if (!isStream)
-            throw ProblemException.Invalid("group: only a stream can join a consumer group. Request a stream, or omit group.");
-        return query is { Timestamp.Length: > 0 } or { Position.Length: > 0 }
-            ? throw ProblemException.Invalid("group: a member starts at the committed offsets or at offset=earliest, not at a timestamp or position.")
+            throw ProblemException.Invalid("group: request a stream, or read pages of a group with POST records:poll.");
+        return query is { Timestamp.Length: > 0 }
+            ? throw ProblemException.Invalid("group: a member starts at the committed offsets or at offset=earliest, not at a timestamp.")
             : query.Group;
     }
 

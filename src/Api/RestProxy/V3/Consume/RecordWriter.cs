@@ -24,7 +24,7 @@ internal sealed class RecordWriter(
         SkipValidation = true,
     });
 
-    public void Write(in ConsumeResult record)
+    public void Write(in ConsumeResult record, string? position = null)
     {
         _json.Reset(output);
         _json.WriteStartObject();
@@ -37,6 +37,8 @@ internal sealed class RecordWriter(
         _json.WriteHeaders(record.Headers, "name"u8);
         WriteData("key"u8, record.Key, keys, record.Headers, SchemaTag.KeyHeader);
         WriteData("value"u8, record.Value, values, record.Headers, SchemaTag.ValueHeader);
+        if (position is not null)
+            _json.WriteString("position"u8, position);
         _json.WriteEndObject();
         _json.Flush();
     }

@@ -1,10 +1,9 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using Platform.Api.Http;
-using Platform.Api.Http.Idempotency;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.Serialization;
-using Platform.Client.Metadata;
 using Platform.Client.Producing;
 
 namespace Platform.Api.RestProxy.V3.Records;
@@ -32,7 +31,7 @@ internal static class BatchEndpoints
 
     public static void MapBatches(this RouteGroupBuilder v3) =>
         v3.MapPost("/{clusterId}/topics/{topicName}/records:batch", ProduceAsync).WithName("produceRecordsBatch")
-            .WithTags("Records (v3)").Takes<ProduceBatchRequest>()
+            .WithTags("Records (v3)").Takes<ProduceBatchRequest>().WithMetadata(OwnIdempotency.WithPlan)
             .Produces<ProduceBatchResponse>(StatusCodes.Status207MultiStatus, MediaTypes.Json)
             .WithSummary("Produce a batch of records, with a result for each record id");
 
@@ -48,10 +47,11 @@ internal static class BatchEndpoints
             using var body = await reader.ReadAsync(context.RequestAborted)
                 ?? throw new ProblemException(BatchError, "The body is empty; an object with \"entries\" is expected.");
             BodyText.RequireUtf8(JsonMarshal.GetRawUtf8Value(body.RootElement));
-            var trace = TraceHeaders.Of(context);
+            var target = new ProduceTarget(context, producer, serializer, topic);
             var sent = new List<SentEntry>();
             foreach (var entry in Entries(body.RootElement, options.ProduceBatchMaximumEntries))
-                sent.Add(await SendAsync(producer, serializer, topic, entry, trace, context.RequestAborted));
+                sent.Add(await SendAsync(target, entry));
+            await target.Sender.FlushAsync();
             await AnswerAsync(context, links.ClusterId, topic.Name, sent);
         }
         finally
@@ -80,19 +80,16 @@ internal static class BatchEndpoints
         return found;
     }
 
-    private static async ValueTask<SentEntry> SendAsync(RecordProducer producer, SchemaSerializer serializer,
-        TopicMetadata topic, (string Id, JsonElement Record) entry, TraceHeaders trace, CancellationToken cancellation)
+    private static async ValueTask<SentEntry> SendAsync(ProduceTarget target, (string Id, JsonElement Record) entry)
     {
         ParsedRecord record = default;
         try
         {
             record = ProduceRecordParser.Parse(entry.Record, besides: "id");
             if (record.IsPending)
-                record = await RecordStream.ResolveAsync(serializer, topic.Name, record, cancellation);
+                record = await target.ResolveAsync(record);
             var (key, value) = (PartSummary.Of(record.Key), PartSummary.Of(record.Value));
-            var whole = await RecordStream.ToRecordAsync(producer, topic, record, trace, cancellation);
-            var sent = producer.SendAsync(whole, out var accepted, cancellation);
-            await accepted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var sent = await target.SendAsync(await target.ToRecordAsync(record));
             return new SentEntry(entry.Id, key, value, sent, null);
         }
         catch (ProblemException problem)
@@ -115,7 +112,6 @@ internal static class BatchEndpoints
         var successes = new ArrayBufferWriter<byte>();
         var failures = new ArrayBufferWriter<byte>();
         using var writer = new ProduceResultWriter(clusterId, topic);
-        var outcomes = RecordOutcomes.Of(context);
         foreach (var one in sent)
         {
             try
@@ -125,13 +121,11 @@ internal static class BatchEndpoints
                 var metadata = await one.Sent;
                 Separate(successes);
                 writer.Write(successes, metadata, one.Key, one.Value, one.Id);
-                outcomes?.Add(null);
             }
             catch (Exception error) when ((error as ProblemException ?? KafkaProblems.Explain(error)) is { } problem)
             {
                 Separate(failures);
                 writer.Write(failures, problem, one.Id);
-                outcomes?.Add(error);
             }
         }
         context.Response.StatusCode = StatusCodes.Status207MultiStatus;

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.Serialization;
 using Platform.Client;
 using Platform.Client.Metadata;
@@ -12,7 +13,7 @@ internal static class RecordEndpoints
 {
     public static void MapRecords(this RouteGroupBuilder v3) =>
         v3.MapPost("/{clusterId}/topics/{topicName}/records", ProduceAsync).WithName("produceRecord")
-            .WithTags("Records (v3)").Takes<ProduceRequest>()
+            .WithTags("Records (v3)").Takes<ProduceRequest>().WithMetadata(OwnIdempotency.WithPlan)
             .Produces<ProduceResponse>(StatusCodes.Status200OK, MediaTypes.Json)
             .WithSummary(
                 "Produce one record, or a stream of concatenated JSON records with one response for each");
@@ -25,7 +26,7 @@ internal static class RecordEndpoints
             throw new ProblemException(StatusCodes.Status404NotFound, $"Cluster {clusterId} cannot be found.");
         var topic = await TopicAsync(producer, PathSegment.Decode(topicName), partition: 0, context.RequestAborted);
         AllowEndlessBody(context);
-        using var stream = new RecordStream(context, producer, serializer, topic, served, limits);
+        using var stream = new RecordStream(context, new ProduceTarget(context, producer, serializer, topic), served, limits);
         await stream.RunAsync();
     }
 

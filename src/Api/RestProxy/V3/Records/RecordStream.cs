@@ -2,10 +2,8 @@ using System.IO.Pipelines;
 using System.Runtime.InteropServices;
 using System.Threading.Channels;
 using Platform.Api.Http;
-using Platform.Api.Http.Idempotency;
 using Platform.Api.Kafka;
-using Platform.Api.Serialization;
-using Platform.Client.Metadata;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Client.Producing;
 
 namespace Platform.Api.RestProxy.V3.Records;
@@ -14,9 +12,8 @@ namespace Platform.Api.RestProxy.V3.Records;
 /// Serves one produce request. Records are sent in the order in which they arrive, and answered in that order as they
 /// are acknowledged; the answer begins with the first acknowledgement, while the body may still be under way.
 /// </summary>
-internal sealed class RecordStream(
-    HttpContext context, RecordProducer producer, SchemaSerializer serializer, TopicMetadata topic, string clusterId,
-    StreamLimits limits) : IDisposable
+internal sealed class RecordStream(HttpContext context, ProduceTarget target, string clusterId, StreamLimits limits)
+    : IDisposable
 {
     /// <summary>
     /// Records of one stream that were sent and not yet answered; beyond that the body is not read on.
@@ -27,11 +24,14 @@ internal sealed class RecordStream(
     public const int MaxInFlightBytes = 4 * 1024 * 1024;
 
     private readonly JsonObjectReader _reader = new(context.Request.BodyReader, limits.MaxRecordBytes, usual => JsonBody.LimitAsync(context, usual));
-    private readonly ProduceResultWriter _writer = new(clusterId, topic.Name);
+    private readonly ProduceResultWriter _writer = new(clusterId, target.Topic);
     private readonly InFlightBytes _inFlight = new(MaxInFlightBytes);
     private readonly StreamLifetime _lifetime = new(limits);
-    private readonly RecordOutcomes? _outcomes = RecordOutcomes.Of(context);
-    private readonly TraceHeaders _trace = TraceHeaders.Of(context);
+    private readonly bool _hasKey = target.Sender is KeyedSender;
+
+    // A body of unknown length may never end, so a shutdown does not wait for it.
+    private readonly CancellationTokenSource? _untilStopping =
+        context.Request.ContentLength is null ? context.UntilAbortedOrStopping() : null;
 
     private CancellationToken Aborted => context.RequestAborted;
 
@@ -40,9 +40,14 @@ internal sealed class RecordStream(
     public async Task RunAsync()
     {
         // What is wrong before the first record was sent becomes the status of the whole answer.
-        using var first = await _reader.ReadAsync(Aborted) ?? throw JsonBody.Empty();
+        using var first = await ReadAsync() ?? throw JsonBody.Empty();
         context.Response.ContentType = MediaTypes.Json;
         var sent = await SendAsync(first);
+        if (_hasKey)
+        {
+            await SendTogetherAsync(sent);
+            return;
+        }
         if (_reader.IsAtEnd)
         {
             await AnswerAsync(sent);
@@ -63,6 +68,7 @@ internal sealed class RecordStream(
         _reader.Release();
         _writer.Dispose();
         _lifetime.Dispose();
+        _untilStopping?.Dispose();
     }
 
     private async Task SendAllAsync(Unanswered first, ChannelWriter<Unanswered> unanswered)
@@ -87,20 +93,51 @@ internal sealed class RecordStream(
         }
     }
 
+    // With an Idempotency-Key, the whole body is in memory, and all records are needed before the first is sent.
+    private async Task SendTogetherAsync(Unanswered first)
+    {
+        List<Unanswered> all = [first];
+        try
+        {
+            while (all.Count <= KeyedSender.MaxRecords && await _reader.ReadAsync(Aborted) is { } json)
+            {
+                using (json)
+                    all.Add(await SendAsync(json));
+            }
+        }
+        catch (ProblemException malformed)
+        {
+            all.Add(Unanswered.Refused(malformed));
+        }
+        if (all.Count > KeyedSender.MaxRecords)
+        {
+            throw new ProblemException(StatusCodes.Status413PayloadTooLarge, $"A request with an {IdempotencyMiddleware.Header} "
+                + $"exceeds the limit of {KeyedSender.MaxRecords} records. Send several requests.");
+        }
+        await target.Sender.FlushAsync();
+        foreach (var one in all)
+            await AnswerAsync(one);
+        await Output.FlushAsync(Aborted);
+    }
+
     // Null at the end of the body, and when the stream has been open for too long.
     private async ValueTask<JsonDocument?> ReadAsync()
     {
-        if (!_lifetime.Closing.CanBeCanceled)
-            return await _reader.ReadAsync(Aborted);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(Aborted, _lifetime.Closing);
+        var cancellation = _untilStopping?.Token ?? Aborted;
+        using var either = _lifetime.Closing.CanBeCanceled
+            ? CancellationTokenSource.CreateLinkedTokenSource(cancellation, _lifetime.Closing)
+            : null;
         try
         {
-            either.Token.ThrowIfCancellationRequested();
-            return await _reader.ReadAsync(either.Token);
+            cancellation = either?.Token ?? cancellation;
+            cancellation.ThrowIfCancellationRequested();
+            return await _reader.ReadAsync(cancellation);
         }
         catch (OperationCanceledException) when (!Aborted.IsCancellationRequested)
         {
-            return null;
+            if (_lifetime.Closing.IsCancellationRequested)
+                return null;
+            throw new ProblemException(50301, "The REST proxy is shutting down. Send the records without a result again.");
         }
     }
 
@@ -131,14 +168,13 @@ internal sealed class RecordStream(
             BodyText.RequireUtf8(JsonMarshal.GetRawUtf8Value(json.RootElement));
             record = ProduceRecordParser.Parse(json.RootElement);
             if (record.IsPending)
-                record = await ResolveAsync(serializer, topic.Name, record, Aborted);
-            var whole = await ToRecordAsync(producer, topic, record, _trace, Aborted);
+                record = await target.ResolveAsync(record);
+            var whole = await target.ToRecordAsync(record);
             var (key, value) = (PartSummary.Of(record.Key), PartSummary.Of(record.Value));
             // Nothing behind this line refuses the record, so that what is taken here is given back with its answer.
-            await _inFlight.TakeAsync(Unanswered.BytesOf(key, value), Aborted);
-            var sent = producer.SendAsync(whole, out var accepted, Aborted);
-            await accepted.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return new Unanswered(sent, key, value, null);
+            if (!_hasKey)
+                await _inFlight.TakeAsync(Unanswered.BytesOf(key, value), Aborted);
+            return new Unanswered(await target.SendAsync(whole), key, value, null);
         }
         catch (ProblemException problem)
         {
@@ -152,32 +188,6 @@ internal sealed class RecordStream(
         {
             record.Release();
         }
-    }
-
-    /// <summary>The record with its key and value as they are written.</summary>
-    internal static async ValueTask<ParsedRecord> ResolveAsync(
-        SchemaSerializer serializer, string topic, ParsedRecord record, CancellationToken cancellation, bool isTyped = false)
-    {
-        if (record.Key?.Pending is { } key)
-            record = record with { Key = await key.SerializeAsync(serializer, topic, "key", isTyped, cancellation) };
-        if (record.Value?.Pending is { } value)
-            record = record with { Value = await value.SerializeAsync(serializer, topic, "value", isTyped, cancellation) };
-        return record;
-    }
-
-    /// <summary>A record for its topic. Throws 40402 when it names a partition that is not there.</summary>
-    internal static async ValueTask<ProducerRecord> ToRecordAsync(
-        RecordProducer producer, TopicMetadata topic, ParsedRecord record, TraceHeaders trace, CancellationToken cancellation)
-    {
-        if (record.Partition is { } partition && topic.Partition(partition) is null
-            && (await RecordEndpoints.TopicAsync(producer, topic.Name, partition, cancellation)).Partition(partition) is null)
-            throw new ProblemException(40402, $"Partition {partition} of topic {topic.Name} not found.");
-        return trace.AddTo(new ProducerRecord(topic.Name, record.Value?.Bytes, record.Key?.Bytes)
-        {
-            Partition = record.Partition,
-            Timestamp = record.TimestampMs,
-            Headers = record.Headers,
-        });
     }
 
     private async ValueTask AnswerAsync(Unanswered one)
@@ -194,7 +204,6 @@ internal sealed class RecordStream(
         }
         if (failure is not null)
             _writer.Write(Output, failure as ProblemException ?? KafkaProblems.Explain(failure)!);
-        _outcomes?.Add(failure);
     }
 
     // The bytes of the record are in the producer's batch by now. Holding them here too would keep them until the answer.

@@ -1,10 +1,9 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.V3.Records;
 using Platform.Api.Serialization;
-using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Consuming;
 using Platform.Client.Producing;
 
 namespace Platform.Api.RestProxy.V3.Transactions;
@@ -21,7 +20,7 @@ internal static class TransactionEndpoints
 
     public static void MapTransactions(this RouteGroupBuilder v3) =>
         v3.MapPost("/{clusterId}/transactions", RunAsync).WithName("commitTransaction")
-            .WithTags("Transactions (v3)").Takes<TransactionRequest>()
+            .WithTags("Transactions (v3)").Takes<TransactionRequest>().WithMetadata(OwnIdempotency.WithPlan)
             .WithSummary("Produce records and commit consumer group offsets in one transaction");
 
     private static async Task<V3Answer<TransactionResponse>> RunAsync(HttpContext context, ClusterGateway gateway,
@@ -30,54 +29,14 @@ internal static class TransactionEndpoints
         var links = await ResourceLinks.ForAsync(context, gateway, clusterId);
         using var body = await ReadAsync(context);
         JsonBody.RequireDistinctFields(body.RootElement);
-        var records = await RecordsAsync(body.RootElement, metadata, serializer, TraceHeaders.Of(context), context.RequestAborted);
+        var records = await RecordsAsync(body.RootElement, context, metadata, serializer);
         var offsets = Offsets(body.RootElement);
         if (records.Count + offsets.Count == 0)
             throw ProblemException.Invalid("The transaction is empty: specify \"records\", \"offsets\", or both.");
-        var written = await producers.UseAsync(
-            producer => CommitAsync(producer, records, offsets, context.RequestAborted), context.RequestAborted);
-        return new(new TransactionResponse(links.ClusterId, [.. written.Select(one => new TransactionRecordResponse(
-            one.TopicPartition.Topic, one.TopicPartition.Partition, one.Offset))]));
-    }
-
-    private static async Task<List<RecordMetadata>> CommitAsync(KafkaProducer producer, List<ProducerRecord> records,
-        Dictionary<string, Dictionary<TopicPartition, OffsetAndMetadata>> offsets, CancellationToken cancellation)
-    {
-        producer.BeginTransaction();
-        try
-        {
-            var sent = new List<ValueTask<RecordMetadata>>();
-            foreach (var record in records)
-                sent.Add(producer.SendAsync(record, cancellation));
-            var written = new List<RecordMetadata>();
-            foreach (var one in sent)
-                written.Add(await one);
-            foreach (var (group, positions) in offsets)
-                await producer.SendOffsetsToTransactionAsync(positions, new ConsumerGroupMetadata(group), cancellation);
-            // From here on the client may go away: the transaction is decided, and told to whoever asks again.
-            await producer.CommitTransactionAsync(CancellationToken.None);
-            return written;
-        }
-        catch (Exception error) when (!producer.IsFenced)
-        {
-            await TryAbortAsync(producer);
-            if (error is KafkaException { Code: ErrorCode.TransactionAbortable, InnerException: KafkaException cause })
-                throw cause;
-            throw;
-        }
-    }
-
-    // What cannot be aborted now is aborted by its coordinator when its time is up.
-    private static async Task TryAbortAsync(KafkaProducer producer)
-    {
-        try
-        {
-            await producer.AbortTransactionAsync(CancellationToken.None);
-        }
-        catch (Exception error) when (error is KafkaException or InvalidOperationException)
-        {
-            return;
-        }
+        var run = new TransactionRun(links.ClusterId, records, offsets);
+        return new(KeyedRequest.Of(context) is { } keyed
+            ? await run.CommitOnceAsync(producers, keyed, gateway.Admin.Cluster, context.JsonOf<TransactionResponse>())
+            : await run.CommitAsync(producers, context.RequestAborted));
     }
 
     private static async Task<JsonDocument> ReadAsync(HttpContext context)
@@ -97,17 +56,16 @@ internal static class TransactionEndpoints
     }
 
     private static async Task<List<ProducerRecord>> RecordsAsync(
-        JsonElement body, RecordProducer metadata, SchemaSerializer serializer, TraceHeaders trace, CancellationToken cancellation)
+        JsonElement body, HttpContext context, RecordProducer metadata, SchemaSerializer serializer)
     {
         var records = new List<ProducerRecord>();
         foreach (var item in Items(body, "records"))
         {
             var name = Text(item, "topic_name", $"records[{records.Count}]");
-            var topic = await RecordEndpoints.TopicAsync(metadata, name, partition: 0, cancellation);
-            var record = ProduceRecordParser.Parse(item, besides: "topic_name");
-            if (record.IsPending)
-                record = await RecordStream.ResolveAsync(serializer, name, record, cancellation);
-            records.Add(await RecordStream.ToRecordAsync(metadata, topic, record, trace, cancellation));
+            var topic = await RecordEndpoints.TopicAsync(metadata, name, partition: 0, context.RequestAborted);
+            var target = new ProduceTarget(context, metadata, serializer, topic);
+            var record = await target.ResolveAsync(ProduceRecordParser.Parse(item, besides: "topic_name"));
+            records.Add(await target.ToRecordAsync(record));
         }
         return records;
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
 using Platform.Client.Producing;
 
 namespace Platform.Api.RestProxy.V3.Transactions;
@@ -15,85 +16,80 @@ internal sealed class TransactionalProducers(ApiOptions options) : IAsyncDisposa
     public const int TransactionTimeoutMs = 30_000;
 
     private readonly SemaphoreSlim _places = new(MaxTransactions);
-    private readonly ConcurrentBag<Slot> _slots = [.. Enumerable.Range(1, MaxTransactions).Select(n => new Slot(n))];
+    private readonly ConcurrentStack<(string Id, KafkaProducer? Producer)> _idle = new();
     private readonly string _prefix = $"platform-api-{Guid.NewGuid():N}";
+    private int _lastNumber;
 
-    /// <summary>Runs work with a producer that no other request has. One whose work failed is not used again; the next of
-    /// its transactional id ends whatever it left open.</summary>
-    public async Task<T> UseAsync<T>(Func<KafkaProducer, Task<T>> work, CancellationToken cancellation)
+    /// <summary>Waits for a producer that no other request has.</summary>
+    public async Task<Lease> LeaseAsync(CancellationToken cancellation)
     {
         await _places.WaitAsync(cancellation);
-        _slots.TryTake(out var slot);
+        if (!_idle.TryPop(out var idle))
+            idle.Id = string.Create(CultureInfo.InvariantCulture, $"{_prefix}-{Interlocked.Increment(ref _lastNumber)}");
+        var lease = new Lease(this, idle.Id, idle.Producer ?? Create(idle.Id));
         try
         {
-            return await UseAsync(slot!, work, cancellation);
+            // This also ends whatever a failed producer with the same id has left open.
+            if (idle.Producer is null)
+                await lease.Producer.InitTransactionsAsync(cancellation);
+            return lease;
         }
-        finally
+        catch
         {
-            _slots.Add(slot!);
-            _places.Release();
+            lease.Dispose();
+            throw;
         }
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        while (_slots.TryTake(out var slot))
-            if (slot.Producer is { } producer)
+        while (_idle.TryPop(out var idle))
+        {
+            if (idle.Producer is { } producer)
                 await CloseAsync(producer);
+        }
         _places.Dispose();
     }
 
-    private async Task<T> UseAsync<T>(Slot slot, Func<KafkaProducer, Task<T>> work, CancellationToken cancellation)
+    private static Task CloseAsync(KafkaProducer producer) =>
+        producer.CloseAsync(TimeSpan.FromMilliseconds(RecordProducer.MaxWaitMs)).AsTask();
+
+    private KafkaProducer Create(string id) => new(RecordProducer.OptionsOf(options) with
     {
-        var producer = slot.Producer ?? await MakeAsync(slot.Number, cancellation);
-        slot.Producer = null;
-        try
-        {
-            var result = await work(producer);
-            slot.Producer = producer;
-            return result;
-        }
-        finally
-        {
-            if (slot.Producer is null)
-                await CloseAsync(producer);
-        }
-    }
+        ClientId = "platform-api-transactions",
+        TransactionalId = id,
+        TransactionTimeoutMs = TransactionTimeoutMs,
+        Acks = Acks.All,
+        EnableIdempotence = true,
+        MaxInFlightRequestsPerConnection = new ProducerOptions().MaxInFlightRequestsPerConnection,
+    });
 
-    private static ValueTask CloseAsync(KafkaProducer producer) =>
-        producer.CloseAsync(TimeSpan.FromMilliseconds(RecordProducer.MaxWaitMs));
-
-    private async Task<KafkaProducer> MakeAsync(int number, CancellationToken cancellation)
+    /// <summary>The use of one producer. Disposing it returns the producer.</summary>
+    internal sealed class Lease(TransactionalProducers owner, string id, KafkaProducer producer) : IDisposable
     {
-        var producer = new KafkaProducer(ProducerOptions.From(options.Client) with
-        {
-            ClientId = "platform-api-transactions",
-            TransactionalId = string.Create(CultureInfo.InvariantCulture, $"{_prefix}-{number}"),
-            TransactionTimeoutMs = TransactionTimeoutMs,
-            LingerMs = 0,
-            MaxBlockMs = RecordProducer.MaxWaitMs,
-            MaxRequestSize = options.MaxBodyBytes,
-            BufferMemory = RecordProducer.BufferMemoryFor(options),
-            RequestTimeoutMs = ClusterGateway.OperationTimeoutMs,
-            DeliveryTimeoutMs = TransactionTimeoutMs,
-        });
-        try
-        {
-            await producer.InitTransactionsAsync(cancellation);
-            return producer;
-        }
-        catch
-        {
-            await CloseAsync(producer);
-            throw;
-        }
-    }
+        public KafkaProducer Producer => producer;
 
-    private sealed class Slot(int number)
-    {
-        public int Number { get; } = number;
+        /// <summary>Set after a successful transaction. Otherwise the producer is closed.</summary>
+        public bool IsReusable { get; set; }
 
-        public KafkaProducer? Producer { get; set; }
+        /// <summary>Whether a later producer may have the same transactional id.</summary>
+        public bool MayReuseId { get; set; } = true;
+
+        /// <summary>The plan of the open transaction. Initializing its id again would erase the outcome that a retry asks for.</summary>
+        public TransactionPlan Plan(byte[] response)
+        {
+            MayReuseId = false;
+            return new TransactionPlan(producer.OpenTransaction, response);
+        }
+
+        public void Dispose()
+        {
+            if (!IsReusable)
+                _ = CloseAsync(producer);
+            if (MayReuseId)
+                owner._idle.Push((id, IsReusable ? producer : null));
+            owner._places.Release();
+        }
     }
 }

@@ -1,4 +1,4 @@
-namespace Platform.Api.Http.Idempotency;
+namespace Platform.Api.RestProxy.Idempotency;
 
 /// <summary>
 /// Writes an answer through to the client and keeps a copy up to a limit. A client that has gone does not end the request: the

@@ -1,0 +1,25 @@
+using System.Text.Json.Serialization;
+using Platform.Client.Producing;
+
+namespace Platform.Api.RestProxy.Idempotency;
+
+/// <summary>The response of a completed request. The body is null if it was too long to be stored.</summary>
+internal sealed record StoredResponse(int Status, string? ContentType, byte[]? Body, string? Location = null);
+
+/// <summary>How the records of a request are written. Every retry follows the same plan.</summary>
+/// <param name="TimestampMs">The timestamp of the records that have none.</param>
+/// <param name="Batches">Those of one partition are written in this order.</param>
+/// <param name="BatchOfRecord">For each record of the request, its index in <paramref name="Batches"/>.</param>
+internal sealed record ProducePlan(long TimestampMs, PlannedBatch[] Batches, int[] BatchOfRecord);
+
+internal sealed record PlannedBatch(int Partition, SequenceSlot Slot);
+
+/// <summary>A transaction that has all its records and offsets, and the response to send once it is committed.</summary>
+internal sealed record TransactionPlan(TransactionHandle Transaction, byte[] Response);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(StoredResponse))]
+[JsonSerializable(typeof(ProducePlan))]
+[JsonSerializable(typeof(TransactionPlan))]
+internal sealed partial class KeyPayloadJson : JsonSerializerContext;

@@ -1,0 +1,72 @@
+using Platform.Api.Http;
+using Platform.Api.Kafka;
+using Platform.Client.Admin;
+
+namespace Platform.Api.RestProxy.Reading;
+
+/// <summary>The offsets of a consumer group whose readers keep their state in a position. Commits only move forward.</summary>
+internal sealed class GroupOffsets(ClusterGateway gateway, string group, TopicOffsets offsets)
+{
+    /// <summary>Where a member begins: at the committed offsets, or at the request's position where that is further.</summary>
+    /// <remarks>A partition without either gets a commit now. Otherwise "latest" would mean a later offset next time.</remarks>
+    public async Task<PositionVector> StartAsync(GroupMemberId? member, CancellationToken cancellation)
+    {
+        var resumed = offsets.Resumed();
+        // In this order, the initial offsets are no later than those of a member that commits at the same time.
+        var initial = await offsets.InitialAsync(cancellation);
+        var committed = await CommittedAsync(cancellation);
+        var start = new PositionVector { TopicId = offsets.Topic.Id, Member = member };
+        var fresh = new Dictionary<int, long>();
+        foreach (var partition in offsets.Partitions)
+        {
+            var known = Math.Max(committed.GetValueOrDefault(partition, -1), resumed.GetValueOrDefault(partition, -1));
+            if (known < 0)
+                fresh[partition] = initial[partition];
+            start.Advance(partition, known < 0 ? initial[partition] : await offsets.CheckAsync(partition, known, cancellation));
+        }
+        await SendAsync(fresh, member, cancellation);
+        return start;
+    }
+
+    /// <summary>Fails now if the caller may not join the group, because a stream cannot change its status later.</summary>
+    /// <remarks>The coordinator checks Read on the group and the topic, and then rejects the commit's unknown member.</remarks>
+    public Task RequireReadAsync(PositionVector start, CancellationToken cancellation) =>
+        SendAsync(start.Next.Take(1).ToDictionary(), new GroupMemberId("platform-api-acl-check", Epoch: 1), cancellation);
+
+    public async Task<Dictionary<int, long>> CommittedAsync(CancellationToken cancellation)
+    {
+        var committed = await gateway.Admin.ListGroupOffsetsAsync(group, requireStable: true, cancellation);
+        return committed.Where(one => one.Key.Topic == offsets.Topic.Name)
+            .ToDictionary(one => one.Key.Partition, one => one.Value.Offset);
+    }
+
+    /// <summary>Returns false if the group has rebalanced, and has members of which <paramref name="member"/> is none.</summary>
+    public async Task<bool> TryCommitAsync(
+        IReadOnlyDictionary<int, long> next, GroupMemberId? member, CancellationToken cancellation)
+    {
+        if (next.Count == 0)
+            return true;
+        var committed = await CommittedAsync(cancellation);
+        var ahead = next.Where(one => one.Value > committed.GetValueOrDefault(one.Key, -1)).ToDictionary();
+        // A member that has left, or was too slow, can still commit while the group is empty.
+        return await SendAsync(ahead, member, cancellation) || (member is not null && await SendAsync(ahead, null, cancellation));
+    }
+
+    private async Task<bool> SendAsync(Dictionary<int, long> next, GroupMemberId? member, CancellationToken cancellation)
+    {
+        if (next.Count == 0)
+            return true;
+        var commit = next.ToDictionary(one => offsets.At(one.Key), one => new OffsetAndMetadata(one.Value));
+        var results = await gateway.Admin.CommitOffsetsAsync(group, member is null ? null : (member.Id, member.Epoch), commit, cancellation);
+        var error = results.Select(result => result.Error).FirstOrDefault(code => code != ErrorCode.None);
+        if (IsRebalance(error))
+            return false;
+        if (error != ErrorCode.None)
+            throw new ProblemException(KafkaProblems.CodeOf(error), $"The commit of group {group} failed: {error.Describe()}");
+        return true;
+    }
+
+    public static bool IsRebalance(ErrorCode error) => error is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration
+        or ErrorCode.RebalanceInProgress or ErrorCode.StaleMemberEpoch or ErrorCode.FencedMemberEpoch
+        or ErrorCode.GroupIdNotFound;
+}

@@ -1,0 +1,97 @@
+using System.Buffers;
+using System.Text;
+using Platform.Api.Http;
+using Platform.Api.Kafka;
+using Platform.Api.RestProxy.V3.Records;
+using Platform.Client.Producing;
+
+namespace Platform.Api.RestProxy.TopicSchemas;
+
+/// <summary>Produces to a typed topic. Any failure is an HTTP error, because generated clients throw only for a status.</summary>
+internal sealed class TypedProduce(HttpContext context, ProduceTarget target, string clusterId, Func<bool> hasKeySchema)
+{
+    public const int MaxBatchRecords = 1_000;
+
+    private readonly List<ParsedRecord> _parsed = [];
+    private readonly List<ProducerRecord> _records = [];
+
+    public async Task ProduceOneAsync(JsonElement body)
+    {
+        await AddAsync(body);
+        await SendAsync(prefix: "", suffix: "");
+    }
+
+    /// <summary>No record is sent unless all are valid.</summary>
+    public async Task ProduceBatchAsync(JsonElement body)
+    {
+        foreach (var (index, item) in RecordsOf(body).Index())
+        {
+            try
+            {
+                await AddAsync(item);
+            }
+            catch (ProblemException problem)
+            {
+                throw new ProblemException(problem.ErrorCode, $"records[{index}]: {problem.Message}");
+            }
+        }
+        await SendAsync(prefix: """{"data":[""", suffix: "]}");
+    }
+
+    private static JsonElement.ArrayEnumerator RecordsOf(JsonElement body)
+    {
+        if (body.ValueKind != JsonValueKind.Object || body.GetPropertyCount() != 1
+            || !body.TryGetProperty("records", out var records) || records.ValueKind != JsonValueKind.Array)
+            throw ProblemException.Invalid("The body must be an object with one field, the array \"records\".");
+        return records.GetArrayLength() is > 0 and <= MaxBatchRecords
+            ? records.EnumerateArray()
+            : throw ProblemException.Invalid($"A batch must contain 1 to {MaxBatchRecords} records.");
+    }
+
+    private async Task AddAsync(JsonElement item)
+    {
+        var record = ProduceRecordParser.Parse(item);
+        // A generated client omits data that the caller forgot to set, and a tombstone deletes the key.
+        if (record.Value?.Pending is { Data: null })
+            throw ProblemException.Invalid("value.data is missing. To write a tombstone, set value to null.");
+        if (record.Key?.Pending is { Type: null, Choice.IsEmpty: true, Data: { } text } && !hasKeySchema())
+            record = record with { Key = PlainData.Encode("key", "STRING", text) };
+        record = await target.ResolveAsync(record, isTyped: true);
+        _parsed.Add(record);
+        _records.Add(await target.ToRecordAsync(record));
+    }
+
+    private async Task SendAsync(string prefix, string suffix)
+    {
+        var sent = new List<(Task<RecordMetadata> Result, PartSummary? Key, PartSummary? Value)>();
+        foreach (var (record, parsed) in _records.Zip(_parsed))
+        {
+            sent.Add(((await target.SendAsync(record)).AsTask(), PartSummary.Of(parsed.Key), PartSummary.Of(parsed.Value)));
+            parsed.Release();
+        }
+        await target.Sender.FlushAsync();
+        Task all = Task.WhenAll(sent.Select(one => one.Result));
+        await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        ThrowIfPartial([.. sent.Select(one => one.Result)]);
+        var body = new ArrayBufferWriter<byte>();
+        using var writer = new ProduceResultWriter(clusterId, target.Topic);
+        Encoding.UTF8.GetBytes(prefix, body);
+        foreach (var (index, (result, key, value)) in sent.Index())
+        {
+            body.Write(index > 0 ? ","u8 : ""u8);
+            writer.Write(body, await result, key, value);
+        }
+        Encoding.UTF8.GetBytes(suffix, body);
+        await JsonAnswer.WriteAsync(context, body.WrittenSpan.ToArray(), MediaTypes.Json);
+    }
+
+    private static void ThrowIfPartial(List<Task<RecordMetadata>> results)
+    {
+        var failed = results.FindIndex(result => result.IsFaulted);
+        if (failed < 0 || results.Count == 1 || KafkaProblems.Explain(results[failed].Exception!.InnerException!) is not { } problem)
+            return;
+        var written = results.Count(result => result.IsCompletedSuccessfully);
+        throw new ProblemException(problem.ErrorCode,
+            $"records[{failed}]: {problem.Message.TrimEnd('.')}. {written} of the {results.Count} records were written.");
+    }
+}

@@ -1,0 +1,226 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Idempotency;
+using Platform.Api.RestProxy.V3.Transactions;
+using Platform.Client.Producing;
+
+namespace Platform.Api.Tests.EndToEnd;
+
+/// <summary>A request with an Idempotency-Key takes effect once, whichever proxies get it and whenever they fail.</summary>
+public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixture<TwoProxiesFixture>
+{
+    private const string Record = """{"value":{"type":"JSON","data":1}}""";
+
+    [Theory]
+    [InlineData("v2", "/topics/TOPIC", """{"records":[{"value":1}]}""")]
+    [InlineData("v3", "CLUSTER/topics/TOPIC/records", Record)]
+    [InlineData("batch", "CLUSTER/topics/TOPIC/records:batch", """{"entries":[{"id":"a","value":{"type":"JSON","data":1}}]}""")]
+    [InlineData("typed", "/v3/topics/TOPIC/records", Record)]
+    [InlineData("typed-batch", "/v3/topics/TOPIC/records:batch", $$"""{"records":[{{Record}}]}""")]
+    [InlineData("atomic", "CLUSTER/transactions", """{"records":[{"topic_name":"TOPIC","value":{"type":"JSON","data":1}}]}""")]
+    public async Task A_retry_through_another_proxy_gets_the_first_response(string topic, string path, string body)
+    {
+        await cluster.CreateTopicAsync(topic, 3);
+        (path, body) = (path.Replace("CLUSTER", cluster.Cluster).Replace("TOPIC", topic), body.Replace("TOPIC", topic));
+
+        var first = await PostAsync(cluster.Rest, path, body, "key");
+        var retry = await PostAsync(cluster.Other, path, body, "key");
+
+        Assert.InRange(first.Status, 200, 207);
+        Assert.Equal(first with { IsReplayed = true }, retry);
+        Assert.False(first.IsReplayed);
+        Assert.Equal(["1"], await cluster.ValuesAsync(topic));
+    }
+
+    [Fact]
+    public async Task Concurrent_requests_with_one_key_store_one_record()
+    {
+        await cluster.CreateTopicAsync("raced", 3);
+
+        var keys = await Task.WhenAll(Enumerable.Range(0, 40).Select(key => Task.WhenAll(Enumerable.Range(0, 6).Select(copy =>
+            PostAsync(copy % 2 == 0 ? cluster.Rest : cluster.Other, cluster.RecordsOf("raced"), RecordOf(key), $"key-{key}")))));
+
+        Assert.All(keys, responses => Assert.Single(responses.Select(response => (response.Status, response.Text)).Distinct()));
+        Assert.Equal(Enumerable.Range(0, 40), (await cluster.ValuesAsync("raced")).Select(int.Parse).Order());
+    }
+
+    [Fact]
+    public async Task A_record_is_stored_once_if_the_proxy_dies_between_the_write_and_its_response()
+    {
+        await cluster.CreateTopicAsync("orphaned", 3);
+        var request = await BeginAsync(cluster.RecordsOf("orphaned"), Record);
+        var producer = cluster.Services.GetRequiredService<RecordProducer>();
+        var sender = new KeyedSender(request, await producer.TopicAsync("orphaned", 0, default), producer.Options, cluster.Services);
+        var sent = sender.SendAsync(new ProducerRecord("orphaned", "1"u8.ToArray()), out _, default);
+        await sender.FlushAsync();
+        // Later requests must not use the producer id that the retry needs.
+        for (var key = 0; key < 30; key++)
+            await PostAsync(cluster.Rest, cluster.RecordsOf("orphaned"), RecordOf(2), $"later-{key}");
+
+        var retry = JsonElement.Parse((await PostAsync(cluster.Other, cluster.RecordsOf("orphaned"), Record, "key")).Text);
+
+        var written = await sent;
+        Assert.Equal(
+            (written.TopicPartition.Partition, written.Offset),
+            (retry.GetProperty("partition_id").GetInt32(), retry.GetProperty("offset").GetInt64()));
+        Assert.Single(await cluster.ValuesAsync("orphaned"), "1");
+    }
+
+    [Theory]
+    [InlineData("open")]
+    [InlineData("committed")]
+    [InlineData("aborted")]
+    public async Task A_transaction_is_committed_once_if_the_proxy_dies_while_it_is(string state)
+    {
+        var topic = $"transaction-{state}";
+        var body = $$$"""{"records":[{"topic_name":"{{{topic}}}","value":{"type":"JSON","data":1}}]}""";
+        await cluster.CreateTopicAsync(topic, 1);
+        var request = await BeginAsync($"{cluster.Cluster}/transactions", body, topic);
+        using var lease = await cluster.Services.GetRequiredService<TransactionalProducers>().LeaseAsync(default);
+        lease.Producer.BeginTransaction();
+        var written = await lease.Producer.SendAsync(new ProducerRecord(topic, "1"u8.ToArray()));
+        var response = JsonSerializer.SerializeToUtf8Bytes(
+            new TransactionResponse(cluster.ClusterId, [new(topic, 0, written.Offset)]), Api.Hosting.V3JsonContext.Default.TransactionResponse);
+        Assert.True(await request.TryClaimAsync(lease.Plan(response)));
+        if (state != "open")
+            await (state == "committed" ? lease.Producer.CommitTransactionAsync() : lease.Producer.AbortTransactionAsync());
+
+        var retry = await PostAsync(cluster.Other, $"{cluster.Cluster}/transactions", body, topic);
+
+        Assert.Contains(state == "aborted" ? "\"offset\":2" : "\"offset\":0", retry.Text);
+        await Eventually.AssertAsync(async () => Assert.Equal(["1"], await cluster.ValuesAsync(topic, "&isolation_level=read_committed")));
+    }
+
+    [Fact]
+    public async Task A_request_of_many_batches_is_stored_once_and_in_order_although_its_response_is_too_long_to_keep()
+    {
+        var created = await cluster.PostAsync($"{cluster.Cluster}/topics",
+            """{"topic_name":"bulk","partitions_count":1,"configs":[{"name":"max.message.bytes","value":"20000"}]}""");
+        Assert.Equal(201, created.Status);
+        var numbers = Enumerable.Range(0, 7_000).ToList();
+        var body = string.Concat(numbers.Select(RecordOf));
+
+        var first = await PostAsync(cluster.Rest, cluster.RecordsOf("bulk"), body, "key");
+        var retry = await PostAsync(cluster.Other, cluster.RecordsOf("bulk"), body, "key");
+
+        Assert.True(first.Text.Length > IdempotencyMiddleware.MaxResponseBytes);
+        Assert.Equal(first.Text, retry.Text);
+        Assert.Equal(numbers, (await cluster.ValuesAsync("bulk")).Select(int.Parse));
+    }
+
+    [Fact]
+    public async Task A_retry_writes_only_the_records_that_have_failed()
+    {
+        await cluster.CreateTopicAsync("partial", 2);
+        await LimitRecordsAsync("partial", bytes: 500);
+        var large = new string('x', 1_000);
+        var body = $$$"""
+            {"records":[{"partition_id":0,"value":{"type":"STRING","data":"small"}},{"partition_id":1,"value":{"type":"STRING","data":"{{{large}}}"}}]}
+            """;
+
+        var first = await PostAsync(cluster.Rest, "/v3/topics/partial/records:batch", body, "key");
+        await LimitRecordsAsync("partial", bytes: 5_000);
+        await Eventually.EqualAsync(200, async () => (await PostAsync(cluster.Other, "/v3/topics/partial/records:batch", body, "key")).Status);
+
+        Assert.Equal(413, first.Status);
+        Assert.Contains("1 of the 2 records were written", first.Text);
+        Assert.Equal(["small", large], await cluster.ValuesAsync("partial"));
+    }
+
+    [Fact]
+    public async Task Keys_work_after_their_topic_was_created_again()
+    {
+        await cluster.CreateTopicAsync("renewed", 1);
+        for (var key = 0; key < 5; key++)
+            await PostAsync(cluster.Rest, "/v3/topics/renewed/records", Record, $"old-{key}");
+        await cluster.RecreateTopicAsync("renewed", 1);
+
+        for (var key = 0; key < 5; key++)
+            Assert.Equal(200, (await PostAsync(cluster.Rest, "/v3/topics/renewed/records", RecordOf(key), $"new-{key}")).Status);
+
+        Assert.Equal(["0", "1", "2", "3", "4"], await cluster.ValuesAsync("renewed"));
+    }
+
+    [Fact]
+    public async Task Another_operation_runs_once_and_a_new_proxy_knows_its_response()
+    {
+        const string Body = """{"topic_name":"created-once"}""";
+        var first = await PostAsync(cluster.Rest, $"{cluster.Cluster}/topics", Body, "create");
+
+        var (app, rest) = await cluster.StartProxyAsync(options => options);
+        await using var stopping = app;
+        using var client = rest;
+
+        Assert.Equal(201, first.Status);
+        Assert.Equal(first with { IsReplayed = true }, await PostAsync(rest, $"{cluster.Cluster}/topics", Body, "create"));
+        Assert.Equal(422, (await PostAsync(rest, $"{cluster.Cluster}/topics", """{"topic_name":"other"}""", "create")).Status);
+    }
+
+    [Fact]
+    public async Task A_failed_operation_frees_its_key()
+    {
+        const string Body = """{"topic_name":"late","to":"EARLIEST"}""";
+        var path = $"{cluster.Cluster}/consumer-groups/late/offsets:reset";
+        Assert.Equal(404, (await PostAsync(cluster.Rest, path, Body, "key")).Status);
+
+        await cluster.CreateTopicAsync("late", 1);
+
+        Assert.Equal(200, (await PostAsync(cluster.Other, path, Body, "key")).Status);
+    }
+
+    [Fact]
+    public async Task A_key_works_on_a_request_that_is_forwarded_to_the_owner_of_an_instance()
+    {
+        await PostAsync(cluster.Rest, "/consumers/forwarded", """{"name":"a"}""", "key");
+
+        var subscribed = await PostAsync(cluster.Other, "/consumers/forwarded/instances/a/subscription", """{"topics":["t"]}""", "key");
+
+        Assert.Equal(204, subscribed.Status);
+    }
+
+    [Fact]
+    public async Task A_lifetime_beyond_the_retention_of_the_topic_is_an_error()
+    {
+        await PostAsync(cluster.Rest, $"{cluster.Cluster}/topics", """{"topic_name":"opens-the-log"}""", "opens");
+        var (app, rest) = await cluster.StartProxyAsync(options => options with { IdempotencyKeyLifetime = TimeSpan.FromHours(1) });
+        await using var stopping = app;
+        using var client = rest;
+
+        var response = await PostAsync(rest, cluster.RecordsOf("opens-the-log"), Record, "key");
+
+        Assert.Equal(503, response.Status);
+        Assert.Contains("--set retention.ms=3600000", response.Text);
+    }
+
+    private static string RecordOf(int number) => $$$"""{"value":{"type":"JSON","data":{{{number}}}}}""";
+
+    private static async Task<Response> PostAsync(HttpClient proxy, string path, string body, string key)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, path)
+        {
+            Content = new StringContent(body, Encoding.UTF8, "application/json"),
+            Headers = { { IdempotencyMiddleware.Header, key } },
+        };
+        using var response = await proxy.SendAsync(request);
+        return new Response(
+            (int)response.StatusCode, await response.Content.ReadAsStringAsync(), response.Headers.Contains("Idempotency-Replayed"));
+    }
+
+    // A request inside the first proxy, which the test abandons at the point of the crash.
+    private async Task<KeyedRequest> BeginAsync(string path, string body, string key = "key")
+    {
+        var log = cluster.Services.GetRequiredService<IdempotencyLog>();
+        await log.OpenAsync();
+        return KeyedRequest.Create(log, new DefaultHttpContext { Request = { Path = path } }, key, Encoding.UTF8.GetBytes(body));
+    }
+
+    private async Task LimitRecordsAsync(string topic, int bytes)
+    {
+        var path = $"{cluster.Cluster}/topics/{topic}/configs/max.message.bytes";
+        Assert.Equal(204, (await cluster.Rest.CallAsync(HttpMethod.Put, path, $$"""{"value":"{{bytes}}"}""")).Status);
+        await Eventually.EqualAsync($"{bytes}", async () => (await cluster.GetAsync(path)).Body.GetProperty("value").GetString());
+    }
+
+    private sealed record Response(int Status, string Text, bool IsReplayed);
+}
