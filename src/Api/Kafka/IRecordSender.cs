@@ -11,6 +11,9 @@ internal interface IRecordSender
     /// <param name="cancellation">Cancels the wait for metadata or buffer memory.</param>
     ValueTask<RecordMetadata> SendAsync(in ProducerRecord record, out Task accepted, CancellationToken cancellation);
 
+    /// <summary>Called in place of <see cref="SendAsync"/> for a record of the request that is rejected.</summary>
+    void CountRejected();
+
     /// <summary>Called after the last record of the request.</summary>
     Task FlushAsync();
 }

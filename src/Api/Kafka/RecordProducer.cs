@@ -83,6 +83,11 @@ internal sealed class RecordProducer : IRecordSender, IAsyncDisposable
         in ProducerRecord record, out Task accepted, CancellationToken cancellation) =>
         _producer.SendAsync(record, out accepted, cancellation);
 
+    void IRecordSender.CountRejected()
+    {
+        // Only a retry with a key must send the same records.
+    }
+
     Task IRecordSender.FlushAsync() => Task.CompletedTask;
 
     /// <summary>Memory for records that are under way.</summary>

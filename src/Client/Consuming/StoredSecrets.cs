@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Platform.Client.Consuming;
 
 /// <summary>
@@ -9,8 +11,17 @@ internal static class StoredSecrets
     /// <summary>The value that is shown instead. It is valid as JSON and as text.</summary>
     public static readonly ReadOnlyMemory<byte> Placeholder = "\"[hidden: this record can contain credentials]\""u8.ToArray();
 
-    public static bool AreIn(ReadOnlySpan<byte> value) =>
-        IsConnectConfig(value) || IsConnectSessionKey(value) || IsExporterOrKey(value);
+    public static bool AreIn(ReadOnlySpan<byte> value)
+    {
+        // This runs for every record, so only a likely one is parsed.
+        if (value.StartsWith("""{"properties":{"""u8))
+            return value.IndexOf(".class\":"u8) >= 0 && Matches(value, IsConnectConfig);
+        if (value.StartsWith("""{"key":"""u8))
+            return value.IndexOf("\"creation-timestamp\":"u8) >= 0 && Matches(value, IsConnectSessionKey);
+        return value.StartsWith("""{"name":"""u8)
+            && (value.IndexOf("\"contextType\":"u8) >= 0 || value.IndexOf("\"kmsProps\":"u8) >= 0)
+            && Matches(value, record => IsExporter(record) || IsKeyEncryptionKey(record));
+    }
 
     public static ReadOnlyMemory<byte>? Hide(ReadOnlyMemory<byte>? value) =>
         value is { } bytes && AreIn(bytes.Span) ? Placeholder : value;
@@ -20,15 +31,31 @@ internal static class StoredSecrets
             ? [.. records.Select(static record => record with { Value = Hide(record.Value) })]
             : records;
 
-    private static bool IsConnectConfig(ReadOnlySpan<byte> value) => value.StartsWith("""{"properties":{"""u8)
-        && (Has(value, "\"connector.class\":"u8) || Has(value, "\"task.class\":"u8));
+    private static bool Matches(ReadOnlySpan<byte> value, Func<JsonElement, bool> hasLayout)
+    {
+        try
+        {
+            return hasLayout(JsonElement.Parse(value));
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
 
-    private static bool IsConnectSessionKey(ReadOnlySpan<byte> value) =>
-        value.StartsWith("""{"key":"""u8) && Has(value, "\"algorithm\":"u8) && Has(value, "\"creation-timestamp\":"u8);
+    private static bool IsConnectConfig(JsonElement record)
+    {
+        var configs = record.GetProperty("properties");
+        return record.GetPropertyCount() == 1 && (Has(configs, "connector.class") || Has(configs, "task.class"));
+    }
 
-    private static bool IsExporterOrKey(ReadOnlySpan<byte> value) => value.StartsWith("""{"name":"""u8)
-        && ((Has(value, "\"contextType\":"u8) && Has(value, "\"subjectRenameFormat\":"u8))
-            || (Has(value, "\"kmsKeyId\":"u8) && Has(value, "\"kmsProps\":"u8)));
+    private static bool IsConnectSessionKey(JsonElement record) =>
+        record.GetPropertyCount() == 3 && Has(record, "algorithm", "creation-timestamp");
 
-    private static bool Has(ReadOnlySpan<byte> value, ReadOnlySpan<byte> text) => value.IndexOf(text) >= 0;
+    private static bool IsExporter(JsonElement record) => Has(record, "contextType", "subjectRenameFormat", "config", "run", "offset");
+
+    private static bool IsKeyEncryptionKey(JsonElement record) => Has(record, "kmsType", "kmsKeyId", "kmsProps", "shared", "type");
+
+    private static bool Has(JsonElement record, params string[] names) =>
+        record.ValueKind == JsonValueKind.Object && names.All(name => record.TryGetProperty(name, out _));
 }

@@ -28,8 +28,8 @@ internal sealed class CallerSchemas(SqlCaller caller)
         if ((await caller.Admin.AuthorizedClusterOperationsAsync(cancellation)).Contains(AclOperation.Describe))
             return;
         // The message names no subject, because a schema id must not reveal its subject.
-        throw new SqlServiceException(SqlErrorCodes.Forbidden, $"{caller.Name} may not read a schema that the statement uses. "
-            + "That requires READ or WRITE on a topic with this schema, or DESCRIBE on the cluster.");
+        throw new SqlServiceException(SqlErrorCodes.Forbidden, $"{caller.Name} may not read a schema that the statement uses, "
+            + "or one that it references. That requires READ or WRITE on a topic with this schema, or DESCRIBE on the cluster.");
     }
 
     private async Task<bool> MayUseTopicOfAsync(string subject, CancellationToken cancellation)

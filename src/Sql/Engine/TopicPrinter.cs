@@ -14,8 +14,8 @@ namespace Platform.Sql.Engine;
 internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller caller)
 {
     // Anyone who can produce can put any schema id into a record, and its JSON would reveal the fields of that schema.
-    private readonly SchemaRegistryClient? _registry = CallerSchemas.Restrict(registry, caller);
-    private readonly HashSet<SchemaTag> _forbidden = [];
+    private readonly SchemaRegistryClient? _restricted = CallerSchemas.Restrict(registry, caller);
+    private readonly Dictionary<SchemaTag, bool> _isReadable = [];
 
     public async Task RunAsync(PrintTopic print, IResultSink sink, CancellationToken cancellation)
     {
@@ -56,25 +56,37 @@ internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller cal
     private async Task<string?> DecodeAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)
     {
         // A small BIGINT key also starts with zero bytes, but no schema has the id 0.
-        if (_registry is null || SchemaTag.Read(bytes.Span, default, SchemaTag.ValueHeader, out var tagBytes) is not { Id: > 0 } tag
-            || _forbidden.Contains(tag))
+        if (registry is null || SchemaTag.Read(bytes.Span, default, SchemaTag.ValueHeader, out var tagBytes) is not { Id: > 0 } tag)
             return null;
         try
         {
-            var codec = (await _registry.GetCodecAsync(tag, cancellation: cancellation)).Codec;
+            if (!await MayReadAsync(tag, cancellation))
+                return null;
+            var codec = (await registry.GetCodecAsync(tag, cancellation: cancellation)).Codec;
             var json = new ArrayBufferWriter<byte>();
             using (var writer = new Utf8JsonWriter(json, Formats.JsonValues.Compact))
                 codec.ToJson(bytes[tagBytes..], writer, JsonStyle.Plain);
             return Encoding.UTF8.GetString(json.WrittenSpan);
         }
-        catch (SqlServiceException)
-        {
-            _forbidden.Add(tag);
-            return null;
-        }
         catch (Exception error) when (error is RegistryException or DataMismatchException)
         {
             return null;
+        }
+    }
+
+    // As in the REST proxy, decoding needs no permission for the references of a schema.
+    private async Task<bool> MayReadAsync(SchemaTag tag, CancellationToken cancellation)
+    {
+        if (_isReadable.TryGetValue(tag, out var isReadable))
+            return isReadable;
+        try
+        {
+            await _restricted!.GetSchemaAsync(tag, cancellation: cancellation);
+            return _isReadable[tag] = true;
+        }
+        catch (SqlServiceException)
+        {
+            return _isReadable[tag] = false;
         }
     }
 }

@@ -1,3 +1,6 @@
+using Platform.Client.Admin;
+using Platform.Protocol;
+
 namespace Platform.Api.Tests.EndToEnd;
 
 /// <summary>A group commits only what its clients have confirmed, and any proxy serves any of their requests.</summary>
@@ -48,6 +51,34 @@ public sealed class GroupReadTests(TwoProxiesFixture cluster) : IClassFixture<Tw
         using var second = await EventSource.OpenAsync(cluster.Other, $"{path}?group=anchored");
 
         Assert.Equal([1], await second.ReadNumbersAsync(1));
+    }
+
+    [Fact]
+    public async Task A_group_that_began_at_the_end_reads_an_added_partition_from_its_start()
+    {
+        var path = await CreateAsync("widened", records: 0);
+        (await EventSource.OpenAsync(cluster.Rest, $"{path}?group=widened")).Dispose();
+        await cluster.Rest.CallAsync(HttpMethod.Patch, $"{cluster.Cluster}/topics/widened", """{"partitions_count":2}""");
+        await cluster.ProduceAsync("widened", [1], partitions: 2);
+
+        using var second = await EventSource.OpenAsync(cluster.Other, $"{path}?group=widened");
+
+        Assert.Equal([1], await second.ReadNumbersAsync(1));
+    }
+
+    [Fact]
+    public async Task A_group_whose_offset_is_beyond_the_end_starts_over_only_on_request()
+    {
+        var path = await CreateAsync("overshot", records: 1);
+        await using var admin = cluster.Nodes.Admin();
+        await admin.AlterGroupOffsetsAsync("overshot", new Dictionary<TopicPartition, OffsetAndMetadata> { [new("overshot", 0)] = new(5) });
+
+        var rejected = await cluster.PostAsync($"{path}:poll", """{"group":"overshot"}""");
+        var skipping = await cluster.PostAsync($"{path}:poll", """{"group":"overshot","skip_missing":true}""");
+
+        Assert.Contains("offsets:reset", rejected.Body.Text());
+        Assert.Equal(1, skipping.Body.GetProperty("data").GetArrayLength());
+        Assert.Equal(0, await CommittedAsync("overshot"));
     }
 
     [Fact]

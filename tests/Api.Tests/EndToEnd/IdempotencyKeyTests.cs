@@ -46,6 +46,37 @@ public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixtu
     }
 
     [Fact]
+    public async Task Overlapping_retries_of_a_transaction_leave_no_aborted_duplicates()
+    {
+        await cluster.CreateTopicAsync("overlapped", 1);
+        const string Body = """{"records":[{"topic_name":"overlapped","value":{"type":"JSON","data":1}}]}""";
+        // The first transaction of a cluster is slow, and a retry waits only for a limited time.
+        (await cluster.Services.GetRequiredService<TransactionalProducers>().LeaseAsync(default)).Dispose();
+
+        var responses = await Task.WhenAll(((HttpClient[])[cluster.Rest, cluster.Rest, cluster.Other])
+            .Select(proxy => PostAsync(proxy, $"{cluster.Cluster}/transactions", Body, "overlapped")));
+
+        Assert.Equal(200, Assert.Single(responses.Select(response => (response.Status, response.Text)).Distinct()).Status);
+        Assert.Equal(["1"], await cluster.ValuesAsync("overlapped"));
+    }
+
+    [Fact]
+    public async Task A_retry_in_which_other_records_are_valid_is_not_acknowledged()
+    {
+        await cluster.CreateTopicAsync("swapped", 1);
+        const string Body = """{"records":[{"value":1,"partition":7},{"value":2,"partition":0}]}""";
+        var request = await BeginAsync("/topics/swapped", Body);
+        var producer = cluster.Services.GetRequiredService<RecordProducer>();
+        var sender = new KeyedSender(request, await producer.TopicAsync("swapped", 0, default), producer.Options, cluster.Services);
+        var sent = sender.SendAsync(new ProducerRecord("swapped", "1"u8.ToArray()), out _, default);
+        sender.CountRejected();
+        await sender.FlushAsync();
+        await sent;
+
+        Assert.Equal(409, (await PostAsync(cluster.Other, "/topics/swapped", Body, "key")).Status);
+    }
+
+    [Fact]
     public async Task A_record_is_stored_once_if_the_proxy_dies_between_the_write_and_its_response()
     {
         await cluster.CreateTopicAsync("orphaned", 3);
@@ -95,9 +126,7 @@ public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixtu
     [Fact]
     public async Task A_request_of_many_batches_is_stored_once_and_in_order_although_its_response_is_too_long_to_keep()
     {
-        var created = await cluster.PostAsync($"{cluster.Cluster}/topics",
-            """{"topic_name":"bulk","partitions_count":1,"configs":[{"name":"max.message.bytes","value":"20000"}]}""");
-        Assert.Equal(201, created.Status);
+        await CreateLimitedTopicAsync("bulk", partitions: 1, maxMessageBytes: 20_000);
         var numbers = Enumerable.Range(0, 7_000).ToList();
         var body = string.Concat(numbers.Select(RecordOf));
 
@@ -112,15 +141,14 @@ public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixtu
     [Fact]
     public async Task A_retry_writes_only_the_records_that_have_failed()
     {
-        await cluster.CreateTopicAsync("partial", 2);
-        await LimitRecordsAsync("partial", bytes: 500);
+        await CreateLimitedTopicAsync("partial", partitions: 2, maxMessageBytes: 500);
         var large = new string('x', 1_000);
         var body = $$$"""
             {"records":[{"partition_id":0,"value":{"type":"STRING","data":"small"}},{"partition_id":1,"value":{"type":"STRING","data":"{{{large}}}"}}]}
             """;
 
         var first = await PostAsync(cluster.Rest, "/v3/topics/partial/records:batch", body, "key");
-        await LimitRecordsAsync("partial", bytes: 5_000);
+        await cluster.Rest.CallAsync(HttpMethod.Put, $"{cluster.Cluster}/topics/partial/configs/max.message.bytes", """{"value":"5000"}""");
         await Eventually.EqualAsync(200, async () => (await PostAsync(cluster.Other, "/v3/topics/partial/records:batch", body, "key")).Status);
 
         Assert.Equal(413, first.Status);
@@ -215,11 +243,11 @@ public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixtu
         return KeyedRequest.Create(log, new DefaultHttpContext { Request = { Path = path } }, key, Encoding.UTF8.GetBytes(body));
     }
 
-    private async Task LimitRecordsAsync(string topic, int bytes)
+    private async Task CreateLimitedTopicAsync(string topic, int partitions, int maxMessageBytes)
     {
-        var path = $"{cluster.Cluster}/topics/{topic}/configs/max.message.bytes";
-        Assert.Equal(204, (await cluster.Rest.CallAsync(HttpMethod.Put, path, $$"""{"value":"{{bytes}}"}""")).Status);
-        await Eventually.EqualAsync($"{bytes}", async () => (await cluster.GetAsync(path)).Body.GetProperty("value").GetString());
+        var configs = $$"""[{"name":"max.message.bytes","value":"{{maxMessageBytes}}"}]""";
+        var body = $$"""{"topic_name":"{{topic}}","partitions_count":{{partitions}},"configs":{{configs}}}""";
+        Assert.Equal(201, (await cluster.PostAsync($"{cluster.Cluster}/topics", body)).Status);
     }
 
     private sealed record Response(int Status, string Text, bool IsReplayed);

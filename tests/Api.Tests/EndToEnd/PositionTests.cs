@@ -81,6 +81,21 @@ public sealed class PositionTests(TwoProxiesFixture cluster) : IClassFixture<Two
         Assert.Equal("5", (await FetchAsync(cluster.Rest, instance))[0]);
     }
 
+    [Fact]
+    public async Task An_instance_does_not_commit_the_offsets_of_a_deleted_topic_to_its_successor()
+    {
+        await cluster.CreateTopicAsync("succeeded", 1);
+        await cluster.PostAsync("/topics/succeeded", """{"records":[{"value":0}]}""");
+        var instance = await AssignAsync(cluster.Rest, "succeeded", ""","auto.commit.enable":false""");
+        await FetchAsync(cluster.Rest, instance);
+        await cluster.RecreateTopicAsync("succeeded", 1);
+
+        Assert.Equal(200, (await cluster.PostAsync($"{instance}/offsets", null)).Status);
+
+        await using var admin = cluster.Nodes.Admin();
+        Assert.Empty(await admin.ListGroupOffsetsAsync("succeeded"));
+    }
+
     [Theory]
     [InlineData("quiet", "")]
     [InlineData("quiet-group", "?group=quiet")]
@@ -188,6 +203,9 @@ public sealed class PositionTests(TwoProxiesFixture cluster) : IClassFixture<Two
         await cluster.Registry.CallAsync(HttpMethod.Post, "/exporters", """
             {"name":"e","subjects":["none"],"config":{"schema.registry.url":"REGISTRY","basic.auth.user.info":"u:s3cret"}}
             """.Replace("REGISTRY", cluster.Registry.BaseAddress!.ToString()));
+        await cluster.CreateTopicAsync("similar", 1);
+        await cluster.PostAsync("/topics/similar", """{"records":[{"value":{"properties":{"task.class":"cleanup"},"id":7}}]}""");
+        Assert.Contains("cleanup", Assert.Single(await cluster.ValuesAsync("similar")));
         await cluster.CreateTopicAsync("any-name", 1);
         await cluster.PostAsync("/topics/any-name", """{"records":[{"value":{"properties":{"connector.class":"C","password":"s3cret"}}}]}""");
 

@@ -32,7 +32,9 @@ internal sealed class IdempotencyLog(
 
     public long LifetimeMs => (long)Options.IdempotencyKeyLifetime.TotalMilliseconds;
 
-    public long NowMs => Options.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    public TimeProvider Time => Options.Time;
+
+    public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     protected override IReadOnlyDictionary<string, string?> TopicSettings => new Dictionary<string, string?>
     {

@@ -12,8 +12,7 @@ internal sealed record OwnIdempotency(bool HasEffect)
 }
 
 /// <summary>Runs a POST with an Idempotency-Key once in the cluster, and sends its response to every retry (ADR 36).</summary>
-internal sealed class IdempotencyMiddleware(
-    RequestDelegate next, IServiceProvider services, TimeProvider time, ILogger<IdempotencyMiddleware> logger)
+internal sealed class IdempotencyMiddleware(RequestDelegate next, IServiceProvider services, ILogger<IdempotencyMiddleware> logger)
 {
     public const string Header = "Idempotency-Key";
 
@@ -108,25 +107,15 @@ internal sealed class IdempotencyMiddleware(
             await Background.WhenEnded(request.ReleaseAsync());
     }
 
-    private async Task ClaimOrWaitAsync(KeyedRequest request, CancellationToken cancellation)
+    private static async Task ClaimOrWaitAsync(KeyedRequest request, CancellationToken cancellation)
     {
-        var started = time.GetTimestamp();
-        while (true)
+        while (request.TryJoinClaim() || !await request.TryClaimAsync<object>(plan: null))
         {
-            var nextOffset = Log.NextOffset;
-            var state = request.State;
-            if (state is { IsComplete: true })
-                throw new KeyCompletedException();
-            if (state is null && await request.TryClaimAsync<object>(plan: null))
-                return;
-            var left = MaxWait - time.GetElapsedTime(started);
-            if (left <= TimeSpan.Zero)
+            if (request.HasClaim && !await request.WaitForChangeAsync(MaxWait, cancellation))
             {
                 throw new ProblemException(40901, $"The first request with this {Header} is still running, or its REST proxy "
                     + "has failed. Check whether it took effect. If it did not, send it with a new key.");
             }
-            await Background.WhenEnded(Log.WhenAppliedAsync(nextOffset).WaitAsync(left, time, cancellation));
-            cancellation.ThrowIfCancellationRequested();
         }
     }
 

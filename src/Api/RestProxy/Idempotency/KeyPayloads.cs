@@ -9,13 +9,18 @@ internal sealed record StoredResponse(int Status, string? ContentType, byte[]? B
 /// <summary>How the records of a request are written. Every retry follows the same plan.</summary>
 /// <param name="TimestampMs">The timestamp of the records that have none.</param>
 /// <param name="Batches">Those of one partition are written in this order.</param>
-/// <param name="BatchOfRecord">For each record of the request, its index in <paramref name="Batches"/>.</param>
-internal sealed record ProducePlan(long TimestampMs, PlannedBatch[] Batches, int[] BatchOfRecord);
+/// <param name="BatchOfRecord">For each valid record, its index in <paramref name="Batches"/>.</param>
+/// <param name="Rejected">The indexes of the request's other records.</param>
+internal sealed record ProducePlan(long TimestampMs, PlannedBatch[] Batches, int[] BatchOfRecord, int[] Rejected);
 
 internal sealed record PlannedBatch(int Partition, SequenceSlot Slot);
 
 /// <summary>A transaction that has all its records and offsets, and the response to send once it is committed.</summary>
-internal sealed record TransactionPlan(TransactionHandle Transaction, byte[] Response);
+internal sealed record TransactionPlan(TransactionHandle? Transaction, byte[]? Response)
+{
+    /// <summary>The claim of a request that is still writing its records.</summary>
+    public static readonly TransactionPlan Begun = new(Transaction: null, Response: null);
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Client;
 
 namespace Platform.Api.RestProxy.Idempotency;
 
@@ -45,15 +46,17 @@ internal sealed class KeyedRequest(IdempotencyLog log, UInt128 id, long digest)
             log, BinaryPrimitives.ReadUInt128BigEndian(id), BinaryPrimitives.ReadInt64BigEndian(request.GetHashAndReset()));
     }
 
-    /// <summary>Continues under the key's open claim, and returns its plan. Null if there is no claim.</summary>
+    /// <summary>Continues under the key's open claim. False if there is none.</summary>
     /// <exception cref="KeyCompletedException">The key has a response.</exception>
-    public async Task<T?> JoinClaimAsync<T>() where T : class
+    public bool TryJoinClaim()
     {
-        if (RequireOpen() is not { } state)
-            return null;
-        (_claimOffset, OwnsClaim) = (state.ClaimOffset, false);
-        return Codec.Read<T>((await log.ReadPayloadAsync(id, state.ClaimOffset)).Span);
+        (_claimOffset, OwnsClaim) = (RequireOpen()?.ClaimOffset ?? KeyState.NoOffset, false);
+        return HasClaim;
     }
+
+    /// <summary>As <see cref="TryJoinClaim"/>, and returns the plan of the claim.</summary>
+    public async Task<T?> JoinClaimAsync<T>() where T : class =>
+        TryJoinClaim() ? Codec.Read<T>((await log.ReadPayloadAsync(id, _claimOffset)).Span) : null;
 
     /// <summary>Claims the key, in place of the claim that this request runs under. False if another request was faster.</summary>
     /// <exception cref="KeyCompletedException">The key has a response.</exception>
@@ -66,6 +69,23 @@ internal sealed class KeyedRequest(IdempotencyLog log, UInt128 id, long digest)
             return false;
         (_claimOffset, OwnsClaim) = (offset, true);
         return true;
+    }
+
+    /// <summary>Waits until the open claim that this request has joined is completed, replaced or released. False on timeout.</summary>
+    public async Task<bool> WaitForChangeAsync(TimeSpan timeout, CancellationToken cancellation)
+    {
+        var started = log.Time.GetTimestamp();
+        while (true)
+        {
+            var nextOffset = log.NextOffset;
+            if (State is not { IsComplete: false } state || state.ClaimOffset != _claimOffset)
+                return true;
+            var left = timeout - log.Time.GetElapsedTime(started);
+            if (left <= TimeSpan.Zero)
+                return false;
+            await Background.WhenEnded(log.WhenAppliedAsync(nextOffset).WaitAsync(left, log.Time, cancellation));
+            cancellation.ThrowIfCancellationRequested();
+        }
     }
 
     /// <summary>Reads everything that other proxies have written so far.</summary>

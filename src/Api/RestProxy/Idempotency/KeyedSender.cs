@@ -22,6 +22,7 @@ internal sealed class KeyedSender(
     private readonly SequenceSlots _slots = services.GetRequiredService<SequenceSlots>();
     private readonly List<ProducerRecord> _records = [];
     private readonly List<TaskCompletionSource<RecordMetadata>> _results = [];
+    private readonly List<int> _rejected = [];
     private readonly HashSet<SequenceSlot> _ownSlots = [];
 
     /// <summary>The sender for a request: the caller's shared producer, unless the request has a key.</summary>
@@ -39,11 +40,14 @@ internal sealed class KeyedSender(
         return new(_results[^1].Task);
     }
 
+    public void CountRejected() => _rejected.Add(_records.Count + _rejected.Count);
+
     public async Task FlushAsync()
     {
-        if (_records.Count == 0)
+        var plan = await request.JoinClaimAsync<ProducePlan>();
+        if (plan is null && _records.Count == 0)
             return;
-        var plan = await request.JoinClaimAsync<ProducePlan>() ?? await ClaimAsync(await NewPlanAsync());
+        plan ??= await ClaimAsync(await NewPlanAsync());
         var outcomes = await WriteAsync(plan);
         if (outcomes.Any(outcome => outcome.IsOutOfSequence))
         {
@@ -74,7 +78,8 @@ internal sealed class KeyedSender(
         var layout = BatchLayout.Of(_records, topic, options.Partitioner, await BatchLimitAsync());
         var batches = await Task.WhenAll(layout.Partitions.Select(NewBatchAsync));
         _ownSlots.UnionWith(batches.Select(batch => batch.Slot));
-        return new ProducePlan(options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds(), batches, layout.BatchOfRecord);
+        var nowMs = options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
+        return new ProducePlan(nowMs, batches, layout.BatchOfRecord, [.. _rejected]);
     }
 
     private async Task<PlannedBatch> NewBatchAsync(int partition) =>
@@ -105,11 +110,11 @@ internal sealed class KeyedSender(
 
     private async Task<Outcome[]> WriteAsync(ProducePlan plan)
     {
-        if (plan.BatchOfRecord.Length != _records.Count)
+        // A leader would take another record under the same sequence number for a duplicate.
+        if (plan.BatchOfRecord.Length != _records.Count || !plan.Rejected.SequenceEqual(_rejected))
         {
-            throw new ProblemException(40901, $"The first request with this {IdempotencyMiddleware.Header} had "
-                + $"{plan.BatchOfRecord.Length} valid records, and this one has {_records.Count}, because a schema or "
-                + "the topic has changed. Check which records were written, and send the others with a new key.");
+            throw new ProblemException(40901, $"Other records were valid in the first request with this {IdempotencyMiddleware.Header}, "
+                + "because a schema or the topic has changed. Check which records were written, and send the others with a new key.");
         }
         var records = _records.Index().ToLookup(record => plan.BatchOfRecord[record.Index], record => record.Item);
         var outcomes = new Outcome[plan.Batches.Length];

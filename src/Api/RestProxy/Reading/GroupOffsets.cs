@@ -15,11 +15,18 @@ internal sealed class GroupOffsets(ClusterGateway gateway, string group, TopicOf
         // In this order, the initial offsets are no later than those of a member that commits at the same time.
         var initial = await offsets.InitialAsync(cancellation);
         var committed = await CommittedAsync(cancellation);
+        // If the group has offsets in other partitions, this one was added since, and all of it is new.
+        if (committed.Count > 0)
+            initial = await offsets.LogStartsAsync(cancellation);
         var start = new PositionVector { TopicId = offsets.Topic.Id, Member = member };
         var fresh = new Dictionary<int, long>();
         foreach (var partition in offsets.Partitions)
         {
-            var known = Math.Max(committed.GetValueOrDefault(partition, -1), resumed.GetValueOrDefault(partition, -1));
+            var stored = committed.GetValueOrDefault(partition, -1);
+            var known = Math.Max(stored, resumed.GetValueOrDefault(partition, -1));
+            // The log was truncated or restored. Waiting for it to reach the offset would skip the records before it.
+            if (await offsets.EndBelowAsync(partition, stored, cancellation) is { } end)
+                known = offsets.From.SkipsMissing ? -1 : throw ReadProblems.CommitBeyondEnd(offsets.At(partition), stored, end);
             if (known < 0)
                 fresh[partition] = initial[partition];
             start.Advance(partition, known < 0 ? initial[partition] : await offsets.CheckAsync(partition, known, cancellation));

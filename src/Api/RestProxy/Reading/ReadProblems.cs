@@ -25,6 +25,9 @@ internal static class ReadProblems
     public static ProblemException OutOfRange(string topic) => new(RecordsDeletedCode,
         $"Records of {topic} were deleted or truncated while it was being read. {Remedy}");
 
+    public static ProblemException CommitBeyondEnd(TopicPartition partition, long offset, long end) => new(40002,
+        $"The group's offset {offset} of {partition} is beyond the log end offset, {end}. Reset it with offsets:reset. {Remedy}");
+
     public static ProblemException BeyondEnd(TopicPartition partition, long offset, long end) =>
         new(40002, $"Offset {offset} of {partition} is beyond the log end offset, {end}.");
 }

@@ -55,13 +55,19 @@ internal sealed class TopicOffsets(ClusterGateway gateway, TopicMetadata topic, 
         var logStart = (await LogStartsAsync(cancellation))[partition];
         if (offset < logStart)
             return from.SkipsMissing ? logStart : throw ReadProblems.RecordsDeleted(At(partition), offset, logStart);
+        return await EndBelowAsync(partition, offset, cancellation) is { } end
+            ? throw ReadProblems.BeyondEnd(At(partition), offset, end)
+            : offset;
+    }
+
+    /// <summary>The log end offset, if <paramref name="offset"/> is beyond it.</summary>
+    public async Task<long?> EndBelowAsync(int partition, long offset, CancellationToken cancellation)
+    {
         if (offset <= (await EndsAsync(cancellation))[partition])
-            return offset;
+            return null;
         // The first lookup may be older than the offset, or have returned the last stable offset.
         var end = await gateway.OffsetAsync(At(partition), OffsetSpec.Latest, cancellation);
-        if (offset <= end)
-            return offset;
-        throw ReadProblems.BeyondEnd(At(partition), offset, end);
+        return offset > end ? end : null;
     }
 
     /// <summary>A commit beyond the end would skip the records that are produced next.</summary>
@@ -92,7 +98,7 @@ internal sealed class TopicOffsets(ClusterGateway gateway, TopicMetadata topic, 
 
     public TopicPartition At(int partition) => new(topic.Name, partition);
 
-    private Task<Dictionary<int, long>> LogStartsAsync(CancellationToken cancellation) =>
+    public Task<Dictionary<int, long>> LogStartsAsync(CancellationToken cancellation) =>
         LookUpAsync(OffsetSpec.Earliest, cancellation);
 
     // One offset for several partitions means as near to it as each of them goes, and 0 means the oldest record.

@@ -23,7 +23,7 @@ internal sealed class ConsumerInstance : IRebalanceListener
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly Deliveries _deliveries = new();
     private readonly Dictionary<TopicPartition, StoredPosition> _stored = [];
-    private readonly Dictionary<string, Uuid> _topicIds = [];
+    private readonly KnownTopics _topics = new();
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private bool _isAssigned;
@@ -156,6 +156,11 @@ internal sealed class ConsumerInstance : IRebalanceListener
     /// <summary>Commits everything that was delivered.</summary>
     public async Task CommitDeliveredAsync(CancellationToken cancellation)
     {
+        if (_deliveries.Delivered.Count == 0)
+            return;
+        // A commit names its topics, so the offsets of a deleted topic would apply to its successor.
+        await _consumer.Cluster.RetryAsync(token => _consumer.Cluster.RefreshMetadataAsync(null, token), cancellation);
+        RestartReplacedTopics();
         if (_deliveries.Delivered.Count > 0)
             await CommitAsync(_deliveries.Delivered, cancellation);
     }
@@ -206,8 +211,7 @@ internal sealed class ConsumerInstance : IRebalanceListener
         foreach (var position in state.Positions ?? [])
         {
             _stored[new TopicPartition(position.Topic, position.Partition)] = position;
-            if (Uuid.TryParse(position.TopicId, out var id))
-                _topicIds[position.Topic] = id;
+            _topics.Restore(position);
         }
         if (state.Partitions is { } partitions)
             Assign([.. partitions.Select(one => one.ToTopicPartition())]);
@@ -255,9 +259,13 @@ internal sealed class ConsumerInstance : IRebalanceListener
         return ValueTask.CompletedTask;
     }
 
-    ValueTask IRebalanceListener.OnPartitionsAssignedAsync(
-        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>
-        ResumeAsync(partitions, cancellation);
+    async ValueTask IRebalanceListener.OnPartitionsAssignedAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        RestartReplacedTopics();
+        await _topics.SeekInReplacedAsync(_consumer, partitions, cancellation);
+        await ResumeAsync(partitions, cancellation);
+    }
 
     private async Task PollAsync(TimeSpan time, CancellationToken cancellation)
     {
@@ -270,24 +278,14 @@ internal sealed class ConsumerInstance : IRebalanceListener
         _deliveries.Drop(one => !_consumer.Assignment.Contains(one));
     }
 
-    // A consumer keeps its offsets when a topic is created again under the same name, and would skip the new records.
     private void RestartReplacedTopics()
     {
-        var topics = Assignment.ToLookup(partition => partition.Topic);
-        // A topic that the group assigns again later starts at the committed offsets.
-        foreach (var gone in _topicIds.Keys.Where(topic => !_mustRejoin && !topics.Contains(topic)).ToList())
-            _topicIds.Remove(gone);
-        foreach (var partitions in topics)
+        foreach (var topic in _topics.FindReplaced(_consumer))
         {
-            var id = _consumer.Cluster.Metadata.TopicId(partitions.Key);
-            if (id == Uuid.Zero)
-                continue;
-            if (_topicIds.TryGetValue(partitions.Key, out var known) && known != id)
-            {
-                _deliveries.Drop(partition => partition.Topic == partitions.Key);
-                _consumer.SeekToBeginning(partitions);
-            }
-            _topicIds[partitions.Key] = id;
+            _deliveries.Drop(partition => partition.Topic == topic);
+            foreach (var partition in _stored.Keys.Where(partition => partition.Topic == topic).ToList())
+                _stored.Remove(partition);
+            _consumer.SeekToBeginning(Assignment.Where(partition => partition.Topic == topic));
         }
     }
 
@@ -330,7 +328,7 @@ internal sealed class ConsumerInstance : IRebalanceListener
         .Select(one => _stored.TryGetValue(one, out var stored)
             ? stored : _deliveries.PositionOf(one, _consumer.Position(one)))
         .OfType<StoredPosition>()
-        .Select(one => _topicIds.TryGetValue(one.Topic, out var id) ? one with { TopicId = id.ToString() } : one)
+        .Select(_topics.WithTopicId)
         .Concat(_mustRejoin ? _stored.Values.Where(one =>
             !Assignment.Contains(new TopicPartition(one.Topic, one.Partition))) : [])
         .OrderBy(one => one.Topic, StringComparer.Ordinal).ThenBy(one => one.Partition);

@@ -93,11 +93,14 @@ internal static class ProduceEndpoints
 
     // A partition that there is not fails its own record only; it may come, and so the record may be sent again.
     private static Task<RecordMetadata> SendAsync(
-        IRecordSender sender, TopicMetadata topic, in ProducerRecord record, CancellationToken cancellation) =>
-        record.Partition is { } partition && topic.Partition(partition) is null
-            ? Task.FromException<RecordMetadata>(new KafkaException(
-                ErrorCode.UnknownTopicOrPartition, $"{topic.Name} has {topic.Partitions.Count} partitions, so partition {partition} does not exist"))
-            : sender.SendAsync(record, out _, cancellation).AsTask();
+        IRecordSender sender, TopicMetadata topic, in ProducerRecord record, CancellationToken cancellation)
+    {
+        if (record.Partition is not { } partition || topic.Partition(partition) is not null)
+            return sender.SendAsync(record, out _, cancellation).AsTask();
+        sender.CountRejected();
+        return Task.FromException<RecordMetadata>(new KafkaException(
+            ErrorCode.UnknownTopicOrPartition, $"{topic.Name} has {topic.Partitions.Count} partitions, so partition {partition} does not exist"));
+    }
 
     private static async Task<ProducedOffset> AnswerAsync(Task<RecordMetadata> sent)
     {

@@ -50,7 +50,11 @@ internal static class BatchEndpoints
             var target = new ProduceTarget(context, producer, serializer, topic);
             var sent = new List<SentEntry>();
             foreach (var entry in Entries(body.RootElement, options.ProduceBatchMaximumEntries))
+            {
                 sent.Add(await SendAsync(target, entry));
+                if (sent[^1].Problem is not null)
+                    target.Sender.CountRejected();
+            }
             await target.Sender.FlushAsync();
             await AnswerAsync(context, links.ClusterId, topic.Name, sent);
         }

@@ -161,7 +161,7 @@ internal sealed class RecordStream(HttpContext context, ProduceTarget target, st
     private async ValueTask<Unanswered> SendAsync(JsonDocument json)
     {
         if (_lifetime.Refusal() is { } refusal)
-            return Unanswered.Refused(refusal);
+            return Reject(refusal);
         ParsedRecord record = default;
         try
         {
@@ -178,16 +178,22 @@ internal sealed class RecordStream(HttpContext context, ProduceTarget target, st
         }
         catch (ProblemException problem)
         {
-            return Unanswered.Refused(problem);
+            return Reject(problem);
         }
         catch (InvalidOperationException error) when (InvalidText.IsIn(error))
         {
-            return Unanswered.Refused(InvalidText.Problem(StatusCodes.Status422UnprocessableEntity));
+            return Reject(InvalidText.Problem(StatusCodes.Status422UnprocessableEntity));
         }
         finally
         {
             record.Release();
         }
+    }
+
+    private Unanswered Reject(ProblemException problem)
+    {
+        target.Sender.CountRejected();
+        return Unanswered.Refused(problem);
     }
 
     private async ValueTask AnswerAsync(Unanswered one)

@@ -13,7 +13,11 @@ namespace Platform.Api.RestProxy.V3.Transactions;
 internal sealed class TransactionRun(
     string clusterId, List<ProducerRecord> records, Dictionary<string, Dictionary<TopicPartition, OffsetAndMetadata>> offsets)
 {
-    private const int MaxAttempts = 3;
+    private const int MaxAttempts = 10;
+
+    /// <summary>A retry waits this long for a request that is still writing. Taking over is safe, but aborts that request's
+    /// records, and readers of uncommitted records then see them twice.</summary>
+    private static readonly TimeSpan TakeoverDelay = TimeSpan.FromSeconds(10);
 
     public async Task<TransactionResponse> CommitAsync(TransactionalProducers producers, CancellationToken cancellation)
     {
@@ -35,30 +39,31 @@ internal sealed class TransactionRun(
     {
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            // A duplicate would only be aborted, but readers of uncommitted records would still see it.
-            await request.CatchUpAsync();
-            if (await request.JoinClaimAsync<TransactionPlan>() is { } earlier)
+            var earlier = await request.JoinClaimAsync<TransactionPlan>();
+            if (earlier == TransactionPlan.Begun && await request.WaitForChangeAsync(TakeoverDelay, CancellationToken.None))
+                continue;
+            if (earlier?.Transaction is { } transaction)
             {
-                if (await earlier.Transaction.TryCommitAsync(cluster))
+                if (await transaction.TryCommitAsync(cluster))
                     return JsonSerializer.Deserialize(earlier.Response, json)!;
                 // A producer begins its next transaction only after the response is stored.
                 await request.CatchUpAsync();
             }
-            if (await TryCommitAsync(producers, request, json) is { } response)
+            if (await request.TryClaimAsync(TransactionPlan.Begun) && await TryCommitAsync(producers, request, json) is { } response)
                 return JsonSerializer.Deserialize(response, json)!;
         }
         throw new ProblemException(50301, $"Other requests with this {IdempotencyMiddleware.Header} are running. Retry shortly.");
     }
 
-    // Returns null if another request has claimed the key first.
+    // Returns null if another request has taken over.
     private async Task<byte[]?> TryCommitAsync(
         TransactionalProducers producers, KeyedRequest request, JsonTypeInfo<TransactionResponse> json)
     {
-        using var lease = await producers.LeaseAsync(CancellationToken.None);
+        using var lease = await ReleaseOnFailureAsync(request, producers.LeaseAsync(CancellationToken.None));
         var producer = lease.Producer;
         var plan = await AbortOnFailureAsync(producer, async () =>
         {
-            var written = await WriteAsync(producer, CancellationToken.None);
+            var written = await ReleaseOnFailureAsync(request, WriteAsync(producer, CancellationToken.None));
             var own = lease.Plan(JsonSerializer.SerializeToUtf8Bytes(written, json));
             return await request.TryClaimAsync(own) ? own : null;
         });
@@ -71,7 +76,7 @@ internal sealed class TransactionRun(
         await request.StoreResponseAsync(new StoredResponse(StatusCodes.Status200OK, MediaTypes.Json, plan.Response));
         lease.MayReuseId = true;
         // With a shared epoch, the late commit of a retry could end the next transaction.
-        lease.IsReusable = plan.Transaction.HasOwnEpoch;
+        lease.IsReusable = plan.Transaction!.HasOwnEpoch;
         return plan.Response;
     }
 
@@ -87,6 +92,15 @@ internal sealed class TransactionRun(
         foreach (var (group, positions) in offsets)
             await producer.SendOffsetsToTransactionAsync(positions, new ConsumerGroupMetadata(group), cancellation);
         return new TransactionResponse(clusterId, written);
+    }
+
+    // Only for steps before the commit, whose failure leaves no doubt.
+    private static async Task<T> ReleaseOnFailureAsync<T>(KeyedRequest request, Task<T> step)
+    {
+        await Background.WhenEnded(step);
+        if (!step.IsCompletedSuccessfully)
+            await Background.WhenEnded(request.ReleaseAsync());
+        return await step;
     }
 
     private static async Task<T> AbortOnFailureAsync<T>(KafkaProducer producer, Func<Task<T>> transaction)
