@@ -24,11 +24,15 @@ internal static class ClientOptionsReader
     private static readonly (string, IsolationLevel)[] IsolationChoices =
         [("read_uncommitted", IsolationLevel.ReadUncommitted), ("read_committed", IsolationLevel.ReadCommitted)];
 
-    public static ClientOptions ReadClient(PropertyReader reader) => ReadClient(reader, new ClientOptions());
+    // Properties must name their cluster, as in Kafka. The default of the options, localhost, would hide the omission.
+    public static ClientOptions ReadClient(PropertyReader reader) =>
+        ReadClient(reader, new ClientOptions { BootstrapServers = "" });
 
-    public static ProducerOptions ReadProducer(PropertyReader reader) => ReadProducer(reader, new ProducerOptions());
+    public static ProducerOptions ReadProducer(PropertyReader reader) =>
+        ReadProducer(reader, new ProducerOptions { BootstrapServers = "" });
 
-    public static ConsumerOptions ReadConsumer(PropertyReader reader) => ReadConsumer(reader, new ConsumerOptions());
+    public static ConsumerOptions ReadConsumer(PropertyReader reader) =>
+        ReadConsumer(reader, new ConsumerOptions { BootstrapServers = "" });
 
     private static ClientOptions ReadClient(PropertyReader reader, ClientOptions defaults)
     {
