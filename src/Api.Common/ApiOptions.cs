@@ -79,6 +79,15 @@ public sealed record ApiOptions
     /// <summary>How long an Idempotency-Key holds after its first request.</summary>
     public TimeSpan IdempotencyKeyLifetime { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>Topic in which all REST proxies of the cluster store queues and their unfinished messages.</summary>
+    public string QueuesTopic { get; init; } = "_rest_queues";
+
+    /// <summary>Where webhooks may connect to.</summary>
+    internal WebhookTargets WebhookTargets { get; init; } = WebhookTargets.None;
+
+    /// <summary>Encrypts the stored passwords of webhook creators. Null selects this process's own password.</summary>
+    internal string? WebhookEncryptionKey { get; init; }
+
     /// <summary>The configs of the consumers and producers that serve callers.</summary>
     internal ClientConfigs ClientConfigs { get; init; } = ClientConfigs.None;
 

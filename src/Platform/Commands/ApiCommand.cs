@@ -20,7 +20,7 @@ internal static class ApiCommand
             StreamingConnectionMaxDurationMs, StreamingConnectionGracePeriodMs, AllowOrigin, PathPrefix, KmsTimeoutMs, KmsMaxCalls,
             MaxExporters, ExporterTimeoutMs, ExporterHost, PreserveProtoFieldNames, RejectEmptySubject, ProduceBatchMaximumEntries,
             ConsumerInstanceTimeoutMs, IncompatibleSchemaErrorCode, MaxBodyBytes, IdempotencyKeysTopic, IdempotencyKeyLifetimeMs,
-            .. Callers.Options,
+            HttpConfigs.Queues.Topic, HttpConfigs.Queues.AllowedTargets, .. Callers.Options,
         ]);
         command.SetServer((parsed, token) => ServeAsync(settings(parsed), token));
         return command;

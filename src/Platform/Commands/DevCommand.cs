@@ -55,7 +55,8 @@ internal static class DevCommand
         };
         var settings = command.AddSettings(HttpConfigs.RegistryPort, HttpConfigs.RestPort, HttpConfigs.DashboardPort, HttpConfigs.Host,
             HttpConfigs.AdvertisedHost, HttpConfigs.AllowHost, HttpConfigs.AllowOrigin, HttpConfigs.MaxBodyBytes,
-            HttpConfigs.ClusterName, HttpConfigs.Masking, HttpConfigs.AlertWebhook, HttpConfigs.ConsoleTopic);
+            HttpConfigs.ClusterName, HttpConfigs.Masking, HttpConfigs.AlertWebhook, HttpConfigs.ConsoleTopic,
+            HttpConfigs.Queues.AllowedTargets);
         command.SetServer((parsed, token) => ServeAsync(parsed, settings(parsed), token));
         return command;
     }

@@ -212,6 +212,9 @@ internal sealed class DevHost : IAsyncDisposable
         Security = options.Security?.ForClients,
         Authentication = options.Security is null ? AuthenticationMethods.None : AuthenticationMethods.Basic,
         Metrics = _metrics,
+        WebhookTargets = options.Http.Has(WebhookTargets.ConfigName)
+            ? options.Http[HttpConfigs.Queues.AllowedTargets]
+            : WebhookTargets.Loopback,
     };
 
     private async Task StartConnectAsync(DevOptions options, CancellationToken cancellation) =>

@@ -162,6 +162,8 @@ internal static partial class HttpConfigs
     public static readonly ConfigKey<IReadOnlyList<string>> ExporterHost = Group.List("exporter.host",
         string.Join(',', Api.Exporters.AllowedHosts), "Hosts to which schema exporters may connect. * is a wildcard.");
 
+    public static readonly QueueConfigs Queues = new(Group);
+
     /// <summary>Those about callers of the HTTP APIs.</summary>
     public static readonly CallerConfigs Callers = new(Group);
 
