@@ -7,6 +7,7 @@ using Platform.Api.Http;
 using Platform.Api.Http.Middleware;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Idempotency;
+using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.RestProxy.TopicSchemas;
 using Platform.Api.SchemaRegistry.Contexts;
 using Platform.Api.SchemaRegistry.Leadership;
@@ -34,6 +35,8 @@ public static class ApiHost
         builder.Services.AddApi(options);
         replace(builder.Services);
         var app = builder.Build();
+        // No other service depends on the metrics.
+        app.Services.GetRequiredService<QueueMetrics>();
         app.UseSharedMiddleware(
             documentation: () => app.UseApiDocumentation(), pathAliases: () => UsePathAliases(app, options),
             decodesBodies: true);

@@ -1,6 +1,10 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Idempotency;
+using Platform.Api.RestProxy.Queues.Delivery;
+using Platform.Api.RestProxy.Queues.Endpoints;
+using Platform.Api.RestProxy.Queues.Storage;
+using Platform.Api.RestProxy.Queues.Webhooks;
 using Platform.Api.RestProxy.V2.Consumers;
 using Platform.Api.RestProxy.V2.Instances;
 using Platform.Api.RestProxy.V3.Records;
@@ -42,7 +46,21 @@ internal static class ApiServices
         .AddHostedService<ConsumerSweeper>()
         .AddSingleton<Readiness>()
         .AddSchemaRegistry()
+        .AddQueues()
         .AddApiDocumentation();
+
+    private static IServiceCollection AddQueues(this IServiceCollection services) => services
+        .AddSingleton<QueueLog>()
+        .AddSingleton<QueueMetrics>()
+        .AddSingleton<DeadLetterTopics>()
+        .AddSingleton<WebhookCreators>()
+        .AddScoped<QueueAccess>()
+        .AddScoped<QueueMessages>()
+        .AddScoped<QueueReceivers>()
+        .AddScoped<QueueAdmin>()
+        .AddScoped<QueueDescriber>()
+        .AddHostedService<QueueSnapshots>()
+        .AddHostedService<WebhookRunner>();
 
     private static IServiceCollection AddSchemaRegistry(this IServiceCollection services) => services
         .AddSingleton<SchemaStore>()

@@ -70,6 +70,7 @@ internal static class ParameterExamples
         "topicId" => "q1Sh-9_ISia_zwGINzRvyQ",
         "partitionId" or "partition" or "offset" => 0,
         "groupId" or "group" => "readers",
+        "queueName" => "shipping",
         "instance" => "reader",
         "name" => NameIn(path),
         "resource_type" => "TOPIC",

@@ -1,4 +1,6 @@
 using Platform.Api.Http;
+using Platform.Api.RestProxy.Queues;
+using Platform.Api.RestProxy.Queues.Endpoints;
 using Platform.Api.RestProxy.TopicSchemas;
 using Platform.Api.RestProxy.V2;
 using Platform.Api.RestProxy.V2.Consumers;
@@ -52,6 +54,9 @@ internal static class RestProxyEndpoints
         v3.MapTopicReads();
         v3.MapGroupReads();
         v3.MapViewer();
+        root.MapGroup("").WithTags("Queues (v3)")
+            .WithErrors(MediaTypes.Json, QueueProblems.NotFound("shipping"), QueueProblems.HasWebhook("shipping"))
+            .MapQueues();
         var v2 = endpoints.MapGroup("").WithMetadata(new SurfaceMetadata(Surface.RestV2, V2))
             .WithErrors(MediaTypes.KafkaV2, V2Problems.TopicNotFound(), V2Problems.ConsumerExists());
         v2.MapMetadata();

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Platform.Api.Queues;
+using Platform.Api.RestProxy.Queues.Endpoints;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.RestProxy.V3.Acls;
 using Platform.Api.RestProxy.V3.Brokers;
@@ -75,4 +77,17 @@ namespace Platform.Api.Hosting;
 [JsonSerializable(typeof(CreateAclRequest))]
 [JsonSerializable(typeof(BatchCreateAclRequest))]
 [JsonSerializable(typeof(DeletedAcls))]
+[JsonSerializable(typeof(PutQueueRequest))]
+[JsonSerializable(typeof(QueueList))]
+[JsonSerializable(typeof(PutWebhookRequest))]
+[JsonSerializable(typeof(ReceiveRequest))]
+[JsonSerializable(typeof(ReceivedMessages))]
+[JsonSerializable(typeof(AcknowledgeRequest))]
+[JsonSerializable(typeof(RetryRequest))]
+[JsonSerializable(typeof(ExtendRequest))]
+[JsonSerializable(typeof(RejectRequest))]
+[JsonSerializable(typeof(ReceiptResults))]
+[JsonSerializable(typeof(DeadLetterList))]
+[JsonSerializable(typeof(RedriveRequest))]
+[JsonSerializable(typeof(RedriveResponse))]
 internal sealed partial class V3JsonContext : JsonSerializerContext;

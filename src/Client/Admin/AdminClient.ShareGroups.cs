@@ -1,6 +1,7 @@
 using Platform.Client.Network;
 using Altered = Platform.Protocol.Messages.AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic;
 using Deleted = Platform.Protocol.Messages.DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic;
+using Described = Platform.Protocol.Messages.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
 
 namespace Platform.Client.Admin;
 
@@ -33,11 +34,15 @@ public sealed partial class AdminClient
             one.Value.Lag >= 0 && ends.GetValueOrDefault(one.Key) is { Error: ErrorCode.None, Offset: var end } ? end - one.Value.Lag : one.Value.StartOffset));
     }
 
-    private async Task<Dictionary<TopicPartition, DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition>> DescribeSharePartitionsAsync(
-        string groupId, CancellationToken cancellation)
+    /// <summary>The partitions that have a start offset. With requiresAll, an unavailable one is an error.</summary>
+    internal async Task<Dictionary<TopicPartition, Described>> DescribeSharePartitionsAsync(
+        string groupId, CancellationToken cancellation, bool requiresAll = false)
     {
         var response = await SendAsync(new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = groupId, Topics = null }] },
             Destination.GroupCoordinator(groupId), cancellation, static answer => answer.Groups[0].ErrorCode);
+        var errors = response.Groups[0].Topics.SelectMany(static topic => topic.Partitions, static (_, one) => one.ErrorCode);
+        if (requiresAll)
+            KafkaException.ThrowIfError(errors.FirstOrDefault(static error => error != ErrorCode.None), $"group {groupId}");
         return (from topic in response.Groups[0].Topics
                 from partition in topic.Partitions
                 where partition is { ErrorCode: ErrorCode.None, StartOffset: >= 0 }

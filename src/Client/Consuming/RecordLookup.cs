@@ -1,10 +1,11 @@
+using Platform.Client.Admin;
 using Platform.Client.Metadata;
 using Platform.Client.Network;
 using Platform.Protocol.Records;
 
 namespace Platform.Client.Consuming;
 
-/// <summary>Reads single records over the connections that a client already has.</summary>
+/// <summary>Reads records by offset, over the connections that a client already has.</summary>
 internal static class RecordLookup
 {
     private const short LastVersionWithNames = 12;
@@ -14,16 +15,28 @@ internal static class RecordLookup
     public static async Task<ConsumeResult?> FindAsync(
         KafkaCluster cluster, TopicPartition partition, long offset, CancellationToken cancellation)
     {
+        var (records, _) = await ReadAsync(cluster, partition, offset, maxBytes: 1, cancellation);
+        return records is [var first, ..] && first.Offset == offset ? first : null;
+    }
+
+    /// <summary>
+    /// The records of one fetch from an offset on, including aborted ones, and the offset after them. That is the given
+    /// offset if it is not in the log.
+    /// </summary>
+    /// <exception cref="KafkaException">The partition cannot be read.</exception>
+    public static async Task<(List<ConsumeResult> Records, long NextOffset)> ReadAsync(
+        KafkaCluster cluster, TopicPartition partition, long offset, int maxBytes, CancellationToken cancellation)
+    {
         // A leader always returns the first batch, whatever the limit.
         var request = new FetchRequest
         {
-            MaxBytes = 1,
+            MaxBytes = maxBytes,
             Topics =
             [
                 new()
                 {
                     Topic = partition.Topic,
-                    Partitions = [new() { Partition = partition.Partition, FetchOffset = offset, PartitionMaxBytes = 1 }],
+                    Partitions = [new() { Partition = partition.Partition, FetchOffset = offset, PartitionMaxBytes = maxBytes }],
                 },
             ],
         };
@@ -33,30 +46,57 @@ internal static class RecordLookup
             {
                 var response = await cluster.SendAsync(request, leader, new(MaxVersion: LastVersionWithNames), token);
                 KafkaException.ThrowIfError(response.ErrorCode, $"fetch from {partition}");
+                // A broker responds to a throttled fetch without data.
+                if (response.Responses.Count == 0)
+                    return (ErrorCode.OffsetNotAvailable, default);
                 var data = response.Responses[0].Partitions[0];
-                // A new leader's high watermark can be behind for a moment.
-                var isBehind = data.ErrorCode == ErrorCode.None && data.HighWatermark <= offset;
-                return (isBehind ? ErrorCode.OffsetNotAvailable : data.ErrorCode, data.Records.Memory);
+                if (data.ErrorCode != ErrorCode.None || !data.Records.Memory.IsEmpty)
+                    return (data.ErrorCode, data.Records.Memory);
+                return (await WhyEmptyAsync(cluster, partition, offset, token), default);
             },
             cancellation);
         if (error == ErrorCode.OffsetOutOfRange)
-            return null;
+            return ([], offset);
         KafkaException.ThrowIfError(error, $"fetch from {partition}");
-        return Find(records, partition, offset);
+        try
+        {
+            return Parse(records, partition, offset);
+        }
+        catch (CorruptRecordException corrupt)
+        {
+            throw new KafkaException(ErrorCode.CorruptMessage, $"{partition}: {corrupt.Message}", corrupt);
+        }
     }
 
-    private static ConsumeResult? Find(ReadOnlyMemory<byte> batches, TopicPartition partition, long offset)
+    // A new leader's high watermark can be behind for a moment. ListOffsets fails until it has caught up (KIP-207).
+    private static async Task<ErrorCode> WhyEmptyAsync(
+        KafkaCluster cluster, TopicPartition partition, long offset, CancellationToken cancellation)
     {
+        await using var admin = new AdminClient(cluster);
+        var end = (await admin.ListOffsetsAsync([partition], OffsetSpec.Latest, cancellation))[partition];
+        if (end.Error != ErrorCode.None)
+            return end.Error;
+        return end.Offset <= offset ? ErrorCode.OffsetOutOfRange : ErrorCode.OffsetNotAvailable;
+    }
+
+    private static (List<ConsumeResult>, long) Parse(ReadOnlyMemory<byte> batches, TopicPartition partition, long offset)
+    {
+        var found = new List<ConsumeResult>();
+        var nextOffset = offset;
         foreach (var batch in RecordBatches.In(batches))
         {
-            // The reader is not disposed, because the result refers to what it has decompressed.
+            batch.EnsureValidCrc(partition.ToString());
+            nextOffset = batch.Header.LastOffset + 1;
+            if (batch.Header.IsControl)
+                continue;
+            // The reader is not disposed, because the results refer to what it has decompressed.
             var records = batch.Records(FetchedData.MaxDecompressedBatchBytes);
             while (records.MoveNext())
             {
-                if (records.Current.Offset == offset)
-                    return ConsumeResult.Of(partition, batch.Header, records.Current);
+                if (records.Current.Offset >= offset)
+                    found.Add(ConsumeResult.Of(partition, batch.Header, records.Current));
             }
         }
-        return null;
+        return (found, nextOffset);
     }
 }

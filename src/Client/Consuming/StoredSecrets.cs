@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Platform.Client.Consuming;
 
 /// <summary>
-/// Recognizes the records in which Connect and the schema registry store credentials. Their APIs mask those, so whatever
+/// Recognizes the records in which Connect, the schema registry and the REST proxy store credentials. Their APIs mask those, so whatever
 /// shows records on behalf of others must too. It goes by content, because the topics can have any name.
 /// </summary>
 internal static class StoredSecrets
@@ -11,8 +11,13 @@ internal static class StoredSecrets
     /// <summary>The value that is shown instead. It is valid as JSON and as text.</summary>
     public static readonly ReadOnlyMemory<byte> Placeholder = "\"[hidden: this record can contain credentials]\""u8.ToArray();
 
+    /// <summary>The start of every record in the REST proxy's queues topic, which has the secrets of webhooks.</summary>
+    public static ReadOnlySpan<byte> QueueCommandPrefix => """{"platform_queue_command":"""u8;
+
     public static bool AreIn(ReadOnlySpan<byte> value)
     {
+        if (value.StartsWith(QueueCommandPrefix))
+            return true;
         // This runs for every record, so only a likely one is parsed.
         if (value.StartsWith("""{"properties":{"""u8))
             return value.IndexOf(".class\":"u8) >= 0 && Matches(value, IsConnectConfig);

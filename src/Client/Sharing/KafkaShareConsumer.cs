@@ -159,7 +159,7 @@ public sealed class KafkaShareConsumer : IAsyncDisposable
                 _leaders[id] = leader = new ShareLeader(id, MemberId, _cluster, _options);
             if (leader.Fetch is not null || leader.IsPaused)
                 continue;
-            leader.Fetch = leader.FetchAsync(wanted);
+            leader.Fetch = leader.FetchAsync(wanted, _options.MaxPollRecords, _options.FetchMaxWaitMs);
             _ = _wakeup.SetAfterAsync(leader.Fetch);
         }
     }

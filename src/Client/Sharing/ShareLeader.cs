@@ -37,7 +37,8 @@ internal sealed class ShareLeader(int nodeId, string memberId, KafkaCluster clus
     }
 
     /// <summary>Asks for records of these partitions, and says what became of others.</summary>
-    public async Task<ShareFetchResponse> FetchAsync(HashSet<(Uuid TopicId, int Partition)> wanted)
+    public async Task<ShareFetchResponse> FetchAsync(
+        HashSet<(Uuid TopicId, int Partition)> wanted, int maxRecords, int maxWaitMs)
     {
         await Task.Yield();
         if (_epoch == First)
@@ -47,11 +48,11 @@ internal sealed class ShareLeader(int nodeId, string memberId, KafkaCluster clus
             GroupId = options.GroupId,
             MemberId = memberId,
             ShareSessionEpoch = _epoch,
-            MaxWaitMs = options.FetchMaxWaitMs,
+            MaxWaitMs = maxWaitMs,
             MinBytes = options.FetchMinBytes,
             MaxBytes = options.FetchMaxBytes,
-            MaxRecords = options.MaxPollRecords,
-            BatchSize = options.MaxPollRecords,
+            MaxRecords = maxRecords,
+            BatchSize = maxRecords,
             ShareAcquireMode = RecordLimit,
             Topics = Group(wanted.Except(_known).Union(Told()), static (topicId, partitions) => new ShareFetchRequest.FetchTopic
             {
@@ -74,7 +75,7 @@ internal sealed class ShareLeader(int nodeId, string memberId, KafkaCluster clus
             })],
         };
         _known = wanted;
-        return await SendAsync(request, static response => response.ErrorCode, options.FetchMaxWaitMs + WaitGraceMs);
+        return await SendAsync(request, static response => response.ErrorCode, maxWaitMs + WaitGraceMs);
     }
 
     /// <summary>Says what became of records without asking for more.</summary>

@@ -15,6 +15,9 @@ public readonly struct RecordHeaders
     /// <summary>How many there are.</summary>
     public int Count { get; }
 
+    /// <summary>The first headers, without a copy.</summary>
+    internal RecordHeaders Take(int count) => new(Math.Min(count, Count), _encoded);
+
     /// <summary>Starts before the first header.</summary>
     public Enumerator GetEnumerator() => new(this);
 

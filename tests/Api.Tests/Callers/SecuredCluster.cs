@@ -47,6 +47,7 @@ public class SecuredCluster : IAsyncLifetime
         }),
         Authentication = AuthenticationMethods.Basic | AuthenticationMethods.Bearer,
         AllowedOrigins = ["https://console.example"],
+        WebhookTargets = WebhookTargets.Loopback,
         RegistryPort = 0,
         RestPort = 0,
         Time = Time,

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Platform.Api.Http;
+using Platform.Api.RestProxy.Queues.State;
 using Platform.Api.SchemaRegistry.Registration;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Api.Serialization;
@@ -20,6 +21,12 @@ internal sealed class TopicDocument(RegistryReader registry, ApiOptions options)
     private readonly JsonObject _paths = [];
     private readonly JsonObject _names = [];
 
+    // The components of each topic's key and value. Null stands for text.
+    private readonly Dictionary<string, (string? Key, string? Value)> _parts = new(StringComparer.Ordinal);
+
+    /// <summary>The queues that the document describes besides the topics.</summary>
+    public IReadOnlyList<QueueDefinition> Queues { get; init; } = [];
+
     /// <summary>Selects the schemas that the document may contain; all by default.</summary>
     public Func<StoredSchema, bool> IsVisible { get; init; } = static _ => true;
 
@@ -32,6 +39,7 @@ internal sealed class TopicDocument(RegistryReader registry, ApiOptions options)
     {
         foreach (var topic in topics.Order(StringComparer.Ordinal))
             Add(topic);
+        AddQueues();
         var document = new JsonObject
         {
             ["openapi"] = "3.1.1",
@@ -45,16 +53,52 @@ internal sealed class TopicDocument(RegistryReader registry, ApiOptions options)
 
     private void Add(string topic)
     {
-        if (Latest($"{topic}-value") is not { } valueSchema)
+        if (Latest($"{topic}-value") is null)
             return;
-        // my.topic and my-topic would both be MyTopic.
-        var name = SchemaComponents.Free(_names, SchemaComponents.Identifier(topic));
-        _names[name] = topic;
-        var value = Describe(valueSchema, $"{name}Value");
-        var key = Latest($"{topic}-key") is { } keySchema ? Describe(keySchema, $"{name}Key") : null;
-        foreach (var (suffix, item) in new TopicOperations(_schemas, topic, name).Write(key, value))
+        var operations = AddParts(topic);
+        if (_parts[topic] is not (var key, { } value))
+            return;
+        foreach (var (suffix, item) in operations.Write(key, value))
             _paths[TypedRecordEndpoints.PathOf(topic) + suffix] = item;
     }
+
+    private TopicOperations AddParts(string topic)
+    {
+        var name = NewName(_names, topic);
+        var value = Latest($"{topic}-value") is { } valueSchema ? Describe(valueSchema, $"{name}Value") : null;
+        var key = Latest($"{topic}-key") is { } keySchema ? Describe(keySchema, $"{name}Key") : null;
+        var operations = new TopicOperations(_schemas, topic, name);
+        _parts[topic] = (
+            key is null ? null : operations.AddPart("Key", key),
+            value is null ? null : operations.AddPart("Value", value));
+        return operations;
+    }
+
+    private void AddQueues()
+    {
+        Dictionary<string, string>? shared = null;
+        var names = new JsonObject();
+        // A part with a schema is not text, so a queue cannot be described without its schemas.
+        foreach (var queue in Queues.Where(one => !IsHidden($"{one.Topic}-key") && !IsHidden($"{one.Topic}-value")))
+        {
+            shared ??= QueueOperations.AddSharedSchemas(_schemas);
+            if (!_parts.ContainsKey(queue.Topic))
+                AddParts(queue.Topic);
+            var name = NewName(names, queue.Name);
+            foreach (var (path, item) in QueueOperations.Write(_schemas, shared, queue.Name, name, _parts[queue.Topic]))
+                _paths[path] = item;
+        }
+    }
+
+    // my.topic and my-topic would both be MyTopic.
+    private static string NewName(JsonObject taken, string resource)
+    {
+        var name = SchemaComponents.Free(taken, SchemaComponents.Identifier(resource));
+        taken[name] = resource;
+        return name;
+    }
+
+    private bool IsHidden(string subject) => LatestOf(registry, subject) is { } schema && !IsVisible(schema);
 
     private StoredSchema? Latest(string subject) =>
         LatestOf(registry, subject) is { } schema && IsVisible(schema) ? schema : null;

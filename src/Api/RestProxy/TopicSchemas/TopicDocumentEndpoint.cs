@@ -1,5 +1,8 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Queues.Delivery;
+using Platform.Api.RestProxy.Queues.State;
+using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.SchemaRegistry.Leadership;
 using Platform.Api.SchemaRegistry.Registration;
 using Platform.Serialization.Schemas;
@@ -23,11 +26,24 @@ internal static class TopicDocumentEndpoint
         var selected = context.Request.Query["topic"].OfType<string>().ToHashSet(StringComparer.Ordinal);
         var names = topics.Select(topic => topic.Name).Where(name => selected.Count == 0 || selected.Contains(name)).ToList();
         var readable = await ReadableSchemasAsync(names, registry, access, context.RequestAborted);
-        var document = new TopicDocument(registry, options) { IsVisible = readable.Contains }.Write(names);
+        var queues = await QueuesAsync(context, [.. names]);
+        var document = new TopicDocument(registry, options) { IsVisible = readable.Contains, Queues = queues }.Write(names);
+        selected.ExceptWith(queues.Select(queue => queue.Topic));
         if (selected.FirstOrDefault(name => document["paths"]![TypedRecordEndpoints.PathOf(name)] is null) is { } missing)
             throw new ProblemException(StatusCodes.Status404NotFound,
                 $"The topic '{missing}' does not exist, or its subject '{missing}-value' has no schema that the caller may read.");
         await OpenApiJson.WriteAsync(context, document, Surface.RestV3);
+    }
+
+    private static async Task<List<QueueDefinition>> QueuesAsync(HttpContext context, HashSet<string> topics)
+    {
+        var services = context.RequestServices;
+        // A proxy without an ACL for the queues topic serves no queues, but still describes its topics.
+        var error = await services.GetRequiredService<QueueLog>().TopicErrorAsync(context.RequestAborted);
+        if (error == ErrorCode.TopicAuthorizationFailed)
+            return [];
+        var queues = await services.GetRequiredService<QueueAccess>().ListAsync(context.RequestAborted);
+        return queues.FindAll(queue => topics.Contains(queue.Topic));
     }
 
     // Seeing a topic takes less than reading its schemas. The document also contains the types that they refer to.

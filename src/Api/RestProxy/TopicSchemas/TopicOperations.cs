@@ -11,6 +11,8 @@ namespace Platform.Api.RestProxy.TopicSchemas;
 /// <param name="name">The name of the topic as an identifier.</param>
 internal sealed class TopicOperations(JsonObject schemas, string topic, string name)
 {
+    public const string UndecodableDescription = "A key or value that cannot be decoded has error and raw instead of data.";
+
     private const string SharedSchemas = """
         {
           "ErrorResponse": {"type": "object", "required": ["error_code", "message"], "properties": {
@@ -58,10 +60,9 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
     public static JsonObject NewSchemas() => JsonNode.Parse(SharedSchemas)!.AsObject();
 
     /// <summary>Returns the path items, by what follows the path of the records. A topic without a key schema has text keys.</summary>
-    public Dictionary<string, JsonObject> Write(JsonObject? keySchema, JsonObject valueSchema)
+    public Dictionary<string, JsonObject> Write(string? key, string value)
     {
-        var key = keySchema is null ? "TextKey" : AddPart("Key", keySchema);
-        var value = AddPart("Value", valueSchema);
+        key ??= "TextKey";
         var produced = Add("Record", [], new JsonObject
         {
             ["partition_id"] = OpenApiJson.OrNull(OpenApiJson.Scalar("integer", "int32")),
@@ -70,15 +71,7 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
             ["key"] = OpenApiJson.OrNull(OpenApiJson.Reference(key)),
             ["value"] = OpenApiJson.OrNull(OpenApiJson.Reference(value)),
         });
-        var consumed = Add("ConsumedRecord", ["partition_id", "offset", "timestamp", "headers"], new JsonObject
-        {
-            ["partition_id"] = OpenApiJson.Scalar("integer", "int32"),
-            ["offset"] = OpenApiJson.Scalar("integer", "int64"),
-            ["timestamp"] = OpenApiJson.Scalar("string", "date-time"),
-            ["headers"] = ArrayOf("Header"),
-            ["key"] = OpenApiJson.OrNull(OpenApiJson.Reference(key)),
-            ["value"] = OpenApiJson.OrNull(OpenApiJson.Reference(value)),
-        });
+        var consumed = Add("ConsumedRecord", ["partition_id", "offset", "timestamp", "headers"], RecordProperties(key, value));
         var page = Add("Page", ["position", "data"], new JsonObject { ["position"] = OpenApiJson.Scalar("string"), ["data"] = ArrayOf(consumed) });
         var batch = Add("Batch", ["records"], new JsonObject { ["records"] = ArrayOf(produced) });
         return new()
@@ -90,8 +83,19 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
         };
     }
 
+    /// <summary>The properties of a consumed record, given the components of its key and value.</summary>
+    public static JsonObject RecordProperties(string key, string value) => new()
+    {
+        ["partition_id"] = OpenApiJson.Scalar("integer", "int32"),
+        ["offset"] = OpenApiJson.Scalar("integer", "int64"),
+        ["timestamp"] = OpenApiJson.Scalar("string", "date-time"),
+        ["headers"] = ArrayOf("Header"),
+        ["key"] = OpenApiJson.OrNull(OpenApiJson.Reference(key)),
+        ["value"] = OpenApiJson.OrNull(OpenApiJson.Reference(value)),
+    };
+
     // A consumed key or value that cannot be decoded has "error" and "raw" instead of "data".
-    private string AddPart(string suffix, JsonObject data) => Add(suffix, [], new JsonObject
+    public string AddPart(string suffix, JsonObject data) => Add(suffix, [], new JsonObject
     {
         ["data"] = data,
         ["schema_id"] = OpenApiJson.OrNull(OpenApiJson.Scalar("integer", "int32")),
@@ -100,7 +104,7 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
         ["raw"] = OpenApiJson.Scalar("string", "byte"),
     });
 
-    private string Add(string suffix, string[] required, JsonObject properties)
+    public string Add(string suffix, string[] required, JsonObject properties)
     {
         var schema = new JsonObject { ["type"] = "object", ["properties"] = properties };
         if (required.Length > 0)
@@ -153,7 +157,7 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
     {
         ["operationId"] = $"consume{name}",
         ["summary"] = $"Read records of {topic} without a consumer group",
-        ["description"] = "A key or value that cannot be decoded has error and raw instead of data.",
+        ["description"] = UndecodableDescription,
         ["parameters"] = new JsonArray(
             Query("offset", OpenApiJson.Scalar("string"), "Where to start in each partition: a number, earliest (the default) or latest."),
             Query("position", OpenApiJson.Scalar("string"), "The position of the previous page."),
@@ -178,9 +182,9 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
         ["schema"] = OpenApiJson.Scalar("string"),
     });
 
-    private static JsonObject Body(string component) => new() { ["required"] = true, ["content"] = Content(component) };
+    public static JsonObject Body(string component) => new() { ["required"] = true, ["content"] = Content(component) };
 
-    private static JsonObject Responses(string? success)
+    public static JsonObject Responses(string? success)
     {
         var responses = success is null
             ? new JsonObject { ["204"] = new JsonObject { ["description"] = "No Content" } }
@@ -192,5 +196,5 @@ internal sealed class TopicOperations(JsonObject schemas, string topic, string n
 
     private static JsonObject Content(string component) => new() { [MediaTypes.Json] = new JsonObject { ["schema"] = OpenApiJson.Reference(component) } };
 
-    private static JsonObject ArrayOf(string component) => new() { ["type"] = "array", ["items"] = OpenApiJson.Reference(component) };
+    public static JsonObject ArrayOf(string component) => new() { ["type"] = "array", ["items"] = OpenApiJson.Reference(component) };
 }

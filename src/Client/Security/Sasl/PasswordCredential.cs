@@ -18,6 +18,8 @@ internal sealed class PasswordCredential(string mechanism, string user, string p
 
     public string User => user;
 
+    public string Password => password;
+
     /// <inheritdoc/>
     public ValueTask<ISaslClient> BeginAsync(CancellationToken cancellation) => new(mechanism == Plain
         ? new PlainClient(user, password)

@@ -26,6 +26,15 @@ internal sealed class RecordWriter(
 
     public void Write(in ConsumeResult record, string? position = null)
     {
+        Begin(record);
+        if (position is not null)
+            _json.WriteString("position"u8, position);
+        End();
+    }
+
+    /// <summary>Writes a record and leaves its object open for further members, until <see cref="End"/>.</summary>
+    public Utf8JsonWriter Begin(in ConsumeResult record)
+    {
         _json.Reset(output);
         _json.WriteStartObject();
         _json.WriteString("topic_name"u8, record.TopicPartition.Topic);
@@ -37,8 +46,11 @@ internal sealed class RecordWriter(
         _json.WriteHeaders(record.Headers, "name"u8);
         WriteData("key"u8, record.Key, keys, record.Headers, SchemaTag.KeyHeader);
         WriteData("value"u8, record.Value, values, record.Headers, SchemaTag.ValueHeader);
-        if (position is not null)
-            _json.WriteString("position"u8, position);
+        return _json;
+    }
+
+    public void End()
+    {
         _json.WriteEndObject();
         _json.Flush();
     }

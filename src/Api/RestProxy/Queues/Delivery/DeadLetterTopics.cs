@@ -1,0 +1,41 @@
+using Platform.Api.Kafka;
+using Platform.Api.RestProxy.Queues.State;
+using Platform.Client.Admin;
+using Platform.Client.Network;
+
+namespace Platform.Api.RestProxy.Queues.Delivery;
+
+/// <summary>Uses dead-letter topics as the proxy's principal, so that a worker needs no ACL for them.</summary>
+internal sealed class DeadLetterTopics(ApiOptions options, ClusterGateway gateway) : IAsyncDisposable
+{
+    // An unavailable dead-letter topic must not fill the buffer of the producer that stores the proxy's state.
+    private readonly RecordProducer _producer = RecordProducer.CreateForState(options);
+
+    public KafkaCluster Cluster => gateway.Admin.Cluster;
+
+    public Task WriteAsync(QueueDefinition queue, DeadLetterRecord letter) =>
+        _producer.SendAsync(letter.ToRecord(queue), CancellationToken.None).AsTask();
+
+    /// <summary>The id and the offsets of a queue's dead-letter topic.</summary>
+    public async Task<(string TopicId, OffsetRange Range)> DescribeAsync(
+        QueueDefinition queue, CancellationToken cancellation)
+    {
+        var topic = await gateway.Admin.DescribeTopicAsync(queue.DeadLetters.Topic, cancellation);
+        var start = await gateway.OffsetAsync(queue.DeadLetters, OffsetSpec.Earliest, cancellation);
+        var end = await gateway.OffsetAsync(queue.DeadLetters, OffsetSpec.Latest, cancellation);
+        return (topic.Id.ToString(), new OffsetRange(start, end));
+    }
+
+    /// <summary>Finds a missing ACL when the queue is created, and not at its first dead letter.</summary>
+    public async Task RequireAccessAsync(string topic, CancellationToken cancellation)
+    {
+        var found = (await gateway.Admin.DescribeTopicsAsync([topic], cancellation))[0];
+        var operations = (await gateway.Admin.AuthorizedOperationsAsync([topic], cancellation)).GetValueOrDefault(topic);
+        var lacksOperation = operations is { Count: > 0 }
+            && !(operations.Contains(AclOperation.Read) && operations.Contains(AclOperation.Write));
+        if (found.Error == ErrorCode.TopicAuthorizationFailed || lacksOperation)
+            throw QueueProblems.Denied("Read and Write", $"the topic '{topic}' for the REST proxy's own principal");
+    }
+
+    public ValueTask DisposeAsync() => _producer.DisposeAsync();
+}

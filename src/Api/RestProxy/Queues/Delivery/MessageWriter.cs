@@ -1,0 +1,58 @@
+using System.Buffers;
+using Platform.Api.RestProxy.Queues.State;
+using Platform.Api.RestProxy.V3.Consume;
+using Platform.Api.SchemaRegistry.Registration;
+using Platform.Api.SchemaRegistry.Storage;
+using Platform.Api.Serialization;
+using Platform.Client.Consuming;
+
+namespace Platform.Api.RestProxy.Queues.Delivery;
+
+/// <summary>Writes messages as the typed topic routes write records. A part without a subject is text.</summary>
+internal sealed class MessageWriter : IDisposable
+{
+    private readonly QueueDefinition _queue;
+    private readonly SchemaSerializer _serializer;
+    private readonly RecordWriter _records;
+
+    /// <param name="output">Receives the JSON.</param>
+    /// <param name="queue">The queue.</param>
+    /// <param name="services">The caller's services, whose permissions apply to the schemas.</param>
+    public MessageWriter(IBufferWriter<byte> output, QueueDefinition queue, IServiceProvider services)
+    {
+        _queue = queue;
+        _serializer = services.GetRequiredService<SchemaSerializer>();
+        _serializer.CheckLoaded();
+        var registry = services.GetRequiredService<RegistryReader>();
+        _records = new RecordWriter(
+            output, _serializer, FormatOf(registry, $"{queue.Topic}-key"), FormatOf(registry, $"{queue.Topic}-value"));
+    }
+
+    public async ValueTask WriteAsync(ConsumeResult record, CancellationToken cancellation)
+    {
+        await _serializer.AuthorizeAsync(record, cancellation);
+        _records.Write(WithoutSecrets(record));
+    }
+
+    public async ValueTask WriteAsync(DeliveredMessage delivered, CancellationToken cancellation)
+    {
+        await _serializer.AuthorizeAsync(delivered.Record, cancellation);
+        var message = delivered.Message;
+        var json = _records.Begin(WithoutSecrets(delivered.Record));
+        json.WriteString("id"u8, delivered.IdIn(_queue));
+        json.WriteNumber("attempt"u8, message.Attempts);
+        if (message.State == MessageState.InFlight)
+            json.WriteString("receipt"u8, new Receipt(_queue.Id, message.Id, message.DueMs).ToString());
+        _records.End();
+    }
+
+    public void Dispose() => _records.Dispose();
+
+    private static ConsumeResult WithoutSecrets(in ConsumeResult record) =>
+        record with { Value = StoredSecrets.Hide(record.Value) };
+
+    private static RecordFormat FormatOf(RegistryReader registry, string subject) =>
+        registry.Store.Newest(registry.Resolve(subject), Visibility.Live, static _ => true) is null
+            ? RecordFormat.String
+            : RecordFormat.Typed;
+}

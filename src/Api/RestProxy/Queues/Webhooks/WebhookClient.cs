@@ -1,0 +1,115 @@
+using System.Net;
+using System.Net.Sockets;
+using Platform.Api.Http;
+using Platform.Api.RestProxy.Queues.State;
+
+namespace Platform.Api.RestProxy.Queues.Webhooks;
+
+/// <summary>Posts to one webhook's endpoint. It connects only to addresses that the allow-list has.</summary>
+internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets targets, TimeProvider time) : IDisposable
+{
+    public const long MaxRetryAfterMs = TimeSpan.MillisecondsPerHour;
+
+    // A new connection resolves the host name again.
+    private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(2);
+
+    private readonly Uri _url = new(webhook.Url);
+    private readonly WebhookSigner _signer = new(webhook);
+
+    // A redirect or an HTTP proxy would reach an address that was not checked.
+    private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseProxy = false,
+        UseCookies = false,
+        PooledConnectionLifetime = ConnectionLifetime,
+        ConnectTimeout = TimeSpan.FromMilliseconds(webhook.TimeoutMs),
+        ConnectCallback = (context, cancellation) =>
+            ConnectAsync(context.InitialRequestMessage.RequestUri!, targets, cancellation),
+    });
+
+    /// <summary>The allowed addresses of a URL's host.</summary>
+    /// <exception cref="ProblemException">It has none.</exception>
+    public static async Task<IPAddress[]> ResolveAsync(Uri url, WebhookTargets targets, CancellationToken cancellation)
+    {
+        var host = url.IdnHost;
+        var resolved = targets.IsEmpty ? [] : await LookUpAsync(host, cancellation);
+        var allowed = Array.FindAll(resolved, address => targets.Allows(host, address));
+        if (allowed.Length > 0)
+            return allowed;
+        throw new ProblemException(40320, $"Webhooks may not connect to {host}. An operator must add it to the REST "
+            + $"proxy's {WebhookTargets.ConfigName}; a private address must be listed as an address or a network.");
+    }
+
+    public async Task<PushResult> PostAsync(string id, byte[] body, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = new ByteArrayContent(body) };
+        request.Content.Headers.TryAddWithoutValidation("Content-Type", MediaTypes.Json);
+        request.Headers.TryAddWithoutValidation("User-Agent", "Platform-Webhooks");
+        _signer.Sign(request, id, body, time.GetUtcNow());
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(webhook.TimeoutMs);
+        try
+        {
+            using var response = await _http.SendAsync(request, timeout.Token);
+            return ResultOf(response);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return new(PushOutcome.NoResponse, $"The endpoint did not respond within {webhook.TimeoutMs} ms.");
+        }
+        catch (HttpRequestException error)
+        {
+            var isUnsent = error.HttpRequestError is HttpRequestError.ConnectionError
+                or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;
+            return isUnsent
+                ? new(PushOutcome.Unreachable, $"The endpoint is unreachable: {error.GetBaseException().Message}")
+                : new(PushOutcome.NoResponse, $"The endpoint sent no valid response ({error.HttpRequestError}).");
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private PushResult ResultOf(HttpResponseMessage response)
+    {
+        var status = (int)response.StatusCode;
+        var outcome = PushResult.OutcomeOf(status);
+        if (outcome == PushOutcome.Delivered)
+            return new(outcome);
+        var hint = status is >= 300 and < 400 ? " Redirects are not followed." : "";
+        var wait = response.Headers.RetryAfter?.Delta ?? (response.Headers.RetryAfter?.Date - time.GetUtcNow());
+        long? waitMs = wait is null ? null : Math.Clamp((long)wait.Value.TotalMilliseconds, 0, MaxRetryAfterMs);
+        return new(outcome, $"The endpoint responded with HTTP {status}.{hint}", waitMs);
+    }
+
+    private static async Task<IPAddress[]> LookUpAsync(string host, CancellationToken cancellation)
+    {
+        if (IPAddress.TryParse(host, out var address))
+            return [address];
+        try
+        {
+            return await Dns.GetHostAddressesAsync(host, cancellation);
+        }
+        catch (Exception error) when (error is SocketException or ArgumentException)
+        {
+            throw ProblemException.Invalid($"The host name {host} cannot be resolved: {error.Message}");
+        }
+    }
+
+    // The socket gets the checked addresses, because a second lookup could return others.
+    private static async ValueTask<Stream> ConnectAsync(Uri url, WebhookTargets targets, CancellationToken cancellation)
+    {
+        var addresses = await ResolveAsync(url, targets, cancellation);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(addresses, url.Port, cancellation);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,183 @@
+using System.Buffers;
+using System.Threading.Channels;
+using Platform.Api.Http;
+using Platform.Api.RestProxy.Queues.Delivery;
+using Platform.Api.RestProxy.Queues.State;
+using Platform.Client;
+
+namespace Platform.Api.RestProxy.Queues.Webhooks;
+
+/// <summary>Receives the messages of a queue, posts them, and settles them, for one pusher.</summary>
+/// <param name="queue">The queue, with its webhook.</param>
+/// <param name="pusher">The id under which the messages are leased.</param>
+/// <param name="breaker">The state of the endpoint.</param>
+/// <param name="services">The services of the webhook's creator.</param>
+/// <param name="options">The options of the proxy.</param>
+internal sealed class WebhookSender(
+    QueueDefinition queue, Guid pusher, CircuitBreaker breaker, IServiceProvider services, ApiOptions options)
+    : IDisposable
+{
+    private const int MaxBatch = 500;
+    private const int FastBatchMs = 100;
+    private const int ReceiveWaitMs = 1_000;
+
+    /// <summary>How long a failure waits for others that would show it to be a part of an outage.</summary>
+    private static readonly TimeSpan OutageDetectionTime = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>How long requests in flight may take when the sender stops.</summary>
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly int _concurrency = queue.Webhook!.MaxConcurrency;
+    private readonly SemaphoreSlim _slots = new(queue.Webhook!.MaxConcurrency);
+    private readonly WebhookClient _client = new(queue.Webhook!, options.WebhookTargets, options.Time);
+    private readonly CancellationTokenSource _aborting = new();
+    private readonly Channel<(long Id, Settlement How)> _settlements = Channel.CreateUnbounded<(long, Settlement)>();
+    private readonly Queue<Push> _received = [];
+    private readonly List<Task> _posts = [];
+    private int _batchSize;
+    private long _receivedAtMs;
+    private bool _probesWithNew;
+    private volatile bool _isGone;
+
+    /// <summary>True once a receive has succeeded.</summary>
+    public bool HasReceived { get; private set; }
+
+    private long NowMs => options.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Ends only with an exception. The messages that it still holds return with the next pusher.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        var settling = SettleAsync();
+        try
+        {
+            while (!_isGone && !settling.IsCompleted)
+                await (breaker.IsPaused ? ProbeAsync(stopping) : StepAsync(stopping));
+        }
+        finally
+        {
+            _aborting.CancelAfter(DrainTimeout);
+            await Background.WhenEnded(Task.WhenAll(_posts));
+            _settlements.Writer.Complete();
+            await settling;
+        }
+        throw new ProblemException(StatusCodes.Status410Gone,
+            "The endpoint responded with HTTP 410. Set the webhook again to resume.");
+    }
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _aborting.Dispose();
+        _slots.Dispose();
+    }
+
+    private async Task StepAsync(CancellationToken stopping)
+    {
+        if (_received.Count == 0)
+        {
+            // Only a fast endpoint needs large batches. A slow one would leave them waiting here.
+            var isFast = options.Time.SteadyMs() - _receivedAtMs < FastBatchMs;
+            _batchSize = Math.Clamp(isFast ? _batchSize * 2 : _batchSize / 2, _concurrency, MaxBatch);
+            await ReceiveAsync(_batchSize, onlyNew: false, stopping);
+            return;
+        }
+        await _slots.WaitAsync(stopping);
+        if (breaker.IsPaused || _isGone)
+            _slots.Release();
+        else
+            _posts.Add(PostAsync(_received.Dequeue(), isProbe: false));
+    }
+
+    // Every other probe takes a new message, so that messages that always fail cannot keep the webhook paused.
+    private async Task ProbeAsync(CancellationToken stopping)
+    {
+        var delayMs = Math.Max(breaker.NextProbeDelayMs(), breaker.RetryAfterMs - NowMs);
+        await Task.Delay(TimeSpan.FromMilliseconds(delayMs), options.Time, stopping);
+        _probesWithNew = !_probesWithNew;
+        if (_received.Count == 0 && _probesWithNew)
+            await ReceiveAsync(maxRecords: 1, onlyNew: true, stopping);
+        if (_received.Count == 0)
+            await ReceiveAsync(maxRecords: 1, onlyNew: false, stopping);
+        await _slots.WaitAsync(stopping);
+        if (_received.Count == 0 || !breaker.IsPaused || NowMs < breaker.RetryAfterMs)
+        {
+            _slots.Release();
+            return;
+        }
+        _posts.Add(PostAsync(_received.Dequeue(), isProbe: true));
+        await _posts[^1].WaitAsync(stopping);
+    }
+
+    private async Task ReceiveAsync(int maxRecords, bool onlyNew, CancellationToken stopping)
+    {
+        _posts.RemoveAll(static post => post.IsCompletedSuccessfully);
+        // Its message would otherwise stay leased for as long as this pusher runs.
+        if (_posts.Find(static post => post.IsFaulted) is { } faulted)
+            await faulted;
+        var receive = new PendingReceive(maxRecords, onlyNew ? 0 : ReceiveWaitMs, new Lease(0, pusher), options.Time)
+        {
+            TakesOnlyNew = onlyNew,
+        };
+        var messages = await services.GetRequiredService<QueueReceivers>().ReceiveAsync(queue, receive, stopping);
+        stopping.ThrowIfCancellationRequested();
+        var body = new ArrayBufferWriter<byte>();
+        using var writer = new MessageWriter(body, queue, services);
+        foreach (var message in messages)
+        {
+            body.ResetWrittenCount();
+            await writer.WriteAsync(message, stopping);
+            _received.Enqueue(new Push(message.Message, message.IdIn(queue), body.WrittenSpan.ToArray()));
+        }
+        _receivedAtMs = options.Time.SteadyMs();
+        HasReceived = true;
+    }
+
+    // The caller has taken a slot.
+    private async Task PostAsync(Push push, bool isProbe)
+    {
+        PushResult result;
+        try
+        {
+            result = await _client.PostAsync(push.WebhookId, push.Body, _aborting.Token);
+            breaker.Record(push.WebhookId, push.Message.Attempts, result, NowMs);
+            if (result.Outcome == PushOutcome.Gone)
+                _isGone = true;
+        }
+        finally
+        {
+            _slots.Release();
+        }
+        _settlements.Writer.TryWrite((push.Message.Id, await SettlementOfAsync(push, result, isProbe)));
+    }
+
+    private async ValueTask<Settlement> SettlementOfAsync(Push push, PushResult result, bool isProbe)
+    {
+        if (result.Outcome == PushOutcome.Delivered)
+            return new(SettleAction.Acknowledge);
+        var successes = breaker.Successes;
+        if (!isProbe && result.Outcome != PushOutcome.Invalid)
+            await Task.Delay(OutageDetectionTime, options.Time);
+        return breaker.CountsAsAttempt(result.Outcome, successes)
+            ? new(SettleAction.Retry, result.RetryAfterMs, result.Error)
+            : new(SettleAction.Release, result.RetryAfterMs ?? breaker.BackoffOf(push.WebhookId), result.Error);
+    }
+
+    // Results that arrive during one append are stored with the next.
+    private async Task SettleAsync()
+    {
+        var messages = services.GetRequiredService<QueueMessages>();
+        while (await _settlements.Reader.WaitToReadAsync())
+        {
+            var batch = new List<(long Id, Settlement How)>();
+            while (batch.Count < QueueLimits.MaxReceipts && _settlements.Reader.TryRead(out var settlement))
+                batch.Add(settlement);
+            var commands = batch.GroupBy(static one => one.How, static one => one.Id)
+                .Select(static ids => new SettleMessages(ids.Key.Action, [.. ids], ids.Key.DelayMs, ids.Key.Error));
+            await Task.WhenAll(commands.Select(command => messages.SettleAsync(queue, command)));
+        }
+    }
+
+    private sealed record Push(QueueMessage Message, string WebhookId, byte[] Body);
+
+    private readonly record struct Settlement(SettleAction Action, long? DelayMs = null, string? Error = null);
+}
