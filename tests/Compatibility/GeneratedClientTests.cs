@@ -45,6 +45,10 @@ public sealed class GeneratedClientFixture : IAsyncLifetime
             if (topic.Value.TryGetProperty("sample", out var data))
                 await PostAsync(new Uri(platform.Rest, $"/v3/topics/{topic.Name}/records"), new { value = new { data } });
         }
+        var createQueue = Manual.Blocks("queues.md", "sh")[0]
+            .Replace("localhost:8082", platform.Rest.Authority, StringComparison.Ordinal)
+            .Replace("localhost:8081", platform.Registry.Authority, StringComparison.Ordinal);
+        await TestCommand.Bash(createQueue).SucceedAsync();
         return platform;
 
         async Task PostAsync(Uri url, object body)
@@ -71,6 +75,7 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
 
         AssertAllSteps(output, "openapi-typescript", "hey-api", "orval");
         Assert.Contains("Connect and SQL: openapi-typescript", output, StringComparison.Ordinal);
+        await AssertQueueWorkersAsync(output, workers: 1);
     }
 
     [Fact, Requires(Need.Bash)]
@@ -81,6 +86,7 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
         AssertAllSteps(output, "kiota", "nswag");
         Assert.Contains("payment 2: 7.50", output, StringComparison.Ordinal);
         Assert.Contains("Connect and SQL: kiota, nswag", output, StringComparison.Ordinal);
+        await AssertQueueWorkersAsync(output, workers: 2);
         using var http = new HttpClient { BaseAddress = clusters.Target.Rest };
         foreach (var topic in GeneratedClientFixture.Topics.Where(topic => topic.Value.TryGetProperty("sample", out _)))
         {
@@ -97,6 +103,13 @@ public sealed class GeneratedClientTests(GeneratedClientFixture clusters) : ICla
         var problems = JsonElement.Parse(await RunAsync("node", "generated/lint.mjs"));
 
         Assert.Empty(problems.EnumerateArray().Select(problem => problem.GetString()));
+    }
+
+    private async Task AssertQueueWorkersAsync(string output, int workers)
+    {
+        Assert.Equal(workers, output.Split('\n').Count(line => line == "shipping to Oslo, attempt 1"));
+        using var scenario = new QueueScenario(clusters.Target.BootstrapServers, clusters.Target.Rest);
+        await scenario.UntilDrainedAsync("shipping");
     }
 
     private IEnumerable<string> TargetUrls =>

@@ -31,8 +31,8 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
         var cluster = new ReplicatedRegistry();
         for (var id = 1; id <= Brokers; id++)
             cluster.StartBroker(id);
-        cluster.StartApi(11);
-        cluster.StartApi(12);
+        cluster.StartApi(cluster.Host(11));
+        cluster.StartApi(cluster.Host(12));
         cluster.Registries = [$"http://{cluster.Host(11)}:8081", $"http://{cluster.Host(12)}:8081"];
         foreach (var registry in cluster.Registries)
             await Eventually.AssertAsync(() => cluster._http.GetStringAsync($"{registry}/subjects"));
@@ -88,6 +88,21 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
     /// <summary>kill -9 of a registry.</summary>
     public Task KillRegistryAsync(string registry) => KillAsync(new Uri(registry).Host);
 
+    public async Task CrashAndRestartBrokerAsync(int id)
+    {
+        await KillBrokerAsync(id);
+        StartBroker(id);
+        await _running[Host(id)].UntilReadyAsync();
+    }
+
+    public async Task CrashAndRestartRegistryAsync(string registry)
+    {
+        await KillRegistryAsync(registry);
+        var host = new Uri(registry).Host;
+        StartApi(host);
+        await _running[host].UntilReadyAsync();
+    }
+
     /// <summary>Sends a signal to a registry. SIGSTOP has taken effect when this returns.</summary>
     public async Task SendAsync(string registry, Signal signal)
     {
@@ -135,7 +150,8 @@ public sealed class ReplicatedRegistry : IAsyncDisposable
         });
     }
 
-    private void StartApi(int id) => Start(Host(id), ["api", "-b", BootstrapServers, "--host", Host(id)], []);
+    private void StartApi(string host) =>
+        Start(host, ["api", "-b", BootstrapServers, "--host", host, "--webhook-allowed-targets", "127.0.0.1,::1"], []);
 
     private void Start(string host, string[] arguments, Dictionary<string, string> environment) =>
         _running[host] = TestCommand.Platform(arguments).WithVariables(environment).Start();

@@ -71,6 +71,7 @@ public class ClusterFixture : BrokerFixture
             BootstrapServers = Broker.BootstrapServers,
             RegistryPort = 0,
             RestPort = 0,
+            WebhookTargets = WebhookTargets.Loopback,
         }));
         await _app.StartAsync();
         Registry = new HttpClient { BaseAddress = _app.Addresses().Registry };

@@ -37,6 +37,8 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
         ["seekV2"] = ["unsubscribeV2", "assignV2"],
         ["seekToBeginningV2"] = ["unsubscribeV2", "assignV2"],
         ["seekToEndV2"] = ["unsubscribeV2", "assignV2"],
+        // The example's URL is not a server of this test, so the queue's topic must be empty while it has the webhook.
+        ["putWebhook"] = ["deleteConsumerV2", "deleteQueue", "deleteKafkaTopic", "createKafkaTopic", "putQueue"],
         // Schemas of one language each.
         ["produceToTopicV2"] = ["deleteAssociations", "deleteSubject"],
         ["produceToPartitionV2"] = ["deleteAssociations", "deleteSubject"],
@@ -65,11 +67,14 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
         var refused = new List<string>();
         foreach (var call in calls)
         {
-            foreach (var first in World.Concat(Before.GetValueOrDefault(call.Id, [])))
+            string[] queue = call.Address.AbsolutePath.Contains("/queues/", StringComparison.Ordinal) ? ["putQueue"] : [];
+            foreach (var first in World.Concat(queue).Concat(Before.GetValueOrDefault(call.Id, [])))
                 await Prepared(byId, first).SendAsync(Client);
             var (status, error) = await call.SendAsync(Client);
             if (status >= 400 && !(status == 404 && NotThere.Contains(call.Id)))
                 refused.Add($"{call}: {status} {error}");
+            if (call.Id == "putWebhook")
+                await byId["deleteQueue"].SendAsync(Client);
         }
 
         Assert.True(refused.Count == 0, string.Join('\n', refused));

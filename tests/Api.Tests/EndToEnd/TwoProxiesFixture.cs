@@ -17,6 +17,8 @@ public sealed class TwoProxiesFixture : ClusterFixture
         ["group.initial.rebalance.delay.ms"] = "0",
     };
 
+    protected override ApiOptions Configure(ApiOptions options) => options with { WebhookTargets = WebhookTargets.None };
+
     public override async Task InitializeAsync()
     {
         await base.InitializeAsync();

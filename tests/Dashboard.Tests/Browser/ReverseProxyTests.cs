@@ -11,8 +11,7 @@ public sealed class ReverseProxyTests(Chromium chromium) : IAsyncLifetime
     private static readonly string Example =
         Manual.Read("dashboard.md").Split("```nginx\n")[1].Split("```")[0];
 
-    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("platform-nginx-");
-    private TestProcess? _nginx;
+    private NginxProcess? _nginx;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -20,7 +19,6 @@ public sealed class ReverseProxyTests(Chromium chromium) : IAsyncLifetime
     {
         if (_nginx is not null)
             await _nginx.DisposeAsync();
-        _directory.Delete(recursive: true);
     }
 
     [Theory]
@@ -75,19 +73,7 @@ public sealed class ReverseProxyTests(Chromium chromium) : IAsyncLifetime
 
     private async Task<Uri> StartNginxAsync(Uri dashboard, string location)
     {
-        var port = Ports.Free();
-        await File.WriteAllTextAsync(Path.Combine(_directory.FullName, "nginx.conf"), $$"""
-            daemon off; master_process off; pid nginx.pid;
-            events { }
-            http {
-                access_log off;
-                client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
-                upstream dashboard { server {{dashboard.Authority}}; }
-                server { listen 127.0.0.1:{{port}}; {{location}} }
-            }
-            """);
-        _nginx = new TestCommand("/usr/sbin/nginx", ["-p", _directory.FullName, "-c", "nginx.conf", "-e", "stderr"]).Start();
-        await _nginx.UntilListeningAsync(port);
-        return new Uri($"http://127.0.0.1:{port}");
+        _nginx = await NginxProcess.StartAsync($"upstream dashboard {{ server {dashboard.Authority}; }}", location);
+        return _nginx.Url;
     }
 }

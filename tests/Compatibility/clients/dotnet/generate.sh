@@ -20,7 +20,14 @@ for name in "${!servers[@]}"; do
   grep -E '^dotnet (kiota|nswag) ' "$manual" | sed "s/topics/${name,,}/g; s/Topics/$name/g" >commands.sh
   bash -e commands.sh
 done
-sed -n '/^```csharp/,/^```$/{/^```/!p}' "$manual" | sed "s,http://localhost:8082,$2," >Program.cs
+# Each sample gets a scope of its own, and each queue worker a record.
+queues=${manual%/*}/queues.md
+grep '/parcels/records$' "$queues" | sed "s,http://localhost:8082,$2,; s,$, >/dev/null," >produce.sh
+samples() { sed -n "/^\`\`\`csharp/,/^\`\`\`$/{s/^\`\`\`csharp/{ $2/; s/^\`\`\`$/}/; p}" "$1"; }
+{
+  samples "$manual" ''
+  samples "$queues" 'System.Diagnostics.Process.Start("bash", "produce.sh").WaitForExit();'
+} | sed "s,http://localhost:8082,$2," >Program.cs
 echo 'await GeneratedClients.ServiceScenario.RunAsync(args[2], args[3]);' >>Program.cs
 echo 'await GeneratedClients.Scenario.RunAllAsync(args);' >>Program.cs
 dotnet build --output out --verbosity quiet

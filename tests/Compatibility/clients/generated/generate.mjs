@@ -14,6 +14,7 @@ const folder = mkdtempSync(join(tmpdir(), 'generated-clients-'));
 const env = { ...process.env, NODE_OPTIONS: '--max-semi-space-size=128', PATH: `${join(modules, '.bin')}:${process.env.PATH}` };
 const run = command => execSync(command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
 const documented = readFileSync(join(here, '../../../../docs/guides/http.md'), 'utf8').match(/(?<=^npx ).*/gm);
+const queueGuide = readFileSync(join(here, '../../../../docs/guides/queues.md'), 'utf8').replaceAll('http://localhost:8082', rest);
 
 try {
   symlinkSync(modules, join(folder, 'node_modules'));
@@ -34,6 +35,7 @@ try {
 
   for (const file of ['scenario.ts', 'services.ts'])
     copyFileSync(join(here, file), join(folder, file));
+  writeFileSync(join(folder, 'worker.ts'), queueGuide.match(/```typescript\n(.*?)```/s)[1]);
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({
     compilerOptions: {
       strict: true, target: 'es2022', module: 'es2022', moduleResolution: 'bundler', skipLibCheck: true,
@@ -45,6 +47,8 @@ try {
   buildSync({
     absWorkingDir: folder, entryPoints: ['out/scenario.js', 'out/services.js'], bundle: true, format: 'esm', outdir: 'bundled',
   });
+  run(queueGuide.match(/^curl .*\/parcels\/records$/m)[0]);
+  process.stdout.write(run('node out/worker.js'));
   const { useServices } = await import(join(folder, 'bundled/services.js'));
   await useServices(connect, sql);
   const { scenario } = await import(join(folder, 'bundled/scenario.js'));
