@@ -213,7 +213,7 @@ internal sealed class DevHost : IAsyncDisposable
         Authentication = options.Security is null ? AuthenticationMethods.None : AuthenticationMethods.Basic,
         Metrics = _metrics,
         WebhookTargets = options.Http.Has(WebhookTargets.ConfigName)
-            ? options.Http[HttpConfigs.Queues.AllowedTargets]
+            ? options.Http.Get(HttpConfigs.Queues.AllowedTargets)
             : WebhookTargets.Loopback,
     };
 
