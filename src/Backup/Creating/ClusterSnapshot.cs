@@ -142,8 +142,12 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
             var isShareGroup = group.ProtocolType == GroupDescription.Share;
             var offsets = (await ReadGroupOffsetsAsync(group.GroupId, isShareGroup, token))
                 .Where(offset => offset.Offset >= 0 && partitions.Contains(new TopicPartition(offset.Topic, offset.Partition))).ToList();
-            if (offsets.Count > 0)
-                groups.Add(new GroupEntry(group.GroupId, isShareGroup, offsets));
+            if (offsets.Count == 0)
+                return;
+            var configs = isShareGroup
+                ? await new ShareGroupConfigs(admin, progress).ReadAsync(group.GroupId, token)
+                : null;
+            groups.Add(new GroupEntry(group.GroupId, isShareGroup, offsets, configs));
         });
         return [.. groups.OrderBy(group => group.Id, StringComparer.Ordinal)];
     }

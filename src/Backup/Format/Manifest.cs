@@ -32,7 +32,9 @@ internal sealed record PartitionEntry(long StartOffset, long CommitOffset, long 
 /// <summary>A file of record batches. <c>EndOffset</c> is the offset after its last batch.</summary>
 internal sealed record RecordFile(string Name, long EndOffset, long Bytes, string Checksum);
 
-internal sealed record GroupEntry(string Id, bool IsShareGroup, IReadOnlyList<OffsetEntry> Offsets);
+internal sealed record GroupEntry(
+    string Id, bool IsShareGroup, IReadOnlyList<OffsetEntry> Offsets,
+    IReadOnlyDictionary<string, string>? Configs = null);
 
 internal sealed record OffsetEntry(string Topic, int Partition, long Offset, string? Metadata);
 

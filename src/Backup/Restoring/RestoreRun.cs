@@ -140,6 +140,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         var concurrency = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentGroups, CancellationToken = cancellation };
         return Parallel.ForEachAsync(groups, concurrency, async (group, token) =>
         {
+            await new ShareGroupConfigs(admin, progress).RestoreAsync(group.Id, group.Configs, token);
             // Leader epochs start again in this cluster. A consumer would take an old one as a sign of truncation.
             var offsets = group.Offsets.ToDictionary(
                 offset => new TopicPartition(offset.Topic, offset.Partition), offset => new OffsetAndMetadata(offset.Offset, -1, offset.Metadata));

@@ -8,6 +8,9 @@ internal sealed class TopicPlan
 {
     private const string UntilPrefix = "-until-";
 
+    // It has the unfinished messages that share groups have passed, and group offsets are not rewound either.
+    private const string QueuesTopic = "_rest_queues";
+
     // These name brokers of the old cluster.
     private static readonly string[] BrokerBoundConfigs = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
 
@@ -20,9 +23,10 @@ internal sealed class TopicPlan
         IsSchemas = source.Name == manifest.SchemasTopic && Name == source.Name;
         ReplicationFactor = options.ReplicationFactor ?? Math.Min(source.ReplicationFactor, brokers);
         // Schemas have no point in time: a later schema does no harm, and its id must not be assigned again.
-        var untilMs = IsSchemas ? null : options.UntilMs;
+        var isWhole = IsSchemas || source.Name == QueuesTopic;
+        var untilMs = isWhole ? null : options.UntilMs;
         Scans = [.. source.Partitions.Select(partition => new PartitionScan(partition, untilMs))];
-        var identity = $"{manifest.ClusterId} {manifest.Time.ToUnixTimeMilliseconds()} {source.Name} {(IsSchemas ? null : options.UntilAge)}";
+        var identity = $"{manifest.ClusterId} {manifest.Time.ToUnixTimeMilliseconds()} {source.Name} {(isWhole ? null : options.UntilAge)}";
         _idBeforeTime = $"backup-{manifest.Number}-{ManifestCodec.Checksum(Encoding.UTF8.GetBytes(identity))}";
         RestoreId = untilMs is null ? _idBeforeTime : $"{_idBeforeTime}{UntilPrefix}{untilMs}";
         Configs = source.Configs.Where(config => !BrokerBoundConfigs.Contains(config.Key)).ToDictionary(config => config.Key, string? (config) => config.Value);

@@ -81,6 +81,24 @@ public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupT
     }
 
     [Fact]
+    public async Task A_share_group_keeps_its_isolation_level()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await Source.Admin.AlterShareGroupOffsetsAsync(Topic, Offset(0)).ThrowIfAnyFailed();
+        var group = new ConfigResource(ConfigResourceType.Group, Topic);
+        await Source.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+        {
+            [group] = [AlterConfig.Set("share.isolation.level", "read_committed")],
+        }).ThrowIfAnyFailed();
+        await CreateAsync();
+
+        await RestoreAsync($"--topic {Topic}");
+
+        await Eventually.AssertAsync(async () => Assert.Contains((await Target.Admin.DescribeConfigsAsync([group]))[0].Entries,
+            config => config is { Name: "share.isolation.level", Value: "read_committed" }));
+    }
+
+    [Fact]
     public async Task Group_offsets_and_acls_follow_a_renamed_topic_and_nothing_else_is_restored()
     {
         await Source.CreateTopicAsync(Topic);
