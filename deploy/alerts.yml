@@ -68,3 +68,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} has failing object storage requests; local disks may fill up"}
+      - alert: WebhookStopped
+        expr: max by (queue) (platform_api_queue_webhook_active) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "the webhook of queue {{ $labels.queue }} delivers no messages"}

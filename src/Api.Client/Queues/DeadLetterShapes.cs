@@ -31,7 +31,7 @@ public sealed record RedriveRequest(
 
 /// <summary>The result or the preview of a redrive.</summary>
 /// <param name="Count">Dead letters that were returned to the queue, or would be.</param>
-/// <param name="Skipped">Selected dead letters that are gone, have no record, or were redriven too often.</param>
+/// <param name="Skipped">Selected dead letters that are gone, or whose message was redriven too often.</param>
 /// <param name="EndOffset">The offset before which dead letters were selected.</param>
 /// <param name="NextOffset">The from_offset with which to continue, or null if the redrive is complete.</param>
 public sealed record RedriveResponse(int Count, int Skipped, long EndOffset, long? NextOffset = null);

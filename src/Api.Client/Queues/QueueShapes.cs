@@ -2,7 +2,7 @@ namespace Platform.Api.Queues;
 
 /// <summary>The configuration of a queue. A field that is omitted gets its default.</summary>
 /// <param name="TopicName">The topic whose records the queue delivers. It cannot be changed.</param>
-/// <param name="Offset">Where a new queue starts: earliest (the default) or latest.</param>
+/// <param name="Offset">Where a new queue starts: earliest, latest, or group to continue its share group.</param>
 /// <param name="MaxAttempts">Deliveries of a message before it becomes a dead letter.</param>
 /// <param name="VisibilityTimeoutMs">How long a worker may hold a message before it is delivered again.</param>
 /// <param name="RetryBackoffMs">The delay after the first attempt. Each further delay is four times as long.</param>

@@ -57,6 +57,7 @@ internal static class ApiServices
         .AddScoped<QueueAccess>()
         .AddScoped<QueueMessages>()
         .AddScoped<QueueReceivers>()
+        .AddScoped<QueueGroups>()
         .AddScoped<QueueAdmin>()
         .AddScoped<QueueDescriber>()
         .AddHostedService<QueueSnapshots>()

@@ -12,6 +12,7 @@ namespace Platform.Api.Kafka;
 internal abstract class TopicReader(string topic, ApiOptions options, ClusterGateway gateway, ILogger logger)
     : BackgroundService
 {
+    private const int SourceCheckIntervalMs = 1_000;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan PollTime = TimeSpan.FromSeconds(1);
 
@@ -20,6 +21,10 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
     private volatile TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile int _reading;
     private string? _lastFailure;
+
+    // The id of the topic whose records a reading has applied.
+    private (int Reading, Uuid TopicId)? _source;
+    private long _checkSourceAtMs;
 
     protected ApiOptions Options => options;
 
@@ -128,7 +133,7 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
         var end = await EndAsync(stopping);
         OnOpened(end);
         _lastFailure = null;
-        if (end < next)
+        if (end < next || await IsReplacedAsync(reading, stopping))
         {
             StartOver();
             return;
@@ -136,17 +141,34 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
         // The topic may have been recreated, and the old connections would still know its old id.
         await reader.DisconnectAsync();
         reader.Follow(Partition.Partition, next);
+        var sourceCheck = Task.FromResult(false);
         for (var lowEnds = 0; Advance(reading, next, end); next = reader.Position(Partition.Partition))
         {
             var outcome = await reader.PollAsync(record => Apply(reading, record), PollTime, stopping);
             // A deleted topic also yields no records. One low end offset is not conclusive, because a former leader may have sent it.
             lowEnds = outcome == StatePoll.Idle && await EndAsync(stopping) < next ? lowEnds + 1 : 0;
-            if (lowEnds > 1 || outcome == StatePoll.Rewound)
+            var isReplaced = sourceCheck.IsCompleted && await sourceCheck;
+            // It runs beside the polls, because it can go to a broker that does not respond.
+            if (!isReplaced && sourceCheck.IsCompleted && options.Time.SteadyMs() >= _checkSourceAtMs)
+                sourceCheck = IsReplacedAsync(reading, stopping);
+            if (lowEnds > 1 || outcome == StatePoll.Rewound || isReplaced)
             {
                 StartOver();
                 return;
             }
         }
+    }
+
+    // An undelete or a restore can replace the topic with a longer one, which the offsets do not show.
+    private async Task<bool> IsReplacedAsync(int reading, CancellationToken stopping)
+    {
+        _checkSourceAtMs = options.Time.SteadyMs() + SourceCheckIntervalMs;
+        var found = (await gateway.Admin.DescribeTopicsAsync([topic], stopping))[0];
+        if (found.Error != ErrorCode.None || reading != _reading)
+            return false;
+        if (_source?.Reading != reading)
+            _source = (reading, found.Id);
+        return _source.Value.TopicId != found.Id;
     }
 
     private (int Reading, long Next) Position()

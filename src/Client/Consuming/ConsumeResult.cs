@@ -41,6 +41,9 @@ public readonly record struct ConsumeResult
     /// <summary>The headers.</summary>
     public RecordHeaders Headers { get; init; }
 
+    /// <summary>The bytes of the key, the value and the headers.</summary>
+    internal int Size => (Key?.Length ?? 0) + (Value?.Length ?? 0) + Headers.Size;
+
     /// <summary>A record as it was read; it goes on referring to the memory that it was read from.</summary>
     internal static ConsumeResult Of(TopicPartition partition, in RecordBatchHeader batch, in Record record) => new()
     {

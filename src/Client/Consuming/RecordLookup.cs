@@ -60,7 +60,7 @@ internal static class RecordLookup
         KafkaException.ThrowIfError(error, $"fetch from {partition}");
         try
         {
-            return Parse(records, partition, offset);
+            return Parse(records, partition, offset, maxBytes);
         }
         catch (CorruptRecordException corrupt)
         {
@@ -79,7 +79,9 @@ internal static class RecordLookup
         return end.Offset <= offset ? ErrorCode.OffsetOutOfRange : ErrorCode.OffsetNotAvailable;
     }
 
-    private static (List<ConsumeResult>, long) Parse(ReadOnlyMemory<byte> batches, TopicPartition partition, long offset)
+    // The limit applies again after decompression.
+    private static (List<ConsumeResult>, long) Parse(
+        ReadOnlyMemory<byte> batches, TopicPartition partition, long offset, long remainingBytes)
     {
         var found = new List<ConsumeResult>();
         var nextOffset = offset;
@@ -93,9 +95,13 @@ internal static class RecordLookup
             var records = batch.Records(FetchedData.MaxDecompressedBatchBytes);
             while (records.MoveNext())
             {
-                if (records.Current.Offset >= offset)
-                    found.Add(ConsumeResult.Of(partition, batch.Header, records.Current));
+                if (records.Current.Offset < offset)
+                    continue;
+                found.Add(ConsumeResult.Of(partition, batch.Header, records.Current));
+                remainingBytes -= found[^1].Size;
             }
+            if (remainingBytes <= 0)
+                break;
         }
         return (found, nextOffset);
     }

@@ -15,6 +15,8 @@ public readonly struct RecordHeaders
     /// <summary>How many there are.</summary>
     public int Count { get; }
 
+    internal int Size => _encoded.Length;
+
     /// <summary>The first headers, without a copy.</summary>
     internal RecordHeaders Take(int count) => new(Math.Min(count, Count), _encoded);
 

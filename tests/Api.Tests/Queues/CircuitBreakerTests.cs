@@ -7,15 +7,14 @@ public sealed class CircuitBreakerTests
     private readonly CircuitBreaker _breaker = new();
 
     [Fact]
-    public void Failures_of_different_messages_are_an_outage()
+    public void An_outage_costs_no_attempts_even_with_too_few_messages_to_pause()
     {
-        Respond(500, "a", "a", "a", "b");
-        Assert.True(_breaker.CountsAsAttempt(PushOutcome.Failed, 0));
+        Assert.DoesNotContain(true, Respond(500, "a", "a", "a", "b"));
+        Assert.Equal((false, "500"), (_breaker.IsPaused, _breaker.OutageError));
 
-        Respond(500, "c");
+        Assert.Equal([false], Respond(500, "c"));
 
         Assert.True(_breaker.IsPaused);
-        Assert.False(_breaker.CountsAsAttempt(PushOutcome.Failed, 0));
     }
 
     [Fact]
@@ -24,35 +23,33 @@ public sealed class CircuitBreakerTests
         Respond(500, "a", "b", "c");
         Respond(200, "d");
 
-        Respond(500, "a", "b", "c");
-
-        Assert.True(_breaker.CountsAsAttempt(PushOutcome.Failed, _breaker.Successes));
+        Assert.DoesNotContain(false, Respond(500, "a", "b", "c", "a"));
     }
 
     [Fact]
-    public void A_missing_response_counts_only_if_another_message_succeeds_after_it()
+    public void A_missing_response_counts_only_after_a_success_since_the_previous_one()
     {
-        Respond(504, "a");
-        Assert.False(_breaker.CountsAsAttempt(PushOutcome.NoResponse, 0));
-
+        Assert.Equal([false], Respond(504, "a"));
         Respond(200, "b");
 
-        Assert.True(_breaker.CountsAsAttempt(PushOutcome.NoResponse, 0));
+        Assert.Equal([true, false], Respond(504, "a", "a"));
     }
 
     [Fact]
     public void A_success_that_was_in_flight_does_not_end_a_Retry_After()
     {
-        _breaker.Record("a", 1, new PushResult(PushOutcome.Busy, "busy", RetryAfterMs: 1_000), nowMs: 0);
+        _breaker.Record(new("a", 1, 0), new PushResult(PushOutcome.Busy, "busy", RetryAfterMs: 1_000), nowMs: 0);
 
         Respond(200, "b");
 
         Assert.True(_breaker.IsPaused);
     }
 
-    private void Respond(int status, params string[] messages)
+    // Returns whether each response uses up an attempt.
+    private bool[] Respond(int status, params string[] messages) => Array.ConvertAll(messages, message =>
     {
-        foreach (var message in messages)
-            _breaker.Record(message, attempt: 1, new PushResult(PushResult.OutcomeOf(status), $"{status}"), nowMs: 0);
-    }
+        var request = new PushRequest(message, Attempt: 1, _breaker.Successes);
+        _breaker.Record(request, new PushResult(PushResult.OutcomeOf(status), $"{status}"), nowMs: 0);
+        return _breaker.CountsAsAttempt(request, PushResult.OutcomeOf(status));
+    });
 }

@@ -36,6 +36,27 @@ public sealed class QueueAccessTests(SecuredCluster cluster) : IClassFixture<Sec
         Assert.Equal(2, TestQueue.NumberOf(await worker.ReceiveOneAsync()));
     }
 
+    [Fact]
+    public async Task Deleting_the_topic_does_not_let_a_caller_without_Read_receive()
+    {
+        var owner = await CreateAsync("hers-gone");
+        await ProduceAsync(owner, 1);
+        await owner.SettleAllAsync("reject", await owner.ReceiveOneAsync());
+        await owner.UntilDeadLettersAsync(1);
+        await owner.RedriveAsync(new(All: true));
+        await cluster.Admin.CreateAclsAsync(
+        [
+            Acl("bob", AclOperation.Read, AclResourceType.Group, owner.Name),
+            Acl("bob", AclOperation.Describe, AclResourceType.Topic, owner.Name),
+        ]);
+
+        await cluster.Admin.DeleteTopicsAsync([owner.Name]).ThrowIfAnyFailed();
+
+        var other = new TestQueue(owner.Name, cluster.Rest(SecuredCluster.Bobs));
+        Assert.Equal(404, (await other.CallAsync(HttpMethod.Post, "/messages:receive", "{}")).Status);
+        Assert.Equal(204, (await owner.CallAsync(HttpMethod.Delete, "")).Status);
+    }
+
     [Theory]
     [InlineData("password")]
     [InlineData("token")]

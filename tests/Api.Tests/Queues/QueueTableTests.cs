@@ -96,6 +96,18 @@ public sealed class QueueTableTests
         Assert.False(Replay(from: 2).IsComplete);
     }
 
+    [Fact]
+    public void The_marker_of_another_programs_transaction_is_not_a_missing_command()
+    {
+        _table.Apply(1, command: null);
+        _table.Apply(3, new MarkDeleting(false));
+        Assert.True(_table.IsComplete);
+
+        _table.Apply(5, new MarkDeleting(false));
+
+        Assert.False(_table.IsComplete);
+    }
+
     [Theory]
     [MemberData(nameof(Seeds))]
     public void No_message_is_lost_or_doubled_and_a_proxy_that_starts_from_a_snapshot_agrees(int seed)

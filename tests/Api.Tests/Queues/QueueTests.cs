@@ -40,6 +40,18 @@ public sealed class QueueTests(TwoProxiesFixture cluster) : IClassFixture<TwoPro
     }
 
     [Fact]
+    public async Task Immediate_retries_take_turns_with_new_records()
+    {
+        var queue = await TestQueue.CreateAsync(cluster, new("turns", MaxAttempts: 1_000, RetryBackoffMs: 0), records: 2);
+        await queue.SettleAllAsync("retry", await queue.ReceiveOneAsync());
+
+        while (await queue.ReceiveOneAsync() is { Offset: 0 } failing)
+            await queue.SettleAllAsync("retry", failing);
+
+        Assert.Equal(0, (await queue.DescribeAsync()).Status.DeadLetters);
+    }
+
+    [Fact]
     public async Task Each_bad_receipt_gets_its_own_error_and_affects_no_other_message()
     {
         var queue = await TestQueue.CreateAsync(cluster, new("receipts"), records: 2);

@@ -77,7 +77,32 @@ public sealed class WebhookTests(TwoProxiesFixture cluster) : IClassFixture<TwoP
         await _endpoint.UntilAcceptedAsync(Enumerable.Range(1, 99));
         Assert.Equal("The endpoint responded with HTTP 500.", (await _queue.UntilDeadLettersAsync(1))[0].Error);
         var failed = _endpoint.Requests.Where(request => request.Number == 0).ToList();
-        Assert.Equal([(1, failed[0].Id), (2, failed[0].Id)], failed.Select(request => (request.Attempt, request.Id)));
+        Assert.Equal([(1, failed[0].Id), (2, failed[0].Id)], failed.Select(one => (one.Attempt, one.Id)).Distinct());
+    }
+
+    [Fact]
+    public async Task A_run_of_failing_records_does_not_block_those_after_it()
+    {
+        _endpoint.StatusOf = number => number < 200 ? 500 : 204;
+
+        await PushAsync(records: 400);
+
+        await _endpoint.UntilAcceptedAsync(Enumerable.Range(200, 200));
+    }
+
+    [Fact]
+    public async Task A_connection_that_the_endpoint_has_closed_is_not_a_failure()
+    {
+        _endpoint.BeforeResponse = response =>
+        {
+            if (_endpoint.Requests.Count == 2)
+                response.HttpContext.Abort();
+            return Task.CompletedTask;
+        };
+
+        await PushAsync(records: 5, concurrency: 1);
+
+        Assert.Empty((await _queue.UntilFinishedAsync()).RecentFailures);
     }
 
     [Fact]

@@ -10,7 +10,7 @@ internal static class QueueOperations
     private const string SharedSchemas = """
         {
           "TextValue": {"type": "object", "required": ["type", "data"], "properties": {
-            "type": {"type": "string", "enum": ["STRING", "BINARY"], "description": "BINARY means that data is base64."},
+            "type": {"type": "string", "enum": ["STRING", "BINARY"], "description": "BINARY data is base64."},
             "data": {"type": "string"}}},
           "ReceiveRequest": {"type": "object", "properties": {
             "max_records": {"type": ["null", "integer"], "format": "int32"},
@@ -37,7 +37,7 @@ internal static class QueueOperations
         }
         """;
 
-    /// <summary>Returns the path items of a queue. Call it after all topics, whose names must not depend on queues.</summary>
+    /// <summary>Returns the path items of a queue. Call it after all topics, so that they keep their names.</summary>
     /// <param name="schemas">The components of the document.</param>
     /// <param name="shared">The result of <see cref="AddSharedSchemas"/>.</param>
     /// <param name="queue">The name of the queue.</param>
@@ -54,25 +54,27 @@ internal static class QueueOperations
         properties["receipt"] = OpenApiJson.Scalar("string");
         string[] required = [.. properties.Select(static property => property.Key).Except(["key", "value"])];
         var message = components.Add("Message", required, properties);
-        var messages = components.Add("Messages", ["data"], new JsonObject { ["data"] = TopicOperations.ArrayOf(message) });
+        var messages = components.Add("Messages", ["data"], new() { ["data"] = TopicOperations.ArrayOf(message) });
         var paths = new Dictionary<string, JsonObject>();
         foreach (var verb in (string[])["Receive", "Acknowledge", "Retry", "Extend", "Reject"])
         {
             var isReceive = verb == "Receive";
+            var action = verb.ToLowerInvariant();
             var operation = new JsonObject
             {
-                ["operationId"] = verb.ToLowerInvariant() + name,
+                ["operationId"] = action + name,
                 ["summary"] = $"{verb} messages of the queue {queue}",
-                ["description"] = isReceive ? TopicOperations.UndecodableDescription : MessageEndpoints.SettleDescription,
+                ["description"] =
+                    isReceive ? TopicOperations.UndecodableDescription : MessageEndpoints.SettleDescription,
                 ["requestBody"] = TopicOperations.Body(shared[$"{verb}Request"]),
                 ["responses"] = TopicOperations.Responses(isReceive ? messages : shared["ReceiptResults"]),
             };
-            paths[$"{QueueEndpoints.PathOf(queue)}/messages:{verb.ToLowerInvariant()}"] = new() { ["post"] = operation };
+            paths[$"{QueueEndpoints.PathOf(queue)}/messages:{action}"] = new() { ["post"] = operation };
         }
         return paths;
     }
 
-    /// <summary>Returns the key of each schema by its name. They differ if a topic, such as "text", has taken it.</summary>
+    /// <summary>Returns the key of each schema by its name. They differ if a topic has taken the name.</summary>
     public static Dictionary<string, string> AddSharedSchemas(JsonObject schemas)
     {
         var keys = new Dictionary<string, string>();

@@ -2,7 +2,6 @@ using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Queues.Delivery;
 using Platform.Api.RestProxy.Queues.State;
-using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.SchemaRegistry.Leadership;
 using Platform.Api.SchemaRegistry.Registration;
 using Platform.Serialization.Schemas;
@@ -37,13 +36,16 @@ internal static class TopicDocumentEndpoint
 
     private static async Task<List<QueueDefinition>> QueuesAsync(HttpContext context, HashSet<string> topics)
     {
-        var services = context.RequestServices;
-        // A proxy without an ACL for the queues topic serves no queues, but still describes its topics.
-        var error = await services.GetRequiredService<QueueLog>().TopicErrorAsync(context.RequestAborted);
-        if (error == ErrorCode.TopicAuthorizationFailed)
+        try
+        {
+            var queues = await context.RequestServices.GetRequiredService<QueueAccess>().ListAsync(context.RequestAborted);
+            return queues.FindAll(queue => topics.Contains(queue.Topic));
+        }
+        catch (ProblemException problem) when (problem.Status == StatusCodes.Status503ServiceUnavailable)
+        {
+            // A proxy that cannot read the queues topic serves no queues, but still describes its topics.
             return [];
-        var queues = await services.GetRequiredService<QueueAccess>().ListAsync(context.RequestAborted);
-        return queues.FindAll(queue => topics.Contains(queue.Topic));
+        }
     }
 
     // Seeing a topic takes less than reading its schemas. The document also contains the types that they refer to.

@@ -51,7 +51,7 @@ internal sealed record DeadLetterRecord(
             Headers = stored.Headers.Take(first),
         };
         // A broker's letter without a copy looks like that of a record with neither key nor value.
-        var hasCopy = NumberOf(own, CopiedHeader) is { } copied ? copied != 0 : (stored.Key ?? stored.Value) is not null;
+        var hasCopy = NumberOf(own, CopiedHeader) == 1 || (stored.Key ?? stored.Value) is not null;
         return new(original, hasCopy, TextOf(own, CauseHeader) ?? DeadLetterCauses.ShareGroup, TextOf(own, ErrorHeader),
             (int)(NumberOf(own, AttemptsHeader) ?? 0), (int)(NumberOf(own, RedrivesHeader) ?? 0));
     }

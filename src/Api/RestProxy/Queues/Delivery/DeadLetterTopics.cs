@@ -30,7 +30,8 @@ internal sealed class DeadLetterTopics(ApiOptions options, ClusterGateway gatewa
     public async Task RequireAccessAsync(string topic, CancellationToken cancellation)
     {
         var found = (await gateway.Admin.DescribeTopicsAsync([topic], cancellation))[0];
-        var operations = (await gateway.Admin.AuthorizedOperationsAsync([topic], cancellation)).GetValueOrDefault(topic);
+        var authorized = await gateway.Admin.AuthorizedOperationsAsync([topic], cancellation);
+        var operations = authorized.GetValueOrDefault(topic);
         var lacksOperation = operations is { Count: > 0 }
             && !(operations.Contains(AclOperation.Read) && operations.Contains(AclOperation.Write));
         if (found.Error == ErrorCode.TopicAuthorizationFailed || lacksOperation)

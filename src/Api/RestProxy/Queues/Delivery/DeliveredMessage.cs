@@ -9,9 +9,10 @@ namespace Platform.Api.RestProxy.Queues.Delivery;
 /// <param name="Redrives">How often the message has been redriven.</param>
 internal sealed record DeliveredMessage(QueueMessage Message, ConsumeResult Record, int Redrives = 0)
 {
+    /// <summary>True if the record is no longer in the log. Only its location is set then.</summary>
+    public bool IsDeleted { get; init; }
+
     /// <summary>The same in every attempt, and after a redrive or a restore. It is valid as a webhook-id.</summary>
     public string IdIn(QueueDefinition queue) => string.Create(CultureInfo.InvariantCulture,
         $"msg_{queue.Id:x}_{Record.TopicPartition.Partition}_{Record.Offset}_{Record.Timestamp:x}");
-
-    public static int SizeOf(in ConsumeResult record) => (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
 }

@@ -17,33 +17,45 @@ internal sealed class MessageLoader(QueueDefinition queue, KafkaCluster caller, 
     private TopicPartition _partition;
     private OffsetRange _fetched;
     private Dictionary<long, ConsumeResult> _records = [];
+    private long _fetchedBytes;
+
+    // For the originals of dead letters that have no copy.
+    private MessageLoader? _originals;
 
     /// <summary>The size of all fetched records. A loaded record keeps its whole fetch in memory.</summary>
-    public long FetchedBytes { get; private set; }
+    public long FetchedBytes => _fetchedBytes + (_originals?.FetchedBytes ?? 0);
 
     public static IEnumerable<QueueMessage> InLogOrder(IEnumerable<QueueMessage> messages) =>
         messages.OrderBy(static message => (message.IsRedriven, message.Partition, message.Offset));
 
-    public TopicPartition PartitionOf(in QueueMessage message) =>
-        message.IsRedriven ? queue.DeadLetters : new(queue.Topic, message.Partition);
-
-    /// <summary>Returns null if the record is no longer in the log.</summary>
     /// <exception cref="KafkaException">The partition cannot be read now.</exception>
-    public async ValueTask<DeliveredMessage?> LoadAsync(QueueMessage message)
+    public async ValueTask<DeliveredMessage> LoadAsync(QueueMessage message)
     {
-        var partition = PartitionOf(message);
+        var partition = message.IsRedriven ? queue.DeadLetters : new(queue.Topic, message.Partition);
         if (_failures.TryGetValue(partition, out var failure))
             throw failure;
         if (partition != _partition || message.Offset < _fetched.Start || message.Offset >= _fetched.End)
             await FetchAsync(message.IsRedriven ? proxy : caller, partition, message.Offset);
         if (!_records.TryGetValue(message.Offset, out var record) || record.Timestamp != message.TimestampMs)
-            return null;
+            return Deleted(message, partition);
         if (!message.IsRedriven)
             return new DeliveredMessage(message, record);
-        return DeadLetterRecord.Parse(queue, record) is { } letter
-            ? new DeliveredMessage(message, letter.Original, letter.Redrives + 1)
-            : null;
+        if (DeadLetterRecord.Parse(queue, record) is not { Original: var original } letter)
+            return Deleted(message, partition);
+        var redriven = new DeliveredMessage(message, original, letter.Redrives + 1) { IsDeleted = !letter.HasCopy };
+        if (letter.HasCopy || original.TopicPartition.Topic != queue.Topic)
+            return redriven;
+        // An undelete or a restore may have brought the original back.
+        _originals ??= new MessageLoader(queue, caller, proxy);
+        var location = new QueueMessage(original.TopicPartition.Partition, original.Offset, original.Timestamp);
+        return await _originals.LoadAsync(location) with { Message = message, Redrives = redriven.Redrives };
     }
+
+    private static DeliveredMessage Deleted(QueueMessage message, TopicPartition partition) =>
+        new(message, new() { TopicPartition = partition, Offset = message.Offset, Timestamp = message.TimestampMs })
+        {
+            IsDeleted = true,
+        };
 
     private async Task FetchAsync(KafkaCluster cluster, TopicPartition partition, long offset)
     {
@@ -55,7 +67,7 @@ internal sealed class MessageLoader(QueueDefinition queue, KafkaCluster caller, 
             _partition = partition;
             _fetched = new OffsetRange(offset, nextOffset);
             _records = records.ToDictionary(static record => record.Offset);
-            FetchedBytes += records.Sum(static record => (long)DeliveredMessage.SizeOf(record));
+            _fetchedBytes += records.Sum(static record => (long)record.Size);
         }
         catch (KafkaException error)
         {

@@ -21,10 +21,7 @@ internal sealed class QueueAccess(
     /// <summary>Finds a queue that the caller may read. Other callers do not learn whether it exists.</summary>
     public async ValueTask<QueueDefinition> RequireAsync(string name, CancellationToken cancellation)
     {
-        await RequireGroupAsync(name, cancellation);
-        if (!log.IsOpen || log.Find(name) is null)
-            await log.RefreshAsync(cancellation);
-        var queue = log.Find(name) ?? throw QueueProblems.NotFound(name);
+        var queue = await FindAsync(name, cancellation);
         await RequireTopicAsync(queue.Topic, AclOperation.Read, cancellation);
         return queue;
     }
@@ -36,6 +33,16 @@ internal sealed class QueueAccess(
         return await RequireAsync(name, cancellation);
     }
 
+    /// <summary>For describing and deleting, which must also work after the queue's topic was deleted.</summary>
+    public async Task<QueueDefinition> RequireVisibleAsync(string name, CancellationToken cancellation)
+    {
+        await log.RefreshAsync(cancellation);
+        var queue = await FindAsync(name, cancellation);
+        if (await MayUseTopicAsync(queue.Topic, AclOperation.Read, cancellation) == false)
+            throw QueueProblems.Denied("Read", $"the topic '{queue.Topic}'");
+        return queue;
+    }
+
     public async Task<List<QueueDefinition>> ListAsync(CancellationToken cancellation)
     {
         await log.RefreshAsync(cancellation);
@@ -43,7 +50,7 @@ internal sealed class QueueAccess(
         foreach (var queue in log.Read(static table => table.Queues.Values.Select(one => one.Definition).ToList()))
         {
             if (await MayReadGroupAsync(queue.Name, cancellation)
-                && await MayUseTopicAsync(queue.Topic, AclOperation.Read, cancellation))
+                && await MayUseTopicAsync(queue.Topic, AclOperation.Read, cancellation) != false)
                 readable.Add(queue);
         }
         return [.. readable.OrderBy(static queue => queue.Name, StringComparer.Ordinal)];
@@ -57,11 +64,22 @@ internal sealed class QueueAccess(
 
     public async ValueTask RequireTopicAsync(string topic, AclOperation operation, CancellationToken cancellation)
     {
-        if (!await MayUseTopicAsync(topic, operation, cancellation))
+        var mayUse = await MayUseTopicAsync(topic, operation, cancellation) ?? throw QueueProblems.TopicNotFound(topic);
+        if (!mayUse)
             throw QueueProblems.Denied(operation.ToString(), $"the topic '{topic}'");
     }
 
-    private async ValueTask<bool> MayUseTopicAsync(string topic, AclOperation operation, CancellationToken cancellation)
+    private async ValueTask<QueueDefinition> FindAsync(string name, CancellationToken cancellation)
+    {
+        await RequireGroupAsync(name, cancellation);
+        if (!log.IsOpen || log.Find(name) is null)
+            await log.RefreshAsync(cancellation);
+        return log.Find(name) ?? throw QueueProblems.NotFound(name);
+    }
+
+    // Null for a missing topic that the caller may describe. Brokers report no operations for it.
+    private async ValueTask<bool?> MayUseTopicAsync(
+        string topic, AclOperation operation, CancellationToken cancellation)
     {
         if (caller.Login is null || (await rights.OfTopicAsync(topic, cancellation)).Contains(operation))
             return true;
@@ -69,9 +87,8 @@ internal sealed class QueueAccess(
         if ((await gateway.Admin.AuthorizedOperationsAsync([topic], cancellation)).GetValueOrDefault(topic) is
             { Count: > 0 } operations)
             return operations.Contains(operation);
-        // Brokers report no operations for a deleted topic, and its queue must stay manageable. Describe is enough.
         var found = await gateway.Admin.DescribeTopicsAsync([topic], cancellation);
-        return found[0].Error == ErrorCode.UnknownTopicOrPartition;
+        return found[0].Error == ErrorCode.UnknownTopicOrPartition ? null : false;
     }
 
     // Brokers report authorized operations only for a group that exists. But any broker checks Read for a heartbeat,

@@ -4,11 +4,10 @@ using Platform.Api.Queues;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Client;
-using Platform.Client.Consuming;
 
 namespace Platform.Api.RestProxy.Queues.Delivery;
 
-/// <summary>Performs the I/O that follows from a command, as one caller: loads records and writes dead letters.</summary>
+/// <summary>Performs the I/O after a command, as one caller: loads records and writes dead letters.</summary>
 internal sealed class QueueMessages(
     QueueLog log, ClusterGateway gateway, DeadLetterTopics deadLetters, TimeProvider time,
     ILogger<QueueMessages> logger)
@@ -43,7 +42,7 @@ internal sealed class QueueMessages(
             {
                 if (loader.FetchedBytes >= QueueLimits.MaxResponseBytes)
                     excess.Add(message.Id);
-                else if (await loader.LoadAsync(message) is { } found)
+                else if (await loader.LoadAsync(message) is { IsDeleted: false } found)
                     loaded.Add(found);
                 else
                     deleted.Add(message.Id);
@@ -106,7 +105,7 @@ internal sealed class QueueMessages(
             }
             try
             {
-                writes.Add((message.Id, deadLetters.WriteAsync(queue, await LetterOfAsync(message, loader))));
+                writes.Add((message.Id, deadLetters.WriteAsync(queue, LetterOf(await loader.LoadAsync(message)))));
             }
             catch (KafkaException error)
             {
@@ -117,24 +116,15 @@ internal sealed class QueueMessages(
         return writes;
     }
 
-    private static async Task<DeadLetterRecord> LetterOfAsync(QueueMessage message, MessageLoader loader)
+    private static DeadLetterRecord LetterOf(DeliveredMessage dead)
     {
-        if (await loader.LoadAsync(message) is { } found)
+        var message = dead.Message;
+        var cause = message.State switch
         {
-            var cause = message.State switch
-            {
-                MessageState.Rejected => DeadLetterCauses.Rejected,
-                MessageState.Exhausted => DeadLetterCauses.MaxAttempts,
-                _ => DeadLetterCauses.RecordDeleted,
-            };
-            return new(found.Record, HasCopy: true, cause, message.Error, message.Attempts, found.Redrives);
-        }
-        var location = new ConsumeResult
-        {
-            TopicPartition = loader.PartitionOf(message),
-            Offset = message.Offset,
-            Timestamp = message.TimestampMs,
+            MessageState.Rejected when !dead.IsDeleted => DeadLetterCauses.Rejected,
+            MessageState.Exhausted when !dead.IsDeleted => DeadLetterCauses.MaxAttempts,
+            _ => DeadLetterCauses.RecordDeleted,
         };
-        return new(location, HasCopy: false, DeadLetterCauses.RecordDeleted, message.Error, message.Attempts, 0);
+        return new(dead.Record, HasCopy: !dead.IsDeleted, cause, message.Error, message.Attempts, dead.Redrives);
     }
 }

@@ -7,8 +7,8 @@ using Platform.Client.Network;
 namespace Platform.Api.RestProxy.Queues.Delivery;
 
 /// <summary>
-/// Serves all receives of one principal from one queue, in their order of arrival. Messages that are due come first,
-/// and then records from the share group. It fetches only what the waiting callers have asked for.
+/// Serves all receives of one principal from one queue, in their order of arrival. Messages that are due take turns
+/// with records from the share group. It fetches only what the waiting callers have asked for.
 /// </summary>
 internal sealed class QueueReceiver
 {
@@ -33,7 +33,8 @@ internal sealed class QueueReceiver
 
     // A receive is not in this list while messages are being leased to it.
     private readonly List<PendingReceive> _waiting = [];
-    private Task _claim = Task.CompletedTask;
+    private Task _turn = Task.CompletedTask;
+    private bool _wasClaimsTurn;
     private long _lastUsedMs;
     private bool _isClosed;
 
@@ -69,6 +70,7 @@ internal sealed class QueueReceiver
         _log.Changed += OnChanged;
         try
         {
+            await _member.RequireGroupAsync(stopping);
             while (!stopping.IsCancellationRequested && Step() is { } waitMs)
                 await _wakeup.WaitAsync(waitMs);
             Close(static receive => receive.TryComplete([]));
@@ -101,15 +103,20 @@ internal sealed class QueueReceiver
     // Returns the time until the next step, or null to close.
     private long? Step()
     {
-        var (isDeleting, dueMs, count) = _log.Read(_queue,
-            static state => (state.Definition.IsDeleting, state.Messages.NextDueMs, state.Messages.Count));
-        if (isDeleting)
+        var (current, dueMs, count) = _log.Read(_queue,
+            static state => (state.Definition, state.Messages.NextDueMs, state.Messages.Count));
+        if (current.IsDeleting)
             throw QueueProblems.Deleting(_queue.Name);
         _member.Poll();
         var dueInMs = dueMs - _log.NowMs;
         var isFull = count >= QueueLimits.MaxUnfinishedMessages;
         lock (_lock)
         {
+            if (current.Webhook is not null)
+            {
+                foreach (var worker in _waiting.Where(static receive => receive.Lease.Pusher is null))
+                    worker.Fail(QueueProblems.HasWebhook(_queue.Name));
+            }
             _waiting.RemoveAll(static receive => receive.Result.IsCompleted);
             if (_waiting.Count == 0)
             {
@@ -119,7 +126,7 @@ internal sealed class QueueReceiver
             _lastUsedMs = _time.SteadyMs();
             if (dueInMs <= 0 && !_waiting[0].TakesOnlyNew)
             {
-                StartClaim();
+                StartTurn(mayFetch: !isFull);
                 return BackoffMs;
             }
             _waiting.RemoveAll(receive => TryExpire(receive, isFull));
@@ -147,17 +154,31 @@ internal sealed class QueueReceiver
         return true;
     }
 
-    // One claim at a time, because a thousand waiting callers must not all claim one due message.
-    private void StartClaim()
+    // One turn at a time, because a thousand waiting callers must not all claim one due message.
+    private void StartTurn(bool mayFetch)
     {
-        if (!_claim.IsCompleted)
+        if (!_turn.IsCompleted)
             return;
+        var session = mayFetch && _wasClaimsTurn ? SessionForTurn() : null;
+        _wasClaimsTurn = session is null;
+        _turn = session is null
+            ? StartClaim()
+            : StartFetch(session, _waiting[0].MaxRecords, 0).WaitAsync(TimeSpan.FromMilliseconds(BackoffMs), _time);
+        _ = _wakeup.SetAfterAsync(_turn);
+    }
+
+    private ShareSession? SessionForTurn() => _member.Sessions
+        .Where(static session => session.Work.IsCompleted)
+        .Where(one => one.HadRecords || _time.GetElapsedTime(one.FetchedAt).TotalMilliseconds > MaxFetchWaitMs)
+        .MinBy(static session => session.FetchedAt);
+
+    private Task StartClaim()
+    {
         var receive = _waiting[0];
         _waiting.RemoveAt(0);
         var claim = _log.ExecuteAsync(_queue, new ClaimMessages(receive.MaxRecords, receive.Lease));
-        _claim = claim;
-        _ = _wakeup.SetAfterAsync(claim);
         _ = DeliverAsync(receive, async () => await _messages.LoadAsync(_queue, await claim));
+        return claim;
     }
 
     private void StartFetches()
@@ -169,10 +190,17 @@ internal sealed class QueueReceiver
             var waitMs = _waiting.Min(receive => receive.RemainingMs <= 0 && session.DrainedAt >= receive.StartedAt
                 ? BackoffMs
                 : Math.Clamp(receive.RemainingMs, 0, MaxFetchWaitMs));
-            // Apache Kafka loads a partition's state during the first fetch, and returns nothing unless that waits.
-            session.Work = FetchAsync(session, maxRecords, session.DrainedAt == 0 ? MaxFetchWaitMs : (int)waitMs);
-            _ = _wakeup.SetAfterAsync(session.Work);
+            _ = StartFetch(session, maxRecords, (int)waitMs);
         }
+    }
+
+    private Task StartFetch(ShareSession session, int maxRecords, int waitMs)
+    {
+        // Apache Kafka loads a partition's state during the first fetch, which may be empty unless it waits.
+        session.Work = FetchAsync(session, maxRecords, session.DrainedAt == 0 ? MaxFetchWaitMs : waitMs);
+        session.FetchedAt = _time.GetTimestamp();
+        _ = _wakeup.SetAfterAsync(session.Work);
+        return session.Work;
     }
 
     private async Task FetchAsync(ShareSession session, int maxRecords, int waitMs)
@@ -238,7 +266,7 @@ internal sealed class QueueReceiver
                 var first = next;
                 var end = Math.Min(records.Count, first + receive.MaxRecords);
                 for (long bytes = 0; next < end && bytes < QueueLimits.MaxResponseBytes; next++)
-                    bytes += DeliveredMessage.SizeOf(records[next]);
+                    bytes += records[next].Size;
                 portions.Add((receive, records[first..next]));
             }
             _waiting.RemoveRange(0, portions.Count);

@@ -6,12 +6,12 @@ using System.Numerics;
 namespace Platform.Api.RestProxy.Queues.Delivery;
 
 /// <summary>
-/// Names one delivery. A checksum keeps a damaged receipt from naming another one. A receipt is no credential: every
-/// request is authorized by itself.
+/// Names one delivery. A checksum keeps a damaged receipt from naming another one. A receipt is not a credential:
+/// every request is authorized by itself.
 /// </summary>
 /// <param name="QueueId">The id of the queue.</param>
 /// <param name="MessageId">The id that the message has during this delivery.</param>
-/// <param name="DeadlineMs">The end of the first visibility timeout. It only selects the error of a stale receipt.</param>
+/// <param name="DeadlineMs">The end of the first visibility timeout. It selects the error of a stale receipt.</param>
 internal readonly record struct Receipt(long QueueId, long MessageId, long DeadlineMs)
 {
     private const int Size = (3 * sizeof(long)) + sizeof(uint);

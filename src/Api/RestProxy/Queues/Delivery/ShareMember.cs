@@ -1,5 +1,6 @@
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Client;
+using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Client.Consuming.Membership;
 using Platform.Client.Metadata;
@@ -57,11 +58,20 @@ internal sealed class ShareMember : IAsyncDisposable
         }
     }
 
+    /// <summary>Call it first. Joining would create a deleted group again, and deliver the whole topic.</summary>
+    public async Task RequireGroupAsync(CancellationToken cancellation)
+    {
+        await using var admin = new AdminClient(_cluster);
+        if (await admin.DescribeShareGroupAsync(_options.GroupId!, cancellation) is null)
+            throw QueueProblems.GroupDeleted(_options.GroupId!);
+    }
+
     /// <summary>Keeps the membership and the leaders current. It throws if waiting would not help.</summary>
     public void Poll()
     {
         _membership.OnPoll();
-        if (_options.NowMs >= _refreshAtMs || Sessions.Count == 0 || Sessions.Any(static one => one.Failure is not null))
+        var isHealthy = Sessions.Count > 0 && Sessions.All(static session => session.Failure is null);
+        if (!isHealthy || _options.NowMs >= _refreshAtMs)
         {
             _refreshAtMs = _options.NowMs + MetadataMaxAgeMs;
             _metadata.Request(_options.NowMs);

@@ -20,6 +20,11 @@ internal sealed class ShareSession(ShareLeader leader, string topic)
     /// <summary>When a fetch last found no record and no error, as a timestamp of the TimeProvider.</summary>
     public long DrainedAt { get; set; }
 
+    /// <summary>When the last fetch started, as a timestamp of the TimeProvider.</summary>
+    public long FetchedAt { get; set; }
+
+    public bool HadRecords => _acquired.Count > 0;
+
     /// <summary>Why the last fetch failed for some or all partitions, or null.</summary>
     public KafkaException? Failure { get; private set; }
 

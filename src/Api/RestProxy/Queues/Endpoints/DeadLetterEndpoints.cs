@@ -64,7 +64,8 @@ internal static class DeadLetterEndpoints
         await AnswerBody.WriteAsync(context, body.WrittenMemory);
     }
 
-    private static async Task<V3Answer<RedriveResponse>> RedriveAsync(HttpContext context, QueueLog log, string queueName)
+    private static async Task<V3Answer<RedriveResponse>> RedriveAsync(
+        HttpContext context, QueueLog log, string queueName)
     {
         var request = await JsonBody.ReadAsync<RedriveRequest>(context);
         Validate(request);
@@ -107,7 +108,7 @@ internal static class DeadLetterEndpoints
             if (request.Cause is not null && request.Cause != letter.Cause)
                 continue;
             matches++;
-            if (letter.HasCopy && (chosen is not null || letter.Redrives < QueueLimits.MaxRedrives))
+            if (chosen is not null || letter.Redrives < QueueLimits.MaxRedrives)
                 letters.Add(new(stored.TopicPartition.Partition, offset, stored.Timestamp) { IsRedriven = true });
         }
         return (letters, chosen?.Count ?? matches);

@@ -41,7 +41,7 @@ internal sealed class DeadLetterScan(
 
     public void SkipTo(long offset) => _position = redriven.FirstOpenFrom(Math.Max(_position, offset));
 
-    /// <summary>Reads the record at <see cref="NextOffset"/>. Returns null unless it is a letter of this queue.</summary>
+    /// <summary>Reads the record at <see cref="NextOffset"/>. Null unless it is a letter of this queue.</summary>
     public async ValueTask<(ConsumeResult Stored, DeadLetterRecord Letter)?> ReadAsync(CancellationToken cancellation)
     {
         var offset = _position;
@@ -50,8 +50,8 @@ internal sealed class DeadLetterScan(
             _fetched.Dequeue();
         if (_fetched.Count == 0)
         {
-            var (records, _) = await RecordLookup.ReadAsync(cluster, queue.DeadLetters, offset, FetchBytes, cancellation);
-            _fetched = new(records);
+            var fetch = await RecordLookup.ReadAsync(cluster, queue.DeadLetters, offset, FetchBytes, cancellation);
+            _fetched = new(fetch.Records);
         }
         if (!_fetched.TryPeek(out var stored) || stored.Offset != offset)
             return null;

@@ -58,8 +58,8 @@ internal static class MessageEndpoints
         context.RequestServices.GetRequiredService<SchemaSerializer>().CheckLoaded();
         var lease = new Lease(
             QueueLimits.VisibilityTimeoutMs.Check(request.VisibilityTimeoutMs) ?? queue.Policy.VisibilityTimeoutMs);
-        var receive = new PendingReceive(
-            QueueLimits.MaxRecords.OrDefault(request.MaxRecords), QueueLimits.WaitMs.OrDefault(request.WaitMs), lease, time);
+        var maxRecords = QueueLimits.MaxRecords.OrDefault(request.MaxRecords);
+        var receive = new PendingReceive(maxRecords, QueueLimits.WaitMs.OrDefault(request.WaitMs), lease, time);
         using var until = context.UntilAbortedOrStopping();
         await WriteAsync(context, queue, await receivers.ReceiveAsync(queue, receive, until.Token));
     }
@@ -89,7 +89,8 @@ internal static class MessageEndpoints
     private static async Task<V3Answer<ReceiptResults>> RetryAsync(HttpContext context, string queueName)
     {
         var request = await JsonBody.ReadAsync<RetryRequest>(context);
-        var retry = new SettleMessages(SettleAction.Retry, [], QueueLimits.DelayMs.Check(request.DelayMs), request.Error);
+        var delayMs = QueueLimits.DelayMs.Check(request.DelayMs);
+        var retry = new SettleMessages(SettleAction.Retry, [], delayMs, request.Error);
         return await SettleAsync(context, queueName, request.Receipts, retry);
     }
 

@@ -12,20 +12,10 @@ namespace Platform.Api.RestProxy.Queues.Endpoints;
 
 /// <summary>Creates, changes and deletes queues as the caller. A request that fails halfway can be repeated.</summary>
 internal sealed class QueueAdmin(
-    QueueLog log, QueueAccess access, ClusterGateway gateway, DeadLetterTopics deadLetters, TimeProvider time)
+    QueueLog log, QueueAccess access, ClusterGateway gateway, DeadLetterTopics deadLetters, QueueGroups groups)
 {
     private const string DeadLetterSwitch = "errors.deadletterqueue.group.enable";
-    private const string DeadLetterTopicConfig = "errors.deadletterqueue.topic.name";
     private const long DeadLetterRetentionMs = 14 * TimeSpan.MillisecondsPerDay;
-    private const int LeaveTimeoutMs = 5_000;
-    private static readonly TimeSpan LeaveBackoff = TimeSpan.FromMilliseconds(100);
-
-    private static readonly AlterConfig[] ReadConfigs =
-    [
-        // This also applies to partitions that are added later.
-        AlterConfig.Set("share.auto.offset.reset", "earliest"),
-        AlterConfig.Set("share.isolation.level", "read_committed"),
-    ];
 
     private AdminClient Admin => gateway.Admin;
 
@@ -40,42 +30,32 @@ internal sealed class QueueAdmin(
             throw QueueProblems.TopicNotFound(queue.Topic);
         await access.RequireTopicAsync(queue.Topic, AclOperation.Read, cancellation);
         KafkaException.ThrowIfError(topic.Error, $"topic {queue.Topic}");
-        await RequireAlterAsync(name, cancellation);
+        await groups.RequireAlterAsync(name, cancellation);
 
         await log.RefreshAsync(cancellation);
         var existing = log.Find(name);
         if (existing is not null && existing.Topic != queue.Topic)
             throw HasOtherTopic(name);
         if (existing is null && log.Read(static table => table.Queues.Count) >= QueueLimits.MaxQueues)
-            throw ProblemException.Invalid($"The limit of {QueueLimits.MaxQueues} queues is reached. Delete one first.");
-        var isGroupNew = await IsGroupNewAsync(name, cancellation);
+            throw ProblemException.Invalid($"The limit of {QueueLimits.MaxQueues} queues is reached. Delete one.");
+        var group = await groups.FindAsync(name, cancellation);
 
         var oldDeadLetters = await PrepareDeadLettersAsync(queue, topic, cancellation);
-        await ConfigureGroupAsync(queue, cancellation);
-        if (isGroupNew && existing is null)
-            await StartGroupAsync(name, topic, start, cancellation);
+        if (existing is null || group is null)
+            await StartGroupAsync(queue, topic, start, cancellation);
+        await groups.ConfigureAsync(queue, cancellation);
         await log.OpenAsync(cancellation);
         if (await log.TryExecuteAsync(queue, new DefineQueue(queue.Topic, queue.Policy, oldDeadLetters)) is null)
             throw HasOtherTopic(name);
         return existing is null;
     }
 
-    /// <summary>Requires the ACL for changing a queue, which is AlterConfigs on its group.</summary>
-    public async Task RequireAlterAsync(string name, CancellationToken cancellation)
-    {
-        var result = await AlterGroupAsync(name, ReadConfigs, validateOnly: true, cancellation);
-        if (result.Error == ErrorCode.GroupAuthorizationFailed)
-            throw QueueProblems.Denied("AlterConfigs", $"the group '{name}'");
-        if (result.Exception is { } failure)
-            throw failure;
-    }
-
     /// <summary>Deletes the group first. A later queue with this name would otherwise continue where it is.</summary>
     public async Task DeleteAsync(QueueDefinition queue)
     {
-        await RequireAlterAsync(queue.Name, CancellationToken.None);
+        await groups.RequireAlterAsync(queue.Name, CancellationToken.None);
         await log.ExecuteAsync(queue, new MarkDeleting(true));
-        var result = await DeleteGroupAsync(queue.Name);
+        var result = await groups.DeleteAsync(queue.Name);
         if (result.Error is ErrorCode.None or ErrorCode.GroupIdNotFound)
         {
             await log.TryExecuteAsync(queue, new DeleteQueue());
@@ -94,72 +74,15 @@ internal sealed class QueueAdmin(
     private static ProblemException HasOtherTopic(string name) =>
         QueueProblems.Conflict($"The queue '{name}' reads another topic. Delete it first, or choose another name.");
 
-    private async Task<ItemResult<string>> DeleteGroupAsync(string name)
+    private async Task StartGroupAsync(
+        QueueDefinition queue, TopicMetadata topic, QueueStart start, CancellationToken cancellation)
     {
-        var deadlineMs = time.SteadyMs() + LeaveTimeoutMs;
-        while (true)
-        {
-            var result = (await Admin.DeleteGroupsAsync([name]))[0];
-            if (result.Error != ErrorCode.NonEmptyGroup || time.SteadyMs() > deadlineMs)
-                return result;
-            await Task.Delay(LeaveBackoff, time);
-        }
-    }
-
-    private async Task<bool> IsGroupNewAsync(string name, CancellationToken cancellation)
-    {
-        var group = await Admin.DescribeGroupAsync(name, cancellation);
-        if (group.Error == ErrorCode.GroupIdNotFound || group.State == "Dead")
-            return true;
-        KafkaException.ThrowIfError(group.Error, $"group {name}", group.ErrorMessage);
-        if (group.ProtocolType != GroupDescription.Share)
-            throw QueueProblems.Conflict($"The group '{name}' exists and is not a share group. Choose another name.");
-        // A request that failed halfway can leave a group without offsets.
-        return group.Members.Count == 0
-            && (await Admin.DescribeSharePartitionsAsync(name, cancellation, requiresAll: true)).Count == 0;
-    }
-
-    private async Task StartGroupAsync(string name, TopicMetadata topic, OffsetSpec start, CancellationToken cancellation)
-    {
-        var specs = topic.Partitions.ToDictionary(partition => new TopicPartition(topic.Name, partition.Index), _ => start);
-        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata>();
-        foreach (var (partition, found) in await Admin.ListOffsetsAsync(specs, readCommitted: true, cancellation))
-        {
-            KafkaException.ThrowIfError(found.Error, $"offsets of {partition}");
-            offsets[partition] = new OffsetAndMetadata(found.Offset);
-        }
-        try
-        {
-            await Admin.Cluster.RetryAsync(
-                token => Admin.AlterShareGroupOffsetsAsync(name, offsets, token).ThrowIfAnyFailed(), cancellation);
-        }
-        catch (KafkaException error) when (error.Code is ErrorCode.NonEmptyGroup or ErrorCode.FencedStateEpoch)
-        {
-            // Workers often create their queue at startup, and another one was faster.
-        }
-    }
-
-    private async Task ConfigureGroupAsync(QueueDefinition queue, CancellationToken cancellation)
-    {
-        // The brokers archive a record whose lease could not be stored several times, or that a Kafka consumer rejects.
-        AlterConfig[] configs =
-        [
-            .. ReadConfigs,
-            AlterConfig.Set(DeadLetterTopicConfig, queue.DeadLetters.Topic),
-            AlterConfig.Set("errors.deadletterqueue.copy.record.enable", "true"),
-        ];
-        if ((await AlterGroupAsync(queue.Name, configs, validateOnly: false, cancellation)).Exception is { } failure)
-            throw failure;
-    }
-
-    private async Task<ItemResult<ConfigResource>> AlterGroupAsync(
-        string name, AlterConfig[] configs, bool validateOnly, CancellationToken cancellation)
-    {
-        var changes = new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
-        {
-            [new ConfigResource(ConfigResourceType.Group, name)] = configs,
-        };
-        return (await Admin.IncrementalAlterConfigsAsync(changes, validateOnly, cancellation))[0];
+        if (await groups.TryStartAsync(queue, topic, start, cancellation) is not { } obstacle)
+            return;
+        // Workers often create their queue at startup, and another one may have been faster.
+        await log.RefreshAsync(cancellation);
+        if (log.Find(queue.Name) is null)
+            throw QueueProblems.Conflict(obstacle);
     }
 
     // Returns the records that the topic already has. They are not dead letters of a new queue.

@@ -36,7 +36,7 @@ internal sealed class QueueDescriber(QueueLog log, ClusterGateway gateway, DeadL
         if (log.Find(queue.Name)?.Id != queue.Id)
             return null;
         var nowMs = log.NowMs;
-        var (image, counts) = log.Read(queue, state => (state.ToImage(), MessageCounts.Of(state.Messages, nowMs)));
+        var (image, counts) = log.Read(queue, state => (state.ToImage(), MessageCounts.Of(state, nowMs)));
         var (letters, lettersError) = await TryAsync(CountDeadLettersAsync(queue, image.Redriven, cancellation));
         var oldestMs = new[] { counts.OldestTimestampMs, unread?.OldestMs }.Min();
         var status = new QueueStatus(unread?.Count + counts.Due, counts.InFlight, counts.Delayed, letters,
@@ -92,7 +92,7 @@ internal sealed class QueueDescriber(QueueLog log, ClusterGateway gateway, DeadL
         foreach (var (partition, start, _) in backlogs.OrderByDescending(static one => one.Count).Take(MaxAgeLookups))
         {
             var (records, next) = await RecordLookup.ReadAsync(admin.Cluster, partition, start, 1, cancellation);
-            // The group often stands before a transaction marker.
+            // The group's start offset is often that of a transaction marker.
             if (records.Count == 0)
             {
                 total--;

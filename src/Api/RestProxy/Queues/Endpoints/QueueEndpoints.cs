@@ -16,7 +16,8 @@ internal static class QueueEndpoints
     {
         v3.MapGet("/queues", ListAsync).WithName("listQueues").WithSummary("List queues");
         var queue = v3.MapGroup("/queues/{queueName}");
-        queue.MapPut("", PutAsync).WithName("putQueue").Takes<PutQueueRequest>().WithSummary("Create or change a queue");
+        queue.MapPut("", PutAsync).WithName("putQueue").Takes<PutQueueRequest>()
+            .WithSummary("Create or change a queue");
         queue.MapGet("", GetAsync).WithName("getQueue").WithSummary("Describe a queue");
         queue.MapDelete("", DeleteAsync).WithName("deleteQueue").WithSummary("Delete a queue and its share group")
             .WithDescription("The queue's topic and its dead-letter topic remain.");
@@ -37,7 +38,7 @@ internal static class QueueEndpoints
     private static async Task<V3Answer<QueueDescription>> GetAsync(
         QueueAccess access, QueueDescriber describer, string queueName, CancellationToken cancellation)
     {
-        var queue = await access.RequireCurrentAsync(queueName, cancellation);
+        var queue = await access.RequireVisibleAsync(queueName, cancellation);
         return new(await describer.DescribeAsync(queue, cancellation) ?? throw QueueProblems.NotFound(queueName));
     }
 
@@ -46,15 +47,15 @@ internal static class QueueEndpoints
     {
         var cancellation = context.RequestAborted;
         var isNew = await admin.PutAsync(queueName, await JsonBody.ReadAsync<PutQueueRequest>(context), cancellation);
-        var description = await describer.DescribeAsync(await access.RequireAsync(queueName, cancellation), cancellation)
-            ?? throw QueueProblems.NotFound(queueName);
+        var queue = await access.RequireAsync(queueName, cancellation);
+        var description = await describer.DescribeAsync(queue, cancellation) ?? throw QueueProblems.NotFound(queueName);
         return new(description, isNew ? ServerAddress.Of(context, Surface.RestV3) + PathOf(queueName) : null);
     }
 
     private static async Task<NoContentAnswer> DeleteAsync(
         QueueAccess access, QueueAdmin admin, string queueName, CancellationToken cancellation)
     {
-        await admin.DeleteAsync(await access.RequireCurrentAsync(queueName, cancellation));
+        await admin.DeleteAsync(await access.RequireVisibleAsync(queueName, cancellation));
         return NoContentAnswer.Instance;
     }
 }

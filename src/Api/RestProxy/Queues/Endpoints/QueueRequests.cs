@@ -1,7 +1,6 @@
 using Platform.Api.Http;
 using Platform.Api.Queues;
 using Platform.Api.RestProxy.Queues.State;
-using Platform.Client.Admin;
 
 namespace Platform.Api.RestProxy.Queues.Endpoints;
 
@@ -30,11 +29,13 @@ internal static class QueueRequests
         return queue;
     }
 
-    public static OffsetSpec StartOf(PutQueueRequest request) => request.Offset?.ToLowerInvariant() switch
+    public static QueueStart StartOf(PutQueueRequest request) => request.Offset?.ToLowerInvariant() switch
     {
-        null or "earliest" => OffsetSpec.Earliest,
-        "latest" => OffsetSpec.Latest,
-        _ => throw ProblemException.Invalid("offset must be earliest or latest."),
+        null => QueueStart.Unspecified,
+        "earliest" => QueueStart.Earliest,
+        "latest" => QueueStart.Latest,
+        "group" => QueueStart.Group,
+        _ => throw ProblemException.Invalid("offset must be earliest, latest or group."),
     };
 
     public static Uri UrlOf(PutWebhookRequest request)

@@ -23,28 +23,33 @@ internal static class WebhookEndpoints
     }
 
     private static async Task<V3Answer<WebhookDescription>> PutAsync(
-        HttpContext context, QueueAccess access, QueueAdmin admin, QueueLog log, ApiOptions options, string queueName)
+        HttpContext context, QueueAccess access, QueueGroups groups, QueueLog log, ApiOptions options, string queueName)
     {
         var request = await JsonBody.ReadAsync<PutWebhookRequest>(context);
         var url = QueueRequests.UrlOf(request);
         var queue = await access.RequireCurrentAsync(queueName, context.RequestAborted);
-        await admin.RequireAlterAsync(queueName, context.RequestAborted);
+        await groups.RequireAlterAsync(queueName, context.RequestAborted);
         var webhook = DefinitionOf(request, queue.Webhook, log.NowMs);
         await WebhookClient.ResolveAsync(url, options.WebhookTargets, context.RequestAborted);
         var services = context.RequestServices;
         var creator = await services.GetRequiredService<WebhookCreators>()
             .CaptureAsync(services.GetRequiredService<Caller>(), services.GetRequiredService<ClusterGateway>());
-        await log.ExecuteAsync(queue, new SetWebhook(webhook with { Creator = creator }));
+        webhook = webhook with { Creator = creator };
+        // Deployments repeat this request, and a new pusher would interrupt slow requests in flight.
+        var pusher = log.Read(queue, static state => state.Pusher);
+        if (queue.Webhook is { } old && old == webhook with { Id = old.Id } && pusher?.State == WebhookStates.Active)
+            return new(QueueDescriber.Describe(old, pusher, log.NowMs));
+        await log.ExecuteAsync(queue, new SetWebhook(webhook));
         var isGenerated = request.Secret is null && queue.Webhook is null;
         var description = QueueDescriber.Describe(webhook, pusher: null, log.NowMs);
         return new(description with { Secret = isGenerated ? webhook.Secret : null });
     }
 
     private static async Task<NoContentAnswer> DeleteAsync(
-        QueueAccess access, QueueAdmin admin, QueueLog log, string queueName, CancellationToken cancellation)
+        QueueAccess access, QueueGroups groups, QueueLog log, string queueName, CancellationToken cancellation)
     {
-        var queue = await access.RequireCurrentAsync(queueName, cancellation);
-        await admin.RequireAlterAsync(queueName, cancellation);
+        var queue = await access.RequireVisibleAsync(queueName, cancellation);
+        await groups.RequireAlterAsync(queueName, cancellation);
         await log.ExecuteAsync(queue, new SetWebhook());
         return NoContentAnswer.Instance;
     }

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Platform.Api.RestProxy.Queues.State;
 
 /// <summary>
-/// The unfinished messages of a queue, in the order of their ids. They lie in small pages, so that a message needs no
+/// The unfinished messages of a queue, in the order of their ids. They are in small pages, so that a message needs no
 /// object or index entry of its own. No result depends on the page boundaries, which differ between proxies.
 /// </summary>
 internal sealed class MessageTable

@@ -42,10 +42,16 @@ internal sealed class QueueState(QueueImage image)
                 return [];
             case SetWebhook set:
                 Definition = Definition with { Webhook = set.Webhook };
-                ChangePusher(null, set.AtMs);
+                // A running pusher keeps its messages until it has stored the results of its last requests.
+                var isRunning = set.Webhook is not null && Pusher?.State == WebhookStates.Active;
+                ChangePusher(isRunning ? Pusher : null, set.AtMs);
                 return [];
             case ReportPusher report when MayReport(report):
                 ChangePusher(report.Status, report.AtMs);
+                return [];
+            case ReportPusher last when last.Status.Pusher == Pusher?.Pusher && last.Status.OwnedUntilMs <= last.AtMs:
+                // The pusher of the previous configuration has ended.
+                ChangePusher(null, last.AtMs);
                 return [];
             case AdmitMessages admit:
                 return Admit(admit);

@@ -15,6 +15,9 @@ internal sealed class QueueTable
     private readonly List<(long Offset, QueueCommand Command)> _deferred = [];
     private long _deferredFrom;
 
+    // Each record of another program can be followed by a transaction marker, whose offset is not a missing command.
+    private long _possibleMarkers;
+
     public long NextOffset { get; private set; }
 
     public bool IsComplete { get; private set; } = true;
@@ -28,8 +31,9 @@ internal sealed class QueueTable
     /// <returns>The result of <see cref="QueueState.Apply"/>, or null if the queue does not exist.</returns>
     public List<QueueMessage>? Apply(long offset, QueueCommand? command)
     {
-        if (offset != NextOffset)
+        if (HasGapBefore(offset))
             SkipTo(offset);
+        _possibleMarkers += (command is null ? 1 : 0) - (offset - NextOffset);
         NextOffset = offset + 1;
         if (command is SnapshotPart part)
             Collect(part);
@@ -39,6 +43,8 @@ internal sealed class QueueTable
             _deferred.Add((offset, command));
         return null;
     }
+
+    public bool HasGapBefore(long offset) => offset > NextOffset + _possibleMarkers;
 
     /// <summary>Declares that commands before the offset are missing.</summary>
     public void SkipTo(long offset)

@@ -86,7 +86,7 @@ internal sealed class QueueLog(
         var applied = NextOffset;
         lock (_lock)
         {
-            if (_table.IsComplete && _table.NextOffset >= applied)
+            if (_table.IsComplete && !_table.HasGapBefore(applied))
                 return read(_table);
         }
         throw Incomplete();

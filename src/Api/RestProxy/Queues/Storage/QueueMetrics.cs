@@ -62,7 +62,7 @@ internal sealed class QueueMetrics : IDisposable
 
     private IEnumerable<Measurement<long>> Unfinished(QueueState queue)
     {
-        var counts = MessageCounts.Of(queue.Messages, _log.NowMs);
+        var counts = MessageCounts.Of(queue, _log.NowMs);
         yield return new(counts.InFlight, LabelOf(queue), new("state", "in_flight"));
         yield return new(counts.Delayed, LabelOf(queue), new("state", "delayed"));
         yield return new(counts.Due, LabelOf(queue), new("state", "due"));

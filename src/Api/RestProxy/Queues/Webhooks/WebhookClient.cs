@@ -15,18 +15,11 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
 
     private readonly Uri _url = new(webhook.Url);
     private readonly WebhookSigner _signer = new(webhook);
+    private readonly HttpMessageInvoker _pooled = NewInvoker(webhook, targets, ConnectionLifetime);
+    private readonly HttpMessageInvoker _unpooled = NewInvoker(webhook, targets, TimeSpan.Zero);
 
-    // A redirect or an HTTP proxy would reach an address that was not checked.
-    private readonly HttpMessageInvoker _http = new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false,
-        UseProxy = false,
-        UseCookies = false,
-        PooledConnectionLifetime = ConnectionLifetime,
-        ConnectTimeout = TimeSpan.FromMilliseconds(webhook.TimeoutMs),
-        ConnectCallback = (context, cancellation) =>
-            ConnectAsync(context.InitialRequestMessage.RequestUri!, targets, cancellation),
-    });
+    // An HTTP/1.0 server closes each connection without saying so.
+    private volatile bool _closesConnections;
 
     /// <summary>The allowed addresses of a URL's host.</summary>
     /// <exception cref="ProblemException">It has none.</exception>
@@ -43,16 +36,11 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
 
     public async Task<PushResult> PostAsync(string id, byte[] body, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = new ByteArrayContent(body) };
-        request.Content.Headers.TryAddWithoutValidation("Content-Type", MediaTypes.Json);
-        request.Headers.TryAddWithoutValidation("User-Agent", "Platform-Webhooks");
-        _signer.Sign(request, id, body, time.GetUtcNow());
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(webhook.TimeoutMs);
         try
         {
-            using var response = await _http.SendAsync(request, timeout.Token);
-            return ResultOf(response);
+            return await SendAsync(_closesConnections ? _unpooled : _pooled, id, body, timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -60,15 +48,55 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
         }
         catch (HttpRequestException error)
         {
-            var isUnsent = error.HttpRequestError is HttpRequestError.ConnectionError
-                or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;
-            return isUnsent
+            return IsUnsent(error)
                 ? new(PushOutcome.Unreachable, $"The endpoint is unreachable: {error.GetBaseException().Message}")
                 : new(PushOutcome.NoResponse, $"The endpoint sent no valid response ({error.HttpRequestError}).");
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _pooled.Dispose();
+        _unpooled.Dispose();
+    }
+
+    // A redirect or an HTTP proxy would reach an address that was not checked.
+    private static HttpMessageInvoker NewInvoker(
+        WebhookDefinition webhook, WebhookTargets targets, TimeSpan lifetime) =>
+        new(new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            UseCookies = false,
+            PooledConnectionLifetime = lifetime,
+            ConnectTimeout = TimeSpan.FromMilliseconds(webhook.TimeoutMs),
+            ConnectCallback = (context, cancellation) =>
+                ConnectAsync(context.InitialRequestMessage.RequestUri!, targets, cancellation),
+        });
+
+    private static bool IsUnsent(HttpRequestException error) => error.HttpRequestError
+        is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
+        or HttpRequestError.SecureConnectionError;
+
+    private async Task<PushResult> SendAsync(
+        HttpMessageInvoker http, string id, byte[] body, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = new ByteArrayContent(body) };
+        request.Content.Headers.TryAddWithoutValidation("Content-Type", MediaTypes.Json);
+        request.Headers.TryAddWithoutValidation("User-Agent", "Platform-Webhooks");
+        _signer.Sign(request, id, body, time.GetUtcNow());
+        try
+        {
+            using var response = await http.SendAsync(request, cancellation);
+            _closesConnections = response.Version == HttpVersion.Version10;
+            return ResultOf(response);
+        }
+        catch (HttpRequestException error) when (http == _pooled && !IsUnsent(error))
+        {
+            // The endpoint may have closed an idle connection just then. That is not a failure of the message.
+            return await SendAsync(_unpooled, id, body, cancellation);
+        }
+    }
 
     private PushResult ResultOf(HttpResponseMessage response)
     {

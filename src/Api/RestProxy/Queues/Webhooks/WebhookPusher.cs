@@ -34,17 +34,20 @@ internal sealed class WebhookPusher(
             _breaker.PauseUntil(_status.RetryAfterMs, _status.Error);
         try
         {
-            if (await TryReportAsync(_status.State, _status.Error, OwnershipMs))
-                await creators.RunAsync(_webhook.Creator, services => PushAsync(services, stopping), stopping);
+            if (!await TryReportAsync(_status.State, _status.Error, OwnershipMs))
+                return;
+            await creators.RunAsync(_webhook.Creator, services => PushAsync(services, stopping), stopping);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            await Background.WhenEnded(TryReportAsync(_status.State, _status.Error, ownedForMs: 0));
+            // The proxy is shutting down.
         }
         catch (Exception error)
         {
             await Background.WhenEnded(TryReportAsync(StateAfter(error), error.Message, ErrorBackoffMs));
+            return;
         }
+        await Background.WhenEnded(TryReportAsync(_status.State, _status.Error, ownedForMs: 0));
     }
 
     private static string StateAfter(Exception error) =>
@@ -60,7 +63,8 @@ internal sealed class WebhookPusher(
         await AuthorizeAsync(stopping);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using var sender = new WebhookSender(queue, _status.Pusher, _breaker, services, options);
-        Task[] work = [sender.RunAsync(ending.Token), KeepOwnershipAsync(sender, ending.Token), WatchAsync(ending.Token)];
+        Task[] work =
+            [sender.RunAsync(ending.Token), KeepOwnershipAsync(sender, ending.Token), WatchAsync(ending.Token)];
         var first = await Task.WhenAny(work);
         await ending.CancelAsync();
         await Background.WhenEnded(Task.WhenAll(work));
@@ -75,8 +79,8 @@ internal sealed class WebhookPusher(
     // Returns when the webhook has changed or has another owner. A renewal that hangs must not delay that.
     private async Task WatchAsync(CancellationToken cancellation)
     {
-        while (log.Read(queue, static state => state.Pusher) is { } owner
-            && owner.Pusher == _status.Pusher && log.NowMs < owner.OwnedUntilMs)
+        while (log.Read(queue, state => state.Definition.Webhook?.Id == _webhook.Id
+            && state.Pusher?.Pusher == _status.Pusher && log.NowMs < state.Pusher.OwnedUntilMs))
             await Task.Delay(CheckInterval, options.Time, cancellation);
     }
 
@@ -85,7 +89,7 @@ internal sealed class WebhookPusher(
         while (true)
         {
             await Task.Delay(CheckInterval, options.Time, cancellation);
-            var error = sender.HasReceived ? _breaker.PauseCause : _status.Error;
+            var error = sender.HasReceived ? _breaker.OutageError : _status.Error;
             var state = _status.State;
             if (sender.HasReceived)
                 state = error is null ? WebhookStates.Active : WebhookStates.Paused;
@@ -100,7 +104,8 @@ internal sealed class WebhookPusher(
     private async Task<bool> TryReportAsync(string state, string? error, int ownedForMs)
     {
         var isNewProblem = state != _status.State && state != WebhookStates.Active;
-        _status = new(_status.Pusher, log.NowMs + ownedForMs, state, QueueLimits.Truncate(error), _breaker.RetryAfterMs);
+        _status = new PusherStatus(
+            _status.Pusher, log.NowMs + ownedForMs, state, QueueLimits.Truncate(error), _breaker.RetryAfterMs);
         var isOwner = await log.TryExecuteAsync(queue, new ReportPusher(_webhook.Id, _status)) is not null;
         if (isOwner && isNewProblem)
             logger.WebhookStopped(queue.Name, state, error);

@@ -18,6 +18,7 @@ internal sealed class WebhookSender(
     : IDisposable
 {
     private const int MaxBatch = 500;
+    private const int MaxProbeCandidates = 5_000;
     private const int FastBatchMs = 100;
     private const int ReceiveWaitMs = 1_000;
 
@@ -32,11 +33,11 @@ internal sealed class WebhookSender(
     private readonly WebhookClient _client = new(queue.Webhook!, options.WebhookTargets, options.Time);
     private readonly CancellationTokenSource _aborting = new();
     private readonly Channel<(long Id, Settlement How)> _settlements = Channel.CreateUnbounded<(long, Settlement)>();
-    private readonly Queue<Push> _received = [];
+    private readonly List<Push> _received = [];
     private readonly List<Task> _posts = [];
     private int _batchSize;
     private long _receivedAtMs;
-    private bool _probesWithNew;
+    private bool _probesWithNewest;
     private volatile bool _isGone;
 
     /// <summary>True once a receive has succeeded.</summary>
@@ -85,17 +86,17 @@ internal sealed class WebhookSender(
         if (breaker.IsPaused || _isGone)
             _slots.Release();
         else
-            _posts.Add(PostAsync(_received.Dequeue(), isProbe: false));
+            _posts.Add(PostAsync(Take(0), isProbe: false));
     }
 
-    // Every other probe takes a new message, so that messages that always fail cannot keep the webhook paused.
+    // A run of messages that always fail looks like an outage. Probes therefore sample the messages after it.
     private async Task ProbeAsync(CancellationToken stopping)
     {
         var delayMs = Math.Max(breaker.NextProbeDelayMs(), breaker.RetryAfterMs - NowMs);
         await Task.Delay(TimeSpan.FromMilliseconds(delayMs), options.Time, stopping);
-        _probesWithNew = !_probesWithNew;
-        if (_received.Count == 0 && _probesWithNew)
-            await ReceiveAsync(maxRecords: 1, onlyNew: true, stopping);
+        if (_received.Count < MaxProbeCandidates
+            && _received.Sum(static push => (long)push.Body.Length) < QueueLimits.MaxResponseBytes)
+            await ReceiveAsync(MaxBatch, onlyNew: true, stopping);
         if (_received.Count == 0)
             await ReceiveAsync(maxRecords: 1, onlyNew: false, stopping);
         await _slots.WaitAsync(stopping);
@@ -104,8 +105,17 @@ internal sealed class WebhookSender(
             _slots.Release();
             return;
         }
-        _posts.Add(PostAsync(_received.Dequeue(), isProbe: true));
+        _probesWithNewest = !_probesWithNewest;
+        var index = _probesWithNewest ? _received.Count - 1 : Random.Shared.Next(_received.Count);
+        _posts.Add(PostAsync(Take(index), isProbe: true));
         await _posts[^1].WaitAsync(stopping);
+    }
+
+    private Push Take(int index)
+    {
+        var push = _received[index];
+        _received.RemoveAt(index);
+        return push;
     }
 
     private async Task ReceiveAsync(int maxRecords, bool onlyNew, CancellationToken stopping)
@@ -126,7 +136,7 @@ internal sealed class WebhookSender(
         {
             body.ResetWrittenCount();
             await writer.WriteAsync(message, stopping);
-            _received.Enqueue(new Push(message.Message, message.IdIn(queue), body.WrittenSpan.ToArray()));
+            _received.Add(new Push(message.Message, message.IdIn(queue), body.WrittenSpan.ToArray()));
         }
         _receivedAtMs = options.Time.SteadyMs();
         HasReceived = true;
@@ -135,11 +145,12 @@ internal sealed class WebhookSender(
     // The caller has taken a slot.
     private async Task PostAsync(Push push, bool isProbe)
     {
+        var request = new PushRequest(push.WebhookId, push.Message.Attempts, breaker.Successes);
         PushResult result;
         try
         {
             result = await _client.PostAsync(push.WebhookId, push.Body, _aborting.Token);
-            breaker.Record(push.WebhookId, push.Message.Attempts, result, NowMs);
+            breaker.Record(request, result, NowMs);
             if (result.Outcome == PushOutcome.Gone)
                 _isGone = true;
         }
@@ -147,19 +158,22 @@ internal sealed class WebhookSender(
         {
             _slots.Release();
         }
-        _settlements.Writer.TryWrite((push.Message.Id, await SettlementOfAsync(push, result, isProbe)));
+        _settlements.Writer.TryWrite((push.Message.Id, await SettlementOfAsync(request, result, isProbe)));
     }
 
-    private async ValueTask<Settlement> SettlementOfAsync(Push push, PushResult result, bool isProbe)
+    private async ValueTask<Settlement> SettlementOfAsync(PushRequest request, PushResult result, bool isProbe)
     {
         if (result.Outcome == PushOutcome.Delivered)
             return new(SettleAction.Acknowledge);
-        var successes = breaker.Successes;
         if (!isProbe && result.Outcome != PushOutcome.Invalid)
             await Task.Delay(OutageDetectionTime, options.Time);
-        return breaker.CountsAsAttempt(result.Outcome, successes)
-            ? new(SettleAction.Retry, result.RetryAfterMs, result.Error)
-            : new(SettleAction.Release, result.RetryAfterMs ?? breaker.BackoffOf(push.WebhookId), result.Error);
+        if (!breaker.CountsAsAttempt(request, result.Outcome))
+        {
+            var delayMs = Math.Max(result.RetryAfterMs ?? 0, breaker.BackoffOf(request.MessageId));
+            return new(SettleAction.Release, delayMs, result.Error);
+        }
+        var exceedsBackoff = result.RetryAfterMs > queue.Policy.DelayAfter(request.Attempt, seed: 0);
+        return new(SettleAction.Retry, exceedsBackoff ? result.RetryAfterMs : null, result.Error);
     }
 
     // Results that arrive during one append are stored with the next.
