@@ -46,6 +46,20 @@ public sealed class DeletedTopicPageTests(Chromium chromium) : PlatformPage(chro
     }
 
     [Fact]
+    public async Task A_dead_letter_topic_keeps_its_prefix_while_masking_rules_exist()
+    {
+        await WithTopicAsync("dlq.refunds", messages: 0);
+        await Admin.DeleteTopicsAsync(["dlq.refunds"]).ThrowIfAnyFailed();
+        await Page.OpenAsync("/c/local/deleted-topics");
+
+        await Button("Undelete").ClickAsync();
+        await Page.FillAsync("#undelete-name", "refunds");
+        await InDialog("Undelete").ClickAsync();
+
+        await Expect(Dialog).ToContainTextAsync("the new name must also match dlq.*");
+    }
+
+    [Fact]
     public async Task A_masked_topic_is_undeleted_only_under_a_name_that_is_masked_too()
     {
         await WithTopicAsync("cards", messages: 0);

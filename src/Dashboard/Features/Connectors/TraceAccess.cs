@@ -15,7 +15,7 @@ internal sealed class TraceAccess(DashboardOptions options)
             return $"The error can quote a message, so it is hidden. {denial}";
         // Without a list of topics, the connector may have failed on a record of any topic.
         var topics = connector.SubscribedTopics;
-        return _rules.Any(rule => topics.Count == 0 || topics.Any(rule.Covers))
+        return _rules.Any(rule => topics.Count == 0 || topics.Any(rule.MayCoverRecordsOf))
             ? "The error can quote a message that a masking rule covers, so it is hidden. See the worker's log, or run platform connectors describe."
             : null;
     }

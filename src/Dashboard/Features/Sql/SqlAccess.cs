@@ -51,9 +51,14 @@ internal sealed class SqlAccess(DashboardOptions options, Viewer viewer)
     }
 
     /// <summary>A query can compute anything from a field, so its result cannot be masked.</summary>
-    public string? WhyMasked(string topic) => IsMasked(topic)
-        ? $"A masking rule covers the topic {topic}, and SQL results cannot be masked. Use the topic's Messages tab, or run platform sql."
-        : null;
+    public string? WhyMasked(string topic)
+    {
+        if (!IsMasked(topic))
+            return null;
+        var covers = MaskingRule.IsDeadLetterTopic(topic) ? "may cover the dead letters in" : "covers";
+        return $"A masking rule {covers} the topic {topic}, and SQL results cannot be masked. "
+            + "Use the topic's Messages tab, or run platform sql.";
+    }
 
     /// <summary>The reason to hide an error that can quote a record of these topics, or null. No topics stands for any topic.</summary>
     public string? WhyErrorsHidden(IReadOnlyList<string> topics)
@@ -67,5 +72,5 @@ internal sealed class SqlAccess(DashboardOptions options, Viewer viewer)
 
     private static string WordOf<T>(T value) where T : Enum => value.ToString().ToLowerInvariant();
 
-    private bool IsMasked(string topic) => _rules.Any(rule => rule.Covers(topic));
+    private bool IsMasked(string topic) => _rules.Any(rule => rule.MayCoverRecordsOf(topic));
 }

@@ -22,6 +22,10 @@ internal static class DeletedTopicCommands
             // Masking rules select topics by name, so another name would reveal the masked fields.
             if (maskingRules.Select(MaskingRule.Parse).FirstOrDefault(rule => rule.Covers(topic.Name) && !rule.Covers(name)) is { } rule)
                 throw new KafkaException(ErrorCode.PolicyViolation, $"a masking rule applies to it, so the new name must also match {rule.Topics}");
+            var losesPrefix = MaskingRule.IsDeadLetterTopic(topic.Name) && !MaskingRule.IsDeadLetterTopic(name);
+            if (losesPrefix && maskingRules.Count > 0)
+                throw new KafkaException(ErrorCode.PolicyViolation,
+                    "masking rules may apply to its dead letters, so the new name must also match dlq.*");
             try
             {
                 await admin.UndeleteTopicAsync(topic.Id, name, options, cancellation);

@@ -31,6 +31,12 @@ public sealed record MaskingRule(string Topics, FieldPath Field, MaskAction Acti
     /// <summary>True when the rule is about this topic.</summary>
     public bool Covers(string topic) => FileSystemName.MatchesSimpleExpression(Topics, topic, ignoreCase: false);
 
+    /// <summary>Also true for a dead-letter topic, whose name does not tell which topic's records it holds.</summary>
+    public bool MayCoverRecordsOf(string topic) => Covers(topic) || IsDeadLetterTopic(topic);
+
+    /// <summary>Whether the name has the prefix that queues and share groups use for dead-letter topics.</summary>
+    public static bool IsDeadLetterTopic(string topic) => topic.StartsWith("dlq.", StringComparison.Ordinal);
+
     /// <summary>Reads a rule.</summary>
     /// <exception cref="InputException">It is none.</exception>
     public static MaskingRule Parse(string text)

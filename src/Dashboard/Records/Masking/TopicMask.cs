@@ -17,9 +17,9 @@ internal sealed class TopicMask
 
     private TopicMask(IReadOnlyList<MaskingRule> rules) => _rules = rules;
 
-    /// <summary>The mask of a topic, or null when no rule is about it.</summary>
-    public static TopicMask? For(string topic, IEnumerable<MaskingRule> rules) =>
-        rules.Where(rule => rule.Covers(topic)).ToArray() is { Length: > 0 } covering ? new TopicMask(covering) : null;
+    /// <summary>The mask that applies these rules, or null if there are none.</summary>
+    public static TopicMask? Of(IEnumerable<MaskingRule> rules) =>
+        rules.ToArray() is { Length: > 0 } covering ? new TopicMask(covering) : null;
 
     /// <summary>True when something of the part is masked, so that its bytes must not be shown.</summary>
     public bool Covers(RecordPart part) => _rules.Any(rule => rule.Field.Part == part);

@@ -23,7 +23,6 @@ internal sealed class RecordScanner(IRecordSource source, RecordDecoder decoder,
         var begins = await BeginsAsync(request, ranges, cancellation);
         var isNewestFirst = request.Start is ScanStart.AtNewest or ScanStart.AtPosition { Position.IsNewestFirst: true };
         var task = new RecordTask<T>(request.Filter, shape, request.CommittedOnly);
-        var mask = TopicMask.For(request.Topic, masks);
         var limits = new LaneLimits(
             Math.Max(SmallestShare, 2 * request.MaxRecords / Math.Max(1, begins.Count)), MaxReadyBytes / Math.Max(1, begins.Count));
         var lanes = new List<Lane<T>>();
@@ -31,7 +30,7 @@ internal sealed class RecordScanner(IRecordSource source, RecordDecoder decoder,
         {
             foreach (var (partition, begin) in begins)
             {
-                var view = new RecordView(request.Topic, decoder, request.Formats, mask);
+                var view = new RecordView(request.Topic, decoder, request.Formats, masks);
                 var range = Readable(ranges[partition]!.Value, request.CommittedOnly);
                 var reader = new RangeReader<T>(partition, view, task);
                 lanes.Add(isNewestFirst ? new BackwardLane<T>(partition, range, reader, limits, begin)

@@ -12,13 +12,14 @@ namespace Platform.Dashboard.Records.Views;
 /// The key or the value of one record after the other, as it may be seen. Each form is made when it is asked for, and its memory is
 /// used again: a search reads hundreds of thousands of records a second.
 /// </summary>
-internal sealed class ContentView(string topic, RecordPart part, RecordDecoder decoder, ContentFormat format, TopicMask? mask) : IDisposable
+internal sealed class ContentView(string topic, RecordPart part, RecordDecoder decoder, ContentFormat format)
+    : IDisposable
 {
-    private readonly TopicMask? _mask = mask?.Covers(part) == true ? mask : null;
     private readonly ArrayBufferWriter<byte> _decodedBytes = new();
     private readonly ArrayBufferWriter<byte> _maskedBytes = new();
     private readonly ArrayBufferWriter<byte> _plainJson = new();
     private char[] _letters = [];
+    private TopicMask? _mask;
     private Record _record;
     private Decoded? _content;
     private JsonDocument? _json;
@@ -61,10 +62,11 @@ internal sealed class ContentView(string topic, RecordPart part, RecordDecoder d
     }
 
     /// <summary>Goes to the next record.</summary>
-    public void MoveTo(in Record record)
+    public void MoveTo(in Record record, TopicMask? mask)
     {
         Dispose();
         (_record, _content, _length, _isParsed, Missing) = (record, null, -1, false, null);
+        _mask = mask?.Covers(part) == true ? mask : null;
         _hasSecrets = part != RecordPart.Key && record.Value is { } value && StoredSecrets.AreIn(value.Span);
     }
 

@@ -19,15 +19,16 @@ public enum TransactionMark
 /// <summary>One record after the other, as filters, pages and exports see it. Valid until the next one; for one thread.</summary>
 internal sealed class RecordView : IDisposable
 {
-    private readonly TopicMask? _mask;
+    private readonly RecordMasks _masks;
+    private TopicMask? _mask;
     private Record _record;
 
-    public RecordView(string topic, RecordDecoder decoder, ContentFormats formats, TopicMask? mask)
+    public RecordView(string topic, RecordDecoder decoder, ContentFormats formats, IReadOnlyList<MaskingRule> rules)
     {
-        _mask = mask;
+        _masks = new RecordMasks(topic, rules);
         Topic = topic;
-        Key = new ContentView(topic, RecordPart.Key, decoder, formats.Key, mask);
-        Value = new ContentView(topic, RecordPart.Value, decoder, formats.Value, mask);
+        Key = new ContentView(topic, RecordPart.Key, decoder, formats.Key);
+        Value = new ContentView(topic, RecordPart.Value, decoder, formats.Value);
     }
 
     public string Topic { get; }
@@ -51,14 +52,15 @@ internal sealed class RecordView : IDisposable
     /// <summary>A schema that must be loaded before this record can be looked at; what was found out until then is void.</summary>
     public SchemaTag? Missing => Key.Missing ?? Value.Missing;
 
-    /// <summary>Whether the topic has a masking rule for headers.</summary>
+    /// <summary>Whether a masking rule for headers applies to the record.</summary>
     public bool HasHeaderMask => _mask?.Covers(RecordPart.Header) == true;
 
     public void MoveTo(int partition, in Record record, TransactionMark transaction)
     {
         (Partition, _record, Transaction) = (partition, record, transaction);
-        Key.MoveTo(record);
-        Value.MoveTo(record);
+        _mask = _masks.For(record);
+        Key.MoveTo(record, _mask);
+        Value.MoveTo(record, _mask);
     }
 
     /// <summary>Names and values of the headers in their order, as far as they may be seen; null is the protocol's null.</summary>

@@ -170,7 +170,7 @@ public sealed class ExpressionTests
         builder.Append(1_769_846_400_000, Encoding.UTF8.GetBytes("order-1"), Encoding.UTF8.GetBytes(Order), [new RecordHeader("source", "shop"u8.ToArray())]);
         using var records = RecordBatch.Parse(builder.Build()).Records(int.MaxValue);
         Assert.True(records.MoveNext());
-        using var view = new RecordView("orders", new RecordDecoder(null), default, null);
+        using var view = new RecordView("orders", new RecordDecoder(null), default, []);
         view.MoveTo(3, records.Current, TransactionMark.None);
         return ExpressionParser.Parse(expression).Matches(view);
     }
