@@ -127,6 +127,7 @@ services:
       - --schema-registry-url=http://api:8081
       - --connect-url=http://connect:8083
       - --sql-url=http://sql:8088
+      - --rest-proxy-url=http://api:8082
       - --host=0.0.0.0
     ports: ["127.0.0.1:8080:8080"]
     healthcheck:

@@ -13,6 +13,8 @@ internal static class ClusterPath
     /// <summary>The page of a group, below the cluster's address.</summary>
     public static string Group(string group) => Named("group", group);
 
+    public static string Queue(string clusterBase, string name) => $"{clusterBase}/queues/{Uri.EscapeDataString(name)}";
+
     public static string Transaction(string clusterBase, string id) => $"{clusterBase}/{Named("transaction", id)}";
 
     // The editor has the paths of two possible names, and routes ignore case.

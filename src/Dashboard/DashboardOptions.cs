@@ -67,6 +67,9 @@ public sealed record DashboardOptions
     /// <summary>The same for a SQL server: <c>sql.url</c> and the other <c>sql.*</c> client properties.</summary>
     public Func<IReadOnlyDictionary<string, string>?>? Sql { get; init; }
 
+    /// <summary>The same for the REST proxy that serves the queues: the <c>rest.proxy.*</c> properties.</summary>
+    public Func<IReadOnlyDictionary<string, string>?>? RestProxy { get; init; }
+
     /// <summary>Fields of messages that nobody sees, such as <c>orders-* value.card.number last 4</c>.</summary>
     public IReadOnlyList<string> Masking { get; init; } = [];
 

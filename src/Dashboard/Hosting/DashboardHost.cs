@@ -20,6 +20,7 @@ using Platform.Dashboard.Features;
 using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Features.Doctor;
 using Platform.Dashboard.Features.Messages;
+using Platform.Dashboard.Features.Queues;
 using Platform.Dashboard.Features.Schemas;
 using Platform.Dashboard.Features.Sql;
 using Platform.Dashboard.Live;
@@ -168,7 +169,7 @@ public static class DashboardHost
         services.AddSingleton(provider => new AdminClient(provider.GetRequiredService<KafkaCluster>()));
         services.AddScoped(provider => new ClusterCommands(provider.GetRequiredService<AdminClient>(), provider.GetRequiredService<Viewer>(),
             provider.GetRequiredService<AuditTrail>(), options, provider.GetRequiredService<ClusterMonitor>()));
-        services.AddMessages(options).AddSchemas(options).AddConnectors().AddSql().AddAdministration();
+        services.AddMessages(options).AddSchemas(options).AddConnectors().AddSql().AddQueues().AddAdministration();
         services.AddSingleton<ControllerClient>();
         services.AddSingleton<IClusterSource, KafkaClusterSource>();
         services.AddSingleton<ConsoleTopic>();

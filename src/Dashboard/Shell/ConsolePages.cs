@@ -36,6 +36,7 @@ internal static class ConsolePages
         new("", "Overview", Icons.Material.Outlined.MonitorHeart) { Key = 'o', Keywords = "health throughput lag ISR" },
         new("/topics", "Topics", Icons.Material.Outlined.Layers, cluster => cluster.ListedTopics) { Key = 't', Section = "Data", Keywords = "partitions ISR" },
         new("/groups", "Groups", Icons.Material.Outlined.GroupWork, cluster => cluster.Groups.Count) { Key = 'g', Keywords = "consumer lag offsets" },
+        new("/queues", "Queues", Icons.Material.Outlined.Inbox) { Key = 'w', Keywords = "webhooks DLQ redrive" },
         new("/schemas", "Schemas", Icons.Material.Outlined.Schema) { Key = 's', Keywords = "registry subjects Avro Protobuf" },
         new("/connectors", "Connectors", Icons.Material.Outlined.Cable) { Key = 'c', Keywords = "Kafka Connect source sink tasks" },
         new("/sql", "SQL", Icons.Material.Outlined.Terminal) { Key = 'k', Keywords = "ksqlDB editor streams tables queries" },

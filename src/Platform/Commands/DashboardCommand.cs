@@ -16,7 +16,7 @@ internal static class DashboardCommand
         var settings = command.AddSettings(
             HttpConfigs.BootstrapServers, HttpConfigs.CommandConfig, HttpConfigs.DashboardPort, HttpConfigs.Host, HttpConfigs.AllowHost,
             HttpConfigs.ClusterName, HttpConfigs.ClusterColor, HttpConfigs.ReadOnly, HttpConfigs.SchemaRegistry, HttpConfigs.Connect.Url,
-            HttpConfigs.SqlClient.Url,
+            HttpConfigs.SqlClient.Url, HttpConfigs.RestProxyClient.Url,
             HttpConfigs.Masking, HttpConfigs.AlertWebhook, HttpConfigs.AlertLagSeconds, HttpConfigs.AlertDiskPercent, HttpConfigs.ConsoleTopic,
             HttpConfigs.SignIn.UsersFile, HttpConfigs.SignIn.KeysDirectory, HttpConfigs.PathPrefix);
         command.SetServer((parsed, token) => ServeAsync(settings(parsed), token));

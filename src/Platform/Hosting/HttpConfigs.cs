@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Platform.Api;
+using Platform.Api.Queues;
 using Platform.Cluster.Configuration;
 using Platform.Connect.Rest;
 using Platform.Dashboard;
@@ -173,13 +174,17 @@ internal static partial class HttpConfigs
     public static readonly ServiceConfigs SqlClient = new(Group, SqlHttpClient.Prefix, "the SQL server",
         "SQL server on which the dashboard runs statements. platform dev uses its own server.");
 
+    public static readonly ServiceConfigs RestProxyClient = new(Group, QueueClient.Prefix, "the REST proxy",
+        "REST proxy whose queues the dashboard shows. platform dev uses its own proxy.");
+
     public static readonly SqlConfigs Sql = new(Group);
 
     /// <summary>What may be set for each cluster of the dashboard.</summary>
     public static readonly ConfigParts OfCluster = new(Clusters,
         [BootstrapServers, CommandConfig, ClusterColor, ReadOnly, SchemaRegistry, Masking, ConsoleTopic, AlertWebhook,
         AlertLagSeconds, AlertStuckSeconds, AlertDiskPercent, AlertDiskFullPercent, AlertErrorsPerSecond, AlertForSeconds, AlertResolveSeconds,
-        Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All, .. SqlClient.All])
+        Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All, .. SqlClient.All,
+        .. RestProxyClient.All])
     {
         Passed = ["security.", "ssl.", "sasl."],
     };

@@ -114,6 +114,7 @@ internal static class HttpOptions
         SchemaRegistry = HttpConfigs.Callers.RegistryAddress(config) is { } registry ? () => registry : null,
         Connect = HttpConfigs.Connect.ClientProperties(config) is { } connect ? () => connect : null,
         Sql = HttpConfigs.SqlClient.ClientProperties(config) is { } sql ? () => sql : null,
+        RestProxy = HttpConfigs.RestProxyClient.ClientProperties(config) is { } proxy ? () => proxy : null,
         Masking = config[HttpConfigs.Masking],
         ClusterName = config[HttpConfigs.ClusterName],
         ClusterColor = config[HttpConfigs.ClusterColor],

@@ -41,6 +41,8 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         { "/offset-history?group=billing", "Offset history" },
         { "/topics/orders/producers", "orders" },
         { "/topics/orders/statistics", "orders" },
+        { "/queues", "Queues" },
+        { "/queues/invoices", "invoices" },
         { "/sql", "SQL editor" },
         { "/transactions", "Transactions" },
         { "/transactions/payments-7", "payments-7" },

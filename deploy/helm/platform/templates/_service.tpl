@@ -37,6 +37,9 @@ schema.registry.basic.auth.credentials.source: USER_INFO
 {{- if and (ne .name "api") $values.connect.enabled }}
 connect.url: {{ include "platform.url" (dict "root" .root "name" "connect" "port" 8083) }}
 {{- end }}
+{{- if and (eq .name "dashboard") $values.api.enabled }}
+rest.proxy.url: {{ include "platform.url" (dict "root" .root "name" "api" "port" 8082) }}
+{{- end }}
 {{- if and (eq .name "dashboard") $values.sql.enabled }}
 sql.url: {{ include "platform.url" (dict "root" .root "name" "sql" "port" 8088) }}
 {{- end }}
@@ -118,7 +121,7 @@ client.properties: |
 - {name: CONNECT_{{ . }}SASL_PASSWORD, value: $(ADMIN_PASSWORD)}
 {{- end }}
 {{- end }}
-{{- range get (dict "sql" (list "SCHEMA_REGISTRY" "CONNECT") "dashboard" (list "SCHEMA_REGISTRY" "CONNECT" "SQL")) .name | default list }}
+{{- range get (dict "sql" (list "SCHEMA_REGISTRY" "CONNECT") "dashboard" (list "SCHEMA_REGISTRY" "CONNECT" "SQL" "REST_PROXY")) .name | default list }}
 - {name: PLATFORM_{{ . }}_BASIC_AUTH_USER_INFO, value: "{{ $values.auth.adminUser }}:$(ADMIN_PASSWORD)"}
 {{- end }}
 {{- end }}

@@ -1,7 +1,5 @@
 using System.Text.Json;
-using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Connect.Rest;
-using Platform.Dashboard.Accounts;
 using Platform.Dashboard.Auditing;
 using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Shared;
@@ -124,13 +122,8 @@ public sealed class ConnectorCommandsTests : IAsyncLifetime
         Assert.Equal(isHidden, access.WhyHidden(await FindAsync(connector), ViewerWith(role)) is not null);
     }
 
-    private Viewer ViewerWith(Role role, bool isReadOnly = false)
-    {
-        var sessions = new SessionTable(new SignInOptions(), users: null, TimeProvider.System, NullLogger.Instance);
-        var visitor = new Visitor(sessions);
-        visitor.Enter(SessionClaims.Write(sessions.Begin("alice", role, address: null), "test"));
-        return new Viewer(_options with { IsReadOnly = isReadOnly }, visitor);
-    }
+    private Viewer ViewerWith(Role role, bool isReadOnly = false) =>
+        Viewers.With(role, _options with { IsReadOnly = isReadOnly });
 
     private ConnectorCommands Commands(Viewer? viewer = null) => new(_options, viewer ?? new Viewer(_options), _connection, _watch, Cluster, _audit);
 
