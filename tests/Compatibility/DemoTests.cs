@@ -10,7 +10,7 @@ public sealed partial class DemoTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(90);
 
     [Fact, Requires(Need.Unix)]
-    public async Task The_demo_has_three_formats_and_three_groups_of_which_only_one_lags()
+    public async Task The_demo_has_three_formats_and_four_groups_of_which_only_one_lags()
     {
         await using var platform = await PlatformProcess.StartAsync(options: ["--demo"]);
         using var http = new HttpClient();
@@ -19,6 +19,8 @@ public sealed partial class DemoTests
 
         Assert.DoesNotContain("Group demo-fulfillment has a lag of", overview);
         Assert.DoesNotContain("Group demo-mailers has a lag of", overview);
+        Assert.DoesNotContain("Group demo-invoices has a lag of", overview);
+        await UntilPageContainsAsync(http, new Uri(platform.Rest, "/v3/queues/demo-invoices/dead-letters"), "REJECTED");
         Assert.Contains("demo-mailers", await http.GetStringAsync(new Uri(platform.Dashboard, "/c/local/groups")));
         Assert.True((await FirstValueAsync("demo-orders", "AVRO")).TryGetProperty("placed_at", out _));
         Assert.Contains("order-", (await FirstValueAsync("demo-payments", "PROTOBUF")).GetRawText());

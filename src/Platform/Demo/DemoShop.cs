@@ -5,7 +5,8 @@ using Platform.Serialization.Registry;
 namespace Platform.Demo;
 
 /// <summary>Creates the topics of the demo shop, and keeps its clients running until it is disposed.</summary>
-internal sealed partial class DemoShop(ShopClients clients, ShopQueries queries, ILogger logger) : IAsyncDisposable
+internal sealed partial class DemoShop(ShopClients clients, ShopQueries queries, InvoiceWorker invoices, ILogger logger)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan RestartBackoff = TimeSpan.FromSeconds(5);
 
@@ -49,6 +50,7 @@ internal sealed partial class DemoShop(ShopClients clients, ShopQueries queries,
     private Task RunClientsAsync() => Task.WhenAll(
         KeepRunningAsync(clients.ProduceAsync),
         KeepRunningAsync(queries.CreateAsync),
+        KeepRunningAsync(invoices.RunAsync),
         KeepRunningAsync(clients.AnalyzeAsync),
         KeepRunningAsync(stopping => clients.FulfillAsync(1, stopping)),
         KeepRunningAsync(stopping => clients.FulfillAsync(2, stopping)),

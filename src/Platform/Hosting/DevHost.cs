@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Platform.Api;
 using Platform.Api.Hosting;
+using Platform.Api.Queues;
 using Platform.Broker;
 using Platform.Broker.Hosting;
 using Platform.Broker.Observability;
@@ -235,8 +236,16 @@ internal sealed class DevHost : IAsyncDisposable
             : Api.Registry;
         _registryStarted.SetResult(_registry);
         var clients = new ShopClients(InnerServers, options.Security?.ForClients, _registry);
-        _demo.SetResult(new DemoShop(clients, new ShopQueries(_sqlClient.Task), _logging.CreateLogger<DemoShop>()));
+        var queries = new ShopQueries(_sqlClient.Task);
+        var invoices = new InvoiceWorker(RestProxyProperties(options));
+        _demo.SetResult(new DemoShop(clients, queries, invoices, _logging.CreateLogger<DemoShop>()));
     }
+
+    private Dictionary<string, string> RestProxyProperties(DevOptions options) => new()
+    {
+        [QueueClient.UrlProperty] = Api.Rest.AbsoluteUri,
+        [QueueClient.UserInfoProperty] = options.Security?.Login ?? "",
+    };
 
     // People log in where clients do, with the files that were made for them.
     private TerminalOptions Terminal(DevOptions options)
@@ -267,6 +276,7 @@ internal sealed class DevHost : IAsyncDisposable
             SchemaRegistry = () => _registry,
             Connect = () => _connect is null ? null : DevConnect.ClientPropertiesOf(options, Connect),
             Sql = () => _sqlClient.Task.IsCompleted ? _sqlClient.Task.Result : null,
+            RestProxy = () => _registry is null ? null : RestProxyProperties(options),
             Terminal = Terminal(options),
             StartDemo = StartDemoAsync,
         });
