@@ -87,7 +87,7 @@ public sealed class SecuredCommandTests : IAsyncLifetime
     [Fact]
     public void No_command_is_forgotten() => Assert.Equal(
         Verbs("", Root).Except(["api", "dashboard", "profiles set", "sql-server"])
-            .Where(verb => verb.Split(' ')[0] is not ("schemas" or "connectors" or "sql")).Order(),
+            .Where(verb => verb.Split(' ')[0] is not ("schemas" or "connectors" or "queues" or "sql")).Order(),
         Typed.Select(typed => Verbs("", Root).Single(verb => $"{typed.Words} ".StartsWith($"{verb} ", StringComparison.Ordinal)))
             .Distinct().Order());
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Platform.Api.Queues;
 using Platform.Client;
 using Platform.Connect.Rest;
 using Platform.Hosting;
@@ -60,6 +61,18 @@ internal static class ClientCommand
             using var connect = new Connection(parsed).OpenConnect();
             await run(connect, parsed, output, cancellation);
         }, [Connection.ConnectUrl, Connection.CommandConfig, Connection.Profile, .. symbols]);
+    }
+
+    /// <summary>A command that needs the queue API of a REST proxy.</summary>
+    public static Command ForQueues(
+        string name, string description, Func<QueueClient, ParseResult, Output, CancellationToken, Task> run,
+        params Symbol[] symbols)
+    {
+        return Local(name, description, async (parsed, output, cancellation) =>
+        {
+            using var proxy = new Connection(parsed).OpenRestProxy();
+            await run(new QueueClient(proxy.Http, proxy.Url, proxy.CauseOf), parsed, output, cancellation);
+        }, [Connection.RestProxy, Connection.CommandConfig, Connection.Profile, .. symbols]);
     }
 
     /// <summary>A command without connection options.</summary>

@@ -3,6 +3,7 @@ using Platform.Commands.Consuming;
 using Platform.Commands.Perf;
 using Platform.Commands.Producing;
 using Platform.Commands.Profiles;
+using Platform.Commands.Queues;
 using Platform.Commands.Schemas;
 
 namespace Platform.Commands;
@@ -55,6 +56,7 @@ internal static class CommandLine
         ProduceCommand.Create(),
         ConsumeCommand.Create(),
         SchemasCommand.Create(),
+        QueuesCommand.Create(),
         ConnectorsCommand.Create(),
         Sql.SqlCommand.Create(),
         PerfCommand.Create(),

@@ -1,3 +1,4 @@
+using Platform.Api.Queues;
 using Platform.Client;
 using Platform.Client.Configuration;
 using Platform.Commands.Profiles;
@@ -32,7 +33,8 @@ internal sealed class Connection
         var store = ProfileStore.OfUser;
         // An address on the command line may be another cluster, which must not receive the credentials of the current profile.
         var isRegistryCommand = !parsed.CommandResult.Command.Options.Contains(BootstrapServer);
-        var hasAddress = parsed.Has(ConnectUrl) || (isRegistryCommand ? parsed.Has(SchemaRegistry) : parsed.Has(BootstrapServer));
+        var hasAddress = parsed.Has(ConnectUrl) || parsed.Has(RestProxy)
+            || (isRegistryCommand ? parsed.Has(SchemaRegistry) : parsed.Has(BootstrapServer));
         _profileName = parsed.GetValue(Profile) ?? (hasAddress ? null : store.Current);
         if (_profileName is not null)
             _profile = store.Load(_profileName);
@@ -68,6 +70,13 @@ internal sealed class Connection
     {
         Description = $"URL of a Kafka Connect worker. Default: {ConnectHttp.UrlProperty} of the profile or --command-config; "
             + $"{DefaultConnect} if no cluster is given.",
+        HelpName = "url",
+    };
+
+    public static Option<string?> RestProxy { get; } = new("--rest-proxy")
+    {
+        Description = $"URL of a REST proxy. Default: {QueueClient.UrlProperty} of the profile or --command-config; "
+            + $"{QueueClient.DefaultUrl} if no cluster is given.",
         HelpName = "url",
     };
 
@@ -115,14 +124,28 @@ internal sealed class Connection
 
     /// <summary>Creates the Connect client, which the caller disposes.</summary>
     /// <exception cref="CommandException">The URL of the cluster's worker is unknown.</exception>
-    public ConnectClient OpenConnect()
+    public ConnectClient OpenConnect() =>
+        new(ServiceProperties("Kafka Connect", ConnectUrl, ConnectHttp.UrlProperty, DefaultConnect));
+
+    /// <summary>Creates the connection to the REST proxy, which the caller disposes.</summary>
+    /// <exception cref="CommandException">The URL of the cluster's proxy is unknown.</exception>
+    public ServiceConnection OpenRestProxy()
+    {
+        var properties = ServiceProperties("REST proxy", RestProxy, QueueClient.UrlProperty, QueueClient.DefaultUrl);
+        return new ServiceConnection(properties, QueueClient.Prefix, QueueClient.DefaultUrl);
+    }
+
+    private IReadOnlyDictionary<string, string> ServiceProperties(
+        string service, Option<string?> option, string urlProperty, string defaultUrl)
     {
         var properties = _propertiesFile is null ? [] : ClientProperties.Load(_propertiesFile);
-        var url = _parsed.GetValue(ConnectUrl) ?? properties.GetValueOrDefault(ConnectHttp.UrlProperty) ?? _profile.GetValueOrDefault(ConnectHttp.UrlProperty);
+        var url = _parsed.GetValue(option)
+            ?? properties.GetValueOrDefault(urlProperty) ?? _profile.GetValueOrDefault(urlProperty);
         if (url is null && Servers != DefaultServers)
-            throw new CommandException($"the Kafka Connect URL of this cluster is unknown. Specify {ConnectUrl.Name} URL, or save it in a profile");
-        properties[ConnectHttp.UrlProperty] = url ?? DefaultConnect;
-        return new ConnectClient(ConfigProviders.Resolve(properties));
+            throw new CommandException(
+                $"the {service} URL of this cluster is unknown. Specify {option.Name} URL, or save it in a profile");
+        properties[urlProperty] = url ?? defaultUrl;
+        return ConfigProviders.Resolve(properties);
     }
 
     /// <summary>Names the cluster in error messages.</summary>

@@ -32,6 +32,8 @@ public sealed class CliCluster : IAsyncLifetime
 
     public string Registry => _host.Api.Registry.ToString();
 
+    public string RestProxy => _host.Api.Rest.ToString().TrimEnd('/');
+
     public Uri Connect => _host.Connect;
 
     public string Folder => _folder.FullName;
@@ -45,7 +47,8 @@ public sealed class CliCluster : IAsyncLifetime
         var options = new DevOptions(Path.Combine(Folder, "data"), 1, 0, ProcessConfig.Parse(HttpConfigs.Group, "", ports)) { ConnectPort = 0, SqlPort = 0 };
         _host = await DevHost.StartAsync(options, default);
         Admin = new AdminClient(Client);
-        await SucceedAsync($"profiles set test -b {Servers} --schema-registry {Registry} --connect {Connect}");
+        await SucceedAsync($"profiles set test -b {Servers} --schema-registry {Registry} --connect {Connect}",
+            "--rest-proxy", RestProxy);
         await SucceedAsync("profiles use test");
     }
 

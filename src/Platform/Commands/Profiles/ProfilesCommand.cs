@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Platform.Api.Queues;
 using Platform.Connect.Rest;
 using Platform.Hosting;
 
@@ -24,6 +25,12 @@ internal static partial class ProfilesCommand
     private static readonly Option<string[]> Set = new("--set", "-s") { Description = "Client property to set, as key=value; may be repeated." };
     private static readonly Option<string[]> Delete = new("--delete", "-d") { Description = "Client property to remove; may be repeated." };
 
+    private static readonly Option<string?> Proxy = new(Connection.RestProxy.Name)
+    {
+        Description = "URL of a REST proxy.",
+        HelpName = "url",
+    };
+
     private static readonly Option<string?> User = new("--user")
     {
         Description = "SASL user name. The protocol is SASL_SSL with SCRAM-SHA-512 unless security.protocol and sasl.mechanism are set.",
@@ -40,7 +47,8 @@ internal static partial class ProfilesCommand
         ClientCommand.Local("list", "List the profiles.", List),
         ClientCommand.Local("show", "Print the properties of a profile, without secrets.", Show, Name),
         ClientCommand.Local("set", "Create or change a profile.", SetAsync,
-            Name, Connection.BootstrapServer, Registry, Worker, Import, Set, Delete, User, PasswordFile, RegistryUser, RegistryPasswordFile),
+            Name, Connection.BootstrapServer, Registry, Worker, Proxy, Import, Set, Delete,
+            User, PasswordFile, RegistryUser, RegistryPasswordFile),
         ClientCommand.Local("use", "Select the default profile, for commands without --bootstrap-server or --profile.", Use, OptionalName, None),
         ClientCommand.Local("delete", "Delete a profile.", Remove, Name),
     };
@@ -107,6 +115,8 @@ internal static partial class ProfilesCommand
             properties.Add(new(Connection.RegistryUrlProperty, url));
         if (parsed.GetValue(Worker) is { } worker)
             properties.Add(new(ConnectHttp.UrlProperty, worker));
+        if (parsed.GetValue(Proxy) is { } proxy)
+            properties.Add(new(QueueClient.UrlProperty, proxy));
         return properties;
     }
 

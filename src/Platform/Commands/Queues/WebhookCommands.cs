@@ -1,0 +1,70 @@
+using Platform.Api.Queues;
+
+namespace Platform.Commands.Queues;
+
+/// <summary>`platform queues set-webhook` and `remove-webhook`.</summary>
+internal static class WebhookCommands
+{
+    private static readonly Option<string> Url = new("--url")
+    {
+        Description = "URL of the endpoint. The proxy's webhook.allowed.targets must allow it.",
+        Required = true,
+    };
+
+    private static readonly Option<FileInfo?> SecretFile = new("--secret-file")
+    {
+        Description = "File whose first line is the signing secret. Without it, a webhook keeps its secret, "
+            + "and a new webhook gets one that is printed once.",
+    };
+
+    private static readonly Option<int?> MaxConcurrency = new("--max-concurrency")
+    {
+        Description = "Requests that may be in flight at once.",
+    };
+
+    private static readonly Option<int?> Timeout = new("--timeout-ms")
+    {
+        Description = "How long the endpoint may take to respond.",
+    };
+
+    public static Command CreateSet() => ClientCommand.ForQueues("set-webhook",
+        "Push a queue's messages to a URL. An existing webhook keeps the values that are not specified.",
+        SetAsync, QueuesCommand.Name, Url, SecretFile, MaxConcurrency, Timeout);
+
+    public static Command CreateRemove() => ClientCommand.ForQueues("remove-webhook",
+        "Stop pushing a queue's messages. They stay in the queue.", RemoveAsync, QueuesCommand.Name);
+
+    private static async Task SetAsync(
+        QueueClient client, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var name = parsed.GetValue(QueuesCommand.Name)!;
+        var secret = ReadSecret(parsed.GetValue(SecretFile));
+        var current = (await client.DescribeAsync(name, cancellation)).Webhook;
+        var request = new PutWebhookRequest(parsed.GetValue(Url)!, secret)
+        {
+            MaxConcurrency = parsed.GetValue(MaxConcurrency) ?? current?.MaxConcurrency,
+            TimeoutMs = parsed.GetValue(Timeout) ?? current?.TimeoutMs,
+        };
+        var webhook = await client.PutWebhookAsync(name, request, cancellation);
+        var generated = webhook.Secret is null ? "" : $"\nsigning secret (shown only once): {webhook.Secret}";
+        output.Done($"queue {name} pushes to {webhook.Url}{generated}", webhook);
+    }
+
+    private static async Task RemoveAsync(
+        QueueClient client, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var name = parsed.GetValue(QueuesCommand.Name)!;
+        await client.DeleteWebhookAsync(name, cancellation);
+        output.Done($"removed the webhook of queue {name}", new { QueueName = name, WebhookRemoved = true });
+    }
+
+    private static string? ReadSecret(FileInfo? file)
+    {
+        if (file is null)
+            return null;
+        var secret = File.ReadLines(file.FullName).FirstOrDefault()?.Trim();
+        if (string.IsNullOrEmpty(secret))
+            throw new CommandException($"the secret is empty; write it on the first line of {file.FullName}");
+        return secret;
+    }
+}
