@@ -49,9 +49,11 @@ internal static class SequencedBatch
         return builder.Build();
     }
 
-    /// <summary>Sends an encoded batch with acks=all, and retries for <c>default.api.timeout.ms</c>.</summary>
+    /// <summary>Sends an encoded batch with acks=all, and retries for <c>default.api.timeout.ms</c>. Before each
+    /// retry, <paramref name="findStored"/> can report that the log already has the batch.</summary>
     /// <exception cref="KafkaException">The batch was rejected, or its outcome is unknown.</exception>
-    public static async Task<StoredBatch> SendAsync(KafkaCluster cluster, TopicPartition partition, byte[] batch)
+    public static async Task<StoredBatch> SendAsync(
+        KafkaCluster cluster, TopicPartition partition, byte[] batch, Func<Task<StoredBatch?>>? findStored = null)
     {
         var request = new ProduceRequest
         {
@@ -67,11 +69,15 @@ internal static class SequencedBatch
             ],
         };
         var settings = new RequestSettings(MaxVersion: LastVersionWithNames, SizeHint: batch.Length + RequestOverheadBytes);
+        var wasSent = false;
         var (error, result) = await new LeaderRequests<ProduceResponse.PartitionProduceResponse?>(cluster).RunOneAsync(
             partition,
             async (leader, cancellation) =>
             {
                 var connection = await cluster.ConnectAsync(leader, ConnectionUse.Produce, cancellation);
+                if (wasSent && findStored is not null && await findStored() is var (offset, appendTimeMs))
+                    return (ErrorCode.None, new() { BaseOffset = offset, LogAppendTimeMs = appendTimeMs });
+                wasSent = true;
                 var response = await connection.SendAsync(request, settings, cancellation);
                 var own = response.Responses[0].PartitionResponses[0];
                 return (own.ErrorCode, own);

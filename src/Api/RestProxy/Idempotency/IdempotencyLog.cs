@@ -101,6 +101,14 @@ internal sealed class IdempotencyLog(
         return bytes[KeyRecord.Size..];
     }
 
+    /// <summary>A broker's producer.id.expiration.ms. Null if the proxy may not describe its configs.</summary>
+    public async Task<long?> ProducerIdExpirationMsAsync(int brokerId)
+    {
+        var configs = await Gateway.Admin.DescribeConfigsAsync([ConfigResource.Broker(brokerId)]);
+        var text = configs[0].Entries.FirstOrDefault(entry => entry.Name == "producer.id.expiration.ms")?.Value;
+        return long.TryParse(text, CultureInfo.InvariantCulture, out var expirationMs) ? expirationMs : null;
+    }
+
     protected override void Clear() => _table.Clear();
 
     protected override void Replay(

@@ -13,7 +13,16 @@ internal sealed record StoredResponse(int Status, string? ContentType, byte[]? B
 /// <param name="Rejected">The indexes of the request's other records.</param>
 internal sealed record ProducePlan(long TimestampMs, PlannedBatch[] Batches, int[] BatchOfRecord, int[] Rejected);
 
-internal sealed record PlannedBatch(int Partition, SequenceSlot Slot);
+internal sealed record PlannedBatch(int Partition, SequenceSlot Slot)
+{
+    /// <summary>Null unless all records of the batch have old timestamps.</summary>
+    public Backdating? Backdated { get; init; }
+}
+
+/// <summary>The data with which a retry finds a backdated batch.</summary>
+/// <param name="MaxTimestampMs">The timestamp by which the leader expires the producer state.</param>
+/// <param name="MinOffset">The high watermark before the batch was first sent.</param>
+internal sealed record Backdating(long MaxTimestampMs, long MinOffset);
 
 /// <summary>A transaction that has all its records and offsets, and the response to send once it is committed.</summary>
 internal sealed record TransactionPlan(TransactionHandle? Transaction, byte[]? Response)

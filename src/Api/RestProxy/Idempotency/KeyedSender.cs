@@ -25,6 +25,8 @@ internal sealed class KeyedSender(
     private readonly List<int> _rejected = [];
     private readonly HashSet<SequenceSlot> _ownSlots = [];
 
+    private BackdatedBatches Backdated => new(_gateway, services.GetRequiredService<IdempotencyLog>(), topic.Name);
+
     /// <summary>The sender for a request: the caller's shared producer, unless the request has a key.</summary>
     public static IRecordSender For(HttpContext context, RecordProducer producer, TopicMetadata topic) =>
         KeyedRequest.Of(context) is { } request
@@ -48,13 +50,13 @@ internal sealed class KeyedSender(
         if (plan is null && _records.Count == 0)
             return;
         plan ??= await ClaimAsync(await NewPlanAsync());
-        var outcomes = await WriteAsync(plan);
+        var outcomes = await WriteAsync(plan, isRetry: !request.OwnsClaim);
         if (outcomes.Any(outcome => outcome.IsOutOfSequence))
         {
             // Either the response is stored and the producer id has moved on, or the leader never stored the batch.
             await request.CatchUpAsync();
             plan = await ClaimAsync(await WithNewSlotsAsync(plan, outcomes));
-            outcomes = await WriteAsync(plan);
+            outcomes = await WriteAsync(plan, isRetry: true);
         }
         if (outcomes.All(outcome => outcome.Error is null))
             request.OnResponseStored = () => ReturnSlots(plan);
@@ -79,7 +81,10 @@ internal sealed class KeyedSender(
         var batches = await Task.WhenAll(layout.Partitions.Select(NewBatchAsync));
         _ownSlots.UnionWith(batches.Select(batch => batch.Slot));
         var nowMs = options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
-        return new ProducePlan(nowMs, batches, layout.BatchOfRecord, [.. _rejected]);
+        var plan = new ProducePlan(nowMs, batches, layout.BatchOfRecord, [.. _rejected]);
+        if (_records.Exists(record => record.Timestamp is not null))
+            await Backdated.MarkAsync(plan, _records);
+        return plan;
     }
 
     private async Task<PlannedBatch> NewBatchAsync(int partition) =>
@@ -103,12 +108,12 @@ internal sealed class KeyedSender(
         for (var index = 0; index < batches.Length; index++)
         {
             if (outcomes[index].IsOutOfSequence)
-                batches[index] = await NewBatchAsync(batches[index].Partition);
+                batches[index] = batches[index] with { Slot = (await NewBatchAsync(batches[index].Partition)).Slot };
         }
         return plan with { Batches = batches };
     }
 
-    private async Task<Outcome[]> WriteAsync(ProducePlan plan)
+    private async Task<Outcome[]> WriteAsync(ProducePlan plan, bool isRetry)
     {
         // A leader would take another record under the same sequence number for a duplicate.
         if (plan.BatchOfRecord.Length != _records.Count || !plan.Rejected.SequenceEqual(_rejected))
@@ -116,6 +121,7 @@ internal sealed class KeyedSender(
             throw new ProblemException(40901, $"Other records were valid in the first request with this {IdempotencyMiddleware.Header}, "
                 + "because a schema or the topic has changed. Check which records were written, and send the others with a new key.");
         }
+        var alreadyStored = isRetry ? await Backdated.FindStoredAsync(plan, request) : null;
         var records = _records.Index().ToLookup(record => plan.BatchOfRecord[record.Index], record => record.Item);
         var outcomes = new Outcome[plan.Batches.Length];
         await Task.WhenAll(plan.Batches.Index().GroupBy(batch => batch.Item.Partition).Select(async partition =>
@@ -123,6 +129,11 @@ internal sealed class KeyedSender(
             KafkaException? blocking = null;
             foreach (var (index, batch) in partition)
             {
+                if (alreadyStored is not null && alreadyStored.TryGetValue(batch, out var stored))
+                {
+                    outcomes[index] = new Outcome(stored, Error: null);
+                    continue;
+                }
                 outcomes[index] = blocking is null
                     ? await WriteAsync(batch, records[index], plan.TimestampMs)
                     : new Outcome(default, blocking, WasSent: false);
@@ -140,7 +151,9 @@ internal sealed class KeyedSender(
         {
             var bytes = SequencedBatch.Encode(records, batch.Slot, timestampMs, options);
             var partition = new TopicPartition(topic.Name, batch.Partition);
-            return new Outcome(await SequencedBatch.SendAsync(_gateway.Admin.Cluster, partition, bytes), Error: null);
+            var stored = await SequencedBatch.SendAsync(
+                _gateway.Admin.Cluster, partition, bytes, findStored: () => Backdated.TryFindAsync(batch));
+            return new Outcome(stored, Error: null);
         }
         catch (KafkaException error)
         {
