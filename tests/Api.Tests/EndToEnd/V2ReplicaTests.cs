@@ -189,6 +189,65 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
         Assert.True(await RefusalsUntilFreeAsync(c, "orphaned") >= 0);
     }
 
+    [Fact]
+    public async Task An_empty_commit_fails_until_the_next_read_if_the_owner_died_right_after_a_response()
+    {
+        var (successor, consumer) = await TakeOverAfterSecondRecordAsync("unsaved", isSaved: false);
+
+        var commit = await successor.CallAsync(HttpMethod.Post, consumer + "/offsets");
+        successor = await RestartAsync(successor);
+        var retry = await successor.CallAsync(HttpMethod.Post, consumer + "/offsets");
+
+        Assert.Equal((409, 409), (commit.Status, retry.Status));
+        Assert.Equal(40912, commit.ErrorCode());
+        Assert.Equal([2], await ReadAsync(successor, consumer, "&max_bytes=1"));
+        await PostAsync(successor, consumer + "/offsets", null);
+    }
+
+    [Fact]
+    public async Task An_explicit_commit_confirms_the_last_response_of_an_owner_that_died()
+    {
+        var (successor, consumer) = await TakeOverAfterSecondRecordAsync("named", isSaved: false);
+
+        await PostAsync(successor, consumer + "/offsets", """{"offsets":[{"topic":"named","partition":0,"offset":1}]}""");
+        await PostAsync(successor, consumer + "/offsets", null);
+
+        Assert.Equal([3], await ReadAsync(successor, consumer, "&max_bytes=1"));
+    }
+
+    [Fact]
+    public async Task An_empty_commit_succeeds_if_the_owner_died_after_it_saved_its_positions()
+    {
+        var (successor, consumer) = await TakeOverAfterSecondRecordAsync("saved", isSaved: true);
+
+        await PostAsync(successor, consumer + "/offsets", null);
+
+        Assert.Equal([3], await ReadAsync(successor, consumer, "&max_bytes=1"));
+    }
+
+    // The successor continues from the state that the topic held after, or just before, the owner's last write.
+    private async Task<(HttpClient Successor, string Consumer)> TakeOverAfterSecondRecordAsync(string name, bool isSaved)
+    {
+        var (owner, successor) = (await StartAsync(), await StartAsync());
+        await ProduceAsync(name, 1, 2, 3, 4);
+        var consumer = await CreateAsync(owner, name, """ "auto.commit.enable":"false" """, subscribeTo: name);
+        Assert.Equal([1], await ReadAsync(owner, consumer, "&max_bytes=1"));
+        await PostAsync(owner, consumer + "/offsets", null);
+        Assert.Equal([2], await ReadAsync(owner, consumer, "&max_bytes=1"));
+        await StopAsync(owner);
+
+        var services = _running[^1].Services;
+        var log = services.GetRequiredService<InstanceLog>();
+        await log.RefreshAsync(default);
+        var page = await cluster.GetAsync($"{cluster.Cluster}/topics/_rest_consumer_instances/records"
+            + $"?value_format=BINARY&offset={log.NextOffset - (isSaved ? 1 : 2)}");
+        var value = page.Body.GetProperty("data")[0].GetProperty("value").GetProperty("data");
+        var state = InstanceState.Decode(value.GetBytesFromBase64())!;
+        var instances = services.GetRequiredService<ConsumerInstances>();
+        Assert.True(await instances.AdoptAsync(state, services.GetRequiredService<Caller>()));
+        return (successor, consumer);
+    }
+
     // Asking an instance keeps it alive; asking for its name does not.
     private static async Task<int> RefusalsUntilFreeAsync(HttpClient replica, string name)
     {

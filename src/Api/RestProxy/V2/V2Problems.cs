@@ -21,6 +21,10 @@ internal static class V2Problems
 
     public static ProblemException IllegalState(string why) => new(40903, $"Illegal state: {why}");
 
+    public static ProblemException DeliveryInDoubt() => new(40912,
+        "The commit may not cover the last response, because another REST proxy has taken over the consumer instance. "
+        + "Commit explicit offsets, or fetch again, which repeats the uncommitted records.");
+
     public static ProblemException InvalidConsumerConfig(string why) =>
         new(42204, $"Invalid consumer configuration: {why}");
 

@@ -11,14 +11,19 @@ internal static class ConsumeEndpoints
     /// <summary>A read waits no longer than this, so that connections are not held for ever.</summary>
     public const int MaxTimeoutMs = 60_000;
 
+    private const string ReadName = "consumeRecordsV2";
+
     public static void MapConsume(this RouteGroupBuilder v2) =>
-        v2.MapGet(ConsumerEndpoints.InstancePath + "/records", ReadAsync).WithName("consumeRecordsV2")
+        v2.MapGet(ConsumerEndpoints.InstancePath + "/records", ReadAsync).WithName(ReadName)
             .WithTags(ConsumerEndpoints.Tag).RunsAtOwner().WithMetadata(new RefusesHead())
             // Generated clients accept the first type, and only plain JSON suits an instance of any format.
             .Produces<IReadOnlyList<ConsumedRecord>>(
                 StatusCodes.Status200OK, MediaTypes.Json, MediaTypes.KafkaV2Json, MediaTypes.KafkaV2Binary, MediaTypes.KafkaV2Avro,
                 MediaTypes.KafkaV2JsonSchema, MediaTypes.KafkaV2Protobuf)
             .WithSummary("Fetch records, waiting until some are available or the timeout expires");
+
+    public static bool IsRead(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName == ReadName;
 
     private static async Task ReadAsync(HttpContext context, ConsumerInstances instances, ClusterGateway gateway,
         SchemaSerializer serializer, ApiOptions options, string group, string instance, int? timeout, long? max_bytes, string? fields)
@@ -35,7 +40,17 @@ internal static class ConsumeEndpoints
         var arrived = false;
         try
         {
-            await context.RunUntilStoppingAsync(cancellation => FillAsync(page, consumer, deadline, maxBytes, cancellation));
+            await context.RunUntilStoppingAsync(async cancellation =>
+            {
+                if (await consumer.PeekAsync(deadline, cancellation) is null)
+                    return;
+                // The append overlaps with encoding the records.
+                await Task.WhenAll(
+                    instances.AnnounceResponseAsync(consumer),
+                    FillAsync(page, consumer, deadline, maxBytes, cancellation));
+            });
+            // Later fetches may have added partitions.
+            await instances.AnnounceResponseAsync(consumer);
             await page.WriteAsync(context);
             arrived = !context.RequestAborted.IsCancellationRequested;
         }

@@ -38,11 +38,26 @@ internal sealed class InstanceRouter(ConsumerInstances instances, InstanceLog lo
                 ?? throw (IsForwarded(context) ? NotOwner() : V2Problems.ConsumerNotFound());
             RequireOwner(state.Settings, context);
             if (await IsAbandonedAsync(context, state, body))
-                await instances.AdoptAsync(state, CallerOf(context));
+                await TakeOverAsync(context, state);
             else if (context.Response.HasStarted)
                 return Results.Empty;
         }
         throw new ProblemException(50302, $"Consumer instance '{key.Name}' is moving to another REST proxy. Retry the request.");
+    }
+
+    private async Task TakeOverAsync(HttpContext context, InstanceState state)
+    {
+        // A commit needs the owner's last state. A read must not use it: the owner may have served this very read,
+        // and its records did not reach the client.
+        if (!ConsumeEndpoints.IsRead(context))
+        {
+            await log.RefreshAsync(context.RequestAborted);
+            if (await log.FindAsync(state.Key, context.RequestAborted) is not { } latest || latest.Owner != state.Owner)
+                return;
+            RequireOwner(latest.Settings, context);
+            state = latest;
+        }
+        await instances.AdoptAsync(state, CallerOf(context));
     }
 
     // An instance outlives tokens and passwords, and goes on with those that its owner shows.

@@ -104,9 +104,14 @@ internal static class PositionEndpoints
         var request = await JsonBody.ReadOptionalAsync<OffsetList>(context);
         await using var turn = await instances.EnterAsync(consumer, context);
         if (request?.Offsets is { Count: > 0 } offsets)
-            await consumer.CommitAsync(await ToCommitAsync(consumer, gateway, offsets, context.RequestAborted), context.RequestAborted);
-        else
-            await consumer.CommitDeliveredAsync(context.RequestAborted);
+        {
+            var explicitOffsets = await ToCommitAsync(consumer, gateway, offsets, context.RequestAborted);
+            await consumer.CommitExplicitAsync(explicitOffsets, context.RequestAborted);
+            return new([]);
+        }
+        await consumer.CommitDeliveredAsync(context.RequestAborted);
+        if (consumer.IsDeliveryInDoubt)
+            throw V2Problems.DeliveryInDoubt();
         return new([]);
     }
 

@@ -28,6 +28,7 @@ internal sealed class ConsumerInstance : IRebalanceListener
     private readonly ILogger _logger;
     private bool _isAssigned;
     private bool _mustRejoin;
+    private bool _lacksPositions;
     private bool _disposed;
 
     public ConsumerInstance(ConsumerSettings settings, ConsumerOptions options, ILogger logger)
@@ -64,6 +65,9 @@ internal sealed class ConsumerInstance : IRebalanceListener
 
     /// <summary>True when a further record is at hand without asking Kafka.</summary>
     public bool HasFetched => _deliveries.HasFetched;
+
+    /// <summary>True after a takeover, while a commit of all delivered records could miss some.</summary>
+    public bool IsDeliveryInDoubt => _deliveries.IsInDoubt || _mustRejoin || _lacksPositions;
 
     public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -144,9 +148,13 @@ internal sealed class ConsumerInstance : IRebalanceListener
     /// <summary>Takes the record that was peeked at for the answer.</summary>
     public void Take() => _deliveries.Take();
 
+    /// <summary>See <see cref="Deliveries.MarkResponse"/>.</summary>
+    public bool MarkResponse() => _deliveries.MarkResponse();
+
     /// <summary>The answer was written, and its records count as delivered; or it could not be, and they come again.</summary>
     public void EndAnswer(bool arrived)
     {
+        _lacksPositions &= !arrived;
         if (arrived)
             _deliveries.Arrived();
         else
@@ -192,6 +200,15 @@ internal sealed class ConsumerInstance : IRebalanceListener
         _deliveries.Committed(offsets);
     }
 
+    /// <summary>Commits the client's own offsets. They show whether a previous owner's last response arrived.</summary>
+    public async Task CommitExplicitAsync(
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets, CancellationToken cancellation)
+    {
+        await CommitAsync(offsets, cancellation);
+        foreach (var (partition, offset) in _deliveries.Confirm(offsets))
+            Seek(partition, offset);
+    }
+
     public async Task<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>
         await _consumer.CommittedAsync(partitions, cancellation);
@@ -218,6 +235,7 @@ internal sealed class ConsumerInstance : IRebalanceListener
         else if (state.Topics is { Count: > 0 } || state.Pattern is not null)
             Subscribe(state.Topics ?? [], state.Pattern is null ? null : new TopicPattern(state.Pattern));
         _mustRejoin = _stored.Count > 0;
+        _lacksPositions = state.Positions is null;
     }
 
     /// <summary>Closes; requests that still wait for their turn get 404.</summary>

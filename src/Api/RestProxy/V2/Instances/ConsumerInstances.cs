@@ -81,6 +81,10 @@ internal sealed class ConsumerInstances : IAsyncDisposable
     public async Task<IAsyncDisposable> EnterAsync(ConsumerInstance instance, HttpContext context) =>
         new InstanceTurn(await instance.EnterAsync(context.RequestAborted), instance, _saver, context);
 
+    /// <summary>Records that a response is about to be sent, for a process that takes over right after it.</summary>
+    public Task AnnounceResponseAsync(ConsumerInstance instance) =>
+        AreKept && instance.MarkResponse() ? _saver.SaveAsync(instance) : Task.CompletedTask;
+
     /// <summary>Removes an instance, which leaves its group.</summary>
     public Task DeleteAsync(string group, string name)
     {

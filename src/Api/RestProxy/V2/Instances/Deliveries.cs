@@ -14,6 +14,15 @@ internal sealed class Deliveries
     private readonly Dictionary<TopicPartition, long> _soughtOver = [];
     private readonly Dictionary<TopicPartition, OffsetAndMetadata> _delivered = [];
 
+    // Partitions of a previous owner's last response, which may or may not have reached the client.
+    private readonly HashSet<TopicPartition> _inDoubt = [];
+
+    // Partitions that the current response may contain.
+    private readonly HashSet<TopicPartition> _responding = [];
+
+    /// <summary>True if the client may have received more than <see cref="Delivered"/>.</summary>
+    public bool IsInDoubt => _inDoubt.Count > 0;
+
     /// <summary>True when something was delivered since the last commit.</summary>
     public bool HasUncommitted { get; private set; }
 
@@ -43,12 +52,42 @@ internal sealed class Deliveries
         _fetched.RemoveFirst();
     }
 
+    /// <summary>Marks the positions that the current response may advance. False if they are all marked.</summary>
+    public bool MarkResponse()
+    {
+        var before = _responding.Count;
+        TopicPartition? previous = null;
+        foreach (var record in _taken.Concat(_fetched))
+        {
+            if (record.TopicPartition != previous)
+                _responding.Add(record.TopicPartition);
+            previous = record.TopicPartition;
+        }
+        return _responding.Count > before;
+    }
+
+    /// <summary>Ends the doubt with an explicit commit. Returns the offsets that are beyond their positions.</summary>
+    public List<(TopicPartition Partition, long Offset)> Confirm(
+        IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> offsets)
+    {
+        var ahead = new List<(TopicPartition, long)>();
+        foreach (var (partition, committed) in offsets)
+        {
+            if (_inDoubt.Remove(partition) && committed.Offset > _delivered[partition].Offset)
+                ahead.Add((partition, committed.Offset));
+        }
+        return ahead;
+    }
+
     /// <summary>The client got the answer.</summary>
     public void Arrived()
     {
         foreach (var record in _taken)
             _delivered[record.TopicPartition] = new OffsetAndMetadata(record.Offset + 1, record.LeaderEpoch);
         HasUncommitted |= _taken.Count > 0;
+        // The client's next commit refers to this response.
+        if (_taken.Count > 0)
+            _inDoubt.Clear();
         EndAnswer();
     }
 
@@ -63,6 +102,7 @@ internal sealed class Deliveries
     private void EndAnswer()
     {
         _taken.Clear();
+        _responding.Clear();
         IsCutShort = false;
     }
 
@@ -74,6 +114,7 @@ internal sealed class Deliveries
     {
         DropFetched(one => one == partition);
         _delivered[partition] = new OffsetAndMetadata(offset);
+        _inDoubt.Remove(partition);
         _soughtOver.Remove(partition);
         if (soughtOver is { } committed)
             _soughtOver[partition] = committed;
@@ -87,6 +128,8 @@ internal sealed class Deliveries
     {
         MoveTo(partition, position.Offset, position.SoughtOver);
         HasUncommitted |= position.Offset != committed;
+        if (position.IsInDoubt)
+            _inDoubt.Add(partition);
     }
 
     /// <summary>These offsets were committed.</summary>
@@ -109,6 +152,7 @@ internal sealed class Deliveries
         foreach (var partition in _delivered.Keys.Where(isGone).ToList())
         {
             _delivered.Remove(partition);
+            _inDoubt.Remove(partition);
             _soughtOver.Remove(partition);
         }
         HasUncommitted &= _delivered.Count > 0;
@@ -122,7 +166,10 @@ internal sealed class Deliveries
         var offset = _delivered.TryGetValue(partition, out var delivered) ? delivered.Offset
             : FirstPendingOf(partition) ?? fetchedUpTo;
         return offset is not { } known ? null : new StoredPosition(partition.Topic, partition.Partition, known,
-            _soughtOver.TryGetValue(partition, out var committed) ? committed : null);
+            _soughtOver.TryGetValue(partition, out var committed) ? committed : null)
+        {
+            IsInDoubt = _inDoubt.Contains(partition) || _responding.Contains(partition),
+        };
     }
 
     private long? FirstPendingOf(TopicPartition partition)

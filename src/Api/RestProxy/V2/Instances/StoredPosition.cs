@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Platform.Api.RestProxy.V2.Instances;
 
 /// <summary>Where an instance reads next in a partition.</summary>
@@ -13,7 +15,12 @@ internal sealed record StoredPosition(string Topic, int Partition, long Offset, 
     /// <summary>The id of the topic that the offset belongs to. Null if it is not known yet.</summary>
     public string? TopicId { get; init; }
 
+    /// <summary>True if the client may have received records from <see cref="Offset"/> on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsInDoubt { get; init; }
+
     /// <summary>True when the instance goes on here rather than at what its group has committed.</summary>
     /// <param name="committed">The committed offset, or -1 when there is none.</param>
-    public bool IsNewerThan(long committed) => committed == SoughtOver || Offset > committed;
+    public bool IsNewerThan(long committed) =>
+        committed == SoughtOver || Offset > committed || (IsInDoubt && Offset == committed);
 }
