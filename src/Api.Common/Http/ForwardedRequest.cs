@@ -1,6 +1,7 @@
 using System.Net.Security;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
+using Platform.Api.Kafka;
 using MediaTypeHeaderValue = System.Net.Http.Headers.MediaTypeHeaderValue;
 
 namespace Platform.Api.Http;
@@ -10,6 +11,9 @@ internal static class ForwardedRequest
 {
     /// <summary>Marks forwarded requests, as Confluent's registries do; they are not forwarded again.</summary>
     public const string Header = "X-Forward";
+
+    /// <summary>Names the cluster and the group of the schema registry that has forwarded a request.</summary>
+    public const string RegistryGroupHeader = "X-Registry-Group";
 
     /// <summary>The client's own name for a request, which answers repeat.</summary>
     public const string IdHeader = "X-Request-ID";
@@ -41,6 +45,11 @@ internal static class ForwardedRequest
             request.Content.Headers.ContentType = type;
         return request;
     }
+
+    /// <summary>This process's value of <see cref="RegistryGroupHeader"/>.</summary>
+    public static async ValueTask<string> RegistryGroupAsync(
+        ApiOptions options, ClusterGateway gateway, CancellationToken cancellation) =>
+        Uri.EscapeDataString($"{await gateway.ClusterIdAsync(cancellation)}/{options.RegistryGroupId}");
 
     /// <summary>Passes on what a caller has logged in with.</summary>
     /// <exception cref="ProblemException">50003 when it could be read on its way.</exception>

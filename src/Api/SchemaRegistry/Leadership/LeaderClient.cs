@@ -2,12 +2,13 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Platform.Api.Http;
+using Platform.Api.Kafka;
 using Platform.Api.Security;
 
 namespace Platform.Api.SchemaRegistry.Leadership;
 
 /// <summary>Forwards writes to the leader unchanged.</summary>
-internal sealed class LeaderClient(ListenerTls tls) : IDisposable
+internal sealed class LeaderClient(ListenerTls tls, ApiOptions options, ClusterGateway gateway) : IDisposable
 {
     /// <summary>Marks forwarded requests, as Confluent's registries do; they are not forwarded again.</summary>
     public const string ForwardHeader = ForwardedRequest.Header;
@@ -28,7 +29,7 @@ internal sealed class LeaderClient(ListenerTls tls) : IDisposable
         RegistryIdentity leader, HttpContext context, ReadOnlyMemory<byte> body, CancellationToken cancellation)
     {
         using var request = ForwardedRequest.Create(leader.Url, context, body);
-        return await SendAsync(request, cancellation);
+        return await SendAsync(leader, request, cancellation);
     }
 
     /// <summary>Asks the leader to register a schema.</summary>
@@ -48,12 +49,17 @@ internal sealed class LeaderClient(ListenerTls tls) : IDisposable
         request.Headers.Add(ForwardHeader, "true");
         if (login is not null)
             ForwardedRequest.AddLogin(request, login);
-        return await SendAsync(request, cancellation);
+        return await SendAsync(leader, request, cancellation);
     }
 
-    private async Task<ForwardedAnswer> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+    private async Task<ForwardedAnswer> SendAsync(
+        RegistryIdentity leader, HttpRequestMessage request, CancellationToken cancellation)
     {
+        var group = await ForwardedRequest.RegistryGroupAsync(options, gateway, cancellation);
+        request.Headers.Add(ForwardedRequest.RegistryGroupHeader, group);
         using var response = await _http.SendAsync(request, cancellation);
+        if (leader.MarksResponses && !response.Headers.Contains(ForwardHeader))
+            throw new ForeignServerException(leader);
         return new ForwardedAnswer((int)response.StatusCode, response.Content.Headers.ContentType?.ToString(),
             response.Headers.ETag?.ToString(), await response.Content.ReadAsByteArrayAsync(cancellation),
             Offset(response, OffsetHeader), Offset(response, KeysOffsetHeader));
@@ -68,6 +74,11 @@ internal sealed class LeaderClient(ListenerTls tls) : IDisposable
 
     public void Dispose() => _http.Dispose();
 }
+
+/// <summary>The response to a forwarded request did not come from the leader.</summary>
+internal sealed class ForeignServerException(RegistryIdentity leader) : HttpRequestException(
+    $"The response from {leader.Url} lacks the header {LeaderClient.ForwardHeader}. Another server has the address of "
+    + "the schema registry leader, or a proxy removes the header. Retry the request.");
 
 /// <summary>What the leader answered, for the client.</summary>
 internal sealed class ForwardedAnswer(int status, string? contentType, string? etag, byte[] body, long? offset, long? keysOffset)

@@ -15,6 +15,7 @@ internal sealed class LeaderRouter(
     public static readonly TimeSpan ReadYourWrites = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ForeignServerBackoff = TimeSpan.FromSeconds(1);
 
     public bool IsLeader => leadership.IsLeader;
 
@@ -33,7 +34,7 @@ internal sealed class LeaderRouter(
             if (leadership.IsLeader && await TryRunAsync(local) is (true, var result))
                 return result;
             if (leadership.Leader is { } other && !leadership.IsLeader
-                && await TryForwardAsync(other, forward, mayRepeat, cancellation) is (true, var answered))
+                && await TryForwardAsync(other, forward, mayRepeat, deadline, cancellation) is (true, var answered))
                 return answered;
             await Task.Delay(RetryPause, options.Time, cancellation);
         }
@@ -80,7 +81,7 @@ internal sealed class LeaderRouter(
 
     private async ValueTask<(bool Done, T Result)> TryForwardAsync<T>(RegistryIdentity to,
         Func<RegistryIdentity, CancellationToken, Task<(ForwardedAnswer Answer, T Result)>> forward, bool mayRepeat,
-        CancellationToken cancellation)
+        DateTimeOffset deadline, CancellationToken cancellation)
     {
         try
         {
@@ -89,6 +90,14 @@ internal sealed class LeaderRouter(
                 return (false, default!);
             await ReadYourWritesAsync(answer);
             return (true, result);
+        }
+        catch (ForeignServerException error)
+        {
+            // The leader is left to its session timeout, because it may be alive and may have run the request.
+            if (!mayRepeat || options.Time.GetUtcNow() + ForeignServerBackoff + RetryPause >= deadline)
+                throw new ProblemException(50003, error.Message);
+            await Task.Delay(ForeignServerBackoff, options.Time, cancellation);
+            return (false, default!);
         }
         catch (HttpRequestException error) when (LeaderClient.WasRefused(error))
         {

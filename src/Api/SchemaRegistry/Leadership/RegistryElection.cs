@@ -24,7 +24,7 @@ internal sealed class RegistryElection(
 
     private readonly TaskCompletionSource _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _removing = new(1, 1);
-    private readonly KafkaCluster _cluster = new(gateway.Options with { ClientId = "platform-api-election" });
+    private readonly KafkaCluster _cluster = new(gateway.Options with { ClientId = RegistryIdentity.ClientId });
     private RegistryGroup? _group;
     private TaskCompletionSource _rejoin = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

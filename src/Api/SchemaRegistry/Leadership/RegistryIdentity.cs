@@ -17,6 +17,16 @@ internal sealed record RegistryIdentity(
     [property: JsonPropertyName("scheme")] string? Scheme,
     [property: JsonPropertyName("leader")] bool IsLeader)
 {
+    /// <summary>
+    /// The client id of registries that mark their responses. The coordinator starts each member id with it, so it
+    /// reaches the followers even if an older or a Confluent registry runs the election, unlike a new field.
+    /// </summary>
+    public const string ClientId = "platform-api-election.v2";
+
+    /// <summary>Whether its responses to forwarded requests carry <c>X-Forward</c>.</summary>
+    [JsonIgnore]
+    public bool MarksResponses { get; init; }
+
     /// <summary>Base address without a slash at its end.</summary>
     [JsonIgnore]
     public string Url => $"{Scheme ?? "http"}://{(Host.Contains(':') ? $"[{Host}]" : Host)}:{Port}";
@@ -55,8 +65,14 @@ internal sealed record RegistryAssignment(
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, LeadershipJson.Default.RegistryAssignment);
 
-    public static RegistryAssignment? Decode(ReadOnlySpan<byte> bytes) =>
-        RegistryIdentity.Read(bytes, LeadershipJson.Default.RegistryAssignment);
+    public static RegistryAssignment? Decode(ReadOnlySpan<byte> bytes)
+    {
+        var assignment = RegistryIdentity.Read(bytes, LeadershipJson.Default.RegistryAssignment);
+        if (assignment is not { Leader: { } leader, LeaderMemberId: { } memberId })
+            return assignment;
+        var marksResponses = memberId.StartsWith(RegistryIdentity.ClientId, StringComparison.Ordinal);
+        return assignment with { Leader = leader with { MarksResponses = marksResponses } };
+    }
 
     /// <summary>
     /// Elects: who leads goes on leading, so that a member that comes back disturbs nobody; otherwise the lowest
