@@ -74,6 +74,16 @@ internal sealed class RecordProducer : IRecordSender, IAsyncDisposable
             && known.Error == ErrorCode.None && known.Partition(partition) is not null
             ? ValueTask.FromResult(known) : _producer.TopicAsync(topic, cancellation);
 
+    /// <summary>For records that bypass this producer, which refreshes its metadata only while it sends.</summary>
+    /// <returns>Metadata within metadata.max.age.ms, or <paramref name="known"/> if the topic is gone.</returns>
+    public async ValueTask<TopicMetadata> RefreshTopicAsync(TopicMetadata known, bool force)
+    {
+        var metadata = force
+            ? await _producer.Cluster.RefreshMetadataAsync([known.Name], CancellationToken.None)
+            : await _producer.Cluster.GetMetadataAsync([known.Name], CancellationToken.None);
+        return metadata.Topics.GetValueOrDefault(known.Name) is { Partitions.Count: > 0 } current ? current : known;
+    }
+
     /// <summary>Sends a record; completes when all in-sync replicas hold it.</summary>
     public ValueTask<RecordMetadata> SendAsync(in ProducerRecord record, CancellationToken cancellation) =>
         _producer.SendAsync(record, cancellation);

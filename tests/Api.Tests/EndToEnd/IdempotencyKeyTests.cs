@@ -11,6 +11,7 @@ namespace Platform.Api.Tests.EndToEnd;
 public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixture<TwoProxiesFixture>
 {
     private const string Record = """{"value":{"type":"JSON","data":1}}""";
+    private const string ForFifthOfEightPartitions = """{"key":{"data":"0"},"value":{"type":"JSON","data":1}}""";
 
     [Theory]
     [InlineData("v2", "/topics/TOPIC", """{"records":[{"value":1}]}""")]
@@ -168,6 +169,36 @@ public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixtu
             Assert.Equal(200, (await PostAsync(cluster.Rest, "/v3/topics/renewed/records", RecordOf(key), $"new-{key}")).Status);
 
         Assert.Equal(["0", "1", "2", "3", "4"], await cluster.ValuesAsync("renewed"));
+    }
+
+    [Fact]
+    public async Task Keys_work_after_their_topic_was_created_again_with_fewer_partitions()
+    {
+        await cluster.CreateTopicAsync("shrunk", 8);
+        await PostAsync(cluster.Rest, "/v3/topics/shrunk/records", ForFifthOfEightPartitions, "old");
+        await cluster.RecreateTopicAsync("shrunk", 1);
+
+        var response = await PostAsync(cluster.Rest, "/v3/topics/shrunk/records", ForFifthOfEightPartitions, "new");
+
+        Assert.Equal(200, response.Status);
+        Assert.Equal(["1"], await cluster.ValuesAsync("shrunk"));
+    }
+
+    [Fact]
+    public async Task Requests_with_keys_use_added_partitions_once_the_metadata_has_expired()
+    {
+        await cluster.CreateTopicAsync("grown", 1);
+        var (app, rest) = await cluster.StartProxyAsync(
+            options => options with { ClientConfigs = new([new("producer.metadata.max.age.ms", "100")]) });
+        await using var stopping = app;
+        using var client = rest;
+        Task<Response> ProduceAsync() =>
+            PostAsync(rest, "/v3/topics/grown/records", ForFifthOfEightPartitions, $"{Guid.NewGuid()}");
+        await ProduceAsync();
+
+        await rest.CallAsync(HttpMethod.Patch, $"{cluster.Cluster}/topics/grown", """{"partitions_count":8}""");
+
+        await Eventually.AssertAsync(async () => Assert.Contains("\"partition_id\":4", (await ProduceAsync()).Text));
     }
 
     [Fact]

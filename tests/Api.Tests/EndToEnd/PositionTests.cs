@@ -196,6 +196,19 @@ public sealed class PositionTests(TwoProxiesFixture cluster) : IClassFixture<Two
     }
 
     [Fact]
+    public async Task A_key_filter_with_a_huge_exponent_matches_no_number()
+    {
+        await cluster.CreateTopicAsync("exponent", 1);
+        var records = cluster.RecordsOf("exponent");
+        await cluster.PostAsync(records, """{"key":{"type":"AVRO","schema":"\"long\"","data":1}}""");
+
+        var page = await cluster.GetAsync($"{records}?key=1e99999999999&wait_ms=0");
+
+        Assert.StartsWith("0:1@", page.Body.GetProperty("position").GetString());
+        Assert.Empty(page.Body.GetProperty("data").EnumerateArray());
+    }
+
+    [Fact]
     public async Task The_credentials_in_a_record_of_the_registry_or_of_Connect_are_hidden()
     {
         await cluster.Registry.CallAsync(HttpMethod.Post, "/dek-registry/v1/keks",

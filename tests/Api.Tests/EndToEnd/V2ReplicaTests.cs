@@ -209,7 +209,8 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
     {
         var (successor, consumer) = await TakeOverAfterSecondRecordAsync("named", isSaved: false);
 
-        await PostAsync(successor, consumer + "/offsets", """{"offsets":[{"topic":"named","partition":0,"offset":1}]}""");
+        const string Offsets = """{"offsets":[{"topic":"named","partition":0,"offset":1}]}""";
+        await PostAsync(successor, consumer + "/offsets", Offsets);
         await PostAsync(successor, consumer + "/offsets", null);
 
         Assert.Equal([3], await ReadAsync(successor, consumer, "&max_bytes=1"));
@@ -226,7 +227,8 @@ public sealed class V2ReplicaTests(ClusterFixture cluster) : IClassFixture<Clust
     }
 
     // The successor continues from the state that the topic held after, or just before, the owner's last write.
-    private async Task<(HttpClient Successor, string Consumer)> TakeOverAfterSecondRecordAsync(string name, bool isSaved)
+    private async Task<(HttpClient Successor, string Consumer)> TakeOverAfterSecondRecordAsync(
+        string name, bool isSaved)
     {
         var (owner, successor) = (await StartAsync(), await StartAsync());
         await ProduceAsync(name, 1, 2, 3, 4);

@@ -19,6 +19,7 @@ internal sealed class KeyedSender(
     private const int MaxBatchBytes = 1024 * 1024;
 
     private readonly ClusterGateway _gateway = services.GetRequiredService<ClusterGateway>();
+    private readonly RecordProducer _producer = services.GetRequiredService<RecordProducer>();
     private readonly SequenceSlots _slots = services.GetRequiredService<SequenceSlots>();
     private readonly List<ProducerRecord> _records = [];
     private readonly List<TaskCompletionSource<RecordMetadata>> _results = [];
@@ -51,6 +52,12 @@ internal sealed class KeyedSender(
             return;
         plan ??= await ClaimAsync(await NewPlanAsync());
         var outcomes = await WriteAsync(plan, isRetry: !request.OwnsClaim);
+        if (outcomes.Any(outcome => outcome.Error?.Code == ErrorCode.UnknownTopicOrPartition)
+            && await IsForDeletedTopicAsync(plan))
+        {
+            plan = await ClaimAsync(await NewPlanAsync());
+            outcomes = await WriteAsync(plan, isRetry: !request.OwnsClaim);
+        }
         if (outcomes.Any(outcome => outcome.IsOutOfSequence))
         {
             // Either the response is stored and the producer id has moved on, or the leader never stored the batch.
@@ -75,9 +82,17 @@ internal sealed class KeyedSender(
             50301, $"The {IdempotencyMiddleware.Header} was lost before any record was sent. Retry the request.");
     }
 
+    // True if the topic was created again without the plan's partitions, so that it cannot have any of the records.
+    private async Task<bool> IsForDeletedTopicAsync(ProducePlan plan)
+    {
+        var current = await _producer.RefreshTopicAsync(topic, force: true);
+        return current.Id != topic.Id && plan.Batches.All(batch => current.Partition(batch.Partition) is null);
+    }
+
     private async Task<ProducePlan> NewPlanAsync()
     {
-        var layout = BatchLayout.Of(_records, topic, options.Partitioner, await BatchLimitAsync());
+        var current = await _producer.RefreshTopicAsync(topic, force: false);
+        var layout = BatchLayout.Of(_records, current, options.Partitioner, await BatchLimitAsync());
         var batches = await Task.WhenAll(layout.Partitions.Select(NewBatchAsync));
         _ownSlots.UnionWith(batches.Select(batch => batch.Slot));
         var nowMs = options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();

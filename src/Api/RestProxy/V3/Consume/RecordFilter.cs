@@ -91,6 +91,19 @@ internal sealed class RecordFilter
         if (TryParse(json.WrittenSpan.ToArray()) is not { } decoded)
             return false;
         return (decoded.ValueKind == JsonValueKind.String && decoded.ValueEquals(_key))
-            || (_keyJson is { } wanted && JsonElement.DeepEquals(decoded, wanted));
+            || (_keyJson is { } wanted && AreEqual(decoded, wanted));
+    }
+
+    private static bool AreEqual(JsonElement decoded, JsonElement wanted)
+    {
+        try
+        {
+            return JsonElement.DeepEquals(decoded, wanted);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            // DeepEquals cannot compare a number whose exponent exceeds 32 bits.
+            return false;
+        }
     }
 }
