@@ -178,6 +178,31 @@ public sealed class RestCallerTests(SecuredCluster cluster) : IClassFixture<Secu
     }
 
     [Fact]
+    public async Task A_retry_of_backdated_records_fails_if_the_caller_may_not_read_the_topic()
+    {
+        var configs = new Dictionary<string, string?> { ["max.message.bytes"] = "500", ["retention.ms"] = "-1" };
+        await cluster.Admin.CreateTopicsAsync([new NewTopic("blind", 2, 1) { Configs = configs }]).ThrowIfAnyFailed();
+        var write = new AclBinding(
+            AclResourceType.Topic, "blind", AclPatternType.Literal, "User:alice", AclBinding.Wildcard,
+            AclOperation.Write, AclPermission.Allow);
+        await cluster.Admin.CreateAclsAsync([write]);
+        using var alice = cluster.Rest(SecuredCluster.Alices);
+        alice.DefaultRequestHeaders.Add("Idempotency-Key", "blind");
+        // The second record is too large, so the request stays incomplete.
+        var body = $$$"""
+            {"records":[{"partition_id":0,"timestamp":"2020-01-01T00:00:00Z","value":{"type":"JSON","data":1}},
+            {"partition_id":1,"value":{"type":"STRING","data":"{{{new string('x', 1_000)}}}"}}]}
+            """;
+        const string Path = "/v3/topics/blind/records:batch";
+        await Eventually.EqualAsync(413, async () => (await alice.CallAsync(HttpMethod.Post, Path, body)).Status);
+
+        var retry = await alice.CallAsync(HttpMethod.Post, Path, body);
+
+        Assert.Equal(409, retry.Status);
+        Assert.Contains("Read ACL", retry.Body.Text());
+    }
+
+    [Fact]
     public async Task A_stream_is_rejected_with_its_status_if_the_caller_may_only_describe_the_topic_or_the_group()
     {
         AclBinding Describe(AclResourceType type) =>

@@ -158,6 +158,24 @@ public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixtu
     }
 
     [Fact]
+    public async Task A_retry_relies_on_unexpired_producer_state_if_its_backdated_record_was_deleted()
+    {
+        await CreateLimitedTopicAsync("recent", partitions: 2, maxMessageBytes: 500);
+        var body = $$$"""
+            {"records":[{"partition_id":0,"timestamp":"{{{DateTime.UtcNow.AddHours(-1):s}}}Z","value":null},
+            {"partition_id":1,"value":{"type":"STRING","data":"{{{new string('x', 1_000)}}}"}}]}
+            """;
+        await PostAsync(cluster.Rest, "/v3/topics/recent/records:batch", body, "key");
+        await cluster.PostAsync(
+            cluster.RecordsOf("recent") + ":delete", """{"data":[{"partition_id":0,"offset":1}]}""");
+
+        var retry = await PostAsync(cluster.Other, "/v3/topics/recent/records:batch", body, "key");
+
+        Assert.Contains("1 of the 2 records were written", retry.Text);
+        Assert.Empty(await cluster.ValuesAsync("recent"));
+    }
+
+    [Fact]
     public async Task Keys_work_after_their_topic_was_created_again()
     {
         await cluster.CreateTopicAsync("renewed", 1);
