@@ -11,7 +11,7 @@ API_OPTIONS = flags(registry_port=0, rest_port=0, produce_batch_maximum_entries=
 
 
 def measure(run: Run) -> None:
-    for workload in ["single", "stream", "batch", "v2", "avro", "lookups", "known"]:
+    for workload in ["single", "single-1k", "stream", "batch", "v2", "avro", "lookups", "known"]:
         for side in run.turns(run.builds):
             measure_workload(run, side, workload)
 

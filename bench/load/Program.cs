@@ -3,6 +3,7 @@ using Platform.Load.Broker;
 using Platform.Load.Clients;
 using Platform.Load.Dashboard;
 using Platform.Load.Http;
+using Platform.Load.Queues;
 
 // The .NET workloads of bench/run. Each process takes one measurement.
 Func<Task> run;
@@ -16,11 +17,14 @@ try
         "api-versions" => LoadPlan.From(options).ApiVersionsAsync,
         "start" => new StartRun(options).RunAsync,
         "http" => new Setting(options).RunAsync,
+        "queue-workers" => new QueueWorkers(options).RunAsync,
+        "webhook-endpoint" => new WebhookEndpoint().RunAsync,
         "client" => new ClientRun(options).RunAsync,
         "cluster" => new SimulatedCluster(options.Number("topics", 10_000), options.Number("groups", 5_000)).RunAsync,
         "dashboard" => new Measures(options).RunAsync,
         _ => throw new ArgumentException(
-            "usage: Platform.Load produce|fetch|api-versions|start|http|client|cluster|dashboard [--OPTION VALUE]..."),
+            "usage: Platform.Load produce|fetch|api-versions|start|http|queue-workers|webhook-endpoint|client|cluster"
+            + "|dashboard [--OPTION VALUE]..."),
     };
     options.EnsureAllKnown();
 }

@@ -12,10 +12,11 @@ namespace Platform.Load.Http;
 internal sealed class BlockingHttp : IDisposable
 {
     private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-    private readonly byte[] _buffer = new byte[64 * 1024];
+    private readonly byte[] _buffer;
 
-    public BlockingHttp(string server)
+    public BlockingHttp(string server, int bufferBytes = 64 * 1024)
     {
+        _buffer = new byte[bufferBytes];
         var at = server.LastIndexOf(':');
         _socket.Connect(IPAddress.Parse(server[..at]), int.Parse(server[(at + 1)..], CultureInfo.InvariantCulture));
     }
@@ -24,6 +25,28 @@ internal sealed class BlockingHttp : IDisposable
     /// <returns>Bytes of the answer's body, counting the frames of chunks.</returns>
     public long Send(ReadOnlySpan<byte> request)
     {
+        var (head, end) = SendAndReadHead(request);
+        var at = _buffer.AsSpan(0, head).IndexOf("Content-Length: "u8);
+        return at < 0 ? ReadChunks(head + 4, end) : ReadBody(at + 16, end - head - 4);
+    }
+
+    /// <summary>Returns the body of a 2xx response with a Content-Length. It is valid until the next request.</summary>
+    public ReadOnlySpan<byte> Exchange(ReadOnlySpan<byte> request)
+    {
+        var (head, end) = SendAndReadHead(request);
+        var at = _buffer.AsSpan(0, head).IndexOf("Content-Length: "u8);
+        if (at < 0 || !Utf8Parser.TryParse(_buffer.AsSpan(at + 16), out int length, out _))
+            throw new InvalidDataException("the response has no Content-Length");
+        var body = _buffer.AsSpan(head + 4, length);
+        for (var read = end - head - 4; read < length;)
+            read += Receive(body[read..]);
+        return body;
+    }
+
+    public void Dispose() => _socket.Dispose();
+
+    private (int HeadBytes, int ReadBytes) SendAndReadHead(ReadOnlySpan<byte> request)
+    {
         _socket.Send(request);
         var end = 0;
         int head;
@@ -31,11 +54,8 @@ internal sealed class BlockingHttp : IDisposable
             end += Receive(_buffer.AsSpan(end));
         if (!_buffer.AsSpan(0, end).StartsWith("HTTP/1.1 2"u8))
             throw new InvalidDataException(System.Text.Encoding.UTF8.GetString(_buffer, 0, end));
-        var at = _buffer.AsSpan(0, head).IndexOf("Content-Length: "u8);
-        return at < 0 ? ReadChunks(head + 4, end) : ReadBody(at + 16, end - head - 4);
+        return (head, end);
     }
-
-    public void Dispose() => _socket.Dispose();
 
     private long ReadBody(int digits, long read)
     {

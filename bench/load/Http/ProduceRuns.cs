@@ -14,14 +14,14 @@ internal static class ProduceRuns
     private const int RecordsPerChunk = 500;
     private const string Json = "application/json";
 
-    public static async Task SingleAsync(Setting setting)
+    public static async Task SingleAsync(Setting setting, int recordBytes = RecordBytes)
     {
         var path = await setting.TopicAsync("bench-single", 4) + "/records";
-        var body = $$$"""{"value":{"type":"STRING","data":"{{{new string('x', RecordBytes)}}}"}}""";
+        var body = $$$"""{"value":{"type":"STRING","data":"{{{new string('x', recordBytes)}}}"}}""";
         var (requests, p99) = Rates.Measure(setting.Rest, Connections, setting.Seconds,
             _ => RawHttp.Request("POST", setting.Rest, path, Json, body));
-        Figure.Print("v3 produce, single 100-byte records, 16 connections: records/s", requests);
-        Figure.Print("v3 produce, single 100-byte records, 16 connections: p99, ms", p99);
+        Figure.Print($"v3 produce, single {recordBytes:N0}-byte records, 16 connections: records/s", requests);
+        Figure.Print($"v3 produce, single {recordBytes:N0}-byte records, 16 connections: p99, ms", p99);
     }
 
     public static async Task BatchAsync(Setting setting)

@@ -23,6 +23,7 @@ internal sealed class Setting(Arguments options)
     public Task RunAsync() => _run switch
     {
         "single" => ProduceRuns.SingleAsync(this),
+        "single-1k" => ProduceRuns.SingleAsync(this, recordBytes: 1_000),
         "batch" => ProduceRuns.BatchAsync(this),
         "stream" => ProduceRuns.StreamAsync(this),
         "v2" => ConsumeRuns.V2Async(this),
