@@ -4,6 +4,7 @@ using System.Text.Unicode;
 using Platform.Api.Http;
 using Platform.Api.Serialization;
 using Platform.Client.Consuming;
+using Platform.Protocol.Compression;
 using Platform.Protocol.Records;
 using Platform.Serialization.Values;
 
@@ -26,7 +27,8 @@ internal sealed class RecordPage : IDisposable
         SkipValidation = true,
     };
 
-    private readonly ArrayBufferWriter<byte> _buffer = new();
+    // A typical response belongs on the large object heap, where allocations cause full collections.
+    private readonly PooledBuffer _buffer = new();
     private readonly ArrayBufferWriter<byte> _key = new();
     private readonly ArrayBufferWriter<byte> _value = new();
     private readonly Utf8JsonWriter _json;
@@ -83,10 +85,14 @@ internal sealed class RecordPage : IDisposable
         _json.WriteEndArray();
         _json.Flush();
         context.Response.ContentType = _format.MediaType();
-        await AnswerBody.WriteAsync(context, _buffer.WrittenMemory);
+        await AnswerBody.WriteAsync(context, _buffer.Written);
     }
 
-    public void Dispose() => _json.Dispose();
+    public void Dispose()
+    {
+        _json.Dispose();
+        _buffer.Dispose();
+    }
 
     private void WriteMore(in ConsumeResult record)
     {

@@ -293,7 +293,8 @@ internal sealed class ConsumerInstance : IRebalanceListener
         if (_consumer.LastTruncation is { } truncation && truncation != before)
             _logger.WentBack(truncation.Partition, truncation.Position, truncation.EndOffset, Settings.Group, Settings.Name);
         // A rebalance may have moved partitions whose records were fetched before.
-        _deliveries.Drop(one => !_consumer.Assignment.Contains(one));
+        var assigned = _consumer.Assignment.ToHashSet();
+        _deliveries.Drop(one => !assigned.Contains(one));
     }
 
     private void RestartReplacedTopics()
