@@ -42,7 +42,8 @@ internal static class StoredSecrets
         {
             return hasLayout(JsonElement.Parse(value));
         }
-        catch (JsonException)
+        // The second is thrown for a member name with half of a surrogate pair.
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
             return false;
         }
