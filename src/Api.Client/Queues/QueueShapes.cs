@@ -31,6 +31,6 @@ public sealed record QueueStatus(
     long? Backlog, long InFlight, long Delayed, long? DeadLetters, DateTimeOffset? OldestMessageAt,
     IReadOnlyList<QueueFailure> RecentFailures, string? Error = null);
 
-/// <summary>A failed attempt. For a redriven message, the partition and offset are those of its dead letter.</summary>
+/// <summary>A failed attempt. The partition and offset are those of the record in the queue's topic.</summary>
 public sealed record QueueFailure(
     DateTimeOffset FailedAt, int PartitionId, long Offset, bool IsRedriven, int Attempt, string? Error = null);

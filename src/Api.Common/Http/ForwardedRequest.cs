@@ -1,7 +1,6 @@
 using System.Net.Security;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
-using Platform.Api.Kafka;
 using MediaTypeHeaderValue = System.Net.Http.Headers.MediaTypeHeaderValue;
 
 namespace Platform.Api.Http;
@@ -47,9 +46,8 @@ internal static class ForwardedRequest
     }
 
     /// <summary>This process's value of <see cref="RegistryGroupHeader"/>.</summary>
-    public static async ValueTask<string> RegistryGroupAsync(
-        ApiOptions options, ClusterGateway gateway, CancellationToken cancellation) =>
-        Uri.EscapeDataString($"{await gateway.ClusterIdAsync(cancellation)}/{options.RegistryGroupId}");
+    public static string RegistryGroupOf(ApiOptions options, string clusterId) =>
+        Uri.EscapeDataString($"{clusterId}/{options.RegistryGroupId}");
 
     /// <summary>Passes on what a caller has logged in with.</summary>
     /// <exception cref="ProblemException">50003 when it could be read on its way.</exception>

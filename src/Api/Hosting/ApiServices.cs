@@ -56,6 +56,7 @@ internal static class ApiServices
         .AddSingleton<WebhookCreators>()
         .AddScoped<QueueAccess>()
         .AddScoped<QueueMessages>()
+        .AddScoped<DeletedBacklog>()
         .AddScoped<QueueReceivers>()
         .AddScoped<QueueGroups>()
         .AddScoped<QueueAdmin>()

@@ -1,6 +1,7 @@
 using Platform.Api.Queues;
 using Platform.Api.Tests.EndToEnd;
 using Platform.Client.Consuming;
+using Platform.Client.Producing;
 using Platform.Client.Sharing;
 
 namespace Platform.Api.Tests.Queues;
@@ -44,6 +45,36 @@ public sealed class DeadLetterTests(TwoProxiesFixture cluster) : IClassFixture<T
         Assert.Empty(await cluster.ValuesAsync("chosen"));
         Assert.Equal(2, (await queue.ListDeadLettersAsync("max_records=1")).NextOffset);
         Assert.Equal(2, (await queue.DescribeAsync()).Status.DeadLetters);
+    }
+
+    [Fact]
+    public async Task Emptying_the_dead_letter_topic_after_a_redrive_loses_nothing()
+    {
+        var queue = await TestQueue.CreateAsync(cluster, new("tidy"), records: 1);
+        await queue.SettleAllAsync("reject", await queue.ReceiveOneAsync());
+        await queue.UntilDeadLettersAsync(1);
+        await queue.RedriveAsync(new(All: true));
+
+        await cluster.PostAsync($"{cluster.RecordsOf("dlq.tidy")}:delete", """{"data":[{"partition_id":0,"offset":1}]}""");
+
+        Assert.Equal(0, TestQueue.NumberOf(await queue.ReceiveOneAsync()));
+    }
+
+    [Fact]
+    public async Task A_record_that_is_too_large_for_an_existing_dead_letter_topic_can_be_redriven()
+    {
+        await cluster.PostAsync($"{cluster.Cluster}/topics",
+            """{"topic_name":"dlq.large","partitions_count":1,"configs":[{"name":"max.message.bytes","value":"2000"}]}""");
+        var queue = await TestQueue.CreateAsync(cluster, new("large"), records: 0);
+        var value = new string('x', 5_000);
+        await using var producer = cluster.Nodes.Producer();
+        await producer.SendAsync(new ProducerRecord("large", Encoding.UTF8.GetBytes(value)));
+
+        await queue.SettleAllAsync("reject", await queue.ReceiveOneAsync());
+
+        Assert.Contains("max.message.bytes", (await queue.UntilDeadLettersAsync(1))[0].Error);
+        await queue.RedriveAsync(new(All: true));
+        Assert.Equal(value, (await queue.ReceiveOneAsync()).Value!.Data!.Value.GetString());
     }
 
     [Fact]

@@ -94,6 +94,30 @@ public sealed class QueueTests(TwoProxiesFixture cluster) : IClassFixture<TwoPro
     }
 
     [Fact]
+    public async Task A_deleted_backlog_is_reported()
+    {
+        var queue = await TestQueue.CreateAsync(cluster, new("expired"), records: 4);
+        await cluster.PostAsync($"{cluster.RecordsOf("expired")}:delete", """{"data":[{"partition_id":0,"offset":3}]}""");
+
+        Assert.Equal(3, (await queue.ReceiveOneAsync()).Offset);
+
+        await Eventually.AssertAsync(async () => Assert.Equal(
+            "Offsets 0 to 2 were deleted before the queue received them.",
+            Assert.Single((await queue.DescribeAsync()).Status.RecentFailures).Error));
+    }
+
+    [Fact]
+    public async Task A_value_with_an_invalid_member_name_is_delivered_unchanged()
+    {
+        const string Value = """{"properties":{"\ud800aaaaaaaaaa.class":1}}""";
+        var queue = await TestQueue.CreateAsync(cluster, new("surrogate"), records: 0);
+        await using var producer = cluster.Nodes.Producer();
+        await producer.SendAsync(new ProducerRecord("surrogate", Encoding.UTF8.GetBytes(Value)));
+
+        Assert.Equal(Value, (await queue.ReceiveOneAsync()).Value!.Data!.Value.GetString());
+    }
+
+    [Fact]
     public async Task Aborted_records_are_not_delivered()
     {
         var queue = await TestQueue.CreateAsync(cluster, new("aborted"), records: 0);
@@ -192,6 +216,7 @@ public sealed class QueueTests(TwoProxiesFixture cluster) : IClassFixture<TwoPro
     [InlineData("POST", "/messages:retry", """{"receipts":[],"delay_ms":-1}""", 422, "delay_ms is -1")]
     [InlineData("POST", "/messages:acknowledge", """{"receipts":null}""", 422, "receipts")]
     [InlineData("POST", "/dead-letters:redrive", """{"offsets":[]}""", 422, "either offsets or")]
+    [InlineData("POST", "/dead-letters:redrive?dry_run=true", """{"all":true}""", 422, "no query parameters")]
     [InlineData("PUT", "/webhook", """{"url":"localhost/hook"}""", 422, "http://")]
     public async Task Bad_input_gets_an_error_that_names_it(string method, string path, string body, int status, string text)
     {

@@ -19,7 +19,7 @@ internal sealed class ForwardedMiddleware(RequestDelegate next, ApiOptions optio
     private async Task RunForGroupAsync(HttpContext context, string group)
     {
         var gateway = services.GetRequiredService<ClusterGateway>();
-        if (group != await ForwardedRequest.RegistryGroupAsync(options, gateway, context.RequestAborted))
+        if (group != ForwardedRequest.RegistryGroupOf(options, await gateway.ClusterIdAsync(context.RequestAborted)))
         {
             throw new ProblemException(
                 StatusCodes.Status421MisdirectedRequest, "This schema registry belongs to another cluster or group.");

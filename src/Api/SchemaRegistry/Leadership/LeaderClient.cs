@@ -55,7 +55,7 @@ internal sealed class LeaderClient(ListenerTls tls, ApiOptions options, ClusterG
     private async Task<ForwardedAnswer> SendAsync(
         RegistryIdentity leader, HttpRequestMessage request, CancellationToken cancellation)
     {
-        var group = await ForwardedRequest.RegistryGroupAsync(options, gateway, cancellation);
+        var group = ForwardedRequest.RegistryGroupOf(options, await gateway.ClusterIdAsync(cancellation));
         request.Headers.Add(ForwardedRequest.RegistryGroupHeader, group);
         using var response = await _http.SendAsync(request, cancellation);
         if (leader.MarksResponses && !response.Headers.Contains(ForwardHeader))

@@ -33,7 +33,7 @@ internal static class QueueReport
         Output.Line("");
         output.Rows(queue.Status.RecentFailures,
             ("FAILED AT", failure => TimeOf(failure.FailedAt)),
-            ("TOPIC", failure => failure.IsRedriven ? queue.DeadLetterTopicName : queue.TopicName),
+            ("TOPIC", _ => queue.TopicName),
             ("PARTITION", failure => failure.PartitionId),
             ("OFFSET", failure => failure.Offset),
             ("ATTEMPT", failure => failure.Attempt),

@@ -1,5 +1,6 @@
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Queues.State;
+using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Network;
 
@@ -13,8 +14,23 @@ internal sealed class DeadLetterTopics(ApiOptions options, ClusterGateway gatewa
 
     public KafkaCluster Cluster => gateway.Admin.Cluster;
 
-    public Task WriteAsync(QueueDefinition queue, DeadLetterRecord letter) =>
-        _producer.SendAsync(letter.ToRecord(queue), CancellationToken.None).AsTask();
+    public async Task WriteAsync(QueueDefinition queue, DeadLetterRecord letter)
+    {
+        try
+        {
+            await _producer.SendAsync(letter.ToRecord(queue), CancellationToken.None);
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.MessageTooLarge && letter.HasCopy)
+        {
+            // A topic that the queue did not create can have a lower limit. A redrive then reads the original.
+            await WriteAsync(queue, letter with
+            {
+                Original = letter.Original with { Key = null, Value = null, Headers = default },
+                HasCopy = false,
+                Error = $"[no copy: the record exceeds max.message.bytes of {queue.DeadLetters.Topic}] {letter.Error}",
+            });
+        }
+    }
 
     /// <summary>The id and the offsets of a queue's dead-letter topic.</summary>
     public async Task<(string TopicId, OffsetRange Range)> DescribeAsync(

@@ -12,6 +12,9 @@ internal sealed record DeliveredMessage(QueueMessage Message, ConsumeResult Reco
     /// <summary>True if the record is no longer in the log. Only its location is set then.</summary>
     public bool IsDeleted { get; init; }
 
+    public static QueueMessage LocationOf(ConsumeResult record) =>
+        new(record.TopicPartition.Partition, record.Offset, record.Timestamp);
+
     /// <summary>The same in every attempt, and after a redrive or a restore. It is valid as a webhook-id.</summary>
     public string IdIn(QueueDefinition queue) => string.Create(CultureInfo.InvariantCulture,
         $"msg_{queue.Id:x}_{Record.TopicPartition.Partition}_{Record.Offset}_{Record.Timestamp:x}");

@@ -26,6 +26,7 @@ internal sealed class QueueReceiver
     private readonly QueueDefinition _queue;
     private readonly QueueLog _log;
     private readonly QueueMessages _messages;
+    private readonly DeletedBacklog _deleted;
     private readonly TimeProvider _time;
     private readonly Wakeup _wakeup;
     private readonly ShareMember _member;
@@ -38,11 +39,13 @@ internal sealed class QueueReceiver
     private long _lastUsedMs;
     private bool _isClosed;
 
-    public QueueReceiver(QueueDefinition queue, QueueLog log, QueueMessages messages, ConsumerOptions consumer)
+    public QueueReceiver(
+        QueueDefinition queue, QueueLog log, QueueMessages messages, DeletedBacklog deleted, ConsumerOptions consumer)
     {
         _queue = queue;
         _log = log;
         _messages = messages;
+        _deleted = deleted;
         _time = consumer.TimeProvider;
         _wakeup = new Wakeup(_time);
         _member = new ShareMember(queue, consumer, _wakeup.Set);
@@ -228,6 +231,7 @@ internal sealed class QueueReceiver
     // The order keeps every record through a crash: store the lease, accept the record in the share group, respond.
     private async Task AdmitAsync(ShareSession session, List<ConsumeResult> records)
     {
+        _deleted.Check(_queue, records);
         var portions = Distribute(records);
         var admissions = portions.ConvertAll(portion => AdmitAsync(portion.Records, portion.Receive?.Lease));
         await Background.WhenEnded(Task.WhenAll(admissions));
@@ -245,8 +249,7 @@ internal sealed class QueueReceiver
 
     private async Task<List<DeliveredMessage>> AdmitAsync(List<ConsumeResult> records, Lease? lease)
     {
-        var messages = records.ConvertAll(static record =>
-            new QueueMessage(record.TopicPartition.Partition, record.Offset, record.Timestamp));
+        var messages = records.ConvertAll(DeliveredMessage.LocationOf);
         var admitted = await _log.ExecuteAsync(_queue, new AdmitMessages(messages, lease));
         if (!admitted[0].IsHeld)
             return [];

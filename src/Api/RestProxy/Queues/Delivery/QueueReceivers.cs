@@ -5,7 +5,8 @@ using Platform.Api.RestProxy.Queues.Storage;
 namespace Platform.Api.RestProxy.Queues.Delivery;
 
 /// <summary>The receivers of one caller. Each starts with a receive, and ends by itself.</summary>
-internal sealed class QueueReceivers(QueueLog log, QueueMessages messages, ClusterGateway gateway) : IAsyncDisposable
+internal sealed class QueueReceivers(
+    QueueLog log, QueueMessages messages, DeletedBacklog deleted, ClusterGateway gateway) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -37,7 +38,7 @@ internal sealed class QueueReceivers(QueueLog log, QueueMessages messages, Clust
                 return;
             foreach (var (id, _) in _byQueueId.Where(static one => one.Value.Run.IsCompleted).ToList())
                 _byQueueId.Remove(id);
-            var receiver = new QueueReceiver(queue, log, messages, gateway.Consumer);
+            var receiver = new QueueReceiver(queue, log, messages, deleted, gateway.Consumer);
             receiver.TryAdd(receive);
             // The receiver outlives this request, and must not continue its trace.
             using (ExecutionContext.SuppressFlow())

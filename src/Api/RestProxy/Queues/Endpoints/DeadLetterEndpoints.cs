@@ -109,7 +109,7 @@ internal static class DeadLetterEndpoints
                 continue;
             matches++;
             if (chosen is not null || letter.Redrives < QueueLimits.MaxRedrives)
-                letters.Add(new(stored.TopicPartition.Partition, offset, stored.Timestamp) { IsRedriven = true });
+                letters.Add(DeliveredMessage.LocationOf(letter.Original) with { LetterOffset = stored.Offset });
         }
         return (letters, chosen?.Count ?? matches);
     }

@@ -11,9 +11,7 @@ namespace Platform.Api.RestProxy.Queues.Endpoints;
 internal sealed class DeadLetterScan(
     QueueDefinition queue, KafkaCluster cluster, RedrivenOffsets redriven, OffsetRange range)
 {
-    private const int FetchBytes = 256 * 1024;
-
-    private Queue<ConsumeResult> _fetched = [];
+    private readonly RecordCache _records = new(cluster);
     private long _position = redriven.FirstOpenFrom(range.Start);
 
     public QueueDefinition Queue => queue;
@@ -46,14 +44,8 @@ internal sealed class DeadLetterScan(
     {
         var offset = _position;
         SkipTo(offset + 1);
-        while (_fetched.TryPeek(out var passed) && passed.Offset < offset)
-            _fetched.Dequeue();
-        if (_fetched.Count == 0)
-        {
-            var fetch = await RecordLookup.ReadAsync(cluster, queue.DeadLetters, offset, FetchBytes, cancellation);
-            _fetched = new(fetch.Records);
-        }
-        if (!_fetched.TryPeek(out var stored) || stored.Offset != offset)
+        cancellation.ThrowIfCancellationRequested();
+        if (await _records.FindAsync(queue.DeadLetters, offset) is not { } stored)
             return null;
         return DeadLetterRecord.Parse(queue, stored) is { } letter ? (stored, letter) : null;
     }

@@ -41,11 +41,15 @@ internal sealed class QueueAdmin(
         var group = await groups.FindAsync(name, cancellation);
 
         var oldDeadLetters = await PrepareDeadLettersAsync(queue, topic, cancellation);
+        var define = new DefineQueue(queue.Topic, queue.Policy, oldDeadLetters);
         if (existing is null || group is null)
+        {
             await StartGroupAsync(queue, topic, start, cancellation);
+            define = define with { StartOffsets = await groups.StartOffsetsAsync(queue, cancellation) };
+        }
         await groups.ConfigureAsync(queue, cancellation);
         await log.OpenAsync(cancellation);
-        if (await log.TryExecuteAsync(queue, new DefineQueue(queue.Topic, queue.Policy, oldDeadLetters)) is null)
+        if (await log.TryExecuteAsync(queue, define) is null)
             throw HasOtherTopic(name);
         return existing is null;
     }

@@ -15,7 +15,7 @@ internal static class QueueEndpoints
     public static void MapQueues(this RouteGroupBuilder v3)
     {
         v3.MapGet("/queues", ListAsync).WithName("listQueues").WithSummary("List queues");
-        var queue = v3.MapGroup("/queues/{queueName}");
+        var queue = v3.MapGroup("/queues/{queueName}").AddEndpointFilter(RejectQuery);
         queue.MapPut("", PutAsync).WithName("putQueue").Takes<PutQueueRequest>()
             .WithSummary("Create or change a queue");
         queue.MapGet("", GetAsync).WithName("getQueue").WithSummary("Describe a queue");
@@ -24,6 +24,15 @@ internal static class QueueEndpoints
         queue.MapMessages();
         queue.MapDeadLetters();
         queue.MapWebhook();
+    }
+
+    // An ignored ?dry_run=true would redrive.
+    private static ValueTask<object?> RejectQuery(EndpointFilterInvocationContext call, EndpointFilterDelegate next)
+    {
+        var request = call.HttpContext.Request;
+        if (request.Query.Count > 0 && !HttpMethods.IsGet(request.Method))
+            throw ProblemException.Invalid("This route takes no query parameters. Pass its fields in the JSON body.");
+        return next(call);
     }
 
     private static async Task<V3Answer<QueueList>> ListAsync(

@@ -47,19 +47,25 @@ internal sealed class QueueGroups(ClusterGateway gateway, TimeProvider time)
         return group;
     }
 
+    /// <summary>The group's start offsets in the queue's topic, by partition.</summary>
+    public async Task<Dictionary<int, long>> StartOffsetsAsync(QueueDefinition queue, CancellationToken cancellation)
+    {
+        var partitions = await Admin.Cluster.RetryAsync(
+            token => Admin.DescribeSharePartitionsAsync(queue.Name, token, requiresAll: true), cancellation);
+        return partitions.Where(one => one.Key.Topic == queue.Topic)
+            .ToDictionary(static one => one.Key.Partition, static one => one.Value.StartOffset);
+    }
+
     /// <summary>Sets where the group starts. Returns null on success, and otherwise the reason.</summary>
     public async Task<string?> TryStartAsync(
         QueueDefinition queue, TopicMetadata topic, QueueStart start, CancellationToken cancellation)
     {
         var name = queue.Name;
         var wanted = await OffsetsAsync(topic, start, cancellation);
-        var current = await FindAsync(name, cancellation) is null
-            ? []
-            : await Admin.Cluster.RetryAsync(
-                token => Admin.DescribeSharePartitionsAsync(name, token, requiresAll: true), cancellation);
-        if (wanted.All(one => current.GetValueOrDefault(one.Key)?.StartOffset == one.Value.Offset))
+        var current = await FindAsync(name, cancellation) is null ? [] : await StartOffsetsAsync(queue, cancellation);
+        if (wanted.All(one => current.GetValueOrDefault(one.Key.Partition, -1) == one.Value.Offset))
             return null;
-        var isAhead = wanted.Any(one => current.GetValueOrDefault(one.Key)?.StartOffset > one.Value.Offset);
+        var isAhead = wanted.Any(one => current.GetValueOrDefault(one.Key.Partition) > one.Value.Offset);
         if (isAhead && start == QueueStart.Unspecified && await WasQueueAsync(queue, cancellation))
         {
             return $"The share group '{name}' seems to be from a queue whose state is lost, so it may have passed "

@@ -17,6 +17,7 @@ namespace Platform.Api.RestProxy.Queues.State;
 [JsonDerivedType(typeof(ClaimMessages), "claim")]
 [JsonDerivedType(typeof(SettleMessages), "settle")]
 [JsonDerivedType(typeof(RedriveMessages), "redrive")]
+[JsonDerivedType(typeof(ReportDeleted), "report_deleted")]
 [JsonDerivedType(typeof(SnapshotPart), "snapshot")]
 internal abstract record QueueCommand
 {
@@ -29,7 +30,9 @@ internal abstract record QueueCommand
 }
 
 /// <summary>Creates a queue, or changes the policy of the queue that has this name and topic.</summary>
-internal sealed record DefineQueue(string Topic, RetryPolicy Policy, RedrivenOffsets OldDeadLetters) : QueueCommand;
+internal sealed record DefineQueue(
+    string Topic, RetryPolicy Policy, RedrivenOffsets OldDeadLetters, Dictionary<int, long>? StartOffsets = null)
+    : QueueCommand;
 
 internal sealed record MarkDeleting(bool IsDeleting) : QueueCommand;
 
@@ -54,6 +57,9 @@ internal sealed record SettleMessages(
 internal sealed record RedriveMessages(string TopicId, long LogStartOffset, IReadOnlyList<QueueMessage> Letters)
     : QueueCommand;
 
+/// <summary>Adds a failure for offsets that were deleted before the queue received them.</summary>
+internal sealed record ReportDeleted(int Partition, OffsetRange Offsets) : QueueCommand;
+
 /// <summary>One of the records that together hold the state before <paramref name="Offset"/>.</summary>
 internal sealed record SnapshotPart(
     Guid SnapshotId, long Offset, int Index, bool IsLast, QueueImage? Image = null,
@@ -62,7 +68,7 @@ internal sealed record SnapshotPart(
 /// <summary>The state of a queue apart from its messages.</summary>
 internal sealed record QueueImage(
     QueueDefinition Definition, long NextId, RedrivenOffsets Redriven, IReadOnlyList<QueueFailure> Failures,
-    PusherStatus? Pusher = null);
+    Dictionary<int, long> NextOffsets, PusherStatus? Pusher = null);
 
 /// <summary>The holder of a delivery: a worker for a time, or a pusher for as long as it owns the webhook.</summary>
 internal sealed record Lease(int TimeoutMs, Guid? Pusher = null);

@@ -42,11 +42,13 @@ internal readonly record struct QueueMessage(int Partition, long Offset, long Ti
 
     public MessageState State { get; init; }
 
-    /// <summary>True if the record is a dead letter, and so in the dead-letter topic.</summary>
-    public bool IsRedriven { get; init; }
+    /// <summary>The offset of the dead letter from which the message was redriven, or -1.</summary>
+    public long LetterOffset { get; init; } = -1;
 
     /// <summary>The error for the dead letter. Null unless <see cref="IsDead"/>.</summary>
     public string? Error { get; init; }
+
+    public bool IsRedriven => LetterOffset >= 0;
 
     public bool IsHeld => State is MessageState.InFlight or MessageState.Pushing;
 
@@ -60,7 +62,7 @@ internal sealed class QueueMessageConverter : JsonConverter<QueueMessage>
     {
         var message = new QueueMessage((int)Next(ref reader), Next(ref reader), Next(ref reader))
         {
-            IsRedriven = Next(ref reader) != 0,
+            LetterOffset = Next(ref reader),
         };
         reader.Read();
         if (reader.TokenType == JsonTokenType.EndArray)
@@ -83,7 +85,7 @@ internal sealed class QueueMessageConverter : JsonConverter<QueueMessage>
         writer.WriteNumberValue(value.Partition);
         writer.WriteNumberValue(value.Offset);
         writer.WriteNumberValue(value.TimestampMs);
-        writer.WriteNumberValue(value.IsRedriven ? 1 : 0);
+        writer.WriteNumberValue(value.LetterOffset);
         // A message has only its location until the queue admits it.
         if (value.Id != 0)
         {

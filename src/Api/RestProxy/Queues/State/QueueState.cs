@@ -16,6 +16,7 @@ internal sealed class QueueState(QueueImage image)
     private const int IdsPerMs = 1_000;
 
     private readonly Queue<QueueFailure> _failures = new(image.Failures);
+    private Dictionary<int, long> _nextOffsets = new(image.NextOffsets);
     private long _nextId = image.NextId;
 
     public QueueDefinition Definition { get; private set; } = image.Definition;
@@ -26,7 +27,10 @@ internal sealed class QueueState(QueueImage image)
 
     public MessageTable Messages { get; } = new();
 
-    public QueueImage ToImage() => new(Definition, _nextId, Redriven, [.. _failures], Pusher);
+    public QueueImage ToImage() => new(Definition, _nextId, Redriven, [.. _failures], new(_nextOffsets), Pusher);
+
+    /// <summary>The offset after the record that was last admitted from a partition.</summary>
+    public long NextOffsetOf(int partition) => _nextOffsets.GetValueOrDefault(partition);
 
     /// <summary>Returns the messages that the command changed, as they are now, or null if it is rejected.</summary>
     public List<QueueMessage>? Apply(QueueCommand command)
@@ -36,6 +40,7 @@ internal sealed class QueueState(QueueImage image)
         {
             case DefineQueue define when define.Topic == Definition.Topic:
                 Definition = Definition with { Policy = define.Policy, IsDeleting = false };
+                _nextOffsets = new(define.StartOffsets ?? _nextOffsets);
                 return [];
             case MarkDeleting mark:
                 Definition = Definition with { IsDeleting = mark.IsDeleting };
@@ -61,6 +66,10 @@ internal sealed class QueueState(QueueImage image)
                 return Settle(settle);
             case RedriveMessages redrive:
                 return Redrive(redrive);
+            case ReportDeleted { Offsets: var (start, end) } deleted:
+                RecordFailure(new QueueMessage(deleted.Partition, start, TimestampMs: 0),
+                    $"Offsets {start} to {end - 1} were deleted before the queue received them.", deleted.AtMs);
+                return [];
             default:
                 return null;
         }
@@ -86,7 +95,10 @@ internal sealed class QueueState(QueueImage image)
         var lease = admit.Lease is not null && IsCurrent(admit.Lease) ? admit.Lease : null;
         var admitted = new List<QueueMessage>(admit.Messages.Count);
         foreach (var message in admit.Messages)
+        {
             admitted.Add(Add(lease is null ? message : Leased(message, lease, admit.AtMs)));
+            _nextOffsets[message.Partition] = message.Offset + 1;
+        }
         return admitted;
     }
 
@@ -176,9 +188,9 @@ internal sealed class QueueState(QueueImage image)
     private List<QueueMessage> Redrive(RedriveMessages redrive)
     {
         var before = Redriven.In(redrive.TopicId);
-        var letters = redrive.Letters.Where(letter => !before.Contains(letter.Offset)).ToList();
+        var letters = redrive.Letters.Where(letter => !before.Contains(letter.LetterOffset)).ToList();
         // The range before the log start offset absorbs the ranges of dead letters that retention has removed.
-        Redriven = before.With(letters.Select(static letter => new OffsetRange(letter.Offset, letter.Offset + 1))
+        Redriven = before.With(letters.Select(static one => new OffsetRange(one.LetterOffset, one.LetterOffset + 1))
             .Append(new OffsetRange(0, redrive.LogStartOffset)));
         return letters.ConvertAll(letter => Add(letter));
     }

@@ -89,7 +89,8 @@ internal sealed class QueueTable
     private QueueState Create(DefineQueue define)
     {
         var definition = new QueueDefinition(define.Queue, define.QueueId, define.Topic, define.Policy);
-        return _queues[define.Queue] = new QueueState(new QueueImage(definition, NextId: 1, define.OldDeadLetters, []));
+        var image = new QueueImage(definition, NextId: 1, define.OldDeadLetters, Failures: [], NextOffsets: []);
+        return _queues[define.Queue] = new QueueState(image);
     }
 
     private void Collect(SnapshotPart part)

@@ -18,7 +18,8 @@ internal sealed class QueueMetrics : IDisposable
     {
         _log = log;
         _messages = _meter.CreateCounter<long>("platform_api_queue_messages_total", "{message}",
-            "Messages that this proxy handled: received, acknowledged, retried, rejected, dead_lettered or redriven.",
+            "Messages that this proxy handled: received, acknowledged, retried, rejected, dead_lettered, redriven, "
+            + "or deleted from the backlog by retention.",
             PrometheusExporter.Labels("queue", "outcome"));
         _meter.CreateObservableGauge("platform_api_queue_unfinished_messages", () => Observe(Unfinished), "{message}",
             "Messages that are in_flight, delayed or due. Records that were never received are the share group's lag.",
@@ -33,7 +34,7 @@ internal sealed class QueueMetrics : IDisposable
 
     private void Count(QueueCommand command, List<QueueMessage> changed)
     {
-        var (outcome, count) = command switch
+        (string outcome, long count) = command switch
         {
             AdmitMessages or ClaimMessages => ("received", changed.Count(static message => message.IsHeld)),
             SettleMessages { Action: SettleAction.Acknowledge } => ("acknowledged", changed.Count),
@@ -41,6 +42,7 @@ internal sealed class QueueMetrics : IDisposable
             SettleMessages { Action: SettleAction.Reject } => ("rejected", changed.Count),
             SettleMessages { Action: SettleAction.Archive } => ("dead_lettered", changed.Count),
             RedriveMessages => ("redriven", changed.Count),
+            ReportDeleted { Offsets: var (start, end) } => ("deleted", end - start),
             _ => ("", 0),
         };
         if (count > 0)

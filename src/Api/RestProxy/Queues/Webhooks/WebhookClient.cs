@@ -48,8 +48,9 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
         }
         catch (HttpRequestException error)
         {
+            var step = error.HttpRequestError == HttpRequestError.SecureConnectionError ? "TLS handshake" : "connection";
             return IsUnsent(error)
-                ? new(PushOutcome.Unreachable, $"The endpoint is unreachable: {error.GetBaseException().Message}")
+                ? new(PushOutcome.Unreachable, $"The {step} failed: {error.GetBaseException().Message}")
                 : new(PushOutcome.NoResponse, $"The endpoint sent no valid response ({error.HttpRequestError}).");
         }
     }
