@@ -59,6 +59,19 @@ public sealed class QueueRecoveryTests : IAsyncLifetime
         await Eventually.AssertAsync(() => queue.SettleAllAsync("extend", held));
     }
 
+    [Fact]
+    public async Task A_running_proxy_restores_the_queues_after_their_topic_was_emptied()
+    {
+        var held = await (await TestQueue.CreateAsync(_cluster, new("jobs"), records: 1)).ReceiveOneAsync();
+        await using var admin = _cluster.Nodes.Admin();
+        await admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new("_rest_queues", 0)] = -1 });
+
+        var (proxy, client) = await _cluster.StartProxyAsync(options => options);
+        await using var _ = proxy;
+
+        await Eventually.AssertAsync(() => new TestQueue("jobs", client).SettleAllAsync("acknowledge", held));
+    }
+
     private async Task UndeleteAsync(string topic)
     {
         var deleted = $"{_cluster.Cluster}/deleted-topics";

@@ -52,6 +52,8 @@ internal sealed class ShareMember : IAsyncDisposable
     {
         get
         {
+            if (_assignedFrom is null)
+                return KafkaException.For(ErrorCode.CoordinatorNotAvailable, $"group {_options.GroupId}");
             if (Sessions.Count == 0)
                 return _metadata.Failure ?? KafkaException.For(ErrorCode.LeaderNotAvailable, $"topic {_topic}");
             return Sessions.All(static session => session.Failure is not null) ? Sessions[0].Failure : null;
@@ -76,7 +78,9 @@ internal sealed class ShareMember : IAsyncDisposable
             _refreshAtMs = _options.NowMs + MetadataMaxAgeMs;
             _metadata.Request(_options.NowMs);
         }
-        if (_cluster.Metadata is var metadata && !ReferenceEquals(metadata, _assignedFrom))
+        // The offsets of a group without members can be reset, so the first fetch waits until this one has joined.
+        var hasJoined = _assignedFrom is not null || _membership.Epoch > 0;
+        if (hasJoined && _cluster.Metadata is var metadata && !ReferenceEquals(metadata, _assignedFrom))
             Assign(metadata);
         var failures = Sessions.Select(static session => session.Failure).Append(_metadata.Failure);
         if (failures.FirstOrDefault(IsPermanent) is { } failure)

@@ -13,7 +13,7 @@ internal enum QueueStart { Unspecified, Earliest, Latest, Group }
 internal sealed class QueueGroups(ClusterGateway gateway, TimeProvider time)
 {
     private const string DeadLetterTopicConfig = "errors.deadletterqueue.topic.name";
-    private const int LeaveTimeoutMs = 5_000;
+    private const int LeaveTimeoutMs = 10_000;
     private static readonly TimeSpan LeaveBackoff = TimeSpan.FromMilliseconds(100);
 
     private static readonly AlterConfig[] ReadConfigs =

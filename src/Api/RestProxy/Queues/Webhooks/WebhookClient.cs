@@ -48,7 +48,8 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
         }
         catch (HttpRequestException error)
         {
-            var step = error.HttpRequestError == HttpRequestError.SecureConnectionError ? "TLS handshake" : "connection";
+            var isTls = error.HttpRequestError == HttpRequestError.SecureConnectionError;
+            var step = isTls ? "TLS handshake" : "connection";
             return IsUnsent(error)
                 ? new(PushOutcome.Unreachable, $"The {step} failed: {error.GetBaseException().Message}")
                 : new(PushOutcome.NoResponse, $"The endpoint sent no valid response ({error.HttpRequestError}).");
