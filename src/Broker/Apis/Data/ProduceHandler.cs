@@ -32,14 +32,11 @@ internal sealed class ProduceHandler(
     {
         if (!Acks.IsValid(request.Acks))
             return new(Fail(request, ErrorCode.InvalidRequiredAcks, ""));
-        var slow = FindSlowInTransaction(request);
-        if (slow is not null && context.Frame?.TryHoldForDisk(ignoreLimit: slow.Io.Appends.CanStart) == false)
-            return new(RefuseAsBusy(request, context));
+        if (FindSlowInTransaction(request) is { } slow)
+            return AppendOnSlowDisk(request, context, slow);
         // While a request waits for the transaction coordinator or the schema registry, later ones of its connection wait behind it.
         if (context.Connection.Appended is { IsCompleted: false } earlier)
             return AppendLater(request, context, earlier, default);
-        if (slow is not null)
-            return AppendLater(request, context, Task.CompletedTask, default);
         var words = gate.AskAsync(request, context);
         return words.IsCompletedSuccessfully
             ? Append(request, context, words.Result)
@@ -53,6 +50,16 @@ internal sealed class ProduceHandler(
             return null;
         return request.TopicData.SelectMany(topic => topic.PartitionData, (topic, data) => Find(topic, data.Index))
             .FirstOrDefault(static partition => partition is { IsLeader: true, Io.IsSlow: true });
+    }
+
+    private ValueTask<ProduceResponse?> AppendOnSlowDisk(ProduceRequest request, RequestContext context, Partition slow)
+    {
+        if (context.Frame is { } frame && !slow.Io.Appends.TryAdmit(frame.TryHoldForDisk))
+            return new(RefuseAsBusy(request, context));
+        var response = AppendLater(request, context, context.Connection.Appended ?? Task.CompletedTask, default);
+        // The request has not queued its append if it waits for an earlier one, or if the disk is fast again.
+        slow.Io.Appends.ReleaseStart();
+        return response;
     }
 
     private ProduceResponse? RefuseAsBusy(ProduceRequest request, RequestContext context)

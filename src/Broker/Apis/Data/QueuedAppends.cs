@@ -16,7 +16,7 @@ internal sealed class QueuedAppends(RequestContext context)
     public bool TryAdd(Partition partition, int bytes, Action append)
     {
         // The number of threads bounds the appends that start at once.
-        if (context.Frame?.TryHoldForDisk(ignoreLimit: partition.Io.Appends.CanStart) == false)
+        if (context.Frame is { } frame && !partition.Io.Appends.TryAdmit(frame.TryHoldForDisk))
             return false;
         _appends.Add((partition, append));
         _bytes += bytes;
