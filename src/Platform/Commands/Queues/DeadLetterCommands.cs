@@ -87,7 +87,7 @@ internal static class DeadLetterCommands
             ? $"would return {count} to queue {name}; {EndOffset.Name} {result.EndOffset} excludes newer ones"
             : $"returned {count} to queue {name}";
         if (result.Skipped > 0)
-            sentence += $"\n{result.Skipped} skipped: deleted, without a record, or redriven already or too often";
+            sentence += $"\n{result.Skipped} skipped: deleted, or redriven already or too often";
         output.Done(sentence, new { result.Count, result.Skipped, result.EndOffset, DryRun = isDryRun });
     }
 }

@@ -15,8 +15,8 @@ internal static class QueuesCommand
 
     private static readonly Option<string> Offset = new Option<string>("--offset")
     {
-        Description = "Where the queue starts. Default: earliest.",
-    }.AcceptOnlyFromAmong("earliest", "latest");
+        Description = "Where the queue starts. Default: where its share group is, or earliest for a new group.",
+    }.AcceptOnlyFromAmong("earliest", "latest", "group");
 
     private static readonly Option<int?> MaxAttempts = new("--max-attempts")
     {
