@@ -64,6 +64,40 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
         Assert.Equal("VALUE_CONVERTER", dead.Headers["__connect.errors.stage"]);
         Assert.Contains($$"""kafka_connect_task_error_total_records_skipped{connector="{{_name}}",task="0"} 1""",
             await worker.Http.GetStringAsync("/metrics"), StringComparison.Ordinal);
+        await Eventually.EqualAsync(1, () => SkippedRecordsAsync(worker));
+    }
+
+    [Theory]
+    [InlineData("disabled")]
+    [InlineData("enabled")]
+    public async Task A_tolerant_source_skips_only_the_record_that_is_too_large_for_its_topic(string exactlyOnce)
+    {
+        var limit = new Dictionary<string, string?> { ["max.message.bytes"] = "1000" };
+        await kafka.Admin.CreateTopicsAsync([new NewTopic(_name, 1, 1) { Configs = limit }]).ThrowIfAnyFailed();
+        await File.WriteAllLinesAsync(Output, [new('a', 600), new('b', 2_000), new('c', 600)]);
+        await using var worker =
+            await TestWorker.StartAsync(kafka.NewCluster(("exactly.once.source.support", exactlyOnce)));
+
+        await worker.PutAsync(_name, FileSource(("value.converter", "StringConverter")));
+
+        await Eventually.EqualAsync("ac", async () =>
+            string.Concat((await kafka.ReadAllAsync(_name)).Select(record => record.Value![0])));
+        await Eventually.EqualAsync(1, () => SkippedRecordsAsync(worker));
+    }
+
+    [Fact]
+    public async Task A_registry_that_rejects_requests_fails_a_tolerant_task_without_a_skipped_record()
+    {
+        await File.WriteAllLinesAsync(Output, ["valid"]);
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
+        var wrongUrl = $"{worker.Http.BaseAddress}";
+
+        await worker.PutAsync(_name,
+            FileSource(("value.converter", "AvroConverter"), ("value.converter.schema.registry.url", wrongUrl)));
+
+        var task = (await worker.TasksAsync(_name, "FAILED"))[0]!;
+        Assert.Contains("schema registry", (string?)task["trace"], StringComparison.Ordinal);
+        Assert.Null(task["skipped_records"]);
     }
 
     [Fact]
@@ -160,4 +194,13 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
         Assert.DoesNotContain(await kafka.ReadAllAsync(cluster.Values["config.storage.topic"]),
             record => record.Value!.Contains("correct-horse", StringComparison.Ordinal));
     }
+
+    private Config FileSource(params (string, string)[] more) => new(
+    [
+        ("connector.class", "FileStreamSource"), ("file", Output), ("topic", _name), ("errors.tolerance", "all"),
+        .. more,
+    ]);
+
+    private async Task<int> SkippedRecordsAsync(TestWorker worker) =>
+        (int?)(await worker.TasksAsync(_name, "RUNNING"))[0]!["skipped_records"] ?? 0;
 }

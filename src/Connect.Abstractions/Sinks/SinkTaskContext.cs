@@ -31,4 +31,9 @@ public abstract class SinkTaskContext(PluginContext plugin)
     /// <summary>Reads the committed offsets and their metadata. Partitions without one are left out.</summary>
     public abstract ValueTask<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(
         IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation);
+
+    /// <summary>Counts a bad record that the task skips because one of its own configs says so.</summary>
+    internal virtual void CountSkipped(SinkRecord record)
+    {
+    }
 }

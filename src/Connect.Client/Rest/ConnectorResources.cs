@@ -51,12 +51,14 @@ internal sealed record ConnectorState(
 /// <param name="WorkerId">The worker that runs it, as host:port.</param>
 /// <param name="Version">The version of its plugin.</param>
 /// <param name="Trace">The cause of a failure or of a retry.</param>
+/// <param name="SkippedRecords">The bad records that it has skipped since it started. It is omitted if 0.</param>
 internal sealed record TaskState(
     int Id,
     string State,
     string WorkerId,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Version,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Trace);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Trace,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long SkippedRecords = 0);
 
 /// <summary>The record that a sink task has failed on.</summary>
 /// <param name="Task">The number of the task.</param>

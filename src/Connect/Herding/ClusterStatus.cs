@@ -12,6 +12,7 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
     private const string TaskPrefix = "status-task-";
     private const string TopicPrefix = "status-topic-";
     private const string TopicSeparator = ":connector-";
+    private const string SkippedMember = "skipped_records";
 
     public static ClusterStatus Empty { get; } = new([], []);
 
@@ -20,9 +21,12 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
         var key = (item.IsTask ? TaskPrefix : ConnectorPrefix) + item;
         if (status is null)
             return new StateEntry(key, null);
+        // Apache Kafka's workers ignore a member that they do not know.
+        var skipped = status.SkippedRecords == 0 ? "" : $",\"{SkippedMember}\":{status.SkippedRecords}";
         var value = $$"""
             {"state":"{{status.State.ToString().ToUpperInvariant()}}","trace":{{JavaJson.Quote(status.Trace)}},
-            "worker_id":{{JavaJson.Quote(status.WorkerId)}},"generation":{{generation}},"version":{{JavaJson.Quote(status.Version)}}}
+            "worker_id":{{JavaJson.Quote(status.WorkerId)}},"generation":{{generation}},"version":{{JavaJson.Quote(status.Version)}}
+            {{skipped}}}
             """;
         return new StateEntry(key, value.ReplaceLineEndings(""), status.FailedRecord is null ? null : JsonSerializer.Serialize(status.FailedRecord));
     }
@@ -70,6 +74,7 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
             {
                 Trace = Text("trace"),
                 Version = Text("version"),
+                SkippedRecords = json.RootElement.TryGetProperty(SkippedMember, out var count) ? count.GetInt64() : 0,
                 FailedRecord = entry.Annotation is null ? null : JsonSerializer.Deserialize<RecordPosition>(entry.Annotation),
             };
         }

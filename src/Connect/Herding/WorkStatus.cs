@@ -27,4 +27,7 @@ internal sealed record WorkStatus(WorkState State, string WorkerId)
 
     /// <summary>The record that a sink task failed on.</summary>
     public RecordPosition? FailedRecord { get; init; }
+
+    /// <summary>The bad records that a task has skipped since it started.</summary>
+    public long SkippedRecords { get; init; }
 }

@@ -1,6 +1,11 @@
+using System.Data.Common;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Platform.Client.Serialization;
 using Platform.Connect.Configuration;
 using Platform.Connect.Herding;
 using Platform.Connect.Plugins;
+using Platform.Serialization.Registry;
 
 namespace Platform.Connect.Tasks;
 
@@ -33,8 +38,17 @@ internal sealed class ErrorHandler(ConnectorSetup setup, TaskCounters counters)
     private readonly bool _logsMessages = setup.Config.Get(ConnectorKeys.LogMessages);
 
     /// <summary>Whether an exception is about one record, and not about the task or its surroundings.</summary>
-    public static bool IsAboutRecord(Exception error) =>
-        error is not (RetriableException or ConfigException or OperationCanceledException or OutOfMemoryException);
+    public static bool IsAboutRecord(Exception error) => error switch
+    {
+        DataException or EndOfStreamException => true,
+        ConnectException or OperationCanceledException or OutOfMemoryException => false,
+        // A plugin that calls another system may let that system's exceptions pass.
+        IOException or SocketException or HttpRequestException or DbException or KafkaException => false,
+        AuthenticationException or UnauthorizedAccessException or RegistryException => false,
+        SerializationException serialization => !serialization.IsRetriable,
+        AggregateException { InnerException: { } cause } => IsAboutRecord(cause),
+        _ => true,
+    };
 
     /// <exception cref="RecordFailedException">The record may not be skipped.</exception>
     public void OnSourceError(Stage stage, Exception error, SourceRecord? record)

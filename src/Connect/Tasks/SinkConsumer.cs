@@ -11,9 +11,13 @@ internal static class SinkConsumer
     /// <summary>How soon a task finds a new topic that matches <c>topics.regex</c>, or new partitions. Kafka's default is five minutes.</summary>
     private const int MetadataMaxAgeMs = 10_000;
 
+    private const int MinPollBytes = 8 << 20;
+
     public static async Task<ConsumerOptions> OptionsAsync(ConnectorSetup setup, CancellationToken cancellation)
     {
         var options = setup.Clients.Consumer(setup.Item, ((SinkConnector)setup.Connector).BatchSize(setup.Config));
+        // A batch of thousands of records must not depend on how well they are compressed.
+        options = options with { MaxPollBytes = Math.Max(MinPollBytes, options.FetchMaxBytes) };
         if (options.MetadataMaxAgeMs == new ClientOptions().MetadataMaxAgeMs)
             options = options with { MetadataMaxAgeMs = MetadataMaxAgeMs };
         if (options.GroupProtocol == GroupProtocol.Classic)

@@ -77,6 +77,12 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         control.Counters.DeadLetters++;
     }
 
+    internal override void CountSkipped(SinkRecord record)
+    {
+        if (_batch.Reported.Add((record.Origin, record.Offset)))
+            control.Counters.Skipped++;
+    }
+
     public override void Seek(TopicPartition partition, long offset) => _seeks[partition] = offset;
 
     public override void RequestCommit() => _commitAtMs = long.MinValue;

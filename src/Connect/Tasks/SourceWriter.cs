@@ -12,6 +12,7 @@ internal abstract class SourceWriter : IAsyncDisposable
     private readonly TopicCreation? _topicCreation;
     private readonly HashSet<string> _preparedTopics = new(StringComparer.Ordinal);
     private readonly ProducerOptions _options;
+    private readonly RecordCheck? _check;
     private SourceTask? _task;
     private bool _keepsRecords;
 
@@ -27,6 +28,8 @@ internal abstract class SourceWriter : IAsyncDisposable
         _topicCreation = setup.Worker.Config.Get(WorkerKeys.CreateTopics) ? new TopicCreation(setup.Config) : null;
         FlushIntervalMs = setup.Worker.Config.Get(WorkerKeys.FlushIntervalMs);
         Producer = new KafkaProducer(options);
+        if (setup.Config.Get(ConnectorKeys.Tolerance) == ErrorTolerance.All)
+            _check = new RecordCheck(Producer, options);
     }
 
     /// <summary>The records since the last poll or transaction.</summary>
@@ -66,6 +69,8 @@ internal abstract class SourceWriter : IAsyncDisposable
         var state = Batch.Add(polled);
         try
         {
+            if (_check is not null)
+                await _check.CheckAsync(record, Control.Aborting);
             await Producer.PostAsync(record, SourceBatch.OnDelivery, state, Control.Aborting);
         }
         catch (Exception error)
@@ -90,7 +95,12 @@ internal abstract class SourceWriter : IAsyncDisposable
     /// <summary>Commits as much as is safe, before the task pauses, stops or fails.</summary>
     public abstract ValueTask FlushAsync(bool isFailed);
 
-    public virtual ValueTask DisposeAsync() => Producer.CloseAsync(TimeSpan.Zero);
+    public virtual async ValueTask DisposeAsync()
+    {
+        await Producer.CloseAsync(TimeSpan.Zero);
+        if (_check is not null)
+            await _check.DisposeAsync();
+    }
 
     protected abstract ValueTask OnPollEndedAsync();
 

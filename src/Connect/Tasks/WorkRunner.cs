@@ -36,6 +36,10 @@ internal interface IRunControl
 internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServices services, string workerId, bool isRestart) : IRunControl
 {
     private const int MaxTraceLength = 32_000;
+
+    /// <summary>Each new count of skipped records is a record in the status topic.</summary>
+    private const int SkipReportIntervalMs = 1_000;
+
     private static readonly TimeSpan RestartBackoff = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a stop waits for the cancelled calls of a plugin before it abandons the instance.</summary>
@@ -49,6 +53,7 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
     private volatile ConnectorEntry _connector = config.Connectors[item.Connector];
     private volatile WorkStatus _status = new(isRestart ? WorkState.Restarting : WorkState.Unassigned, workerId);
     private ConnectorSetup? _setup;
+    private long _nextSkipReportMs = long.MinValue;
     private Task _run = Task.CompletedTask;
 
     public WorkItem Item => item;
@@ -96,7 +101,17 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
         await Background.WhenEnded(_run.WaitAsync(AbortTimeout, Time));
     }
 
-    public void Report(WorkState state) => SetStatus(_status with { State = state });
+    public void Report(WorkState state)
+    {
+        var status = _status with { State = state };
+        var isDue = state != WorkState.Running || Time.SteadyMs() >= _nextSkipReportMs;
+        if (status.SkippedRecords != Counters.Skipped && isDue)
+        {
+            status = status with { SkippedRecords = Counters.Skipped };
+            _nextSkipReportMs = Time.SteadyMs() + SkipReportIntervalMs;
+        }
+        SetStatus(status);
+    }
 
     public ValueTask WaitForChangeAsync(long timeoutMs) => Stopping.IsCancellationRequested ? ValueTask.CompletedTask : _changed.WaitAsync(timeoutMs);
 
@@ -136,7 +151,13 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
         {
             var trace = WithoutSecrets(TraceOf(error));
             services.Worker.Logger.LogError("{Item} has failed, and stays failed until it is restarted: {Trace}", item, trace);
-            SetStatus(_status with { State = WorkState.Failed, Trace = trace, FailedRecord = (error as RecordFailedException)?.Position });
+            SetStatus(_status with
+            {
+                State = WorkState.Failed,
+                Trace = trace,
+                FailedRecord = (error as RecordFailedException)?.Position,
+                SkippedRecords = Counters.Skipped,
+            });
         }
     }
 

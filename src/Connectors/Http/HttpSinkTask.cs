@@ -123,6 +123,8 @@ internal sealed class HttpSinkTask(SinkTaskContext context, HttpPlan plan) : Sin
         await FinishAsync(first.Record, result, isAccepted: false, cancellation);
         if (plan.OnRejection == OnRejection.Fail)
             await context.ReportErrorAsync(first.Record, new DataException($"{_endpoint.Origin} rejected the record with {result}."), cancellation);
+        else
+            context.CountSkipped(first.Record);
         if (plan.OnRejection == OnRejection.Log)
             context.Plugin.Logger.LogWarning("Skipped offset {Offset} of {Partition}: {Result}", first.Record.Offset, first.Record.Origin, result);
     }
@@ -133,6 +135,8 @@ internal sealed class HttpSinkTask(SinkTaskContext context, HttpPlan plan) : Sin
         var message = $"{_endpoint.Origin} responded with {result}.";
         if (plan.IsRetried(result.Status))
             throw new RetriableException(message);
+        if (result.Status is 408 or 429 or 502 or 503 or 504 or 507)
+            throw new ConnectException($"{message} To wait for the server, extend retry.on.status.codes.");
         if (result.Status is 401 or 403 or 407)
             throw new ConnectException($"{message} Check the connector's credentials.");
         if (result.Status < 400)

@@ -87,14 +87,15 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         try
         {
             await _settings.Dialect.WriteAsync(connection, runs, cancellation);
+            // A deferred constraint fails only here.
+            await connection.ExecuteAsync("COMMIT", cancellation);
+            return true;
         }
         catch (DbException error) when (!DatabaseErrors.IsTransient(error))
         {
             await connection.ExecuteAsync("ROLLBACK", cancellation);
             return false;
         }
-        await connection.ExecuteAsync("COMMIT", cancellation);
-        return true;
     }
 
     /// <summary>Finds the records that the database rejects, and writes the others.</summary>
@@ -116,29 +117,13 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
                 steps.Add((record, null, error));
             }
         }
-        await connection.ExecuteAsync("BEGIN", cancellation);
+        var search = new RejectionSearch(_settings.Dialect, connection, cancellation);
+        var rejections = await search.WriteAsync([.. steps.Select(step => step.Row).OfType<RowRun>()]);
         foreach (var (record, row, mappingError) in steps)
         {
-            if ((mappingError ?? await TryWriteAsync(connection, row!, cancellation)) is { } error)
+            if ((mappingError ?? rejections.GetValueOrDefault(row!)) is { } error)
                 await context.ReportErrorAsync(record, error, cancellation);
         }
         await connection.ExecuteAsync("COMMIT", cancellation);
-    }
-
-    private async Task<DataException?> TryWriteAsync(DbConnection connection, RowRun row, CancellationToken cancellation)
-    {
-        DataException? rejection = null;
-        await connection.ExecuteAsync("SAVEPOINT one_record", cancellation);
-        try
-        {
-            await _settings.Dialect.WriteAsync(connection, [row], cancellation);
-        }
-        catch (DbException error) when (DatabaseErrors.IsCausedByRow(error))
-        {
-            await connection.ExecuteAsync("ROLLBACK TO SAVEPOINT one_record", cancellation);
-            rejection = new DataException($"The table {row.Shape.Table} rejected the record: {error.Message}", error);
-        }
-        await connection.ExecuteAsync("RELEASE SAVEPOINT one_record", cancellation);
-        return rejection;
     }
 }

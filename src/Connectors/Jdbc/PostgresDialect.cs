@@ -31,11 +31,11 @@ internal sealed class PostgresDialect : SqlDialect
         WHERE c.relkind IN ('r', 'p', 'v', 'm') AND c.relpersistence <> 't' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
         """;
 
-    // A statement takes this lock before it draws an id. Views and partitioned tables are written through other relations.
+    // A statement takes this lock before it draws an id. The ids of the system's own relations are below 16384.
     private const string WritersQuery = """
         SELECT DISTINCT virtualtransaction FROM pg_locks
         WHERE mode = 'RowExclusiveLock' AND locktype = 'relation' AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
-          AND relation = coalesce((SELECT oid FROM pg_class WHERE oid = to_regclass($1::text) AND relkind = 'r' AND NOT relhassubclass), relation)
+          AND ($1 OR relation IN (SELECT relation FROM pg_locks WHERE pid = pg_backend_pid() AND relation >= 16384))
         """;
 
     private readonly NpgsqlConnectionStringBuilder _settings;
@@ -107,8 +107,20 @@ internal sealed class PostgresDialect : SqlDialect
 
     public override Value Read(DbDataReader row, int column) => row.IsDBNull(column) ? Value.Null : row.GetString(column);
 
-    public override Task<List<string>> FindWritersAsync(DbConnection connection, TableId? table, CancellationToken cancellation) =>
-        connection.QueryAsync(WritersQuery, row => row.GetString(0), cancellation, table is null ? null : Quote(table));
+    // Planning a query locks all the tables that it reads, also through views and partitions, but not in functions.
+    public override async Task<List<string>> FindWritersAsync(
+        DbConnection connection, string from, CancellationToken cancellation)
+    {
+        await using var transaction = await connection.BeginTransactionAsync(cancellation);
+        var plan =
+            await connection.QueryAsync($"EXPLAIN SELECT * FROM {from} q", row => row.GetString(0), cancellation);
+        var mayReadAnyTable = plan.Exists(node => node.Contains("Function Scan", StringComparison.Ordinal)
+            || node.Contains("ProjectSet", StringComparison.Ordinal));
+        return await connection.QueryAsync(WritersQuery, row => row.GetString(0), cancellation, mayReadAnyTable);
+    }
+
+    public override Task CheckDeferredConstraintsAsync(DbConnection connection, CancellationToken cancellation) =>
+        connection.ExecuteAsync("SET CONSTRAINTS ALL IMMEDIATE", cancellation);
 
     public override string DateText(long days) => days switch
     {

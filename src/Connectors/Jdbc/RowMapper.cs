@@ -37,7 +37,8 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
                 _plans.Clear();
             _plans[identity] = plan = created;
         }
-        return plan.CreateRow(record, data.Value, isNewRow: operation == "c" || HasOldKey(record));
+        var isNewRow = operation == "c" || HasOldKey(record);
+        return plan.CreateRow(record, data.Value, isNewRow, isChangeEvent: operation is not null);
     }
 
     private static bool HasOldKey(SinkRecord record) => record.Headers.Count > 0 && record.Headers.Any(header => header.Name == DebeziumTypes.OldKeyHeader);

@@ -15,21 +15,26 @@ internal sealed record SinkField(string Name, Schema? Schema, FieldOrigin Origin
 internal sealed class RowPlan
 {
     private readonly RowShape _shape;
+    private readonly SchemalessValues _schemaless;
     private readonly (SinkField Field, ColumnEncoder Encoder, Value Placeholder)[] _fields;
     private readonly Dictionary<string, RowShape> _partialShapes = [];
 
     public RowPlan(SinkSettings settings, RowShape shape, IEnumerable<SinkField> fields)
     {
         _shape = shape;
+        _schemaless = settings.Schemaless;
         _fields = [.. fields.Zip(shape.Columns, (field, column) =>
-            (field, new ColumnEncoder(settings, field.Schema, column), UnavailableValue.For(field.Schema ?? Schema.String, settings.Placeholder)))];
+            (field, new ColumnEncoder(settings, field.Schema, column),
+                UnavailableValue.For(field.Schema ?? AssumedSchemaOf(column), settings.Placeholder)))];
     }
 
     /// <summary>Creates the row for a record. A column whose value is the placeholder of an unchanged TOAST value is left out.</summary>
     /// <param name="record">The record.</param>
     /// <param name="value">Its value, or the row of its change event.</param>
     /// <param name="isNewRow">Whether the record is known to create its row, which then has no value to keep.</param>
-    public (RowShape Shape, object?[] Values) CreateRow(SinkRecord record, Value value, bool isNewRow)
+    /// <param name="isChangeEvent">Whether the record has Debezium's envelope.</param>
+    public (RowShape Shape, object?[] Values) CreateRow(
+        SinkRecord record, Value value, bool isNewRow, bool isChangeEvent)
     {
         var values = new object?[_fields.Length];
         List<int>? unavailable = null;
@@ -44,6 +49,8 @@ internal sealed class RowPlan
                 FieldOrigin.Partition => record.Origin.Partition,
                 _ => (Value)record.Offset,
             };
+            if (field.Schema is null)
+                data = _schemaless.Interpret(data, _shape.Columns[index], isChangeEvent);
             if (index < _shape.KeyCount && data.IsNull)
                 throw new DataException($"The record has no value for the primary key column {field.Name}.");
             if (_shape.Kind != WriteKind.Insert && index >= _shape.KeyCount && !data.IsNull && data == placeholder)
@@ -60,6 +67,14 @@ internal sealed class RowPlan
         }
         return (ShapeWithout(unavailable), [.. values.Where((_, index) => !unavailable.Contains(index))]);
     }
+
+    // The placeholder has the form of the source's column, which is assumed to be that of the target.
+    private static Schema AssumedSchemaOf(SqlColumn column) => column switch
+    {
+        { Item: { } item } => Schema.Array(item.IsInteger ? Schema.Int64 : AssumedSchemaOf(item)),
+        { Kind: SqlKind.Bytes } => Schema.Bytes,
+        _ => Schema.String,
+    };
 
     private RowShape ShapeWithout(List<int> omitted)
     {

@@ -48,6 +48,16 @@ internal static class SinkKeys
         .Select(word => word is "always" or "true")
         .WithAliases("quote.identifiers");
 
+    public static readonly ConfigKey<BinaryText> SchemalessBinary = ConfigKey.Choice<BinaryText>(
+        "schemaless.binary.handling.mode",
+        "How text without a schema encodes the value of a binary column. With unknown, ambiguous text is rejected.",
+        BinaryText.Unknown);
+
+    public static readonly ConfigKey<string> SchemalessDecimals = ConfigKey.Choice(
+        "schemaless.decimal.handling.mode",
+        "With string, change events without a schema have decimals as digits. With unknown, valid base64 is rejected.",
+        "unknown", "unknown", "string");
+
     public static readonly ConfigKey<string> Placeholder = UnavailableValue.Key;
     public static readonly ConfigKey<int> BatchSize = ConfigKey.Int32("batch.size", "The maximum number of records in one transaction.", 3000, min: 0);
 

@@ -72,8 +72,8 @@ internal abstract class SqlDialect
     /// <summary>Reads a value as the database's text, binary data or a number.</summary>
     public abstract Value Read(DbDataReader row, int column);
 
-    /// <summary>Lists the open transactions that have written to a table, or to any table if it is null.</summary>
-    public virtual Task<List<string>> FindWritersAsync(DbConnection connection, TableId? table, CancellationToken cancellation) =>
+    /// <summary>Lists the open transactions that have written to the tables of a FROM clause.</summary>
+    public virtual Task<List<string>> FindWritersAsync(DbConnection connection, string from, CancellationToken cancellation) =>
         Task.FromResult<List<string>>([]);
 
     /// <summary>Wraps a timestamp column so that it is comparable with <see cref="TimestampLiteral"/>.</summary>
@@ -100,6 +100,10 @@ internal abstract class SqlDialect
 
     /// <summary>Writes rows in their order, within the caller's transaction.</summary>
     public abstract Task WriteAsync(DbConnection connection, IReadOnlyList<RowRun> runs, CancellationToken cancellation);
+
+    /// <summary>Throws the error with which a deferred constraint would fail the open transaction's commit.</summary>
+    public virtual Task CheckDeferredConstraintsAsync(DbConnection connection, CancellationToken cancellation) =>
+        Task.CompletedTask;
 
     protected string Names(IEnumerable<SqlColumn> columns) => string.Join(", ", columns.Select(column => Quote(column.Name)));
 

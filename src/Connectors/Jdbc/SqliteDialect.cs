@@ -99,6 +99,15 @@ internal sealed class SqliteDialect : SqlDialect
         }
     }
 
+    public override Task CheckDeferredConstraintsAsync(DbConnection connection, CancellationToken cancellation)
+    {
+        var database = ((SqliteConnection)connection).Handle;
+        _ = raw.sqlite3_db_status(database, raw.SQLITE_DBSTATUS_DEFERRED_FKS, out var violations, out _, 0);
+        if (violations > 0)
+            throw new SqliteException("FOREIGN KEY constraint failed", raw.SQLITE_CONSTRAINT);
+        return Task.CompletedTask;
+    }
+
     private string Sql(RowShape shape)
     {
         static string Parameter(int index) => $"${index + 1}";

@@ -80,7 +80,7 @@ internal sealed class TablePoller
             _last = _last with { Id = _last.Id ?? _config.Get(SourceKeys.InitialId) };
         if (limit == default || limit.Id <= _last.Id)
             return null;
-        var writers = await _dialect.FindWritersAsync(connection, _table, cancellation);
+        var writers = await _dialect.FindWritersAsync(connection, _from, cancellation);
         if (_pending is { } pending)
             writers = [.. writers.Intersect(pending.Writers)];
         _pending = writers.Count == 0 ? null : (limit, writers);

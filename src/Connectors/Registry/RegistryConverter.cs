@@ -72,7 +72,7 @@ public abstract class RegistryConverter : Converter, IDisposable
         }
         catch (Exception error) when (error is RegistryException or DataMismatchException)
         {
-            throw Translate(error, $"Failed to serialize the {_part} for the topic {topic}");
+            throw Translate(error, $"Failed to serialize the {_part} for the topic {topic}", isWriting: true);
         }
     }
 
@@ -91,7 +91,8 @@ public abstract class RegistryConverter : Converter, IDisposable
         }
         catch (Exception error) when (error is RegistryException or DataMismatchException or SchemaParseException)
         {
-            throw Translate(error, $"Failed to deserialize the {_part} with the schema {tag} from the topic {topic}");
+            var what = $"Failed to deserialize the {_part} with the schema {tag} from the topic {topic}";
+            throw Translate(error, what, isWriting: false);
         }
     }
 
@@ -115,14 +116,17 @@ public abstract class RegistryConverter : Converter, IDisposable
 
     private protected abstract Func<ReadOnlyMemory<byte>, SchemaAndValue> CreateReader(ISchemaModel model);
 
-    // An outage or wrong credentials must not make valid records look invalid. A registry's own 404 has an error code.
-    private static ConnectException Translate(Exception error, string what)
+    // A record is bad only if it names a schema that is unknown or unreadable. If a subject is missing, read-only or
+    // incompatible, the registry would reject all following records too.
+    private static ConnectException Translate(Exception error, string what, bool isWriting)
     {
         var message = $"{what}: {error.Message}";
         return error is not RegistryException registry ? new DataException(message, error) : registry switch
         {
-            { IsNotFound: true } when registry.Status == 0 || registry.Code > registry.Status => new DataException(message, error),
-            { Status: (int)HttpStatusCode.Conflict or (int)HttpStatusCode.UnprocessableEntity } => new DataException(message, error),
+            // A registry's own 404 has an error code.
+            { IsNotFound: true } when !isWriting && (registry.Status == 0 || registry.Code > registry.Status) =>
+                new DataException(message, error),
+            { IsNotFound: true } => new ConnectException(message, error),
             { Status: 0 or (int)HttpStatusCode.TooManyRequests or >= (int)HttpStatusCode.InternalServerError } => new RetriableException(message, error),
             _ => new ConnectException(message, error),
         };

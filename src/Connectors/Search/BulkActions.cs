@@ -42,10 +42,10 @@ internal sealed class BulkActions
     }
 
     /// <summary>The result is valid until the next call.</summary>
-    public ReadOnlyMemory<byte> IndexDefinitionOf(Schema schema)
+    public ReadOnlyMemory<byte> MappingOf(Schema schema)
     {
         _output.Clear();
-        _documents.WriteIndexDefinition(schema);
+        _documents.WriteMapping(schema);
         return _output.Written;
     }
 

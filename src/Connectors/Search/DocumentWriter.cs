@@ -33,13 +33,7 @@ internal sealed class DocumentWriter(JsonOutput output, bool compactsMaps)
         output.Raw(',');
     }
 
-    /// <summary>Writes the body of a request that creates an index.</summary>
-    public void WriteIndexDefinition(Schema schema)
-    {
-        output.Raw("{\"mappings\":"u8);
-        WriteProperties(schema.Fields);
-        output.Raw('}');
-    }
+    public void WriteMapping(Schema schema) => WriteProperties(schema.Fields);
 
     private static bool HasStringKeys(Value map)
     {

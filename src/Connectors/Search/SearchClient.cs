@@ -29,16 +29,28 @@ internal sealed class SearchClient : IDisposable
 
     public string Origin => _nodes[_current].Target.Origin;
 
-    /// <summary>Creates an index unless an index or alias has its name.</summary>
-    public async Task EnsureIndexAsync(string index, ReadOnlyMemory<byte> definition, CancellationToken cancellation)
+    /// <summary>Creates a missing index, and adds the mapping unless the index or its template has one.</summary>
+    public async Task EnsureIndexAsync(string index, ReadOnlyMemory<byte> mapping, CancellationToken cancellation)
     {
+        const string Advice = "Create it yourself, or set schema.ignore=true.";
         var path = Uri.EscapeDataString(index);
-        if ((await SendAsync(HttpMethod.Head, path, null, cancellation)).IsSuccess)
+        if (!(await SendAsync(HttpMethod.Head, path, null, cancellation)).IsSuccess)
+        {
+            var created = await SendAsync(HttpMethod.Put, path, null, cancellation);
+            var error = created.IsSuccess ? "" : Parse(created, root => ItemOf(root).ErrorType);
+            // The bulk response reports an invalid name for each record.
+            if (error == "invalid_index_name_exception")
+                return;
+            // Another task may have been faster.
+            if (error is not ("" or "resource_already_exists_exception"))
+                throw new ConnectException($"{Origin} did not create the index '{index}': {created}. {Advice}");
+        }
+        path += "/_mapping";
+        if (Parse(await SendAsync(HttpMethod.Get, path, null, cancellation), HasMapping))
             return;
-        var result = await SendAsync(HttpMethod.Put, path, ContentOf(definition, "application/json"), cancellation);
-        // Another task may have been faster. The bulk response reports an invalid name for each record.
-        if (!result.IsSuccess && Parse(result, root => ItemOf(root).ErrorType) is not ("resource_already_exists_exception" or "invalid_index_name_exception"))
-            throw new ConnectException($"{Origin} did not create the index '{index}': {result}. Create it yourself, or set schema.ignore=true.");
+        var added = await SendAsync(HttpMethod.Put, path, ContentOf(mapping, "application/json"), cancellation);
+        if (!added.IsSuccess && !Parse(await SendAsync(HttpMethod.Get, path, null, cancellation), HasMapping))
+            throw new ConnectException($"{Origin} rejected the mapping of the index '{index}': {added}. {Advice}");
     }
 
     /// <summary>Returns a result for each action, or null if the request is too large.</summary>
@@ -59,6 +71,9 @@ internal sealed class SearchClient : IDisposable
     }
 
     private static ReadOnlyMemoryContent ContentOf(ReadOnlyMemory<byte> body, string type) => new(body) { Headers = { ContentType = new(type) } };
+
+    private static bool HasMapping(JsonElement indexes) =>
+        indexes.EnumerateObject().Any(index => index.Value.GetProperty("mappings").GetPropertyCount() > 0);
 
     private static BulkItem[] ItemsOf(JsonElement response) =>
         [.. response.GetProperty("items").EnumerateArray().Select(item => ItemOf(item.EnumerateObject().First().Value))];

@@ -8,9 +8,13 @@ internal sealed class SearchSinkTask(SinkTaskContext context, string onNull) : S
     // Any other error, such as a closed index, would hit all records. A tolerant connector must not skip them.
     private static readonly string[] DocumentErrors =
     [
-        "mapper_parsing_exception", "document_parsing_exception", "strict_dynamic_mapping_exception", "illegal_argument_exception",
-        "x_content_parse_exception", "mapper_exception", "invalid_index_name_exception",
+        "mapper_parsing_exception", "document_parsing_exception", "strict_dynamic_mapping_exception",
+        "x_content_parse_exception", "mapper_exception",
     ];
+
+    // The servers report these problems of an index as illegal_argument_exception, without a code of their own.
+    private static readonly string[] IndexProblems =
+        ["no write index is defined", "pipeline with id", "only write ops with", "Validation Failed"];
 
     private readonly SearchClient _client = new(context.Plugin);
     private readonly BulkActions _actions = new(context.Config);
@@ -52,6 +56,15 @@ internal sealed class SearchSinkTask(SinkTaskContext context, string onNull) : S
         return ValueTask.CompletedTask;
     }
 
+    private static bool IsAboutDocument(SinkRecord record, BulkItem item) => item.ErrorType switch
+    {
+        // Only a transformation can give one record another index than the rest of its topic.
+        "invalid_index_name_exception" => record.Topic != record.Origin.Topic,
+        "illegal_argument_exception" =>
+            !IndexProblems.Any(problem => item.Reason.StartsWith(problem, StringComparison.Ordinal)),
+        _ => DocumentErrors.Contains(item.ErrorType),
+    };
+
     private void Clear()
     {
         _pending.Clear();
@@ -70,7 +83,7 @@ internal sealed class SearchSinkTask(SinkTaskContext context, string onNull) : S
         }
         else if (destination is { Exists: false, IgnoresSchema: false } && !_actions.IsStream && record.Value.Schema is { Type: SchemaType.Struct } schema)
         {
-            await _client.EnsureIndexAsync(destination.Index, _actions.IndexDefinitionOf(schema), cancellation);
+            await _client.EnsureIndexAsync(destination.Index, _actions.MappingOf(schema), cancellation);
             destination.Exists = true;
         }
         _body.Write(_actions.ActionOf(record, destination).Span);
@@ -111,7 +124,7 @@ internal sealed class SearchSinkTask(SinkTaskContext context, string onNull) : S
             throw new RetriableException(message);
         if (item.Status == 409)
             await OnConflictAsync(record, new DataException(message), cancellation);
-        else if (DocumentErrors.Contains(item.ErrorType))
+        else if (IsAboutDocument(record, item))
             await RejectAsync(record, new DataException(message), context.Config.Get(SearchKeys.OnMalformed), cancellation);
         else
             throw new ConnectException(message);
@@ -136,6 +149,8 @@ internal sealed class SearchSinkTask(SinkTaskContext context, string onNull) : S
     {
         if (policy is "fail" or "report" || _isTolerant)
             await context.ReportErrorAsync(record, error, cancellation);
+        else
+            context.CountSkipped(record);
         if (policy == "warn")
             context.Plugin.Logger.LogWarning("Skipped offset {Offset} of {Partition}: {Reason}", record.Offset, record.Origin, error.Message);
     }

@@ -236,6 +236,44 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
         Assert.Equal("connection.url", (await Assert.ThrowsAsync<ConfigException>(sink.StartAsync)).Key);
     }
 
+    [Theory]
+    [InlineData("postgres")]
+    [InlineData("sqlite")]
+    public async Task Only_the_record_that_violates_a_deferred_constraint_is_rejected(string kind)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, kind,
+            "create table items (id int primary key, parent int references items deferrable initially deferred)");
+        await using var sink = await StartAsync(target.Config(("errors.tolerance", "all")));
+
+        await sink.PutAsync(
+            "items", Json("""{"id":1,"parent":3}"""), Json("""{"id":2,"parent":9}"""), Json("""{"id":3}"""));
+
+        Assert.Equal(1, Assert.Single(sink.Errors).Record.Offset);
+        Assert.Equal(["1|3", "3|NULL"], await target.RunAsync("select * from items order by id"));
+    }
+
+    [Theory]
+    [InlineData("bytea", "'AQID'", "binary", "unknown", null)]
+    [InlineData("bytea[]", "['AQID']", "binary", "unknown", null)]
+    [InlineData("bytea", "'AQID'", "binary", "base64", "\\x010203")]
+    [InlineData("bytea", "'0102'", "binary", "hex", "\\x0102")]
+    [InlineData("numeric", "'1234'", "decimal", "unknown", null)]
+    [InlineData("numeric", "'12.5'", "decimal", "unknown", "12.5")]
+    [InlineData("numeric", "'1234'", "decimal", "string", "1234")]
+    [InlineData("interval", "1000000", "decimal", "unknown", null)]
+    public async Task A_change_event_without_a_schema_is_stored_only_if_its_value_has_one_meaning(
+        string type, string value, string config, string mode, string? expected)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "postgres", $"create table items (v {type})");
+        await using var sink =
+            await StartAsync(target.Config(("errors.tolerance", "all"), ($"schemaless.{config}.handling.mode", mode)));
+
+        await sink.PutAsync("items", Json(("{'op':'c','source':{},'after':{'v':" + value + "}}").Replace('\'', '"')));
+
+        Assert.Equal(expected, (await target.RunAsync("select * from items")).SingleOrDefault());
+        Assert.Equal(expected is null ? 1 : 0, sink.Errors.Count);
+    }
+
     private static (SchemaAndValue, SchemaAndValue) Row(int id, string? name) => (new(Schema.Int32, id), new(Item, Item.NewStruct(id, name)));
 
     private static (SchemaAndValue, SchemaAndValue) Tombstone(int id) => (new(Schema.Int32, id), SchemaAndValue.Null);

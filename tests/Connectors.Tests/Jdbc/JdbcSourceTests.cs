@@ -1,4 +1,5 @@
 using Npgsql;
+using Platform.Connectors.Databases;
 using Platform.Connectors.Jdbc;
 using Platform.Connectors.Tests.Databases;
 using Platform.Testing.Servers;
@@ -64,21 +65,30 @@ public sealed class JdbcSourceTests(DatabaseServers servers)
         Assert.Equal(["1|2024-01-01T00:00:02Z", "2|2024-01-01T00:00:02Z"], (await ReadAsync(source, 2)).Order());
     }
 
-    [Fact]
-    public async Task A_row_that_commits_after_a_higher_id_is_not_lost()
+    [Theory]
+    [InlineData("table.whitelist", "items", true)]
+    [InlineData("query", "select * from item_view", true)]
+    [InlineData("query", "select * from item_function()", false)]
+    public async Task A_row_that_commits_after_a_higher_id_is_not_lost(string key, string from, bool ignoresOtherTables)
     {
-        var database = await servers.PostgresAsync("create table items (id serial primary key)");
+        var database = await servers.PostgresAsync("""
+            create table items (id serial primary key); create table other (id int);
+            create view item_view as select * from items;
+            create function item_function() returns setof items language plpgsql
+              as 'begin return query table items; end'
+            """);
         await using var slow = new NpgsqlConnection(
             $"Host=127.0.0.1;Port={database.Server.Port};Database={database.Name};Username=postgres;Password={DatabaseServer.Password};Pooling=false");
-        await slow.OpenAsync();
-        await using var transaction = await slow.BeginTransactionAsync();
-        await using (var insert = new NpgsqlCommand("insert into items default values", slow))
-            await insert.ExecuteNonQueryAsync();
+        await using var unrelated = new NpgsqlConnection(slow.ConnectionString);
+        await slow.OpenWithAsync(["begin", "insert into items default values"], default);
+        if (ignoresOtherTables)
+            await unrelated.OpenWithAsync(["begin", "insert into other default values"], default);
         await database.RunAsync("insert into items default values");
-        await using var source = await StartAsync(database.JdbcConfig(("mode", "incrementing")));
+        await using var source = await StartAsync(database.JdbcConfig(
+            ("mode", "incrementing"), ("incrementing.column.name", "id"), ("topic.prefix", "db"), (key, from)));
         Assert.Empty(await source.PollAsync());
 
-        await transaction.CommitAsync();
+        await slow.ExecuteAsync("commit", default);
 
         Assert.Equal(["1", "2"], await ReadAsync(source, 2));
     }

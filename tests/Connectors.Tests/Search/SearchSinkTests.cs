@@ -90,6 +90,34 @@ public sealed class SearchSinkTests(OpenSearchFixture search) : IClassFixture<Op
         Assert.Equal(["""web+0+0 {"n":1,"@timestamp":1000}"""], await search.DocumentsAsync("logs-shop-web"));
     }
 
+    [Fact, Requires(Need.OpenSearch)]
+    public async Task The_mapping_of_an_index_template_wins_over_the_schema()
+    {
+        await search.SendAsync("PUT", "_index_template/stock", """
+            {"index_patterns":["stock"],"template":{"mappings":{"properties":{"sku":{"type":"keyword"}}}}}
+            """);
+        var schema = Schema.Struct("Item", new SchemaField("sku", Schema.String));
+        await using var sink = await StartAsync(("key.ignore", "true"));
+
+        await sink.PutAsync("stock", (SchemaAndValue.Null, new(schema, schema.NewStruct("AB-1"))));
+
+        var mapping = (await search.SendAsync("GET", "stock/_mapping"))["stock"]!["mappings"]!;
+        Assert.Equal("""{"properties":{"sku":{"type":"keyword"}}}""", mapping.ToJsonString());
+    }
+
+    [Theory, Requires(Need.OpenSearch)]
+    [InlineData("piped", "piped", """{"settings":{"index.default_pipeline":"missing"}}""")]
+    [InlineData("rolled-1", "rolled", """{"aliases":{"rolled":{"is_write_index":false}}}""")]
+    public async Task An_index_that_accepts_no_document_fails_a_tolerant_task(string index, string topic, string body)
+    {
+        await search.SendAsync("PUT", index, body);
+        await using var sink = await StartAsync(("errors.tolerance", "all"));
+
+        await Assert.ThrowsAsync<ConnectException>(() => sink.PutAsync(At(topic, 0, "a", "{}")));
+
+        Assert.Empty(sink.Errors);
+    }
+
     [Theory]
     [InlineData("connection.url", "localhost:9200")]
     [InlineData("connection.password", "secret")]

@@ -26,7 +26,11 @@ public enum RunState
 /// <param name="Worker">The worker that runs it.</param>
 /// <param name="Trace">The cause of a failure or of a retry, without secrets.</param>
 /// <param name="FailedRecord">The record that a sink task has failed on. Only Platform's workers report it.</param>
-public sealed record InstanceStatus(int? Task, RunState State, string Worker, string? Trace, (TopicPartition Partition, long Offset)? FailedRecord);
+public sealed record InstanceStatus(int? Task, RunState State, string Worker, string? Trace, (TopicPartition Partition, long Offset)? FailedRecord)
+{
+    /// <summary>The bad records that a task has skipped since it started.</summary>
+    public long SkippedRecords { get; init; }
+}
 
 /// <summary>A connector as the pages show it. It contains no secrets.</summary>
 /// <param name="Name">Its name.</param>
@@ -74,7 +78,10 @@ public sealed record ConnectorStatus(
     {
         var record = failedRecords.FirstOrDefault(failed => failed.Task == task.Id);
         return new InstanceStatus(task.Id, StateOf(task.State, task.Trace is not null), task.WorkerId, task.Trace,
-            record is null ? null : (new TopicPartition(record.Topic, record.Partition), record.Offset));
+            record is null ? null : (new TopicPartition(record.Topic, record.Partition), record.Offset))
+        {
+            SkippedRecords = task.SkippedRecords,
+        };
     }
 
     private static RunState StateOf(string name, bool hasError)

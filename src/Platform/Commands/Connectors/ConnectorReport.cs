@@ -30,7 +30,8 @@ internal static class ConnectorReport
         }
 
         Output.Line($"{status.Type} connector {name}: {ConnectClient.OverallState(status)}\n");
-        output.Rows(status.Tasks, ("TASK", task => task.Id), ("STATE", task => task.State), ("WORKER", task => task.WorkerId));
+        output.Rows(status.Tasks, ("TASK", task => task.Id), ("STATE", task => task.State), ("WORKER", task => task.WorkerId),
+            ("SKIPPED RECORDS", task => task.SkippedRecords));
         PrintCause("connector", status.Connector.Trace);
         foreach (var task in status.Tasks)
             PrintCause($"task {task.Id}", task.Trace);

@@ -1,0 +1,85 @@
+using Platform.Client.Admin;
+using Platform.Client.Producing;
+using Platform.Protocol.Records;
+
+namespace Platform.Connect.Tasks;
+
+/// <summary>
+/// Finds the source records that their topic would reject, before they are sent. A broker rejects a whole batch or
+/// transaction, so its response comes too late to skip only the bad record.
+/// </summary>
+internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions options) : IAsyncDisposable
+{
+    private const int MaxAgeMs = 30_000;
+
+    /// <summary>A record is skipped only by limits this recent, because an operator may have raised them.</summary>
+    private const int MaxAgeToRejectMs = 1_000;
+
+    private readonly AdminClient _admin = new(options);
+    private readonly Dictionary<string, (TopicLimits Limits, long ReadAtMs)> _topics = [];
+
+    /// <summary>The bytes since the last flush for the topics whose limit is below <c>batch.size</c>.</summary>
+    private long _unflushedBytes;
+
+    /// <exception cref="DataException">The topic would reject the record.</exception>
+    public async ValueTask CheckAsync(ProducerRecord record, CancellationToken cancellation)
+    {
+        var size = RecordAccumulator.SizeOf(record) + RecordBatchHeader.Size;
+        var limits = await LimitsOfAsync(record.Topic, MaxAgeMs, cancellation);
+        if (ProblemOf(record, size, limits) is not null)
+        {
+            limits = await LimitsOfAsync(record.Topic, MaxAgeToRejectMs, cancellation);
+            if (ProblemOf(record, size, limits) is { } problem)
+                throw new DataException(problem);
+        }
+        if (limits.MaxBatchBytes >= options.BatchSize)
+            return;
+        _unflushedBytes += size;
+        if (_unflushedBytes <= limits.MaxBatchBytes)
+            return;
+        await producer.FlushAsync(cancellation);
+        _unflushedBytes = size;
+    }
+
+    public ValueTask DisposeAsync() => _admin.DisposeAsync();
+
+    private string? ProblemOf(in ProducerRecord record, int estimatedSize, TopicLimits limits)
+    {
+        if (limits.RequiresKey && record.Key is null)
+            return $"The record has no key, which the compacted topic '{record.Topic}' requires.";
+        if (estimatedSize > limits.MaxBatchBytes && ExactSizeOf(record) is var size && size > limits.MaxBatchBytes)
+        {
+            return $"The record has {size} bytes, but max.message.bytes of the topic '{record.Topic}' is "
+                + $"{limits.MaxBatchBytes}. Raise that config.";
+        }
+        if (record.Timestamp is not { } timestamp)
+            return null;
+        return limits.CheckTimestamp(timestamp, options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds());
+    }
+
+    private int ExactSizeOf(in ProducerRecord record)
+    {
+        using var batch = new RecordBatchBuilder
+        {
+            Compression = options.CompressionType,
+            CompressionLevel = options.CompressionLevel,
+        };
+        batch.Append(0, record.Key, record.Value, record.Headers.Span);
+        return batch.Build().Length;
+    }
+
+    // Without the DescribeConfigs permission there are no limits, and the broker's rejection fails the task.
+    private async ValueTask<TopicLimits> LimitsOfAsync(string topic, int maxAgeMs, CancellationToken cancellation)
+    {
+        var now = options.TimeProvider.SteadyMs();
+        if (_topics.TryGetValue(topic, out var known) && now - known.ReadAtMs <= maxAgeMs)
+            return known.Limits;
+        // The producer's lookup creates a missing topic, if the brokers allow that.
+        _ = producer.KnownTopic(topic) ?? await producer.TopicAsync(topic, cancellation);
+        var described = await _admin.DescribeConfigsAsync([ConfigResource.Topic(topic)], cancellation: cancellation);
+        var configs = described[0].Entries.ToDictionary(entry => entry.Name, entry => entry.Value);
+        var limits = TopicLimits.Of(topic, configs);
+        _topics[topic] = (limits, now);
+        return limits;
+    }
+}
