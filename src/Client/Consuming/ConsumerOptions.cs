@@ -117,6 +117,12 @@ public sealed record ConsumerOptions : ClientOptions
     /// hold the place until its session ends. Null for none.</summary>
     internal string? FormerMemberId { get; init; }
 
+    /// <summary>A poll decompresses no further batch once its records occupy this much memory.</summary>
+    internal long MaxPollBytes { get; init; } = long.MaxValue;
+
+    /// <summary>Whether an offset that is out of range is an error, whatever <c>auto.offset.reset</c> says.</summary>
+    internal bool FailsOutOfRange { get; init; }
+
     internal bool IsReadCommitted => IsolationLevel == IsolationLevel.ReadCommitted;
 
     internal bool IsCooperative => PartitionAssignmentStrategy.All(assignor => assignor.IsCooperative);

@@ -13,6 +13,8 @@ internal sealed class FetchedData
     /// <summary>Most bytes that one batch may take when decompressed.</summary>
     public const int MaxDecompressedBatchBytes = 512 << 20;
 
+    private const int RecordOverheadBytes = 128;
+
     private readonly ConsumerOptions _options;
     private readonly AbortedTransactions _aborted;
     private readonly List<ConsumeResult> _parsed;
@@ -37,7 +39,10 @@ internal sealed class FetchedData
         _options = options;
         _aborted = new AbortedTransactions(options.IsReadCommitted ? data.AbortedTransactions : null);
         _batches = RecordBatches.In(data.Records.Memory).GetEnumerator();
+        FetchedBytes = data.Records.Memory.Length;
     }
+
+    public int FetchedBytes { get; }
 
     public PartitionState State { get; }
 
@@ -49,18 +54,36 @@ internal sealed class FetchedData
 
     /// <summary>Adds up to <paramref name="max"/> records; false when nothing is left.</summary>
     /// <exception cref="KafkaException">A batch is corrupt. What stands behind it is not handed out.</exception>
-    public bool TakeInto(List<ConsumeResult> results, int max)
+    public bool TakeInto(List<ConsumeResult> results, int max, ref long remainingBytes)
     {
-        while (max > 0)
+        while (max > 0 && remainingBytes > 0)
         {
             if (!HasRecord())
                 return false;
             var count = Math.Min(max, _parsed.Count - _next);
-            results.AddRange(CollectionsMarshal.AsSpan(_parsed).Slice(_next, count));
+            var records = CollectionsMarshal.AsSpan(_parsed).Slice(_next, count);
+            results.AddRange(records);
+            if (remainingBytes != long.MaxValue)
+                remainingBytes -= SizeOf(records);
             Advance(count);
             max -= count;
         }
         return true;
+    }
+
+    /// <summary>Returns the records of the next batch that has any. They are valid until the next call.</summary>
+    /// <exception cref="KafkaException">The batch is corrupt.</exception>
+    public ReadOnlySpan<ConsumeResult> TakeBatch()
+    {
+        while (ParseNextBatch())
+        {
+            if (_parsed.Count == 0)
+                continue;
+            Advance(_parsed.Count);
+            return CollectionsMarshal.AsSpan(_parsed);
+        }
+        _parsed.Clear();
+        return [];
     }
 
     /// <summary>Gets the next record without moving the position past it.</summary>
@@ -79,6 +102,14 @@ internal sealed class FetchedData
         var next = _next < _parsed.Count ? CollectionsMarshal.AsSpan(_parsed)[_next].Offset : _header.NextOffset;
         State.Advance(next, _header.PartitionLeaderEpoch);
         KafkaTelemetry.CountConsumed(State.Partition, _options.GroupId, count);
+    }
+
+    private static long SizeOf(ReadOnlySpan<ConsumeResult> records)
+    {
+        var bytes = 0L;
+        foreach (ref readonly var record in records)
+            bytes += RecordOverheadBytes + record.Size;
+        return bytes;
     }
 
     private bool HasRecord()

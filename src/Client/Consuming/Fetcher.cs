@@ -12,6 +12,8 @@ namespace Platform.Client.Consuming;
 internal sealed class Fetcher(
     ConsumerOptions options, KafkaCluster cluster, PartitionStates states, MetadataRefresher metadata, Wakeup wakeup)
 {
+    private const int MaxWaitWhileHoldingMs = 5;
+
     private readonly ConcurrentQueue<FetchAnswer> _answers = new();
     private readonly Queue<FetchedData> _ready = new();
     private readonly HashSet<int> _asked = [];
@@ -24,6 +26,12 @@ internal sealed class Fetcher(
     /// <summary>Whether the memory of a response is used again once its records are consumed. That avoids a large allocation, and often a
     /// full garbage collection, for each fetch. It must be turned off before the application gets any slice of a response, and stay off.</summary>
     public bool ReusesBuffers { get; set; }
+
+    /// <summary>Whether fetched data stays in <see cref="PartitionState.Held"/> instead of being polled.</summary>
+    public bool HoldsBatches { get; set; }
+
+    /// <summary>How many times a partition has received data to hold.</summary>
+    public long Served { get; private set; }
 
     /// <summary>When the first of the partitions that were put off can be fetched again.</summary>
     public long NextFetchAtMs { get; private set; } = long.MaxValue;
@@ -41,7 +49,9 @@ internal sealed class Fetcher(
         {
             if (!_asked.Add(node.Key))
                 continue;
-            var targets = node.Select(state => new FetchTarget(
+            // A broker fills its response in the order of the request, so a fixed order would starve the last ones.
+            var ordered = HoldsBatches ? node.OrderBy(state => state.LastServed) : node.AsEnumerable();
+            var targets = ordered.Select(state => new FetchTarget(
                 state, state.Position, state.SeekCount, LeaderEpochOf(state, picture))).ToList();
             foreach (var target in targets)
                 target.State.IsBusy = true;
@@ -51,8 +61,14 @@ internal sealed class Fetcher(
     }
 
     // Data that is waiting here will soon be handed out: its partition must not wait behind a long fetch for others.
-    private int MaxWaitMs(int partitionsAsked) => partitionsAsked == states.Count ? options.FetchMaxWaitMs
-        : states.All.Any(state => state.IsBusy) && !_ready.Any() ? options.FetchMaxWaitMs : 0;
+    private int MaxWaitMs(int partitionsAsked)
+    {
+        if (partitionsAsked == states.Count)
+            return options.FetchMaxWaitMs;
+        if (HoldsBatches && states.All.Any(state => state.Held is not null))
+            return Math.Min(options.FetchMaxWaitMs, MaxWaitWhileHoldingMs);
+        return states.All.Any(state => state.IsBusy) && _ready.Count == 0 ? options.FetchMaxWaitMs : 0;
+    }
 
     private List<IGrouping<int, PartitionState>> Fetchable(long now, ClusterMetadata picture)
     {
@@ -163,9 +179,10 @@ internal sealed class Fetcher(
 
     private void TakeReadyInto(List<ConsumeResult> results)
     {
-        while (results.Count < options.MaxPollRecords && _ready.TryPeek(out var data))
+        var remainingBytes = options.MaxPollBytes;
+        while (results.Count < options.MaxPollRecords && remainingBytes > 0 && _ready.TryPeek(out var data))
         {
-            if (IsWanted(data) && data.TakeInto(results, options.MaxPollRecords - results.Count))
+            if (IsWanted(data) && data.TakeInto(results, options.MaxPollRecords - results.Count, ref remainingBytes))
                 continue;
             FinishOldest();
         }
@@ -252,8 +269,16 @@ internal sealed class Fetcher(
         }
         if (data.Records.Memory.IsEmpty)
             state.IsBusy = false;
+        else if (HoldsBatches)
+            Hold(new FetchedData(state, data, options, _scratch));
         else
             _ready.Enqueue(_newest = new FetchedData(state, data, options, _scratch));
+    }
+
+    private void Hold(FetchedData data)
+    {
+        data.State.Held = data;
+        data.State.LastServed = ++Served;
     }
 
     private void OnError(FetchTarget target, FetchResponse.PartitionData? data, FetchResponse response)
@@ -282,6 +307,8 @@ internal sealed class Fetcher(
 
     private void OnOutOfRange(PartitionState state)
     {
+        if (options.FailsOutOfRange)
+            throw KafkaException.For(ErrorCode.OffsetOutOfRange, $"offset {state.Position} of {state.Partition}");
         if (options.AutoOffsetReset == AutoOffsetReset.None)
             throw new KafkaException(ErrorCode.OffsetOutOfRange,
                 $"offset {state.Position} is out of range for {state.Partition}, and auto.offset.reset is none: seek to a valid offset");

@@ -177,8 +177,9 @@ public sealed partial class KafkaConsumer
         RefreshMetadataIfDue(_options.NowMs);
         _positions.Poll();
         CommitIfDue();
+        var served = _fetcher.Served;
         _fetcher.AcceptResponses();
-        if (_fetcher.TryPeek(out _))
+        if (_fetcher.Served != served || _fetcher.TryPeek(out _))
             return true;
         // A partition whose response was empty or obsolete is fetched again at once.
         _fetcher.SendFetches();

@@ -34,6 +34,12 @@ internal sealed class PartitionState(TopicPartition partition)
     /// <summary>A fetch for it is on its way, or its answer waits to be handed out.</summary>
     public bool IsBusy { get; set; }
 
+    /// <summary>Fetched batches that the application takes one at a time, or null.</summary>
+    public FetchedData? Held { get; set; }
+
+    /// <summary>Orders the partitions by their last response with records.</summary>
+    public long LastServed { get; set; }
+
     /// <summary>No fetch before this time.</summary>
     public long FetchAtMs { get; set; }
 

@@ -1,4 +1,4 @@
-namespace Platform.Streams.Topologies;
+namespace Platform.Client.Producing;
 
 /// <summary>The configs by which a broker rejects a record. Checking them before sending keeps one record from failing a batch or a transaction.</summary>
 internal sealed record TopicLimits(string Topic, int MaxBatchBytes, bool RequiresKey, long MaxMsBefore, long MaxMsAfter)

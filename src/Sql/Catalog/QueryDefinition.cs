@@ -19,6 +19,15 @@ internal enum QueryKind
 /// </summary>
 internal sealed record QueryDefinition(string Id, QueryKind Kind, string StatementText, SourceDefinition Sink, IReadOnlyList<SourceDefinition> Sources)
 {
+    /// <summary>Version 1 removes the quotes from the string values of JSON_RECORDS.</summary>
+    public const int CurrentPlanVersion = 1;
+
+    /// <summary>
+    /// The rules by which the text is planned and its state is stored. A release that changes them raises the current
+    /// version, and keeps the old rules for existing queries until they are rebuilt.
+    /// </summary>
+    public int PlanVersion { get; init; }
+
     public IReadOnlyDictionary<string, SqlType> Types { get; init; } = new Dictionary<string, SqlType>();
 
     /// <summary>The <see cref="SqlSettings.Overrides"/> of the request that created the query.</summary>

@@ -12,6 +12,9 @@ internal sealed record SqlSetting(string Name, string Default, string Descriptio
     /// <summary>Whether only the server's configuration may change it.</summary>
     public bool IsServerOnly { get; init; }
 
+    /// <summary>Whether it is accepted only so that ksqlDB's scripts run. Setting it causes a warning.</summary>
+    public bool HasNoEffect { get; init; }
+
     public SqlSetting OneOf(params IReadOnlyList<string> choices) => this with
     {
         Expected = $"one of {string.Join(", ", choices)}",

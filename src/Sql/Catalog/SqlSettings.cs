@@ -28,7 +28,20 @@ internal sealed class SqlSettings
     public static readonly SqlSetting StandbyReplicas = new SqlSetting("num.standby.replicas", "0", "The standby replicas of each state store.").Between(0, 16);
 
     public static readonly SqlSetting MaxTaskIdleMs =
-        new SqlSetting("max.task.idle.ms", "0", "Only 0: a join waits for records that the broker has, and for no others.").OneOf("0");
+        new SqlSetting("max.task.idle.ms", "0", "How long a join waits for a source that has no further records.")
+            .Between(-1, long.MaxValue);
+
+    public static readonly SqlSetting ReplicationFactor =
+        new SqlSetting("replication.factor", "-1", "The replicas of internal topics. -1 is the broker's default.")
+            .Between(-1, short.MaxValue);
+
+    public static readonly SqlSetting MaxPollRecords =
+        new SqlSetting("consumer.max.poll.records", "1000", "The most records that a task processes in one turn.")
+            .Between(1, int.MaxValue);
+
+    public static readonly SqlSetting RetryBackoffMs =
+        new SqlSetting("ksql.query.retry.backoff.initial.ms", "30000", "The time until a failed query restarts.")
+            .Between(100, int.MaxValue);
 
     public static readonly SqlSetting CompressionType =
         new SqlSetting("producer.compression.type", "none", "The compression of the records that a query writes.")
@@ -66,7 +79,12 @@ internal sealed class SqlSettings
         new SqlSetting("ksql.timestamp.throw.on.invalid", "false", "A record with an invalid timestamp is always logged and skipped.").OneOf("false");
 
     public static readonly SqlSetting FailOnInvalidRecord =
-        new SqlSetting("ksql.fail.on.deserialization.error", "false", "A record that cannot be read is always logged and skipped.").OneOf("false");
+        new SqlSetting("ksql.fail.on.deserialization.error", "false", "Whether an invalid record stops the query.")
+            .Boolean();
+
+    public static readonly SqlSetting FailOnRejectedResult =
+        new SqlSetting("ksql.fail.on.production.error", "false", "Whether an unwritable result stops the query.")
+            .Boolean();
 
     public static readonly SqlSetting CollectListLimit =
         new SqlSetting("ksql.functions.collect_list.limit", "2147483647", "The most values that COLLECT_LIST keeps.").Between(0, int.MaxValue);
@@ -87,10 +105,16 @@ internal sealed class SqlSettings
         AutoOffsetReset, ProcessingGuarantee, CommitIntervalMs, CacheMaxBytes, StreamThreads, StandbyReplicas, MaxTaskIdleMs, CompressionType, ServiceId,
         OutputTopicPrefix, DefaultKeyFormat, DefaultValueFormat, WrapSingleValues, TableScanEnabled, RangeScanEnabled, StreamPullEnabled,
         ScalablePushEnabled, FailOnInvalidTimestamp, FailOnInvalidRecord, CollectListLimit, CollectSetLimit,
+        FailOnRejectedResult, ReplicationFactor, RetryBackoffMs, MaxPollRecords, .. ClientSettings.All,
     ];
 
     /// <summary>The values that were set, by canonical name.</summary>
     public IReadOnlyDictionary<string, string> Overrides => _overrides;
+
+    /// <summary>One sentence for each property that was set without an effect.</summary>
+    public IEnumerable<string> Warnings =>
+        All.Where(setting => setting.HasNoEffect && _overrides.ContainsKey(setting.Name))
+            .Select(static setting => $"The property '{setting.Name}' is set. {setting.Description}");
 
     public string this[SqlSetting setting] => _overrides.GetValueOrDefault(setting.Name, setting.Default);
 
@@ -105,7 +129,11 @@ internal sealed class SqlSettings
             bare = bare[StreamsPrefix.Length..];
         if (bare == FormerCacheName)
             return CacheMaxBytes;
-        if (All.FirstOrDefault(setting => setting.Name == bare) is { } known)
+        if (bare == ClientSettings.ConsumerPrefix + AutoOffsetReset.Name)
+            return AutoOffsetReset;
+        // As in Kafka Streams, the prefix of a client is optional.
+        string[] names = [bare, ClientSettings.ProducerPrefix + bare, ClientSettings.ConsumerPrefix + bare];
+        if (All.FirstOrDefault(setting => names.Contains(setting.Name)) is { } known)
             return known;
         var nearest = Spelling.Nearest(bare, All.Select(setting => setting.Name));
         var hint = nearest is null ? "SHOW PROPERTIES lists the properties." : $"Did you mean '{nearest}'?";

@@ -1,11 +1,25 @@
 using Platform.Sql.Catalog;
+using Platform.Sql.Planning;
 
 namespace Platform.Sql.Engine;
 
 /// <summary>What a persistent query needs besides its definition.</summary>
 /// <param name="ApplicationId">Its group, and the prefix of its internal topics.</param>
 /// <param name="StartOffsets">For each input topic, the first offset to read in each partition.</param>
-internal sealed record QueryDeployment(string ApplicationId, Dictionary<string, long[]> StartOffsets);
+internal sealed record QueryDeployment(string ApplicationId, Dictionary<string, long[]> StartOffsets)
+{
+    /// <summary>The id of each input topic. Null in older commands, like the following properties.</summary>
+    public Dictionary<string, string>? TopicIds { get; init; }
+
+    public string? PositionTopicId { get; init; }
+
+    public StateLayout? Layout { get; init; }
+
+    public Dictionary<TopicPartition, long> StartOffsetsByPartition() => StartOffsets
+        .SelectMany(static topic =>
+            topic.Value.Select((offset, index) => (new TopicPartition(topic.Key, index), offset)))
+        .ToDictionary();
+}
 
 /// <summary>A record of the command topic.</summary>
 /// <param name="Sequence">The sequence number of the catalog that the statement was checked against. All servers ignore the command if another

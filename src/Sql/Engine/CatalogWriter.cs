@@ -27,14 +27,28 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             if (plan.Change is not { } change)
                 return (plan, sequence - 1);
             await AuthorizeAsync(plan, state.Catalog, cancellation);
+            var deployer = change.Query is null ? null : new QueryDeployer(engine.Services, change.Query);
+            deployer?.CheckSettings();
             await CreateTopicsAsync(plan, cancellation);
             await caller.RequireAsync(AclOperation.Write, TopicsToWrite(plan), cancellation);
             await RegisterSchemasAsync(plan, cancellation);
-            var deployment = change.Query is { } query && !state.Deployments.ContainsKey(query.Id) ? await DeployAsync(query, sequence, cancellation) : null;
+            // A replaced query keeps its deployment. A rebuilt one is terminated, and gets another.
+            var previous = state.Deployments.GetValueOrDefault(change.Query?.Id ?? "");
+            var deployment = deployer is not null && (previous is null || change.TerminatedQueries is not null)
+                ? await deployer.DeployAsync(sequence, previous, cancellation)
+                : null;
+            foreach (var topic in deployer?.IncompleteTopics ?? [])
+            {
+                var warning = $"The topic '{topic}' was replaced or has lost its oldest records, so totals can change.";
+                plan = plan with { Message = $"{plan.Message} {warning}" };
+            }
             var command = CatalogCommand.Of(sequence, change, deployment) with { Status = CommandStatus.Of(statement, plan) };
             // From here on, a client that disconnects must not leave the statement half done.
             if (!await engine.Commands.TryAppendAsync(command, CancellationToken.None))
+            {
+                await DiscardAsync(deployment);
                 continue;
+            }
             await engine.Supervisor.ReconcileAsync();
             await engine.Supervisor.DeleteRemainsAsync(
                 [.. (change.TerminatedQueries ?? []).Select(id => state.Deployments[id].ApplicationId)], CancellationToken.None);
@@ -94,21 +108,12 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
         }
     }
 
-    // The offsets are fixed now, so a query that starts at the latest offset misses no record that is written after the statement.
-    private async Task<QueryDeployment> DeployAsync(QueryDefinition query, long sequence, CancellationToken cancellation)
+    // The command that came first can be the same statement on another server, with the same application id.
+    private async Task DiscardAsync(QueryDeployment? unused)
     {
-        var admin = engine.Services.Admin;
-        var startsAtEnd = SqlSettings.Restore(query.Settings)[SqlSettings.AutoOffsetReset] == "latest";
-        var offsets = new Dictionary<string, long[]>();
-        foreach (var topic in query.Sources.Select(static source => source.Topic).DefaultIfEmpty(query.Sink.Topic).Distinct())
-        {
-            var partitions = Enumerable.Range(0, (await admin.DescribeTopicAsync(topic, cancellation)).Partitions.Count)
-                .Select(index => new TopicPartition(topic, index)).ToList();
-            var found = await admin.ListOffsetsAsync(partitions, startsAtEnd ? OffsetSpec.Latest : OffsetSpec.Earliest, cancellation);
-            partitions.ForEach(partition => KafkaException.ThrowIfError(found[partition].Error, $"listing the offsets of {partition}"));
-            offsets[topic] = [.. partitions.Select(partition => found[partition].Offset)];
-        }
-        return new(ServiceNames.ApplicationId(engine.Services.Options.ServiceId, query.Id, sequence), offsets);
+        var applications = engine.Commands.State.Deployments.Values.Select(static used => used.ApplicationId);
+        if (unused is not null && !applications.Contains(unused.ApplicationId))
+            await engine.Supervisor.DeleteRemainsAsync([unused.ApplicationId], CancellationToken.None);
     }
 
     private async Task DeleteAsync(StatementPlan plan)

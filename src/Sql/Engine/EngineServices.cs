@@ -1,4 +1,6 @@
 using Platform.Client.Admin;
+using Platform.Client.Binding;
+using Platform.Client.Configuration;
 using Platform.Client.Consuming;
 using Platform.Protocol.Records;
 using Platform.Serialization.Registry;
@@ -31,9 +33,21 @@ internal sealed record EngineServices(
             Threads = (int)settings.NumberOf(SqlSettings.StreamThreads),
             StandbyReplicas = standbys > 0 ? standbys : null,
             AutoOffsetReset = Enum.Parse<AutoOffsetReset>(settings[SqlSettings.AutoOffsetReset], ignoreCase: true),
-            ConfigureProducer = producer => producer with { CompressionType = compression },
+            ConfigureProducer = producer => ClientOptionsReader.ReadProducer(
+                ReaderOf(ClientSettings.ProducerPrefix, settings), producer with { CompressionType = compression }),
+            ConfigureConsumer = consumer =>
+                ClientOptionsReader.ReadConsumer(ReaderOf(ClientSettings.ConsumerPrefix, settings), consumer),
+            TopicConfigs = ClientSettings.Under(ClientSettings.TopicPrefix, settings)
+                .ToDictionary(static config => config.Key, static string? (config) => config.Value),
+            ReplicationFactor = (short)settings.NumberOf(SqlSettings.ReplicationFactor),
+            RecordsPerTurn = (int)settings.NumberOf(SqlSettings.MaxPollRecords),
+            MaxTaskIdle =
+                TimeSpan.FromMilliseconds(Math.Clamp(settings.NumberOf(SqlSettings.MaxTaskIdleMs), 0, int.MaxValue)),
             // A single server need not wait for further members.
             GroupConfigs = Options.AdvertisedUrl is null ? new Dictionary<string, string> { ["streams.initial.rebalance.delay.ms"] = "0" } : [],
         };
     }
+
+    private static PropertyReader ReaderOf(string prefix, SqlSettings settings) =>
+        new(ClientSettings.Under(prefix, settings), static _ => true);
 }

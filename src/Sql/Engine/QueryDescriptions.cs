@@ -1,14 +1,18 @@
 using System.Text.Json.Nodes;
+using Platform.Client;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
+using Platform.Streams.Runtime;
 
 namespace Platform.Sql.Engine;
 
 /// <summary>Answers SHOW QUERIES and EXPLAIN. States, counters and errors are collected from all servers.</summary>
 internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, SqlSession session)
 {
+    private static readonly TimeSpan LagTimeout = TimeSpan.FromSeconds(1);
+
     /// <summary>For each server, the statuses of its queries by their ids, or null if it did not respond. The servers are asked once.</summary>
     private Dictionary<string, Dictionary<string, QueryStatus>?>? _statusesByServer;
 
@@ -121,7 +125,40 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
         description["lastRecordError"] = statuses.Values.Select(static status => status.LastRecordError).FirstOrDefault(static error => error is not null);
         description["queryErrors"] = Entities.ArrayOf(statuses.Values.Select(static status => status.Failure).OfType<string>().Distinct()
             .Select(static failure => new JsonObject { ["errorMessage"] = failure, ["type"] = "UNKNOWN" }));
+        var tasks = statuses.Values.Select(static status => status.Tasks).OfType<TaskCounts>().ToList();
+        var running = tasks.Sum(static counts => counts.Running);
+        var total = tasks.Select(static counts => counts.Total).DefaultIfEmpty().Max();
+        if (running < total && (string?)description["state"] == QueryStatus.Running)
+        {
+            description["warning"] ??= $"{total - running} of {total} tasks are not running yet. They are restoring "
+                + "their state, or waiting for the group to assign them.";
+        }
+        // Only a running task knows its lag.
+        if ((running == 0 || running < total) && description["metrics"] is { } metrics
+            && await GroupLagAsync(deployment, cancellation) is { } lag)
+            metrics["lag"] = lag;
         return description;
+    }
+
+    private async Task<long?> GroupLagAsync(QueryDeployment deployment, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(LagTimeout, engine.Services.Options.Time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            var admin = engine.Services.Admin;
+            var offsets = deployment.StartOffsetsByPartition();
+            var group = await admin.ListGroupOffsetsAsync(deployment.ApplicationId, requireStable: false, limit.Token);
+            foreach (var (partition, committed) in group)
+                offsets[partition] = committed.Offset;
+            var logs = await LogRange.ReadAsync(admin, offsets.Keys, limit.Token);
+            return logs.Sum(log => Math.Max(0, log.Value.End - Math.Max(log.Value.Start, offsets[log.Key])));
+        }
+        catch (Exception error) when (error is KafkaException || timeout.IsCancellationRequested)
+        {
+            // A query must be explained even if its topics are missing or offline.
+            return null;
+        }
     }
 
     // Returns the status on each server that should run the query.

@@ -12,6 +12,9 @@ internal sealed record QueryCounters(
         MisplacedKeys + other.MisplacedKeys);
 }
 
+/// <summary>The tasks that process records on one server, and all tasks of the query, or 0 while unknown.</summary>
+internal sealed record TaskCounts(int Running, int Total);
+
 /// <summary>Returns the statuses of another server's queries by their ids, or null if the server is unreachable.</summary>
 internal delegate Task<Dictionary<string, QueryStatus>?> RemoteStatuses(string serverUrl, CancellationToken cancellation);
 
@@ -30,6 +33,8 @@ internal sealed record QueryStatus(string State, QueryCounters? Metrics = null, 
     /// <summary>Why the results may be wrong although the query runs. It quotes no record.</summary>
     public string? Warning { get; init; }
 
+    public TaskCounts? Tasks { get; init; }
+
     /// <summary>The statuses of this server's queries by their ids.</summary>
     public static async Task<Dictionary<string, QueryStatus>> ListLocalAsync(SqlEngine engine, SqlCaller caller, CancellationToken cancellation)
     {
@@ -37,7 +42,11 @@ internal sealed record QueryStatus(string State, QueryCounters? Metrics = null, 
         foreach (var query in engine.Supervisor.Running)
         {
             var failure = query.Failure;
-            var status = new QueryStatus(failure is null ? Running : Error, query.Counters, query.LastRecordError, failure) { Warning = query.Warning };
+            var status = new QueryStatus(failure is null ? Running : Error, query.Counters, query.LastRecordError, failure)
+            {
+                Warning = query.Warning,
+                Tasks = query.Tasks,
+            };
             if ((failure ?? status.LastRecordError) is not null && !await MayReadAsync(caller, query.Definition, cancellation))
                 status = status with { LastRecordError = null, Failure = null };
             statuses[query.Definition.Id] = status;

@@ -13,20 +13,21 @@ namespace Platform.Sql.Engine;
 /// <summary>This server's instance of a persistent query. It restarts after a failure, because the cause may have been corrected.</summary>
 internal sealed class RunningQuery : IAsyncDisposable
 {
-    private static readonly TimeSpan RestartBackoff = TimeSpan.FromSeconds(30);
-
     private readonly EngineServices _services;
+    private readonly SqlSettings _settings;
     private readonly CancellationTokenSource _stop = new();
     private readonly MisplacedKeys _misplacedKeys;
     private readonly Task _run;
     private volatile Instance? _instance;
     private volatile string? _failure;
     private volatile string? _lastRecordError;
+    private volatile string? _positionWarning;
     private long _failedRows;
 
     public RunningQuery(EngineServices services, QueryDefinition definition, QueryDeployment deployment)
     {
         _services = services;
+        _settings = SqlSettings.Restore(definition.Settings);
         Definition = definition;
         Deployment = deployment;
         _misplacedKeys = new(definition, warning =>
@@ -41,14 +42,24 @@ internal sealed class RunningQuery : IAsyncDisposable
 
     public QueryDeployment Deployment { get; }
 
-    /// <summary>The error that stopped the query, until it runs again.</summary>
-    public string? Failure => _instance?.App.State == StreamAppState.Running ? null : _failure;
+    /// <summary>The error that stopped the query or that it keeps retrying, until it makes progress again.</summary>
+    public string? Failure
+    {
+        get
+        {
+            if (_instance?.App is not { State: not StreamAppState.Failed } app)
+                return _failure;
+            return app.LastingError?.Message ?? (app.HasProgressed ? null : _failure);
+        }
+    }
+
+    public TaskCounts? Tasks => _instance?.App is { } app ? new(app.RunningTasks, app.TotalTasks) : null;
 
     /// <summary>The last record that was skipped, or the last expression that failed.</summary>
     public string? LastRecordError => _lastRecordError;
 
     /// <summary>Why the results may be wrong although the query runs.</summary>
-    public string? Warning => _misplacedKeys.Warning;
+    public string? Warning => _misplacedKeys.Warning ?? _positionWarning;
 
     /// <summary>Null until the query is compiled.</summary>
     public QueryCounters? Counters => _instance?.App.Metrics is { } app
@@ -76,7 +87,7 @@ internal sealed class RunningQuery : IAsyncDisposable
             : $"run DROP {kind} {Identifiers.Quote(query.Sink.Name)}, {FromBeginning}, and then its CREATE statement again";
         var policy = query.Sink.Kind == Syntax.SourceKind.Table ? " and cleanup.policy" : "";
         return new(
-            $"To rebuild the state from the records that the input still has, {restart}.",
+            $"To rebuild the state from the records that the input still has, run REBUILD {query.Id};",
             $"To continue without the earlier results, create the topic with its former partition count{policy}. To start over, {restart}.");
     }
 
@@ -92,31 +103,42 @@ internal sealed class RunningQuery : IAsyncDisposable
             catch (Exception error) when (!_stop.IsCancellationRequested)
             {
                 _failure = error.Message;
-                _services.Logger.QueryFailed(Definition.Id, RestartBackoff.TotalSeconds, error.Message);
-                await Task.Delay(RestartBackoff, _services.Options.Time, _stop.Token);
+                var backoff = TimeSpan.FromMilliseconds(_settings.NumberOf(SqlSettings.RetryBackoffMs));
+                _services.Logger.QueryFailed(Definition.Id, backoff.TotalSeconds, error.Message);
+                await Task.Delay(backoff, _services.Options.Time, _stop.Token);
             }
         }
     }
 
     private Instance Compile()
     {
+        if (Definition.PlanVersion > QueryDefinition.CurrentPlanVersion)
+        {
+            throw new StreamsException($"The query has plan version {Definition.PlanVersion}, which only a newer "
+                + $"release can run. Upgrade this server. {AdviceOf(Definition).Rebuild}");
+        }
+        var failsOnRejection = _settings.IsEnabled(SqlSettings.FailOnRejectedResult);
         var query = QueryCompiler.Compile(Definition, Deployment.ApplicationId, _services.Registry, error =>
         {
+            if (error.Kind == ProcessingErrorKind.Serialization && failsOnRejection)
+                throw new StreamsException($"The result cannot be written to {error.Step}: {error.Message}");
             Interlocked.Increment(ref _failedRows);
             _lastRecordError = $"{error.Step}: {error.Message}";
             _services.ProcessingLog.Write(Definition.Id, error);
         });
-        var options = _services.StreamsOptionsOf(SqlSettings.Restore(Definition.Settings)) with
+        if (Deployment.Layout is { } stored && StateLayout.Of(query).ConflictWith(stored) is { } conflict)
+            throw new StreamsException($"{conflict} {AdviceOf(Definition).Rebuild}");
+        var options = _services.StreamsOptionsOf(_settings) with
         {
-            StartOffsets = Deployment.StartOffsets
-                .SelectMany(static topic => topic.Value.Select((offset, index) => KeyValuePair.Create(new TopicPartition(topic.Key, index), offset)))
-                .ToDictionary(),
+            Origin = new(Deployment.StartOffsetsByPartition(), Deployment.PositionTopicId),
+            OnWarning = warning => _positionWarning = warning,
             OnSkippedRecord = record =>
             {
+                InvalidRecords.ThrowIfFatal(record, _settings);
                 _lastRecordError = $"Skipped offset {record.Offset} of {record.TopicPartition}: {record.Reason}";
                 _services.ProcessingLog.Write(Definition.Id, record);
             },
-            OnRejectedResult = cause =>
+            OnRejectedResult = failsOnRejection ? null : cause =>
             {
                 _lastRecordError = $"Skipped the result of offset {cause.Offset} of {cause.TopicPartition}: {cause.Reason}";
                 _services.ProcessingLog.WriteRejected(Definition.Id, cause);

@@ -111,7 +111,8 @@ internal sealed class ScriptRunner(SqlEngine engine, SqlSession session, Func<St
     private void Add(JsonObject entity, Statement statement)
     {
         entity["statementText"] = statement.Text;
-        entity["warnings"] = new JsonArray();
+        var warnings = statement is CreateAsSelect or InsertInto ? session.Settings.Warnings : [];
+        entity["warnings"] = Entities.ArrayOf(warnings.Select(static text => new JsonObject { ["message"] = text }));
         Results.Add(entity);
     }
 }

@@ -19,17 +19,19 @@ public sealed class ProcessorStore<TKey, TValue>
     /// <summary>Looks up the value of a key.</summary>
     public bool TryGet(TKey key, [MaybeNullWhen(false)] out TValue value)
     {
-        var found = _rows.Find(key).Value;
+        var found = _rows.Values.Copy(_rows.Find(key).Value);
         value = found.Value;
         return found.HasValue;
     }
 
     /// <summary>Sets the value of a key. Null deletes the key.</summary>
-    public void Put(TKey key, TValue value) => _rows.Set(_rows.Find(key), Optional<TValue>.Of(value), _timestamp());
+    public void Put(TKey key, TValue value) =>
+        _rows.Set(_rows.Find(key), Optional<TValue>.Of(_rows.Values.Copy(value)), _timestamp());
 
     /// <summary>Deletes a key.</summary>
     public void Delete(TKey key) => _rows.Set(_rows.Find(key), default, _timestamp());
 
     /// <summary>Lists the rows in the order of their serialized keys, each with the timestamp of its last change. The store may change meanwhile.</summary>
-    public IEnumerable<StreamRecord<TKey, TValue>> All() => _rows.Scan([]);
+    public IEnumerable<StreamRecord<TKey, TValue>> All() =>
+        _rows.Scan([]).Select(row => row.WithValue(_rows.Values.Copy(row.Value)));
 }

@@ -7,7 +7,7 @@ using Platform.Streams.Topologies;
 namespace Platform.Streams;
 
 /// <summary>The processing steps of an application. Run it with <see cref="StreamApp"/>, or test it with <see cref="TopologyTestDriver"/>.</summary>
-/// <remarks>Values are shared between steps and with the state caches, so a function must return a new object instead of changing its argument.</remarks>
+/// <remarks>Stateful steps copy values of mutable types with their serde, so immutable types are faster.</remarks>
 public sealed partial class Topology
 {
     private readonly Dictionary<Type, object> _serdes = [];

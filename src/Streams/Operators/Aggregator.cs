@@ -1,8 +1,9 @@
 using Platform.Streams.Records;
+using Platform.Streams.State;
 
 namespace Platform.Streams.Operators;
 
-/// <summary>The functions of an aggregation. They return new values, because downstream operators may still hold the old ones.</summary>
+/// <summary>The functions of an aggregation. They may change the aggregates that they get.</summary>
 /// <param name="Add">Adds a value to the aggregate, which is missing for the first value.</param>
 internal sealed record Aggregator<TValue, TAggregate>(Func<Optional<TAggregate>, TValue, TAggregate> Add)
 {
@@ -15,5 +16,10 @@ internal sealed record Aggregator<TValue, TAggregate>(Func<Optional<TAggregate>,
     public static Aggregator<TValue, TAggregate> From(Func<TAggregate> seed, Func<TAggregate, TValue, TAggregate> add) =>
         new((aggregate, value) => add(aggregate.HasValue ? aggregate.Value : seed(), value));
 
-    public Optional<TAggregate> Apply(Optional<TAggregate> aggregate, TValue value) => Optional<TAggregate>.Of(Add(aggregate, value));
+    /// <summary>The first aggregate is copied, because a reducer returns its input, which other steps share.</summary>
+    public Optional<TAggregate> Apply(Optional<TAggregate> aggregate, TValue value, Codec<TAggregate> codec)
+    {
+        var result = Optional<TAggregate>.Of(Add(aggregate, value));
+        return aggregate.HasValue ? result : codec.Copy(result);
+    }
 }

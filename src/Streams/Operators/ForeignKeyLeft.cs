@@ -20,7 +20,7 @@ internal sealed class ForeignKeyLeft<TKey, TLeft, TRight, TResult>(
         var existed = row.Value.HasValue;
         var oldKey = existed ? foreignKeyOf(row.Value.Value) : null;
         var newKey = record.Value.New.HasValue ? foreignKeyOf(record.Value.New.Value) : null;
-        _rows.Set(row, record.Value.New, record.Timestamp);
+        _rows.Set(row, codecs.Left.Copy(record.Value.New), record.Timestamp);
         var hasMoved = oldKey is not null && (newKey is null || !ByteKeys.Comparer.Equals(oldKey, newKey));
         if (hasMoved)
             Subscriptions.Forward(new(oldKey!, new(SubscriptionKind.Unsubscribe, row.KeyBytes), record.Timestamp));
@@ -46,6 +46,7 @@ internal sealed class ForeignKeyLeft<TKey, TLeft, TRight, TResult>(
     private void Send(KeyValueStore<TKey, TLeft>.Row left, Optional<TRight> right, long timestamp)
     {
         var hasResult = left.Value.HasValue && (right.HasValue || kind == JoinKind.Left);
-        output.Forward(new(left.Key, new(default, hasResult ? Optional<TResult>.Of(join(left.Value.Value, right.Value)) : default), timestamp));
+        var result = hasResult ? Optional<TResult>.Of(join(codecs.Left.Copy(left.Value).Value, right.Value)) : default;
+        output.Forward(new(left.Key, new(default, result), timestamp));
     }
 }

@@ -20,7 +20,8 @@ internal sealed class HoppingAggregate<TKey, TValue, TAggregate>(
             if (table.IsClosed(start))
                 continue;
             var row = table.Store.RowAt(series, start);
-            table.Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, record.Timestamp), record.Headers);
+            var aggregate = aggregator.Apply(table.Editable(row), record.Value, table.Values);
+            table.Update(row, aggregate, Math.Max(row.Timestamp, record.Timestamp), record.Headers);
         }
         table.CloseWindows();
     }

@@ -27,12 +27,14 @@ internal sealed class SessionAggregate<TKey, TValue, TAggregate>(
         Optional<TAggregate> merged = default;
         foreach (var session in neighbors)
         {
-            merged = merged.HasValue ? Optional<TAggregate>.Of(aggregator.Merge!(merged.Value, session.Value.Value)) : session.Value;
+            var next = table.Editable(session);
+            merged = merged.HasValue ? Optional<TAggregate>.Of(aggregator.Merge!(merged.Value, next.Value)) : next;
             // Kafka Streams deletes a session even if its bounds stay the same, unless it is a single instant.
             if (start != end)
                 table.Update(session, default, session.Time, record.Headers);
         }
-        table.Update(table.Store.RowAt(series, end, start), aggregator.Apply(merged, record.Value), end, record.Headers);
+        var aggregate = aggregator.Apply(merged, record.Value, table.Values);
+        table.Update(table.Store.RowAt(series, end, start), aggregate, end, record.Headers);
         table.CloseWindows();
     }
 }

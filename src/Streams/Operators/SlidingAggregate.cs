@@ -34,9 +34,9 @@ internal sealed class SlidingAggregate<TKey, TValue, TAggregate>(
         var earlier = hasLeft ? containing[0] : series.Between(from, leftStart - 1).LastOrDefault();
         var previous = earlier is not null && earlier.Timestamp < time ? earlier.Timestamp : (long?)null;
         var needsPreviousRight = previous + 1 >= leftStart && !Exists(series, previous!.Value + 1);
-        var leftSeed = previous >= leftStart ? earlier!.Value : default;
+        var leftSeed = previous >= leftStart ? table.Values.Copy(earlier!.Value) : default;
         var later = containing.Count > 0 && containing[^1].Timestamp > time ? containing[^1] : null;
-        var rightSeed = later?.Value ?? default;
+        var rightSeed = table.Values.Copy(later?.Value ?? default);
         var rightTimestamp = later?.Timestamp ?? 0;
 
         for (var index = containing.Count - 1; index >= 0; index--)
@@ -53,7 +53,10 @@ internal sealed class SlidingAggregate<TKey, TValue, TAggregate>(
 
     private void AddTo(TimeSeries<TKey, TAggregate> series, long start, Optional<TAggregate> aggregate, TValue value, long timestamp)
     {
-        if (!table.IsClosed(start))
-            table.Update(table.Store.RowAt(series, start), aggregator.Apply(aggregate, value), timestamp);
+        if (table.IsClosed(start))
+            return;
+        // A neighboring window may start from the same aggregate.
+        var updated = aggregator.Apply(table.Values.Copy(aggregate), value, table.Values);
+        table.Update(table.Store.RowAt(series, start), updated, timestamp);
     }
 }

@@ -35,15 +35,15 @@ internal sealed class StreamJoin<TKey, TLeft, TRight, TResult>
         // The first term is Kafka Streams' retention. The second keeps a record of a one-sided window until its window has closed.
         _retention = Math.Max(window.Before + window.After - 1, Math.Max(window.Before, window.After)) + window.Grace;
         _keys = codecs.Keys;
-        _join = join;
-        _joinReversed = (right, left) => join(left, right);
+        _join = (left, right) => join(codecs.Left.Copy(left!), codecs.Right.Copy(right!));
+        _joinReversed = (right, left) => _join(left, right);
         _output = output;
         _streamTime = new StoredNumber(state, StreamTimeSection);
         _sequence = new StoredNumber(state, SequenceSection);
         _left = new(LeftSection, new(state, LeftSection, _keys, JoinCandidate<TLeft>.CodecOf(codecs.Left), _retention),
-            window.Before, window.After, kind.HasFlag(JoinKind.Left));
+            window.Before, window.After, kind.HasFlag(JoinKind.Left), codecs.Left);
         _right = new(RightSection, new(state, RightSection, _keys, JoinCandidate<TRight>.CodecOf(codecs.Right), _retention),
-            window.After, window.Before, kind.HasFlag(JoinKind.Right));
+            window.After, window.Before, kind.HasFlag(JoinKind.Right), codecs.Right);
         _timers = kind == JoinKind.Inner || window.IsEager ? null : new TimerQueue(state, TimersSection);
     }
 
@@ -81,7 +81,7 @@ internal sealed class StreamJoin<TKey, TLeft, TRight, TResult>
             return;
         }
         var row = own.Records.RowAt(own.Records.Open(record.Key, keyBytes, long.MaxValue), record.Timestamp, _sequence.Advance(_sequence.Value + 1));
-        own.Records.Set(row, new(true, new(record.Value, isUnmatched)), record.Timestamp);
+        own.Records.Set(row, new(true, new(own.Values.Copy(record.Value), isUnmatched)), record.Timestamp);
         if (isUnmatched)
             _timers!.Add(new(closingTime, own.Id, keyBytes, row.Time, row.Id));
     }

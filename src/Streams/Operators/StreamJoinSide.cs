@@ -19,5 +19,7 @@ internal readonly record struct JoinCandidate<TValue>(TValue Value, bool IsUnmat
 /// <param name="Before">How much earlier than a record of this side its match may be.</param>
 /// <param name="After">How much later than a record of this side its match may be.</param>
 /// <param name="KeepsUnmatched">Whether a record without a match is a result.</param>
+/// <param name="Values">The codec of the values.</param>
 internal sealed record StreamJoinSide<TKey, TValue>(
-    byte Id, TimeSeriesStore<TKey, JoinCandidate<TValue>> Records, long Before, long After, bool KeepsUnmatched);
+    byte Id, TimeSeriesStore<TKey, JoinCandidate<TValue>> Records, long Before, long After, bool KeepsUnmatched,
+    Codec<TValue> Values);

@@ -15,10 +15,11 @@ internal sealed class StreamTableJoin<TKey, TLeft, TRight, TResult>(
     {
         if (record.IsTombstone)
             return;
-        var right = record.Key is null ? default : _table.Find(record.Key).Value;
+        var right = record.Key is null ? default : values.Copy(_table.Find(record.Key).Value);
         if (right.HasValue || kind == JoinKind.Left)
             output.Forward(record.WithValue(join(record.Value, right.Value)));
     }
 
-    public void ProcessTable(in StreamRecord<TKey, Change<TRight>> record) => _table.Set(_table.Find(record.Key), record.Value.New, record.Timestamp);
+    public void ProcessTable(in StreamRecord<TKey, Change<TRight>> record) =>
+        _table.Set(_table.Find(record.Key), values.Copy(record.Value.New), record.Timestamp);
 }

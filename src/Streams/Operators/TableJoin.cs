@@ -19,7 +19,7 @@ internal sealed class TableJoin<TKey, TLeft, TRight, TResult>(
         var left = _left.Find(record.Key);
         var right = _right.Find(record.Key);
         var old = Join(left.Value, right.Value);
-        _left.Set(left, record.Value.New, record.Timestamp);
+        _left.Set(left, codecs.Left.Copy(record.Value.New), record.Timestamp);
         if (right.Value.HasValue || kind.HasFlag(JoinKind.Left))
             output.Forward(new(record.Key, new(old, Join(left.Value, right.Value)), LaterOf(record.Timestamp, right)) { Headers = record.Headers });
     }
@@ -29,7 +29,7 @@ internal sealed class TableJoin<TKey, TLeft, TRight, TResult>(
         var left = _left.Find(record.Key);
         var right = _right.Find(record.Key);
         var old = Join(left.Value, right.Value);
-        _right.Set(right, record.Value.New, record.Timestamp);
+        _right.Set(right, codecs.Right.Copy(record.Value.New), record.Timestamp);
         if (left.Value.HasValue || kind.HasFlag(JoinKind.Right))
             output.Forward(new(record.Key, new(old, Join(left.Value, right.Value)), LaterOf(record.Timestamp, left)) { Headers = record.Headers });
     }
@@ -39,6 +39,8 @@ internal sealed class TableJoin<TKey, TLeft, TRight, TResult>(
     private Optional<TResult> Join(Optional<TLeft> left, Optional<TRight> right)
     {
         var hasResult = (left.HasValue && (right.HasValue || kind.HasFlag(JoinKind.Left))) || (right.HasValue && kind.HasFlag(JoinKind.Right));
-        return hasResult ? Optional<TResult>.Of(join(left.Value, right.Value)) : default;
+        if (!hasResult)
+            return default;
+        return Optional<TResult>.Of(join(codecs.Left.Copy(left).Value, codecs.Right.Copy(right).Value));
     }
 }

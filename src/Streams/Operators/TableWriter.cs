@@ -10,11 +10,13 @@ internal sealed class TableWriter<TKey, TValue>
     private const byte RowsSection = 0;
 
     private readonly KeyValueStore<TKey, TValue> _rows;
+    private readonly Codec<TValue> _values;
     private readonly Outlet<TKey, Change<TValue>> _output;
 
     public TableWriter(OperatorContext context, Codec<TKey> keys, Codec<TValue> values, Outlet<TKey, Change<TValue>> output)
     {
         _rows = new(context.State, RowsSection, keys, values);
+        _values = values;
         _output = output;
         if (context.CoalescesUpdates)
             _rows.OnFlush = SendCoalesced;
@@ -25,7 +27,7 @@ internal sealed class TableWriter<TKey, TValue>
 
     /// <summary>Stores a change of an upstream table.</summary>
     public void Materialize(in StreamRecord<TKey, Change<TValue>> record) =>
-        Update(_rows.Find(record.Key), record.Value.New, record.Timestamp, record.Headers);
+        Update(_rows.Find(record.Key), _values.Copy(record.Value.New), record.Timestamp, record.Headers);
 
     /// <summary>Adds a record of a stream to the aggregate of its key.</summary>
     public void Aggregate<TInput>(in StreamRecord<TKey, TInput> record, Aggregator<TInput, TValue> aggregator)
@@ -33,32 +35,37 @@ internal sealed class TableWriter<TKey, TValue>
         if (record.Key is null || record.IsTombstone)
             return;
         var row = _rows.Find(record.Key);
-        Update(row, aggregator.Apply(row.Value, record.Value), Math.Max(row.Timestamp, record.Timestamp), record.Headers);
+        var aggregate = aggregator.Apply(Editable(row), record.Value, _values);
+        Update(row, aggregate, Math.Max(row.Timestamp, record.Timestamp), record.Headers);
     }
 
     /// <summary>Replaces a row of a grouped table in one step, so that no intermediate aggregate is sent.</summary>
     public void Reaggregate<TInput>(in StreamRecord<TKey, Change<TInput>> record, Aggregator<TInput, TValue> aggregator)
     {
         var row = _rows.Find(record.Key);
-        var aggregate = row.Value;
+        var aggregate = Editable(row);
         if (record.Value.Old.HasValue && aggregate.HasValue)
             aggregate = Optional<TValue>.Of(aggregator.Subtract!(aggregate.Value, record.Value.Old.Value));
         if (record.Value.New.HasValue)
-            aggregate = aggregator.Apply(aggregate, record.Value.New.Value);
+            aggregate = aggregator.Apply(aggregate, record.Value.New.Value, _values);
         Update(row, aggregate, Math.Max(row.Timestamp, record.Timestamp), record.Headers);
     }
+
+    // The current value is needed as the old value of the next update, unless a coalesced update is already pending.
+    private Optional<TValue> Editable(CachedRow<TValue> row) =>
+        row.IsDirty && _rows.OnFlush is not null ? row.Value : _values.Copy(row.Value);
 
     private void Update(KeyValueStore<TKey, TValue>.Row row, Optional<TValue> value, long timestamp, ReadOnlyMemory<RecordHeader> headers)
     {
         var old = row.Value;
         _rows.Set(row, value, timestamp);
         if (_rows.OnFlush is null)
-            _output.Forward(new(row.Key, new(old, value), timestamp) { Headers = headers });
+            _output.Forward(new(row.Key, new(old, _values.Copy(value)), timestamp) { Headers = headers });
     }
 
     private void SendCoalesced(KeyValueStore<TKey, TValue>.Row row)
     {
         if (row.Committed.HasValue || row.Value.HasValue)
-            _output.Forward(new(row.Key, new(row.Committed, row.Value), row.Timestamp));
+            _output.Forward(new(row.Key, new(row.Committed, _values.Copy(row.Value)), row.Timestamp));
     }
 }

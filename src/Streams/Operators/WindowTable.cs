@@ -21,6 +21,7 @@ internal sealed class WindowTable<TKey, TAggregate>
     {
         _windows = windows;
         _output = output;
+        Values = values;
         _streamTime = new StoredNumber(context.State, StreamTimeSection);
         Store = new(context.State, WindowsSection, keys, values, windows.Retention);
         if (windows.EmitsFinal)
@@ -30,6 +31,8 @@ internal sealed class WindowTable<TKey, TAggregate>
     }
 
     public TimeSeriesStore<TKey, TAggregate> Store { get; }
+
+    public Codec<TAggregate> Values { get; }
 
     public static IStoreReader<Windowed<TKey>, TAggregate> Reader(OperatorState state, WindowDefinition windows, Codec<TKey> keys, Codec<TAggregate> values)
     {
@@ -50,12 +53,16 @@ internal sealed class WindowTable<TKey, TAggregate>
     /// <summary>Whether the window whose row has this time accepts no more records.</summary>
     public bool IsClosed(long time) => _streamTime.Value >= ClosingTime(time);
 
+    /// <summary>Returns a row's value, or a copy if the next update needs it as the old value.</summary>
+    public Optional<TAggregate> Editable(CachedRow<TAggregate> row) =>
+        _timers is not null || (row.IsDirty && Store.OnFlush is not null) ? row.Value : Values.Copy(row.Value);
+
     public void Update(TimedRow<TKey, TAggregate> row, Optional<TAggregate> value, long timestamp, ReadOnlyMemory<RecordHeader> headers = default)
     {
         var old = row.Value;
         Store.Set(row, value, timestamp);
         if (_timers is null && Store.OnFlush is null)
-            _output.Forward(new(KeyOf(row), new(old, value), timestamp) { Headers = headers });
+            _output.Forward(new(KeyOf(row), new(old, Values.Copy(value)), timestamp) { Headers = headers });
         if (_timers is not null && !old.HasValue)
             _timers.Add(new(ClosingTime(row.Time), row.Id, row.Series.KeyBytes, row.Time, row.Id));
     }
@@ -66,7 +73,7 @@ internal sealed class WindowTable<TKey, TAggregate>
         while (_timers is not null && _timers.TryTakeDue(_streamTime.Value, out var timer))
         {
             if (Store.OpenSerialized(timer.KeyBytes, timer.Time).Find(timer.Time, timer.Id) is { Value.HasValue: true } row)
-                _output.Forward(new(KeyOf(row), new(default, row.Value), row.Timestamp));
+                _output.Forward(new(KeyOf(row), new(default, Values.Copy(row.Value)), row.Timestamp));
         }
         Store.ExpireBefore(_streamTime.Value - _windows.Retention + (_windows.Kind == WindowKind.Hopping ? 1 : 0));
     }
@@ -79,6 +86,6 @@ internal sealed class WindowTable<TKey, TAggregate>
     private void SendCoalesced(TimedRow<TKey, TAggregate> row)
     {
         if (row.Committed.HasValue || row.Value.HasValue)
-            _output.Forward(new(KeyOf(row), new(row.Committed, row.Value), row.Timestamp));
+            _output.Forward(new(KeyOf(row), new(row.Committed, Values.Copy(row.Value)), row.Timestamp));
     }
 }

@@ -9,5 +9,14 @@ internal readonly record struct RawRecord(
     private const int OverheadBytes = 128;
 
     /// <summary>An estimate of the memory that the record occupies while it is queued.</summary>
-    public int Size => OverheadBytes + (Key?.Length ?? 0) + (Value?.Length ?? 0);
+    public int Size
+    {
+        get
+        {
+            var size = OverheadBytes + (Key?.Length ?? 0) + (Value?.Length ?? 0);
+            foreach (var header in Headers.Span)
+                size += OverheadBytes + (header.Value?.Length ?? 0);
+            return size;
+        }
+    }
 }

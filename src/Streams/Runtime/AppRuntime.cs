@@ -3,6 +3,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Platform.Client.Admin;
+using Platform.Client.Consuming;
 using Platform.Streams.Operators;
 using Platform.Streams.Storage;
 using Platform.Streams.Topologies;
@@ -50,6 +51,17 @@ internal sealed class AppRuntime : IAsyncDisposable
 
     public TopicLayout? Layout { get; private set; }
 
+    /// <summary>Null if the application may not use the topic. The group's offsets are then the only copy.</summary>
+    public PositionTopic? PositionTopic { get; private set; }
+
+    /// <summary>Uncommitted or deleted state is never applied or skipped, whatever the application sets.</summary>
+    public ConsumerOptions RestoreConsumerOptions =>
+        InputFetcher.ForMerging(Options.ConsumerOptionsFor($"{Plan.ApplicationId}-consumer")) with
+        {
+            IsolationLevel = IsolationLevel.ReadCommitted,
+            AutoOffsetReset = AutoOffsetReset.None,
+        };
+
     /// <summary>The instance that processes each input partition, as the last heartbeat reported it.</summary>
     public IReadOnlyDictionary<TopicPartition, DnsEndPoint> Owners { get; set; } = new Dictionary<TopicPartition, DnsEndPoint>();
 
@@ -59,8 +71,20 @@ internal sealed class AppRuntime : IAsyncDisposable
     public async Task<TopicLayout> PrepareTopicsAsync(CancellationToken cancellation)
     {
         var layout = Layout = await InternalTopicSetup.PrepareAsync(Admin, Plan, Options, cancellation);
+        PositionTopic ??= await PositionTopic.OpenAsync(Admin, Plan.ApplicationId, Options, cancellation);
+        if (PositionTopic is null)
+        {
+            Warn($"The topic {PositionTopic.NameOf(Plan.ApplicationId)} cannot be created, so the input position "
+                + "expires with the group's offsets. Grant CREATE, READ and WRITE on it.");
+        }
         await WrittenTopics.RefreshAsync(cancellation);
         return layout;
+    }
+
+    public void Warn(string message)
+    {
+        Logger.PositionWarning(Plan.ApplicationId, message);
+        Options.OnWarning?.Invoke(message);
     }
 
     public TaskEnvironment CreateEnvironment() => new()

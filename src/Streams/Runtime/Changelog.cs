@@ -1,33 +1,8 @@
-using Platform.Client.Admin;
 using Platform.Streams.State;
 using Platform.Streams.Storage;
 using Platform.Streams.Topologies;
 
 namespace Platform.Streams.Runtime;
-
-/// <summary>The offsets of a partition at one moment.</summary>
-/// <param name="TopicId">The id of the topic.</param>
-/// <param name="Start">The log start offset.</param>
-/// <param name="End">The high watermark. Reading up to it with <c>read_committed</c> waits for the transactions that are still open.</param>
-internal sealed record LogRange(string TopicId, long Start, long End)
-{
-    public static async Task<Dictionary<TopicPartition, LogRange>> ReadAsync(
-        AdminClient admin, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
-    {
-        if (partitions.Count == 0)
-            return [];
-        var topics = (await admin.DescribeTopicsAsync(partitions.Select(static partition => partition.Topic).Distinct(), cancellation))
-            .ToDictionary(static topic => topic.Name);
-        foreach (var topic in topics.Values)
-            KafkaException.ThrowIfError(topic.Error, $"describing the topic {topic.Name}");
-        var starts = await admin.ListOffsetsAsync(partitions, OffsetSpec.Earliest, cancellation);
-        var ends = await admin.ListOffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
-        foreach (var (partition, offset) in starts.Concat(ends))
-            KafkaException.ThrowIfError(offset.Error, $"listing the offsets of {partition}");
-        return partitions.ToDictionary(
-            static partition => partition, partition => new LogRange(topics[partition.Topic].Id.ToString(), starts[partition].Offset, ends[partition].Offset));
-    }
-}
 
 /// <summary>A partition of a changelog or of a global table's topic, and the local store that mirrors it.</summary>
 internal sealed class Changelog(TopicPartition partition, RocksStore store, TimeProvider time)
@@ -41,6 +16,9 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
 
     /// <summary>The offset of the first record that the store has not applied.</summary>
     public long Position { get; set; }
+
+    /// <summary>The offset after the last record that the store has applied.</summary>
+    public long RecordsEnd { get; private set; }
 
     /// <summary>The position at which the store is restored.</summary>
     public long EndOffset { get; set; }
@@ -61,19 +39,22 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
     public void Open(LogRange log)
     {
         _topicId = log.TopicId;
-        Position = store.ReadCheckpoint(partition.Partition)?.Offset ?? 0;
+        var checkpoint = store.ReadCheckpoint(partition.Partition);
+        Position = checkpoint?.Offset ?? 0;
+        RecordsEnd = checkpoint?.RecordsEnd ?? 0;
         EndOffset = log.End;
     }
 
     /// <summary>Called by the producer, in the order of the offsets.</summary>
     public void OnAcknowledged(long offset) => Volatile.Write(ref _acknowledged, offset + 1);
 
-    public void Apply(IReadOnlyList<StoreWrite> writes, long position)
+    public void Apply(IReadOnlyList<StoreWrite> writes, long position, long recordsEnd)
     {
-        store.Apply(writes, partition.Partition, new Checkpoint(_topicId, position, time.GetUtcNow()));
+        store.Apply(writes, partition.Partition, new Checkpoint(_topicId, position, time.GetUtcNow(), recordsEnd));
+        RecordsEnd = recordsEnd;
         Position = position;
     }
 
-    public StreamsException Lost(string evidence, ErrorAdvice advice) =>
-        new($"The changelog {partition} has lost records: {evidence}. The state cannot be restored. {advice.Rebuild}");
+    public static StreamsException Lost(TopicPartition changelog, string evidence, ErrorAdvice advice) =>
+        new($"The changelog {changelog} has lost records: {evidence}. The state cannot be restored. {advice.Rebuild}");
 }

@@ -34,12 +34,20 @@ internal sealed class ChangelogReader(ConsumerOptions options) : IAsyncDisposabl
             return false;
         }
         var records = await _consumer!.PollAsync(timeout, cancellation);
-        var writes = records.Where(static record => record.Key is not null)
-            .ToLookup(static record => record.TopicPartition, static record => new StoreWrite(record.Key!.Value.ToArray(), record.Value?.ToArray()));
+        var byPartition = records.Where(static record => record.Key is not null)
+            .ToLookup(static record => record.TopicPartition);
         foreach (var (partition, changelog) in _changelogs)
         {
-            if (_consumer.Position(partition) is { } position && position > changelog.Position)
-                changelog.Apply([.. writes[partition]], position);
+            if (_consumer.Position(partition) is not { } position || position <= changelog.Position)
+                continue;
+            var writes = new List<StoreWrite>();
+            var recordsEnd = changelog.RecordsEnd;
+            foreach (var record in byPartition[partition])
+            {
+                writes.Add(new(record.Key!.Value.ToArray(), record.Value?.ToArray()));
+                recordsEnd = record.Offset + 1;
+            }
+            changelog.Apply(writes, position, recordsEnd);
         }
         return records.Count > 0;
     }

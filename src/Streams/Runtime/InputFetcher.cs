@@ -4,34 +4,44 @@ using Platform.Streams.Topologies;
 
 namespace Platform.Streams.Runtime;
 
-/// <summary>Fills the queues of input partitions, and pauses a partition that is far ahead of the others of its task.</summary>
-internal sealed class InputFetcher(ConsumerOptions options) : IAsyncDisposable
+/// <summary>
+/// Fills the queues of input partitions. Fetched batches and decompressed records each have a budget of bytes, which
+/// only a partition that others wait for may exceed, by one fetch and one batch.
+/// </summary>
+/// <param name="options">The consumer's options. Each budget is twice <c>fetch.max.bytes</c>.</param>
+/// <param name="maxIdle">How long records wait for another partition that has been read to its end.</param>
+internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = default) : IAsyncDisposable
 {
-    private const int PauseAtBytes = 3 << 20;
-    private const int ResumeAtBytes = 1 << 20;
+    private const int MaxQueuedBytesPerPartition = 3 << 20;
 
     /// <summary>A resumed partition waits for the fetch that is in flight, so that fetch must not wait long for the other partitions.</summary>
     private const int MergingFetchMaxWaitMs = 100;
 
     private readonly KafkaConsumer _consumer = new(options);
-    private readonly Dictionary<TopicPartition, InputPartition> _inputs = [];
+    private readonly long _budget = Math.Max(1, 2L * options.FetchMaxBytes);
+    private readonly List<InputPartition> _inputs = [];
     private readonly HashSet<TopicPartition> _paused = [];
+    private readonly Dictionary<TopicPartition, long> _awaitedSinceMs = [];
+
+    /// <summary>The index of the input that gets the next free memory.</summary>
+    private int _next;
 
     public static ConsumerOptions ForMerging(ConsumerOptions options) =>
         options with { FetchMaxWaitMs = Math.Min(options.FetchMaxWaitMs, MergingFetchMaxWaitMs) };
 
     public void Add(InputPartition input, long offset)
     {
-        _inputs.Add(input.Partition, input);
-        _consumer.Assign(_inputs.Keys);
+        _inputs.Add(input);
+        _consumer.Assign(_inputs.Select(static assigned => assigned.Partition));
         _consumer.Seek(input.Partition, offset);
     }
 
     public void Remove(InputPartition input)
     {
-        _inputs.Remove(input.Partition);
+        _inputs.Remove(input);
         _paused.Remove(input.Partition);
-        _consumer.Assign(_inputs.Keys);
+        _awaitedSinceMs.Remove(input.Partition);
+        _consumer.Assign(_inputs.Select(static assigned => assigned.Partition));
     }
 
     /// <summary>The offset to commit. It is beyond the transaction markers that follow the last processed record.</summary>
@@ -39,31 +49,96 @@ internal sealed class InputFetcher(ConsumerOptions options) : IAsyncDisposable
 
     public long LagOf(InputPartition input) => Math.Max(0, (_consumer.ReadableEnd(input.Partition) - NextOffsetOf(input)) ?? 0);
 
+    /// <exception cref="KafkaException">A partition cannot be read, or its topic was replaced.</exception>
     public async Task PollAsync(TimeSpan timeout, CancellationToken cancellation)
     {
-        foreach (var (partition, input) in _inputs)
+        var hasDecoded = Decode();
+        LimitFetches();
+        await _consumer.ReceiveBatchesAsync(hasDecoded ? TimeSpan.Zero : timeout, cancellation);
+        CheckTopicIds();
+        Decode();
+        LimitFetches();
+        _consumer.RequestBatches();
+        foreach (var input in _inputs)
         {
-            if (input.QueuedBytes > PauseAtBytes && _paused.Add(partition))
-                _consumer.Pause([partition]);
-            if (input.QueuedBytes < ResumeAtBytes && _paused.Remove(partition))
-                _consumer.Resume([partition]);
-        }
-        var records = await _consumer.PollAsync(timeout, cancellation);
-        InputPartition? last = null;
-        for (var index = 0; index < records.Count; index++)
-        {
-            var record = records[index];
-            if (last?.Partition != record.TopicPartition)
-                last = _inputs[record.TopicPartition];
-            var headers = record.Headers.Count == 0 ? [] : record.Headers.ToArray();
-            last.Add(new RawRecord(record.TopicPartition, record.Offset, record.Timestamp, record.Key, record.Value, headers));
-        }
-        foreach (var (partition, input) in _inputs)
-        {
-            if (_consumer.ReadableEnd(partition) is { } end)
-                input.IsFetchedToEnd = _consumer.Position(partition) >= end;
+            if (_consumer.ReadableEnd(input.Partition) is { } end)
+                input.IsFetchedToEnd = _consumer.Position(input.Partition) >= end;
+            if (maxIdle > TimeSpan.Zero)
+                input.ExpectsRecords = !HasIdledOut(input);
         }
     }
 
     public ValueTask DisposeAsync() => _consumer.DisposeAsync();
+
+    // Returns true if it has queued records.
+    private bool Decode()
+    {
+        var queued = _inputs.Sum(static input => input.QueuedBytes);
+        var share = Math.Clamp(_budget / Math.Max(1, _inputs.Count), 1, MaxQueuedBytesPerPartition);
+        var first = _next;
+        var hasDecoded = false;
+        for (var step = 0; step < _inputs.Count; step++)
+        {
+            var index = (first + step) % _inputs.Count;
+            var input = _inputs[index];
+            var others = queued - input.QueuedBytes;
+            while (input.QueuedBytes < share && (queued < _budget || input.IsAwaited) && DecodeBatch(input))
+            {
+                queued = others + input.QueuedBytes;
+                hasDecoded = true;
+                _next = index + 1;
+            }
+        }
+        return hasDecoded;
+    }
+
+    private bool DecodeBatch(InputPartition input)
+    {
+        var records = _consumer.TakeBatch(input.Partition);
+        foreach (ref readonly var record in records)
+        {
+            var headers = record.Headers.Count == 0 ? [] : record.Headers.ToArray();
+            input.Add(new RawRecord(
+                record.TopicPartition, record.Offset, record.Timestamp, record.Key, record.Value, headers));
+        }
+        return !records.IsEmpty;
+    }
+
+    private void LimitFetches()
+    {
+        var isFull = _inputs.Sum(input => (long)_consumer.HeldBytes(input.Partition)) >= _budget;
+        foreach (var input in _inputs)
+        {
+            // A partition at its end is fetched further, because a merge would otherwise miss its new records.
+            var mustPause = isFull && !input.IsAwaited && !input.IsFetchedToEnd;
+            if (mustPause && _paused.Add(input.Partition))
+                _consumer.Pause([input.Partition]);
+            if (!mustPause && _paused.Remove(input.Partition))
+                _consumer.Resume([input.Partition]);
+        }
+    }
+
+    // The consumer would continue at the same offset in a new topic of the same name.
+    private void CheckTopicIds()
+    {
+        var metadata = _consumer.Cluster.Metadata;
+        foreach (var input in _inputs)
+        {
+            var id = metadata.TopicId(input.Partition.Topic);
+            if (input.TopicId != Uuid.Zero && id != Uuid.Zero && id != input.TopicId)
+                throw KafkaException.For(ErrorCode.InconsistentTopicId, $"reading {input.Partition}");
+        }
+    }
+
+    private bool HasIdledOut(InputPartition input)
+    {
+        if (!input.IsAwaited)
+        {
+            _awaitedSinceMs.Remove(input.Partition);
+            return false;
+        }
+        var now = options.TimeProvider.SteadyMs();
+        _awaitedSinceMs.TryAdd(input.Partition, now);
+        return now - _awaitedSinceMs[input.Partition] >= maxIdle.TotalMilliseconds;
+    }
 }

@@ -51,7 +51,7 @@ internal static class InternalTopicSetup
             existing[topic.Name] = topic.Partitions.Count;
         }
         var layout = new TopicLayout(plan, existing);
-        var wanted = Required(plan, layout, options.ReplicationFactor).ToList();
+        var wanted = Required(plan, layout, options).ToList();
         if (wanted.Find(topic => existing.GetValueOrDefault(topic.Name, topic.Partitions) != topic.Partitions) is { } changed)
             throw new StreamsException(
                 $"The internal topic {changed.Name} has {existing[changed.Name]} partitions, but its input now has {changed.Partitions}. "
@@ -67,14 +67,21 @@ internal static class InternalTopicSetup
         return layout;
     }
 
-    private static IEnumerable<NewTopic> Required(TopologyPlan plan, TopicLayout layout, short replicationFactor)
+    public static NewTopic TopicOf(
+        string name, int partitions, IReadOnlyDictionary<string, string?> configs, StreamsOptions options) =>
+        new(name, partitions, options.ReplicationFactor)
+        {
+            Configs = options.TopicConfigs.UnionBy(configs, static config => config.Key).ToDictionary(),
+        };
+
+    private static IEnumerable<NewTopic> Required(TopologyPlan plan, TopicLayout layout, StreamsOptions options)
     {
         foreach (var subtopology in plan.Subtopologies)
         {
             foreach (var source in subtopology.Sources.Where(static source => source.IsInternal))
-                yield return new(source.Name, layout.PartitionsOf(source.Name), replicationFactor) { Configs = RepartitionConfigs };
+                yield return TopicOf(source.Name, layout.PartitionsOf(source.Name), RepartitionConfigs, options);
             foreach (var state in subtopology.StateNames)
-                yield return new(plan.ChangelogOf(state), layout.TasksOf(subtopology), replicationFactor) { Configs = ChangelogConfigs };
+                yield return TopicOf(plan.ChangelogOf(state), layout.TasksOf(subtopology), ChangelogConfigs, options);
         }
     }
 }

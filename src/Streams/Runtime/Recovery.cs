@@ -9,12 +9,31 @@ internal sealed class Recovery(AppRuntime app)
     /// <summary>Work that ran this long before it failed starts again with the first backoff.</summary>
     private const int HealthyRunMs = 30_000;
 
+    /// <summary>An error lasts once the work has failed this often, and for this long, without progress.</summary>
+    private const int LastingFailures = 3;
+    private const int LastingMs = 10_000;
+
+    private int _failures;
+    private long _firstFailureMs;
+
+    /// <summary>The error that keeps the work from making progress, such as a rejected registry password.</summary>
+    public Exception? LastingError { get; private set; }
+
+    public bool HasProgressed { get; private set; }
+
     /// <summary>The cause of the last recovery.</summary>
     public Exception? LastError { get; private set; }
 
     private string Consequence => app.Options.IsExactlyOnce
         ? "Its uncommitted results are aborted."
         : "The records since then may be processed again, which can repeat results and count records twice.";
+
+    public void OnProgress()
+    {
+        _failures = 0;
+        LastingError = null;
+        HasProgressed = true;
+    }
 
     public async Task RunAsync(Func<Task> work, CancellationToken stop)
     {
@@ -33,6 +52,10 @@ internal sealed class Recovery(AppRuntime app)
             catch (Exception error) when (IsTransient(error))
             {
                 LastError = error;
+                if (_failures++ == 0)
+                    _firstFailureMs = app.Time.SteadyMs();
+                if (_failures >= LastingFailures && app.Time.SteadyMs() - _firstFailureMs >= LastingMs)
+                    LastingError = error;
                 if (app.Time.SteadyMs() - startedMs > HealthyRunMs)
                     backoffMs = FirstBackoffMs;
                 app.Logger.Recovering(app.Plan.ApplicationId, backoffMs, Consequence, error.Message);

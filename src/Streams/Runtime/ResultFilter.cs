@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Platform.Client.Producing;
 using Platform.Protocol.Records;
 using Platform.Streams.State;
@@ -8,17 +9,27 @@ namespace Platform.Streams.Runtime;
 /// <summary>Finds the results and changelog records that their topics would reject, and reports each with the input record that caused it.</summary>
 internal sealed class ResultFilter(AppRuntime app, TaskEnvironment environment, ProducerOptions producer)
 {
+    private const int ResultOverheadBytes = 128;
+
     /// <summary>For each input record with results, the number of results in the output after it was processed.</summary>
     private readonly List<(int End, TopicPartition Partition, long Offset)> _causes = [];
 
     /// <summary>Only the broker knows the compressed size. An application that would stop anyway lets the broker decide.</summary>
     private readonly bool _checksBatchSize = producer.CompressionType == CompressionType.None || environment.OnRejected is not null;
 
+    /// <summary>An estimate of the memory of the marked results.</summary>
+    public long MarkedBytes { get; private set; }
+
     /// <summary>Attributes the latest results to the record that the task has just processed.</summary>
     public void MarkCause(TaskGraph task)
     {
-        if (environment.Output.Count > (_causes.Count == 0 ? 0 : _causes[^1].End))
-            _causes.Add((environment.Output.Count, task.Current.Partition, task.Current.Offset));
+        var output = CollectionsMarshal.AsSpan(environment.Output);
+        var marked = _causes.Count == 0 ? 0 : _causes[^1].End;
+        if (output.Length == marked)
+            return;
+        _causes.Add((output.Length, task.Current.Partition, task.Current.Offset));
+        foreach (ref readonly var result in output[marked..])
+            MarkedBytes += ResultOverheadBytes + (result.Record.Key?.Length ?? 0) + (result.Record.Value?.Length ?? 0);
     }
 
     /// <summary>Removes the rejected results from the output, all of which the task must have produced.</summary>
@@ -40,19 +51,22 @@ internal sealed class ResultFilter(AppRuntime app, TaskEnvironment environment, 
         }
         output.RemoveRange(kept, output.Count - kept);
         _causes.Clear();
+        MarkedBytes = 0;
     }
 
-    /// <summary>Removes the rejected writes, so that the local store stays equal to its changelog.</summary>
-    public void FilterWrites(TaskGraph task, string changelog, List<StoreWrite> writes)
+    /// <summary>Fails if a changelog would reject a row. Its input must never be committed without it.</summary>
+    public void CheckWrites(TaskGraph task, string changelog, List<StoreWrite> writes)
     {
-        var limits = environment.Limits.GetValueOrDefault(changelog);
-        writes.RemoveAll(write =>
+        // A compressed row may fit, and the broker's rejection stops the application too.
+        var isCompressed = producer.CompressionType != CompressionType.None;
+        var limits = isCompressed ? null : environment.Limits.GetValueOrDefault(changelog);
+        foreach (var write in writes)
         {
             if (CheckSize(new ProducerRecord(changelog, write.Value, write.Key), limits) is not { } reason)
-                return false;
-            RejectDelayed(task, reason);
-            return true;
-        });
+                continue;
+            throw new StreamsException($"The state of one key cannot be stored after offset {task.Current.Offset} of "
+                + $"{task.Current.Partition}. {reason} Raise that limit to continue without a loss.");
+        }
     }
 
     private string? Check(in ProducerRecord record, TopicLimits? limits, long now)

@@ -32,12 +32,13 @@ internal sealed class ResultWriter : IAsyncDisposable
         var options = ProducerOptions.From(app.Options.Client) with
         {
             ClientId = $"{app.Plan.ApplicationId}-producer",
-            // A broker applies max.message.bytes to a whole batch.
-            BatchSize = limits.Append(BatchBytes).Min(),
+            BatchSize = BatchBytes,
             MaxRequestSize = Math.Min(limits.Append(new ProducerOptions().MaxRequestSize).Max(), MaxRequestBytes),
             TransactionTimeoutMs = app.Options.CommitIntervalMs + TransactionMarginMs,
         };
         options = app.Options.ConfigureProducer?.Invoke(options) ?? options;
+        // A broker applies max.message.bytes to a whole batch.
+        options = options with { BatchSize = limits.Append(options.BatchSize).Min() };
         _producer = new KafkaProducer(options with { TransactionalId = app.Options.IsExactlyOnce ? id : null });
         // A topic that a broker creates has its default partition count and cleanup policy, which would silently corrupt a table.
         _producer.Cluster.MetadataCache.AllowAutoTopicCreation = false;
@@ -92,11 +93,14 @@ internal sealed class ResultWriter : IAsyncDisposable
         ThrowIfFailed();
     }
 
-    public async Task CommitAsync(Dictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member, CancellationToken cancellation)
+    public async Task CommitAsync(
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets, List<ProducerRecord> positions,
+        ConsumerGroupMetadata member, CancellationToken cancellation)
     {
         if (_app.Options.IsExactlyOnce)
         {
             Begin();
+            await PostAsync(positions, cancellation);
             await _producer.SendOffsetsToTransactionAsync(offsets, member, cancellation);
             await _producer.CommitTransactionAsync(cancellation);
             HasUncommittedRecords = false;
@@ -113,6 +117,9 @@ internal sealed class ResultWriter : IAsyncDisposable
             _app.Admin.Cluster.ForgetCoordinator(coordinator);
             throw KafkaException.For(partition.ErrorCode, $"committing the offsets of the group {member.GroupId}");
         }
+        // The coordinator has confirmed that this member owns the tasks.
+        await PostAsync(positions, cancellation);
+        await FlushAsync(cancellation);
         HasUncommittedRecords = false;
     }
 
@@ -123,6 +130,12 @@ internal sealed class ResultWriter : IAsyncDisposable
         if (_app.Options.IsExactlyOnce && HasUncommittedRecords)
             await Background.WhenEnded(_producer.AbortTransactionAsync(limit.Token));
         await _producer.CloseAsync(TimeSpan.Zero);
+    }
+
+    private async Task PostAsync(List<ProducerRecord> records, CancellationToken cancellation)
+    {
+        foreach (var record in records)
+            await _producer.PostAsync(record, _onDelivery, null, cancellation);
     }
 
     private void Begin()

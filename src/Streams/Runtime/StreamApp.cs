@@ -1,4 +1,5 @@
 using System.Net;
+using Platform.Client.Admin;
 using Platform.Client.Producing;
 using Platform.Streams.Operators;
 using Platform.Streams.Runtime;
@@ -79,6 +80,41 @@ public sealed class StreamApp
             var tasks = _runtime?.ActiveTasks.Values ?? [];
             var stateBytes = _runtime?.Directory.SizeOf(_topology.Plan.ApplicationId) ?? 0;
             return new(_counters.Processed, _counters.Skipped, _counters.Late, tasks.Count, tasks.Sum(static task => task.Lag), stateBytes);
+        }
+    }
+
+    /// <summary>The error that a worker keeps retrying without progress.</summary>
+    internal Exception? LastingError =>
+        _workers.Select(static worker => worker.LastingError).FirstOrDefault(static error => error is not null);
+
+    /// <summary>Whether each worker of the current run has committed records or has found none.</summary>
+    internal bool HasProgressed =>
+        _runtime is not null && Array.TrueForAll(_workers, static worker => worker.HasProgressed);
+
+    /// <summary>The number of tasks in all instances together, or 0 until it is known.</summary>
+    internal int TotalTasks => _runtime?.Layout is { } layout ? _topology.Plan.Subtopologies.Sum(layout.TasksOf) : 0;
+
+    /// <summary>The tasks of this instance that have restored their state and process records.</summary>
+    internal int RunningTasks => _runtime?.ActiveTasks.Values.Count(static task => task.Graph is not null) ?? 0;
+
+    /// <summary>
+    /// Deletes the application's group and the internal topics of its topology. The next run rebuilds the state from
+    /// the records that the input still has, and sends its results again. Stop all instances first.
+    /// </summary>
+    /// <exception cref="KafkaException">The group has members, or an ACL denies the deletion.</exception>
+    public async Task ResetAsync(CancellationToken cancellation = default)
+    {
+        CallerContext.Leave();
+        var id = _topology.ApplicationId;
+        await using var admin = new AdminClient(_options.Client);
+        var group = (await admin.DeleteGroupsAsync([id], cancellation))[0];
+        if (group.Error != ErrorCode.GroupIdNotFound)
+            KafkaException.ThrowIfError(group.Error, $"deleting the group {id}", group.ErrorMessage);
+        string[] topics = [.. InternalTopicSetup.NamesOf(_topology.Plan), PositionTopic.NameOf(id)];
+        foreach (var topic in await admin.DeleteTopicsAsync(topics, cancellation))
+        {
+            if (topic.Error != ErrorCode.UnknownTopicOrPartition)
+                KafkaException.ThrowIfError(topic.Error, $"deleting the topic {topic.Item}", topic.ErrorMessage);
         }
     }
 

@@ -11,16 +11,17 @@ internal sealed class StreamTask
     private readonly Task<TaskStart> _opening;
     private volatile TaskGraph? _graph;
 
-    public StreamTask(AppRuntime app, TaskId id, bool isActive)
+    /// <summary>Creates an active task, or a standby task if <paramref name="history"/> is null.</summary>
+    public StreamTask(AppRuntime app, TaskId id, Task<CommitHistory>? history)
     {
         _app = app;
         Id = id;
-        IsActive = isActive;
+        IsActive = history is not null;
         Subtopology = app.Plan.Subtopologies.FirstOrDefault(subtopology => subtopology.Id == id.Subtopology)
             ?? throw new StreamsException($"The group {app.Plan.ApplicationId} runs another topology. Stop all its instances. {app.Options.Advice.Rebuild}");
         _changelogs = Subtopology.StateNames.ToDictionary(static name => name, name => new Changelog(
             new TopicPartition(app.Plan.ChangelogOf(name), id.Partition), app.Directory.OpenStore(app.Plan.ApplicationId, $"{name}/{id.Partition}"), app.Time));
-        _opening = TaskStart.ReadAsync(app, this, _closed.Token);
+        _opening = TaskStart.ReadAsync(app, this, history, _closed.Token);
     }
 
     public TaskId Id { get; }
@@ -42,6 +43,9 @@ internal sealed class StreamTask
     /// <summary>The number of input records that are not processed yet, as of the last fetch.</summary>
     public long Lag { get; set; }
 
+    /// <summary>The last position that this instance of the task has committed.</summary>
+    public TaskPosition? Committed { get; set; }
+
     public Changelog ChangelogOf(string stateName) => _changelogs[stateName];
 
     /// <summary>Begins the restoration if the offsets have arrived. The lookup runs in the background, because it can wait for a transaction.</summary>
@@ -53,14 +57,15 @@ internal sealed class StreamTask
         foreach (var changelog in Changelogs)
         {
             var log = start.Logs[changelog.Partition];
-            var expected = start.Committed.Values.Select(offset => CommitMetadata.EndOffsetOf(changelog, offset.Metadata)).DefaultIfEmpty().Max();
-            if (log.End < expected)
-                throw changelog.Lost($"it ends at offset {log.End}, but the last commit had reached offset {expected}", _app.Options.Advice);
             if (changelog.IsObsolete(log))
                 changelog.Store.Clear();
             changelog.Open(log);
             if (changelog.Position < log.Start)
-                throw changelog.Lost($"it starts at offset {log.Start}, but the local store needs offset {changelog.Position}", _app.Options.Advice);
+            {
+                var evidence = $"it starts at offset {log.Start}, "
+                    + $"but the local store needs offset {changelog.Position}";
+                throw Changelog.Lost(changelog.Partition, evidence, _app.Options.Advice);
+            }
             if (!IsActive || changelog.Position < changelog.EndOffset)
                 reader.Add(changelog);
         }
@@ -73,17 +78,41 @@ internal sealed class StreamTask
         if (!IsActive || Start is null || Graph is not null || Changelogs.Any(static changelog => changelog.Position < changelog.EndOffset))
             return false;
         foreach (var changelog in Changelogs)
+        {
             reader.Remove(changelog);
+            if (changelog.RecordsEnd > Start.ExactPosition?.ChangelogOffsetOf(changelog.Partition.Topic))
+            {
+                throw new StreamsException($"The changelog {changelog.Partition} has records that are newer than the "
+                    + $"last known input position, so input would be counted twice. {_app.Options.Advice.Rebuild}");
+            }
+        }
         var graph = new TaskGraph(Subtopology, environment, name => _changelogs[name].Store);
         Inputs = [.. Start.Inputs.Select(input => new InputPartition(input.Key, graph)
         {
             IsFetchedToEnd = input.Value >= Start.Logs[input.Key].End,
+            TopicId = Uuid.Parse(Start.Logs[input.Key].TopicId),
             Observer = ObserverOf(input.Key),
         })];
         if (Inputs.Length > 0)
             graph.Current = (Inputs[0].Partition, Start.Inputs[Inputs[0].Partition]);
         _graph = graph;
         return true;
+    }
+
+    /// <summary>Describes the next commit. The brokers must have acknowledged all changelog records.</summary>
+    public TaskPosition NextPosition(Func<InputPartition, long> offsetOf)
+    {
+        var position = new TaskPosition((Committed?.Sequence ?? Start!.Sequence) + 1, _app.Options.IsExactlyOnce);
+        foreach (var changelog in Changelogs)
+            position.SetChangelogOffset(changelog.Partition.Topic, changelog.WrittenUpTo);
+        foreach (var input in Inputs)
+            position.SetInputOffset(input.Partition.Topic, offsetOf(input));
+        // A changelog has only one writer, so its offset alone exposes a deletion.
+        foreach (var partition in Start!.Logs.Keys.Except(Changelogs.Select(static changelog => changelog.Partition)))
+            position.SetId(partition.Topic, Start.Logs[partition].TopicId);
+        if (_app.PositionTopic is { } topic)
+            position.SetId(topic.Name, topic.Id.ToString());
+        return position;
     }
 
     public async Task CloseAsync(ChangelogReader reader)

@@ -16,6 +16,9 @@ internal static partial class StreamsLog
     [LoggerMessage(LogLevel.Warning, "The configs of the group {Group} were not changed: {Reason}")]
     public static partial void GroupConfigsRejected(this ILogger logger, string group, string reason);
 
+    [LoggerMessage(LogLevel.Warning, "{Application}: {Warning}")]
+    public static partial void PositionWarning(this ILogger logger, string application, string warning);
+
     [LoggerMessage(LogLevel.Information, "{Application} uses a classic consumer group without standby tasks, because the cluster has no streams groups.")]
     public static partial void UsingClassicGroup(this ILogger logger, string application);
 

@@ -30,6 +30,11 @@ public enum StreamsGroupProtocol
     Classic,
 }
 
+/// <summary>The facts that were recorded when an application was created.</summary>
+/// <param name="Offsets">Where the partitions of its streams start.</param>
+/// <param name="PositionTopicId">The id of its position topic, or null if it had none.</param>
+internal sealed record AppOrigin(IReadOnlyDictionary<TopicPartition, long> Offsets, string? PositionTopicId);
+
 /// <summary>The configuration of a <see cref="StreamApp"/>.</summary>
 public sealed record StreamsOptions
 {
@@ -72,6 +77,9 @@ public sealed record StreamsOptions
     /// <summary>Windowed steps skip records that are further ahead of the wall clock, because one of them would close all windows.</summary>
     public TimeSpan MaxTimestampAhead { get; init; } = TimeSpan.FromDays(1);
 
+    /// <summary><c>max.task.idle.ms</c>: how long a join or merge waits for records of an input at its end.</summary>
+    public TimeSpan MaxTaskIdle { get; init; }
+
     /// <summary>Called for each input record that is skipped. An exception stops the application before the record is committed.</summary>
     public Action<SkippedRecord>? OnSkippedRecord { get; init; }
 
@@ -84,8 +92,17 @@ public sealed record StreamsOptions
     /// <summary>A directory that several applications share. It replaces <see cref="StateDirectory"/>.</summary>
     internal StateDirectory? SharedState { get; init; }
 
-    /// <summary>Where partitions without a committed offset start. It takes precedence over <see cref="AutoOffsetReset"/>.</summary>
-    internal IReadOnlyDictionary<TopicPartition, long>? StartOffsets { get; init; }
+    /// <summary>Replaces <see cref="AutoOffsetReset"/>. With it, lost input stops a stateless topology too.</summary>
+    internal AppOrigin? Origin { get; init; }
+
+    /// <summary>Further configs of the internal topics.</summary>
+    internal IReadOnlyDictionary<string, string?> TopicConfigs { get; init; } = new Dictionary<string, string?>();
+
+    /// <summary>A task yields to the next one after this many records, so that their event times stay close.</summary>
+    internal int RecordsPerTurn { get; init; } = 1_000;
+
+    /// <summary>Receives warnings about the input position, such as offsets that an operator has reset.</summary>
+    internal Action<string>? OnWarning { get; init; }
 
     /// <summary>Further configs to set on the streams group before joining it.</summary>
     internal IReadOnlyDictionary<string, string> GroupConfigs { get; init; } = new Dictionary<string, string>();
@@ -110,6 +127,7 @@ public sealed record StreamsOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(CommitInterval ?? TimeSpan.Zero, TimeSpan.Zero, nameof(CommitInterval));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(CommitInterval ?? TimeSpan.Zero, TimeSpan.FromDays(1), nameof(CommitInterval));
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxTimestampAhead, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThan(MaxTaskIdle, TimeSpan.Zero);
     }
 
     /// <summary>The options of a consumer whose partitions and positions are set explicitly.</summary>
@@ -122,12 +140,13 @@ public sealed record StreamsOptions
             FetchMaxBytes = 8 << 20,
             AllowAutoCreateTopics = false,
         };
-        // A paused partition drops its fetched records, so each poll takes all of them.
-        return (ConfigureConsumer?.Invoke(options) ?? options) with
+        options = ConfigureConsumer?.Invoke(options) ?? options;
+        return options with
         {
             GroupId = null,
             EnableAutoCommit = false,
             MaxPollRecords = int.MaxValue,
+            MaxPollBytes = Math.Max(1, options.FetchMaxBytes),
             AutoOffsetReset = AutoOffsetReset.Earliest,
         };
     }

@@ -1,5 +1,6 @@
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
+using Platform.Client.Producing;
 using Platform.Streams.State;
 using Platform.Streams.Topologies;
 
@@ -9,68 +10,96 @@ namespace Platform.Streams.Runtime;
 internal sealed class TaskCommitter(AppRuntime app, TaskEnvironment environment, InputFetcher fetcher, ResultWriter writer)
 {
     private const int PurgeIntervalMs = 30_000;
+    private const int InitialPendingUpdates = 64;
+    private const long TargetFlushMs = 1_000;
 
     private readonly Dictionary<TopicPartition, long> _purgeable = [];
     private long _nextPurgeMs = app.Time.SteadyMs() + PurgeIntervalMs;
     private Task _purging = Task.CompletedTask;
 
+    /// <summary>
+    /// How many coalesced updates may wait for a commit. The commit runs the later steps for each of them, so the
+    /// limit follows the speed of those steps. Slow ones would otherwise exceed the transaction's timeout.
+    /// </summary>
+    public long MaxPendingUpdates { get; private set; } = InitialPendingUpdates;
+
     public async Task CommitAsync(IReadOnlyList<StreamTask> tasks, ConsumerGroupMetadata member, CancellationToken cancellation)
     {
-        var changes = new List<(Changelog Changelog, List<StoreWrite> Writes)>();
+        var changes = await FlushStatesAsync(tasks, cancellation);
+        var advanced = changes.Select(static change => change.Task).Union(tasks.Where(HasAdvanced)).ToList();
+        if (advanced.Count == 0 && !writer.HasUncommittedRecords)
+            return;
+        // Without a transaction, state that reached its changelog while a sink fails would count the repeated records twice.
+        if (changes.Count > 0 && !app.Options.IsExactlyOnce)
+            await writer.FlushAsync(cancellation);
+        foreach (var (_, changelog, writes) in changes)
+            await writer.SendAsync(changelog, writes, cancellation);
+        await writer.FlushAsync(cancellation);
+
+        // The results of a timer need a commit of offsets too, because it fences a member that has lost its tasks.
+        await CommitPositionsAsync(advanced.Count > 0 ? advanced : tasks, member, cancellation);
+        // A crash before this point only costs a short restoration.
+        foreach (var (_, changelog, writes) in changes)
+            changelog.Apply(writes, changelog.WrittenUpTo, changelog.WrittenUpTo);
+        PurgeIfDue();
+    }
+
+    private async Task<List<StoreChange>> FlushStatesAsync(
+        IReadOnlyList<StreamTask> tasks, CancellationToken cancellation)
+    {
+        var changes = new List<StoreChange>();
+        var updates = tasks.Sum(static task => task.Graph!.PendingUpdates);
+        var startedMs = app.Time.SteadyMs();
         foreach (var task in tasks)
         {
             foreach (var state in task.Graph!.States)
             {
                 var changelog = task.ChangelogOf(state.Name);
                 var writes = state.Flush();
-                writer.Filter.FilterWrites(task.Graph, changelog.Partition.Topic, writes);
+                writer.Filter.CheckWrites(task.Graph, changelog.Partition.Topic, writes);
                 if (writes.Count > 0)
-                    changes.Add((changelog, writes));
+                    changes.Add(new(task, changelog, writes));
             }
             writer.Filter.FilterOutput(task.Graph);
             await writer.SendAsync(environment.Output, cancellation);
         }
-        if (changes.Count == 0 && !writer.HasUncommittedRecords && !tasks.Any(HasAdvanced))
-            return;
-        // Without a transaction, state that reached its changelog while a sink fails would count the repeated records twice.
-        if (changes.Count > 0 && !app.Options.IsExactlyOnce)
-            await writer.FlushAsync(cancellation);
-        foreach (var (changelog, writes) in changes)
-            await writer.SendAsync(changelog, writes, cancellation);
-        await writer.FlushAsync(cancellation);
-
-        var offsets = tasks.SelectMany(OffsetsOf).ToDictionary();
-        await writer.CommitAsync(offsets, member, cancellation);
-        // A crash before this point only costs a short restoration.
-        foreach (var (changelog, writes) in changes)
-            changelog.Apply(writes, changelog.WrittenUpTo);
-        foreach (var task in tasks)
-            Remember(task, offsets);
-        PurgeIfDue();
+        var elapsedMs = Math.Max(1, app.Time.SteadyMs() - startedMs);
+        if (updates >= MaxPendingUpdates || (updates > 0 && elapsedMs > TargetFlushMs))
+            MaxPendingUpdates = Math.Max(1, updates * TargetFlushMs / elapsedMs);
+        return changes;
     }
 
-    private bool HasAdvanced(StreamTask task) => task.Inputs.Any(input =>
-        fetcher.NextOffsetOf(input) is { } next && (!task.Start!.Committed.TryGetValue(input.Partition, out var committed) || committed.Offset != next));
-
-    private IEnumerable<KeyValuePair<TopicPartition, OffsetAndMetadata>> OffsetsOf(StreamTask task)
+    private async Task CommitPositionsAsync(
+        IReadOnlyList<StreamTask> tasks, ConsumerGroupMetadata member, CancellationToken cancellation)
     {
-        var metadata = CommitMetadata.Of(task.Changelogs);
-        foreach (var input in task.Inputs)
+        var positions = tasks.ToDictionary(static task => task, task => task.NextPosition(OffsetOf));
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata>();
+        var records = new List<ProducerRecord>();
+        foreach (var (task, position) in positions)
         {
-            if (fetcher.NextOffsetOf(input) is { } next)
-                yield return new(input.Partition, new OffsetAndMetadata(next, Metadata: metadata));
+            var text = position.ToString();
+            foreach (var input in task.Inputs)
+                offsets[input.Partition] = new(OffsetOf(input), Metadata: text);
+            if (app.PositionTopic is { } topic)
+                records.Add(topic.RecordOf(PositionTopic.KeyOf(task.Subtopology, task.Id.Partition), text));
+        }
+        await writer.CommitAsync(offsets, records, member, cancellation);
+        foreach (var (task, position) in positions)
+        {
+            task.Committed = position;
+            foreach (var partition in task.Inputs.Select(static input => input.Partition))
+            {
+                if (task.Subtopology.Sources.Any(source => source.IsInternal && source.Name == partition.Topic))
+                    _purgeable[partition] = offsets[partition].Offset;
+            }
         }
     }
 
-    private void Remember(StreamTask task, Dictionary<TopicPartition, OffsetAndMetadata> offsets)
-    {
-        foreach (var partition in task.Inputs.Select(static input => input.Partition).Where(offsets.ContainsKey))
-        {
-            task.Start!.Committed[partition] = offsets[partition];
-            if (task.Subtopology.Sources.Any(source => source.IsInternal && source.Name == partition.Topic))
-                _purgeable[partition] = offsets[partition].Offset;
-        }
-    }
+    private long OffsetOf(InputPartition input) => fetcher.NextOffsetOf(input)
+        ?? throw KafkaException.For(ErrorCode.OffsetOutOfRange, $"the position in {input.Partition}");
+
+    private bool HasAdvanced(StreamTask task) =>
+        task.Inputs.Any(input => task.Committed?.InputOffsetOf(input.Partition.Topic) != OffsetOf(input));
 
     private void PurgeIfDue()
     {
@@ -92,4 +121,6 @@ internal sealed class TaskCommitter(AppRuntime app, TaskEnvironment environment,
             app.Logger.CleanupFailed(app.Plan.ApplicationId, "delete the committed records of its repartition topics", error.Message);
         }
     }
+
+    private sealed record StoreChange(StreamTask Task, Changelog Changelog, List<StoreWrite> Writes);
 }

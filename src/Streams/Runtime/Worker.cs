@@ -15,6 +15,10 @@ internal sealed class Worker(AppRuntime app, int number)
 
     public Exception? LastError => _recovery.LastError;
 
+    public Exception? LastingError => _recovery.LastingError;
+
+    public bool HasProgressed => _recovery.HasProgressed;
+
     public Task RunAsync(CancellationToken stop, CancellationToken abort) => _recovery.RunAsync(async () =>
     {
         await app.PrepareTopicsAsync(stop);
@@ -39,7 +43,7 @@ internal sealed class Worker(AppRuntime app, int number)
         var keepsTasks = false;
         try
         {
-            await using var session = _session = new WorkerSession(app, _id, membership);
+            await using var session = _session = new WorkerSession(app, _id, membership, _recovery.OnProgress);
             await session.RunAsync(stop, abort);
         }
         catch (Exception error) when (Recovery.IsTransient(error) && !stop.IsCancellationRequested)

@@ -5,9 +5,6 @@ namespace Platform.Streams.Runtime;
 /// <summary>The clients and tasks of a worker from its joining to its first failure. Nothing in it is reused after an exception.</summary>
 internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
 {
-    /// <summary>A task yields after this many records, so that results are sent and the cache size is checked.</summary>
-    private const int RecordsPerTurn = 1_000;
-
     private const int MaxIdleWaitMs = 500;
 
     /// <summary>The wait while something else than the input can make progress: a restoration, a timer, or a join that waits for a fetch.</summary>
@@ -23,27 +20,33 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     private readonly ChangelogReader _changelogs;
     private readonly ResultWriter _writer;
     private readonly TaskCommitter _committer;
+    private readonly TaskTurns _turns;
+    private readonly Action _onProgress;
+    private readonly CancellationTokenSource _closed = new();
     private readonly long _cacheBytes;
     private readonly Dictionary<TaskId, StreamTask> _tasks = [];
     private readonly List<StreamTask> _running = [];
     private long _nextCommitMs;
     private long _lastRecordMs;
+    private bool _hasProcessed;
 
-    public WorkerSession(AppRuntime app, string workerId, IMembership membership)
+    public WorkerSession(AppRuntime app, string workerId, IMembership membership, Action onProgress)
     {
         _app = app;
         _membership = membership;
+        _onProgress = onProgress;
         _environment = app.CreateEnvironment();
-        var consumer = app.Options.ConsumerOptionsFor($"{app.Plan.ApplicationId}-consumer");
-        _fetcher = new(app.Plan.Subtopologies.Any(static subtopology => subtopology.Sources.Count > 1) ? InputFetcher.ForMerging(consumer) : consumer);
-        // Uncommitted or deleted changelog records must never be skipped over or applied, whatever the application configures.
-        _changelogs = new(InputFetcher.ForMerging(consumer) with
+        // After an offset that is out of range, the next session decides how the task continues.
+        var consumer = app.Options.ConsumerOptionsFor($"{app.Plan.ApplicationId}-consumer") with
         {
-            IsolationLevel = Client.Consuming.IsolationLevel.ReadCommitted,
-            AutoOffsetReset = Client.Consuming.AutoOffsetReset.None,
-        });
+            FailsOutOfRange = true,
+        };
+        var merges = app.Plan.Subtopologies.Any(static subtopology => subtopology.Sources.Count > 1);
+        _fetcher = new(merges ? InputFetcher.ForMerging(consumer) : consumer, app.Options.MaxTaskIdle);
+        _changelogs = new(app.RestoreConsumerOptions);
         _writer = new(app, workerId, _environment);
         _committer = new(app, _environment, _fetcher, _writer);
+        _turns = new(app, _environment, _writer);
         _cacheBytes = Math.Max(AppRuntime.MinCacheBytes, app.Options.CacheBytes / app.Options.Threads);
     }
 
@@ -78,10 +81,14 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
             await CommitAsync(cancellation);
         foreach (var task in revoked)
             await CloseAsync(task);
+        Task<CommitHistory>? history = null;
         foreach (var id in assignment.Active.Concat(assignment.Standby).Where(id => !_tasks.ContainsKey(id)))
         {
-            _tasks[id] = new StreamTask(_app, id, assignment.Active.Contains(id));
-            if (_tasks[id].IsActive)
+            var isActive = assignment.Active.Contains(id);
+            if (isActive)
+                history ??= CommitHistory.ReadAsync(_app, _closed.Token);
+            _tasks[id] = new StreamTask(_app, id, isActive ? history : null);
+            if (isActive)
                 _app.ActiveTasks[id] = _tasks[id];
         }
     }
@@ -89,6 +96,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         IsRunning = false;
+        await _closed.CancelAsync();
         foreach (var task in _tasks.Values.ToList())
             await CloseAsync(task);
         await _writer.DisposeAsync();
@@ -104,20 +112,27 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
         {
             var heartbeatInMs = await _membership.PollAsync(this, abort);
             var isRestoring = await RestoreAsync(abort);
+            // A task commits before its first record, so that state or results never exist without a position.
+            if (_running.Exists(static task => task.Committed is null && task.Inputs.Length > 0))
+                await CommitAsync(abort);
             if (!await FetchAsync(hasWork || isRestoring ? 0 : WaitMs(heartbeatInMs), stop))
                 break;
             hasWork = await ProcessAsync(abort);
-            if (_app.Time.SteadyMs() >= _nextCommitMs || _running.Sum(static task => task.Graph!.CachedBytes) > _cacheBytes)
+            if (IsCommitDue())
                 await CommitAsync(abort);
         }
         await CommitAsync(abort);
     }
 
+    private bool IsCommitDue() => _app.Time.SteadyMs() >= _nextCommitMs
+        || _running.Sum(static task => task.Graph!.CachedBytes) + _turns.LargeInputBytes > _cacheBytes
+        || _running.Sum(static task => task.Graph!.PendingUpdates) >= _committer.MaxPendingUpdates;
+
     private IEnumerable<string> UncommittedRangesOf(StreamTask task)
     {
         foreach (var input in task.Inputs)
         {
-            var first = task.Start!.Committed.TryGetValue(input.Partition, out var committed) ? committed.Offset : task.Start.Inputs[input.Partition];
+            var first = task.Committed?.InputOffsetOf(input.Partition.Topic) ?? task.Start!.Inputs[input.Partition];
             if (_fetcher.NextOffsetOf(input) is { } next && next > first)
                 yield return $"offsets {first} to {next - 1} of {input.Partition}";
         }
@@ -166,26 +181,16 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     // Returns true if a task has records left that it could process.
     private async Task<bool> ProcessAsync(CancellationToken cancellation)
     {
+        if (await _turns.RunAsync(_running, _committer.MaxPendingUpdates, cancellation) > 0)
+        {
+            _lastRecordMs = _app.Time.SteadyMs();
+            _hasProcessed = true;
+        }
         var hasWork = false;
-        var now = _app.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        _environment.Now = now;
-        _environment.MaxTimestamp = AppRuntime.MaxTimestampOf(_app.Options);
         foreach (var task in _running)
         {
-            var count = 0;
-            for (; count < RecordsPerTurn && InputPartition.Earliest(task.Inputs) is { } input; count++)
-            {
-                input.ProcessNext();
-                _writer.Filter.MarkCause(task.Graph!);
-            }
-            task.Graph!.AdvanceWallClock(now);
             task.Lag = task.Inputs.Sum(_fetcher.LagOf);
-            _app.Counters.CountProcessed(count);
-            if (count > 0)
-                _lastRecordMs = _app.Time.SteadyMs();
-            hasWork |= count == RecordsPerTurn;
-            _writer.Filter.FilterOutput(task.Graph);
-            await _writer.SendAsync(_environment.Output, cancellation);
+            hasWork |= InputPartition.Earliest(task.Inputs) is not null;
         }
         return hasWork;
     }
@@ -193,6 +198,10 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     private async Task CommitAsync(CancellationToken cancellation)
     {
         await _committer.CommitAsync(_running, _membership.Member, cancellation);
+        _turns.LargeInputBytes = 0;
+        var inputs = _running.SelectMany(static task => task.Inputs);
+        if (IsRunning && (_hasProcessed || inputs.All(static input => input.IsEmpty && input.IsFetchedToEnd)))
+            _onProgress();
         var now = _app.Time.SteadyMs();
         TaskGraph.Trim(_running.ConvertAll(static task => task.Graph!), now - _lastRecordMs > IdleEvictionMs ? 0 : _cacheBytes);
         _nextCommitMs = now + _app.Options.CommitIntervalMs;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Platform.Client.Admin;
-using Platform.Streams.Topologies;
+using Platform.Client.Producing;
 
 namespace Platform.Streams.Runtime;
 
@@ -43,6 +43,8 @@ internal sealed class WrittenTopics(AppRuntime app)
     public async Task RefreshAsync(CancellationToken cancellation)
     {
         List<string> names = [.. _sinks.Union(InternalTopicSetup.NamesOf(app.Plan))];
+        if (app.PositionTopic is { } positions)
+            names.Add(positions.Name);
         if (names.Count == 0)
             return;
         for (var lookup = 1; ; lookup++)
@@ -68,6 +70,11 @@ internal sealed class WrittenTopics(AppRuntime app)
             if (isMissing)
                 throw new StreamsException($"The sink topic {topic} does not exist. {app.Options.Advice.MissingSink}");
             return;
+        }
+        if (topic == app.PositionTopic?.Name && (isMissing || (error == ErrorCode.None && id != app.PositionTopic.Id)))
+        {
+            throw new StreamsException(
+                $"The internal topic {topic} was deleted. The next start continues from the group's offsets.");
         }
         // The coordinator of a streams group creates a missing internal topic again, so only the id shows the deletion.
         if (isMissing ? _internalIds.ContainsKey(topic) : error == ErrorCode.None && _internalIds.GetOrAdd(topic, id) != id)

@@ -21,13 +21,18 @@ internal sealed class KeyValueStore<TKey, TValue> : ICachedSection
         _section = section;
         _keys = keys;
         _values = new RowCodec<TValue>(values);
+        Values = values;
         state.Add(this);
     }
+
+    public Codec<TValue> Values { get; }
 
     /// <summary>Called at a commit for each row that has changed, in the order of the first changes.</summary>
     public Action<Row>? OnFlush { get; set; }
 
     public long CachedBytes => _rows.Count * _values.CachedBytesPerRow;
+
+    public int PendingUpdates => OnFlush is null ? 0 : _dirty.Count;
 
     /// <summary>Returns the row of a key, which has no value if the key is unknown.</summary>
     public Row Find(TKey key)

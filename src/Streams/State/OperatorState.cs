@@ -6,6 +6,9 @@ internal interface ICachedSection
     /// <summary>An estimate of the memory in use.</summary>
     long CachedBytes => 0;
 
+    /// <summary>The coalesced updates that the next flush sends to later steps.</summary>
+    int PendingUpdates => 0;
+
     /// <summary>Adds the changes since the last flush. They must be applied to the store before the section is used again.</summary>
     void Flush(List<StoreWrite> writes);
 
@@ -35,6 +38,17 @@ internal sealed class OperatorState(string name, IByteStore store)
             foreach (var section in _sections)
                 bytes += section.CachedBytes;
             return bytes;
+        }
+    }
+
+    public int PendingUpdates
+    {
+        get
+        {
+            var count = 0;
+            foreach (var section in _sections)
+                count += section.PendingUpdates;
+            return count;
         }
     }
 

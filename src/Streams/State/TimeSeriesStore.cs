@@ -62,6 +62,8 @@ internal sealed class TimeSeriesStore<TKey, TValue> : ICachedSection
 
     public long CachedBytes => (_cachedRows * _values.CachedBytesPerRow) + ((long)_series.Count * SeriesOverheadBytes);
 
+    public int PendingUpdates => OnFlush is null ? 0 : _dirty.Count;
+
     public void ExpireBefore(long time) => _horizon.Advance(time);
 
     /// <summary>Returns the series of a key with all unexpired rows from <paramref name="from"/> on. It may have earlier and expired rows too.</summary>

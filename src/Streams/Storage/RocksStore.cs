@@ -8,7 +8,8 @@ namespace Platform.Streams.Storage;
 /// <param name="TopicId">Detects a topic that was deleted and created again.</param>
 /// <param name="Offset">The offset of the first record that is not applied.</param>
 /// <param name="WrittenAt">When the checkpoint was written.</param>
-internal sealed record Checkpoint(string TopicId, long Offset, DateTimeOffset WrittenAt);
+/// <param name="RecordsEnd">The offset after the last applied record, without the markers that follow it.</param>
+internal sealed record Checkpoint(string TopicId, long Offset, DateTimeOffset WrittenAt, long RecordsEnd = 0);
 
 /// <summary>The keys of the shared database that start with one prefix. After the prefix, a 0 marks a checkpoint and a 1 marks an entry.</summary>
 internal sealed class RocksStore(StateDirectory directory, byte[] prefix) : IByteStore
@@ -17,6 +18,7 @@ internal sealed class RocksStore(StateDirectory directory, byte[] prefix) : IByt
     private const byte EntriesPart = 1;
     private const int FirstPageEntries = 64;
     private const int MaxPageEntries = 1_024;
+    private const int MaxPageBytes = 1 << 20;
 
     public byte[]? Get(ReadOnlySpan<byte> key) => Read([.. prefix, EntriesPart, .. key]);
 
@@ -25,10 +27,10 @@ internal sealed class RocksStore(StateDirectory directory, byte[] prefix) : IByt
     {
         for (var size = FirstPageEntries; ; size = Math.Min(MaxPageEntries, size * 2))
         {
-            var page = ReadPage(from, to, size);
+            var page = ReadPage(from, to, size, out var hasMore);
             foreach (var entry in page)
                 yield return entry;
-            if (page.Count < size)
+            if (!hasMore)
                 yield break;
             from = [.. page[^1].Key, 0];
         }
@@ -75,7 +77,7 @@ internal sealed class RocksStore(StateDirectory directory, byte[] prefix) : IByt
         return lease.Database.Get(key);
     }
 
-    private List<KeyValuePair<byte[], byte[]>> ReadPage(byte[] from, byte[] to, int size)
+    private List<KeyValuePair<byte[], byte[]>> ReadPage(byte[] from, byte[] to, int size, out bool hasMore)
     {
         var page = new List<KeyValuePair<byte[], byte[]>>();
         using var lease = directory.Use();
@@ -83,8 +85,13 @@ internal sealed class RocksStore(StateDirectory directory, byte[] prefix) : IByt
         var options = new ReadOptions().SetIterateUpperBound([.. prefix, EntriesPart, .. to]);
         using (var iterator = lease.Database.NewIterator(readOptions: options))
         {
-            for (iterator.Seek((byte[])[.. prefix, EntriesPart, .. from]); page.Count < size && iterator.Valid(); iterator.Next())
+            iterator.Seek((byte[])[.. prefix, EntriesPart, .. from]);
+            for (var bytes = 0L; page.Count < size && bytes < MaxPageBytes && iterator.Valid(); iterator.Next())
+            {
                 page.Add(new(iterator.GetKeySpan()[(prefix.Length + 1)..].ToArray(), iterator.Value()));
+                bytes += page[^1].Key.Length + page[^1].Value.Length;
+            }
+            hasMore = iterator.Valid();
             // An iterator also ends at a read error, which must not look like missing rows.
             Native.Instance.rocksdb_iter_get_error(iterator.Handle);
         }

@@ -6,5 +6,6 @@ namespace Platform.Streams.Topologies;
 internal sealed record ErrorAdvice(string Rebuild, string MissingSink)
 {
     public static ErrorAdvice ForApplications { get; } = new(
-        "To rebuild the state from the input, use a new application id.", "Create it, and start the application again.");
+        "To rebuild the state from the input, call StreamApp.ResetAsync or use a new application id.",
+        "Create it, and start the application again.");
 }

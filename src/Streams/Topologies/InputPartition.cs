@@ -26,6 +26,15 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
     /// <summary>Whether the broker had no further records at the last fetch.</summary>
     public bool IsFetchedToEnd { get; set; }
 
+    /// <summary>Whether the partition is waited for even at its end, as <c>max.task.idle.ms</c> demands.</summary>
+    public bool ExpectsRecords { get; set; }
+
+    /// <summary>Whether records of other partitions wait for this one, so that it must be read at any cost.</summary>
+    public bool IsAwaited { get; private set; }
+
+    /// <summary>The id of the topic to which the offsets refer, or zero to follow a topic that is replaced.</summary>
+    public Uuid TopicId { get; init; }
+
     /// <summary>The timestamp of the first record. It is -1 for a record that will be skipped.</summary>
     public long HeadTimestamp => _headTimestamp ??= Load(_records.Peek());
 
@@ -37,8 +46,11 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
         InputPartition? earliest = null;
         foreach (var input in inputs)
         {
-            if (input.IsEmpty && !input.IsFetchedToEnd)
+            if (input.IsEmpty && (!input.IsFetchedToEnd || input.ExpectsRecords))
+            {
+                MarkAwaited(inputs);
                 return null;
+            }
             if (!input.IsEmpty && (earliest is null || input.HeadTimestamp < earliest.HeadTimestamp))
                 earliest = input;
         }
@@ -47,6 +59,7 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
 
     public void Add(in RawRecord record)
     {
+        IsAwaited = false;
         _records.Enqueue(record);
         QueuedBytes += record.Size;
     }
@@ -69,6 +82,13 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
         {
             throw new StreamsException($"Processing failed for the record at offset {record.Offset} of {partition}: {error.Message}", error);
         }
+    }
+
+    private static void MarkAwaited(InputPartition[] inputs)
+    {
+        var hasRecords = Array.Exists(inputs, static input => !input.IsEmpty);
+        foreach (var input in inputs)
+            input.IsAwaited = hasRecords && input.IsEmpty;
     }
 
     private long Load(in RawRecord record)

@@ -36,6 +36,17 @@ internal sealed class TaskGraph
 
     public long CachedBytes => _states.Sum(static state => state.CachedBytes);
 
+    public int PendingUpdates
+    {
+        get
+        {
+            var count = 0;
+            foreach (var state in _states)
+                count += state.PendingUpdates;
+            return count;
+        }
+    }
+
     public Outlet<TKey, TValue> OutletOf<TKey, TValue>(Step<TKey, TValue> step) => PartOf(step, static () => new Outlet<TKey, TValue>());
 
     /// <summary>Returns the object that a step shares with later steps of this task.</summary>

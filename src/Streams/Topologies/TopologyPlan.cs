@@ -54,6 +54,11 @@ internal sealed class TopologyPlan(string applicationId)
     public Subtopology SubtopologyOf(string stateName) => Subtopologies.FirstOrDefault(subtopology => subtopology.StateNames.Contains(stateName))
         ?? throw new ArgumentException($"The store {stateName} belongs to another topology.");
 
+    /// <summary>Whether the input of a subtopology can reach a store, also through a repartition topic.</summary>
+    public bool FeedsState(Subtopology subtopology) => subtopology.StateNames.Count > 0
+        || (subtopology.Sinks.Any(static sink => sink.IsInternal)
+            && Subtopologies.Any(static other => other.StateNames.Count > 0));
+
     public string Describe()
     {
         var text = new StringBuilder();

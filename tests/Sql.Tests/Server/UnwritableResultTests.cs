@@ -64,20 +64,69 @@ public sealed class UnwritableResultTests(DevFixture dev) : IClassFixture<DevFix
         await Eventually.EqualAsync("[1]", () => RejectedOffsetsAsync(id));
     }
 
+    [Fact]
+    public async Task A_record_that_is_too_large_for_a_repartition_topic_is_skipped()
+    {
+        var id = await StartWithLargeRowAsync("moved", "RPAD(g, size, 'x')");
+
+        await Eventually.EqualAsync("""["small",5]""", () => _api.RowsAsync("SELECT * FROM moved_out;"));
+        Assert.Contains("-repartition is 1048588", (string)(await ExplainAsync(id))["lastRecordError"]!);
+    }
+
+    [Fact]
+    public async Task State_that_is_too_large_for_its_changelog_stops_the_query_until_the_limit_is_raised()
+    {
+        _api.Properties["ksql.query.retry.backoff.initial.ms"] = "200";
+        var id = await StartWithLargeRowAsync("grown", "k");
+        var changelog = $"_confluent-ksql-default_query_{id}-aggregate-grown-changelog";
+        Assert.Contains($"max.message.bytes of the topic {changelog} is 1048588", await FailureAsync(id));
+
+        await _admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+        {
+            [ConfigResource.Topic(changelog)] = [AlterConfig.Set("max.message.bytes", "3000000")],
+        }).ThrowIfAnyFailed();
+
+        await Eventually.EqualAsync("""["large",2000000]["small",5]""", () =>
+            _api.RowsAsync("SELECT * FROM grown_out;"));
+        await Eventually.EqualAsync("RUNNING", async () => (string)(await ExplainAsync(id))["state"]!);
+    }
+
     [Theory]
-    [InlineData("k", "changelog")]
-    [InlineData("RPAD(g, size, 'x')", "repartition")]
-    public async Task A_row_that_is_too_large_for_an_internal_topic_is_skipped(string group, string name)
+    [InlineData("production", "STRING", "max.message.bytes")]
+    [InlineData("deserialization", "INT", "ksql.fail.on.deserialization.error is true")]
+    public async Task A_query_can_fail_instead_of_skipping(string kind, string type, string cause)
     {
         await _api.RunAsync($"""
-            CREATE STREAM {name} (k STRING KEY, g STRING, size INT) WITH (KAFKA_TOPIC='{name}', VALUE_FORMAT='JSON', PARTITIONS=1);
-            INSERT INTO {name} VALUES ('large', 'large', 2000000); INSERT INTO {name} VALUES ('small', 'small', 5);
+            CREATE STREAM {kind} (v STRING) WITH (KAFKA_TOPIC='{kind}', VALUE_FORMAT='JSON', PARTITIONS=1);
+            CREATE STREAM {kind}_in (v {type}) WITH (KAFKA_TOPIC='{kind}', VALUE_FORMAT='JSON');
+            INSERT INTO {kind} VALUES ('text');
             """);
+        _api.Properties[$"ksql.fail.on.{kind}.error"] = "true";
 
-        var id = await StartAsync($"CREATE TABLE {name}_out AS SELECT {group} AS id, LEN(MAX(LPAD('', size, 'x'))) AS n FROM {name} GROUP BY {group};");
+        var id = await StartAsync($"CREATE STREAM {kind}_out AS SELECT v, LPAD('', 2000000, 'x') FROM {kind}_in;");
 
-        await Eventually.EqualAsync("""["small",5]""", () => _api.RowsAsync($"SELECT * FROM {name}_out;"));
-        Assert.Contains($"-{name} is 1048588", (string)(await ExplainAsync(id))["lastRecordError"]!);
+        Assert.Matches($"offset 0 of {kind}-0.*{cause}", await FailureAsync(id));
+    }
+
+    [Fact]
+    public async Task A_query_that_has_lost_its_group_and_all_internal_topics_fails_until_it_is_rebuilt()
+    {
+        await _api.RunAsync($"{SqlApi.Stream("wiped")} INSERT INTO wiped VALUES ('before the query', 7);");
+        _api.Properties["auto.offset.reset"] = "latest";
+        var id = await StartAsync("CREATE TABLE wiped_count AS SELECT n, COUNT(*) FROM wiped GROUP BY n;");
+        await _api.RunAsync("INSERT INTO wiped VALUES ('a', 7);");
+        await Eventually.EqualAsync("[7,1]", () => _api.RowsAsync("SELECT * FROM wiped_count;"));
+        await _api.RunAsync($"PAUSE {id};");
+        var group = (string)(await ExplainAsync(id))["consumerGroupId"]!;
+        var topics = (await _admin.ListTopicsAsync()).Select(topic => topic.Name).Where(name => name.Contains(group));
+        await _admin.DeleteGroupsAsync([group]).ThrowIfAnyFailed();
+        await _admin.DeleteTopicsAsync([.. topics]).ThrowIfAnyFailed();
+
+        await _api.RunAsync($"INSERT INTO wiped VALUES ('a', 7); RESUME {id};");
+
+        Assert.Matches($"^The position in .* is lost.*REBUILD {id};$", await FailureAsync(id));
+        await _api.RunAsync($"REBUILD {id};");
+        await Eventually.EqualAsync("[7,2]", () => _api.RowsAsync("SELECT * FROM wiped_count;"));
     }
 
     [Fact]
@@ -112,7 +161,19 @@ public sealed class UnwritableResultTests(DevFixture dev) : IClassFixture<DevFix
 
         await _admin.DeleteTopicsAsync([$"_confluent-ksql-default_query_{id}-aggregate-kept-changelog"]).ThrowIfAnyFailed();
 
-        Assert.EndsWith("run DROP TABLE `COUNTS`, SET 'auto.offset.reset'='earliest', and then its CREATE statement again.", await FailureAsync(id));
+        Assert.EndsWith($"run REBUILD {id};", await FailureAsync(id));
+    }
+
+    private async Task<string> StartWithLargeRowAsync(string name, string group)
+    {
+        await _api.RunAsync($"""
+            CREATE STREAM {name} (k STRING KEY, g STRING, size INT)
+              WITH (KAFKA_TOPIC='{name}', VALUE_FORMAT='JSON', PARTITIONS=1);
+            INSERT INTO {name} VALUES ('large', 'large', 2000000); INSERT INTO {name} VALUES ('small', 'small', 5);
+            """);
+        return await StartAsync($"""
+            CREATE TABLE {name}_out AS SELECT {group} AS id, LEN(MAX(LPAD('', size, 'x'))) FROM {name} GROUP BY {group};
+            """);
     }
 
     private async Task CreateTopicAsync(string name, Dictionary<string, string?> configs)

@@ -47,8 +47,7 @@ public sealed class RecoveryTests(StreamsBroker broker) : IClassFixture<StreamsB
         await CountUpToAsync(1, Options);
         await CountUpToAsync(2, Options);
 
-        await _deployment.Admin.DeleteGroupsAsync([_deployment.Id]).ThrowIfAnyFailed();
-        await _deployment.Admin.DeleteTopicsAsync([Changelog]).ThrowIfAnyFailed();
+        await new StreamApp(Count(), Options).ResetAsync();
         await Eventually.EqualAsync(ErrorCode.UnknownTopicOrPartition, async () => (await _deployment.Admin.DescribeTopicsAsync([Changelog]))[0].Error);
         _deployment.Start(Count(), Options);
 

@@ -14,6 +14,8 @@ internal static class SqlAnswers
     public static void Print(JsonObject entity, Output output)
     {
         var type = (string)entity["@type"]!;
+        foreach (var warning in entity["warnings"]?.AsArray() ?? [])
+            Output.Warning(TextOf(warning!["message"]));
         if (output.IsJson)
             Output.Json(entity);
         else if (Lists.TryGetValue(type, out var fields))

@@ -5,7 +5,7 @@ using Platform.Sql.Types;
 
 namespace Platform.Sql.Planning.Statements;
 
-/// <summary>Plans the statements that need only the catalog: DROP, custom types, TERMINATE, PAUSE and RESUME.</summary>
+/// <summary>Plans the statements that need only the catalog: DROP, custom types, TERMINATE, PAUSE, RESUME and REBUILD.</summary>
 internal static class CatalogStatements
 {
     public static StatementPlan Plan(DropSource drop, SqlCatalog catalog)
@@ -66,6 +66,7 @@ internal static class CatalogStatements
         {
             QueryAction.Terminate => new($"Terminated {subject}.") { Change = new() { TerminatedQueries = ids } },
             QueryAction.Pause => new($"Paused {subject}.") { Change = new() { PausedQueries = ids } },
+            QueryAction.Rebuild => Rebuild(queries.Single()),
             _ => new($"Resumed {subject}.") { Change = new() { ResumedQueries = ids } },
         };
         return plan with
@@ -80,6 +81,16 @@ internal static class CatalogStatements
         if (source.Kind != kind)
             throw new SqlException($"The {source} is not a {kind.ToString().ToLowerInvariant()}. Use {verb} {source.Kind.ToString().ToUpperInvariant()}.");
     }
+
+    private static StatementPlan Rebuild(QueryDefinition query) =>
+        new($"The query {query.Id} reads its input again with empty state, and writes its results again.")
+        {
+            Change = new()
+            {
+                TerminatedQueries = [query.Id],
+                Query = query with { IsPaused = false, PlanVersion = QueryDefinition.CurrentPlanVersion },
+            },
+        };
 
     private static QueryDefinition FindQuery(string id, SqlCatalog catalog) =>
         catalog.Queries.Values.FirstOrDefault(query => query.Id.Equals(id, StringComparison.OrdinalIgnoreCase))

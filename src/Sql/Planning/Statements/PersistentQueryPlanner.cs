@@ -70,6 +70,8 @@ internal static class PersistentQueryPlanner
         // A type that the text does not mention cannot affect the query.
         Types = context.Catalog.Types.Where(type => query.StatementText.Contains(type.Key, StringComparison.OrdinalIgnoreCase)).ToDictionary(),
         Settings = context.Settings.Overrides,
+        PlanVersion = context.Catalog.Queries.GetValueOrDefault(query.Id)?.PlanVersion
+            ?? QueryDefinition.CurrentPlanVersion,
     };
 
     private static SourceDefinition DefineSink(CreateAsSelect create, QueryPlan query, WithClause with, PlanningContext context)
