@@ -23,6 +23,7 @@ statement
     | DESCRIBE ((STREAMS | TABLES) EXTENDED? | (FUNCTION | CONNECTOR) name | name EXTENDED?)                  # describe
     | EXPLAIN (statement | name)                                                                              # explain
     | (TERMINATE | PAUSE | RESUME) (ALL | name)                                                               # control
+    | REBUILD name                                                                                            # rebuild
     | PRINT resource (FROM BEGINNING)? ((INTERVAL | SAMPLE) interval=INTEGER)? (LIMIT limit=INTEGER)?         # print
     | (SET STRING '=' STRING | UNSET STRING)                                                                  # set
     | (DEFINE name '=' STRING | UNDEFINE name)                                                                # define
@@ -145,6 +146,7 @@ word
     | EXPLAIN | EXTENDED | FINAL | FUNCTION | FUNCTIONS | GRACE | HEADER | HEADERS | HOPPING | ID | IF | INTERVAL | KEY | LIST | PAUSE | PERIOD | PLUGINS
     | PRIMARY | PRINT | PROPERTIES | QUERIES | REPLACE | RESUME | RETENTION | SAMPLE | SCHEMA | SESSION | SET | SHOW | SINK | SIZE | SOURCE | STREAM
     | STREAMS | SUBJECT | TABLE | TABLES | TERMINATE | TIMEOUT | TOPIC | TOPICS | TUMBLING | TYPE | TYPES | UNDEFINE | UNSET | VALUES | VARIABLES
+    | REBUILD
     ;
 
 ADD: 'ADD';
@@ -217,6 +219,7 @@ PRIMARY: 'PRIMARY';
 PRINT: 'PRINT';
 PROPERTIES: 'PROPERTIES';
 QUERIES: 'QUERIES';
+REBUILD: 'REBUILD';
 REPLACE: 'REPLACE';
 RESUME: 'RESUME';
 RETENTION: 'RETENTION';

@@ -112,6 +112,7 @@ internal sealed class StatementBuilder(string text, TypeBuilder types)
         DescribeContext describe => DescribeOf(describe),
         ExplainContext explain => explain.statement() is { } inner ? new Explain(null, Build(inner)) : new Explain(explain.name().Name(), null),
         ControlContext control => ControlOf(control),
+        RebuildContext rebuild => new ControlQuery(QueryAction.Rebuild, rebuild.name().Name()),
         PrintContext print => PrintOf(print),
         SetContext set => new SetProperty(set.STRING(0).Unquoted(), set.STRING(1)?.Unquoted()),
         DefineContext define => new DefineVariable(define.name().Name(), define.STRING()?.Unquoted()),

@@ -83,6 +83,7 @@ internal enum QueryAction
     Terminate,
     Pause,
     Resume,
+    Rebuild,
 }
 
 /// <summary>A null id stands for ALL.</summary>

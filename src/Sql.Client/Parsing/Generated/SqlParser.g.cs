@@ -45,17 +45,17 @@ internal partial class SqlParser : Parser {
 		INSERT=62, INTERVAL=63, INTO=64, IS=65, JOIN=66, KEY=67, LEFT=68, LIKE=69,
 		LIMIT=70, LIST=71, MAP=72, NOT=73, NULL=74, ON=75, OR=76, OUTER=77, PARTITION=78,
 		PAUSE=79, PERIOD=80, PLUGINS=81, PRIMARY=82, PRINT=83, PROPERTIES=84,
-		QUERIES=85, REPLACE=86, RESUME=87, RETENTION=88, RIGHT=89, SAMPLE=90,
-		SCHEMA=91, SELECT=92, SESSION=93, SET=94, SHOW=95, SINK=96, SIZE=97, SOURCE=98,
-		STREAM=99, STREAMS=100, STRUCT=101, SUBJECT=102, TABLE=103, TABLES=104,
-		TERMINATE=105, THEN=106, TIMEOUT=107, TOPIC=108, TOPICS=109, TRUE=110,
-		TUMBLING=111, TYPE=112, TYPES=113, UNDEFINE=114, UNSET=115, VALUES=116,
-		VARIABLES=117, WHEN=118, WHERE=119, WINDOW=120, WITH=121, WITHIN=122,
-		ARROW=123, DOT=124, LEFT_BRACKET=125, LEFT_PARENTHESIS=126, LESS=127,
-		MINUS=128, SEMICOLON=129, STAR=130, STRING=131, INTEGER=132, DECIMAL=133,
-		DOUBLE=134, IDENTIFIER=135, QUOTED_IDENTIFIER=136, SPACE=137, LINE_COMMENT=138,
-		COMMENT=139, OPEN_STRING=140, OPEN_IDENTIFIER=141, OPEN_COMMENT=142, VARIABLE=143,
-		UNKNOWN=144;
+		QUERIES=85, REBUILD=86, REPLACE=87, RESUME=88, RETENTION=89, RIGHT=90,
+		SAMPLE=91, SCHEMA=92, SELECT=93, SESSION=94, SET=95, SHOW=96, SINK=97,
+		SIZE=98, SOURCE=99, STREAM=100, STREAMS=101, STRUCT=102, SUBJECT=103,
+		TABLE=104, TABLES=105, TERMINATE=106, THEN=107, TIMEOUT=108, TOPIC=109,
+		TOPICS=110, TRUE=111, TUMBLING=112, TYPE=113, TYPES=114, UNDEFINE=115,
+		UNSET=116, VALUES=117, VARIABLES=118, WHEN=119, WHERE=120, WINDOW=121,
+		WITH=122, WITHIN=123, ARROW=124, DOT=125, LEFT_BRACKET=126, LEFT_PARENTHESIS=127,
+		LESS=128, MINUS=129, SEMICOLON=130, STAR=131, STRING=132, INTEGER=133,
+		DECIMAL=134, DOUBLE=135, IDENTIFIER=136, QUOTED_IDENTIFIER=137, SPACE=138,
+		LINE_COMMENT=139, COMMENT=140, OPEN_STRING=141, OPEN_IDENTIFIER=142, OPEN_COMMENT=143,
+		VARIABLE=144, UNKNOWN=145;
 	public const int
 		RULE_singleStatement = 0, RULE_singleExpression = 1, RULE_statement = 2,
 		RULE_listing = 3, RULE_kind = 4, RULE_ifExists = 5, RULE_ifNotExists = 6,
@@ -90,13 +90,13 @@ internal partial class SqlParser : Parser {
 		"'IS'", "'JOIN'", "'KEY'", "'LEFT'", "'LIKE'", "'LIMIT'", "'LIST'", "'MAP'",
 		"'NOT'", "'NULL'", "'ON'", "'OR'", "'OUTER'", "'PARTITION'", "'PAUSE'",
 		"'PERIOD'", "'PLUGINS'", "'PRIMARY'", "'PRINT'", "'PROPERTIES'", "'QUERIES'",
-		"'REPLACE'", "'RESUME'", "'RETENTION'", "'RIGHT'", "'SAMPLE'", "'SCHEMA'",
-		"'SELECT'", "'SESSION'", "'SET'", "'SHOW'", "'SINK'", "'SIZE'", "'SOURCE'",
-		"'STREAM'", "'STREAMS'", "'STRUCT'", "'SUBJECT'", "'TABLE'", "'TABLES'",
-		"'TERMINATE'", "'THEN'", "'TIMEOUT'", "'TOPIC'", "'TOPICS'", "'TRUE'",
-		"'TUMBLING'", "'TYPE'", "'TYPES'", "'UNDEFINE'", "'UNSET'", "'VALUES'",
-		"'VARIABLES'", "'WHEN'", "'WHERE'", "'WINDOW'", "'WITH'", "'WITHIN'",
-		"'->'", "'.'", "'['", "'('", "'<'", "'-'", "';'", "'*'"
+		"'REBUILD'", "'REPLACE'", "'RESUME'", "'RETENTION'", "'RIGHT'", "'SAMPLE'",
+		"'SCHEMA'", "'SELECT'", "'SESSION'", "'SET'", "'SHOW'", "'SINK'", "'SIZE'",
+		"'SOURCE'", "'STREAM'", "'STREAMS'", "'STRUCT'", "'SUBJECT'", "'TABLE'",
+		"'TABLES'", "'TERMINATE'", "'THEN'", "'TIMEOUT'", "'TOPIC'", "'TOPICS'",
+		"'TRUE'", "'TUMBLING'", "'TYPE'", "'TYPES'", "'UNDEFINE'", "'UNSET'",
+		"'VALUES'", "'VARIABLES'", "'WHEN'", "'WHERE'", "'WINDOW'", "'WITH'",
+		"'WITHIN'", "'->'", "'.'", "'['", "'('", "'<'", "'-'", "';'", "'*'"
 	};
 	private static readonly string[] _SymbolicNames = {
 		null, null, null, null, null, null, null, null, null, null, null, null,
@@ -109,12 +109,12 @@ internal partial class SqlParser : Parser {
 		"IN", "INNER", "INSERT", "INTERVAL", "INTO", "IS", "JOIN", "KEY", "LEFT",
 		"LIKE", "LIMIT", "LIST", "MAP", "NOT", "NULL", "ON", "OR", "OUTER", "PARTITION",
 		"PAUSE", "PERIOD", "PLUGINS", "PRIMARY", "PRINT", "PROPERTIES", "QUERIES",
-		"REPLACE", "RESUME", "RETENTION", "RIGHT", "SAMPLE", "SCHEMA", "SELECT",
-		"SESSION", "SET", "SHOW", "SINK", "SIZE", "SOURCE", "STREAM", "STREAMS",
-		"STRUCT", "SUBJECT", "TABLE", "TABLES", "TERMINATE", "THEN", "TIMEOUT",
-		"TOPIC", "TOPICS", "TRUE", "TUMBLING", "TYPE", "TYPES", "UNDEFINE", "UNSET",
-		"VALUES", "VARIABLES", "WHEN", "WHERE", "WINDOW", "WITH", "WITHIN", "ARROW",
-		"DOT", "LEFT_BRACKET", "LEFT_PARENTHESIS", "LESS", "MINUS", "SEMICOLON",
+		"REBUILD", "REPLACE", "RESUME", "RETENTION", "RIGHT", "SAMPLE", "SCHEMA",
+		"SELECT", "SESSION", "SET", "SHOW", "SINK", "SIZE", "SOURCE", "STREAM",
+		"STREAMS", "STRUCT", "SUBJECT", "TABLE", "TABLES", "TERMINATE", "THEN",
+		"TIMEOUT", "TOPIC", "TOPICS", "TRUE", "TUMBLING", "TYPE", "TYPES", "UNDEFINE",
+		"UNSET", "VALUES", "VARIABLES", "WHEN", "WHERE", "WINDOW", "WITH", "WITHIN",
+		"ARROW", "DOT", "LEFT_BRACKET", "LEFT_PARENTHESIS", "LESS", "MINUS", "SEMICOLON",
 		"STAR", "STRING", "INTEGER", "DECIMAL", "DOUBLE", "IDENTIFIER", "QUOTED_IDENTIFIER",
 		"SPACE", "LINE_COMMENT", "COMMENT", "OPEN_STRING", "OPEN_IDENTIFIER",
 		"OPEN_COMMENT", "VARIABLE", "UNKNOWN"
@@ -420,6 +420,13 @@ internal partial class SqlParser : Parser {
 		}
 		public ControlContext(StatementContext context) { CopyFrom(context); }
 	}
+	public partial class RebuildContext : StatementContext {
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode REBUILD() { return GetToken(SqlParser.REBUILD, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public NameContext name() {
+			return GetRuleContext<NameContext>(0);
+		}
+		public RebuildContext(StatementContext context) { CopyFrom(context); }
+	}
 	public partial class PrintContext : StatementContext {
 		public IToken interval;
 		public IToken limit;
@@ -497,7 +504,7 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 4, RULE_statement);
 		int _la;
 		try {
-			State = 285;
+			State = 287;
 			ErrorHandler.Sync(this);
 			switch ( Interpreter.AdaptivePredict(TokenStream,37,Context) ) {
 			case 1:
@@ -729,7 +736,7 @@ internal partial class SqlParser : Parser {
 					State = 157;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
-					if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & 9101792434806554609L) != 0)) {
+					if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & -243159204096442383L) != 0)) {
 						{
 						State = 156;
 						expressions();
@@ -975,7 +982,7 @@ internal partial class SqlParser : Parser {
 				{
 				State = 217;
 				_la = TokenStream.LA(1);
-				if ( !(((((_la - 79)) & ~0x3f) == 0 && ((1L << (_la - 79)) & 67109121L) != 0)) ) {
+				if ( !(((((_la - 79)) & ~0x3f) == 0 && ((1L << (_la - 79)) & 134218241L) != 0)) ) {
 				ErrorHandler.RecoverInline(this);
 				}
 				else {
@@ -1001,31 +1008,41 @@ internal partial class SqlParser : Parser {
 				}
 				break;
 			case 13:
-				_localctx = new PrintContext(_localctx);
+				_localctx = new RebuildContext(_localctx);
 				EnterOuterAlt(_localctx, 13);
 				{
 				State = 222;
-				Match(PRINT);
+				Match(REBUILD);
 				State = 223;
+				name();
+				}
+				break;
+			case 14:
+				_localctx = new PrintContext(_localctx);
+				EnterOuterAlt(_localctx, 14);
+				{
+				State = 224;
+				Match(PRINT);
+				State = 225;
 				resource();
-				State = 226;
+				State = 228;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==FROM) {
 					{
-					State = 224;
+					State = 226;
 					Match(FROM);
-					State = 225;
+					State = 227;
 					Match(BEGINNING);
 					}
 				}
 
-				State = 230;
+				State = 232;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==INTERVAL || _la==SAMPLE) {
 					{
-					State = 228;
+					State = 230;
 					_la = TokenStream.LA(1);
 					if ( !(_la==INTERVAL || _la==SAMPLE) ) {
 					ErrorHandler.RecoverInline(this);
@@ -1034,82 +1051,50 @@ internal partial class SqlParser : Parser {
 						ErrorHandler.ReportMatch(this);
 					    Consume();
 					}
-					State = 229;
+					State = 231;
 					((PrintContext)_localctx).interval = Match(INTEGER);
 					}
 				}
 
-				State = 234;
+				State = 236;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==LIMIT) {
 					{
-					State = 232;
+					State = 234;
 					Match(LIMIT);
-					State = 233;
+					State = 235;
 					((PrintContext)_localctx).limit = Match(INTEGER);
 					}
 				}
 
 				}
 				break;
-			case 14:
+			case 15:
 				_localctx = new SetContext(_localctx);
-				EnterOuterAlt(_localctx, 14);
+				EnterOuterAlt(_localctx, 15);
 				{
-				State = 242;
+				State = 244;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case SET:
 					{
-					State = 236;
-					Match(SET);
-					State = 237;
-					Match(STRING);
 					State = 238;
-					Match(T__2);
+					Match(SET);
 					State = 239;
+					Match(STRING);
+					State = 240;
+					Match(T__2);
+					State = 241;
 					Match(STRING);
 					}
 					break;
 				case UNSET:
 					{
-					State = 240;
+					State = 242;
 					Match(UNSET);
-					State = 241;
+					State = 243;
 					Match(STRING);
-					}
-					break;
-				default:
-					throw new NoViableAltException(this);
-				}
-				}
-				break;
-			case 15:
-				_localctx = new DefineContext(_localctx);
-				EnterOuterAlt(_localctx, 15);
-				{
-				State = 251;
-				ErrorHandler.Sync(this);
-				switch (TokenStream.LA(1)) {
-				case DEFINE:
-					{
-					State = 244;
-					Match(DEFINE);
-					State = 245;
-					name();
-					State = 246;
-					Match(T__2);
-					State = 247;
-					Match(STRING);
-					}
-					break;
-				case UNDEFINE:
-					{
-					State = 249;
-					Match(UNDEFINE);
-					State = 250;
-					name();
 					}
 					break;
 				default:
@@ -1118,103 +1103,135 @@ internal partial class SqlParser : Parser {
 				}
 				break;
 			case 16:
-				_localctx = new AssertTopicContext(_localctx);
+				_localctx = new DefineContext(_localctx);
 				EnterOuterAlt(_localctx, 16);
 				{
 				State = 253;
+				ErrorHandler.Sync(this);
+				switch (TokenStream.LA(1)) {
+				case DEFINE:
+					{
+					State = 246;
+					Match(DEFINE);
+					State = 247;
+					name();
+					State = 248;
+					Match(T__2);
+					State = 249;
+					Match(STRING);
+					}
+					break;
+				case UNDEFINE:
+					{
+					State = 251;
+					Match(UNDEFINE);
+					State = 252;
+					name();
+					}
+					break;
+				default:
+					throw new NoViableAltException(this);
+				}
+				}
+				break;
+			case 17:
+				_localctx = new AssertTopicContext(_localctx);
+				EnterOuterAlt(_localctx, 17);
+				{
+				State = 255;
 				Match(ASSERT);
-				State = 256;
+				State = 258;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==NOT) {
 					{
-					State = 254;
+					State = 256;
 					Match(NOT);
-					State = 255;
+					State = 257;
 					Match(EXISTS);
 					}
 				}
 
-				State = 258;
+				State = 260;
 				Match(TOPIC);
-				State = 259;
-				resource();
 				State = 261;
+				resource();
+				State = 263;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==WITH) {
 					{
-					State = 260;
+					State = 262;
 					properties();
 					}
 				}
 
-				State = 265;
+				State = 267;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==TIMEOUT) {
 					{
-					State = 263;
+					State = 265;
 					Match(TIMEOUT);
-					State = 264;
+					State = 266;
 					duration();
 					}
 				}
 
 				}
 				break;
-			case 17:
+			case 18:
 				_localctx = new AssertSchemaContext(_localctx);
-				EnterOuterAlt(_localctx, 17);
+				EnterOuterAlt(_localctx, 18);
 				{
-				State = 267;
+				State = 269;
 				Match(ASSERT);
-				State = 270;
+				State = 272;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==NOT) {
 					{
-					State = 268;
+					State = 270;
 					Match(NOT);
-					State = 269;
+					State = 271;
 					Match(EXISTS);
 					}
 				}
 
-				State = 272;
+				State = 274;
 				Match(SCHEMA);
-				State = 275;
+				State = 277;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==SUBJECT) {
 					{
-					State = 273;
+					State = 275;
 					Match(SUBJECT);
-					State = 274;
+					State = 276;
 					resource();
 					}
 				}
 
-				State = 279;
+				State = 281;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==ID) {
 					{
-					State = 277;
+					State = 279;
 					Match(ID);
-					State = 278;
+					State = 280;
 					Match(INTEGER);
 					}
 				}
 
-				State = 283;
+				State = 285;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==TIMEOUT) {
 					{
-					State = 281;
+					State = 283;
 					Match(TIMEOUT);
-					State = 282;
+					State = 284;
 					duration();
 					}
 				}
@@ -1263,7 +1280,7 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 6, RULE_listing);
 		int _la;
 		try {
-			State = 309;
+			State = 311;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case ALL:
@@ -1273,53 +1290,53 @@ internal partial class SqlParser : Parser {
 			case TOPICS:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 294;
+				State = 296;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case ALL:
 				case TOPICS:
 					{
-					State = 288;
+					State = 290;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==ALL) {
 						{
-						State = 287;
+						State = 289;
 						Match(ALL);
 						}
 					}
 
-					State = 290;
+					State = 292;
 					Match(TOPICS);
 					}
 					break;
 				case STREAMS:
 					{
-					State = 291;
+					State = 293;
 					Match(STREAMS);
 					}
 					break;
 				case TABLES:
 					{
-					State = 292;
+					State = 294;
 					Match(TABLES);
 					}
 					break;
 				case QUERIES:
 					{
-					State = 293;
+					State = 295;
 					Match(QUERIES);
 					}
 					break;
 				default:
 					throw new NoViableAltException(this);
 				}
-				State = 297;
+				State = 299;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==EXTENDED) {
 					{
-					State = 296;
+					State = 298;
 					Match(EXTENDED);
 					}
 				}
@@ -1331,12 +1348,12 @@ internal partial class SqlParser : Parser {
 			case SOURCE:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 300;
+				State = 302;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==SINK || _la==SOURCE) {
 					{
-					State = 299;
+					State = 301;
 					_la = TokenStream.LA(1);
 					if ( !(_la==SINK || _la==SOURCE) ) {
 					ErrorHandler.RecoverInline(this);
@@ -1348,44 +1365,44 @@ internal partial class SqlParser : Parser {
 					}
 				}
 
-				State = 302;
+				State = 304;
 				Match(CONNECTORS);
 				}
 				break;
 			case CONNECTOR:
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 303;
+				State = 305;
 				Match(CONNECTOR);
-				State = 304;
+				State = 306;
 				Match(PLUGINS);
 				}
 				break;
 			case PROPERTIES:
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 305;
+				State = 307;
 				Match(PROPERTIES);
 				}
 				break;
 			case FUNCTIONS:
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 306;
+				State = 308;
 				Match(FUNCTIONS);
 				}
 				break;
 			case TYPES:
 				EnterOuterAlt(_localctx, 6);
 				{
-				State = 307;
+				State = 309;
 				Match(TYPES);
 				}
 				break;
 			case VARIABLES:
 				EnterOuterAlt(_localctx, 7);
 				{
-				State = 308;
+				State = 310;
 				Match(VARIABLES);
 				}
 				break;
@@ -1422,7 +1439,7 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 311;
+			State = 313;
 			_la = TokenStream.LA(1);
 			if ( !(_la==STREAM || _la==TABLE) ) {
 			ErrorHandler.RecoverInline(this);
@@ -1461,9 +1478,9 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 313;
+			State = 315;
 			Match(IF);
-			State = 314;
+			State = 316;
 			Match(EXISTS);
 			}
 		}
@@ -1496,11 +1513,11 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 316;
-			Match(IF);
-			State = 317;
-			Match(NOT);
 			State = 318;
+			Match(IF);
+			State = 319;
+			Match(NOT);
+			State = 320;
 			Match(EXISTS);
 			}
 		}
@@ -1538,27 +1555,27 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 320;
+			State = 322;
 			Match(LEFT_PARENTHESIS);
-			State = 321;
+			State = 323;
 			column();
-			State = 326;
+			State = 328;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 322;
+				State = 324;
 				Match(T__0);
-				State = 323;
+				State = 325;
 				column();
 				}
 				}
-				State = 328;
+				State = 330;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 329;
+			State = 331;
 			Match(T__1);
 			}
 		}
@@ -1598,43 +1615,43 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 331;
+			State = 333;
 			field();
-			State = 341;
+			State = 343;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case KEY:
 			case PRIMARY:
 				{
-				State = 333;
+				State = 335;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==PRIMARY) {
 					{
-					State = 332;
+					State = 334;
 					Match(PRIMARY);
 					}
 				}
 
-				State = 335;
+				State = 337;
 				Match(KEY);
 				}
 				break;
 			case HEADERS:
 				{
-				State = 336;
+				State = 338;
 				Match(HEADERS);
 				}
 				break;
 			case HEADER:
 				{
-				State = 337;
-				Match(HEADER);
-				State = 338;
-				Match(LEFT_PARENTHESIS);
 				State = 339;
-				Match(STRING);
+				Match(HEADER);
 				State = 340;
+				Match(LEFT_PARENTHESIS);
+				State = 341;
+				Match(STRING);
+				State = 342;
 				Match(T__1);
 				}
 				break;
@@ -1678,9 +1695,9 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 343;
+			State = 345;
 			name();
-			State = 344;
+			State = 346;
 			type();
 			}
 		}
@@ -1734,112 +1751,112 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 20, RULE_type);
 		int _la;
 		try {
-			State = 386;
+			State = 388;
 			ErrorHandler.Sync(this);
 			switch ( Interpreter.AdaptivePredict(TokenStream,51,Context) ) {
 			case 1:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 346;
-				Match(ARRAY);
-				State = 347;
-				Match(LESS);
 				State = 348;
-				type();
+				Match(ARRAY);
 				State = 349;
+				Match(LESS);
+				State = 350;
+				type();
+				State = 351;
 				Match(T__3);
 				}
 				break;
 			case 2:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 351;
-				Match(MAP);
-				State = 352;
-				Match(LESS);
 				State = 353;
-				type();
+				Match(MAP);
 				State = 354;
-				Match(T__0);
+				Match(LESS);
 				State = 355;
 				type();
 				State = 356;
+				Match(T__0);
+				State = 357;
+				type();
+				State = 358;
 				Match(T__3);
 				}
 				break;
 			case 3:
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 358;
+				State = 360;
 				Match(STRUCT);
-				State = 359;
+				State = 361;
 				Match(LESS);
-				State = 368;
+				State = 370;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 108086664793943551L) != 0)) {
+				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329587887103L) != 0)) {
 					{
-					State = 360;
+					State = 362;
 					field();
-					State = 365;
+					State = 367;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 361;
+						State = 363;
 						Match(T__0);
-						State = 362;
+						State = 364;
 						field();
 						}
 						}
-						State = 367;
+						State = 369;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
 					}
 				}
 
-				State = 370;
+				State = 372;
 				Match(T__3);
 				}
 				break;
 			case 4:
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 371;
+				State = 373;
 				Match(STRUCT);
-				State = 372;
+				State = 374;
 				Match(T__4);
 				}
 				break;
 			case 5:
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 373;
+				State = 375;
 				word();
-				State = 384;
+				State = 386;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==LEFT_PARENTHESIS) {
 					{
-					State = 374;
+					State = 376;
 					Match(LEFT_PARENTHESIS);
-					State = 381;
+					State = 383;
 					ErrorHandler.Sync(this);
 					switch (TokenStream.LA(1)) {
 					case INTEGER:
 						{
-						State = 375;
+						State = 377;
 						Match(INTEGER);
-						State = 378;
+						State = 380;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 						if (_la==T__0) {
 							{
-							State = 376;
+							State = 378;
 							Match(T__0);
-							State = 377;
+							State = 379;
 							Match(INTEGER);
 							}
 						}
@@ -1848,14 +1865,14 @@ internal partial class SqlParser : Parser {
 						break;
 					case IDENTIFIER:
 						{
-						State = 380;
+						State = 382;
 						Match(IDENTIFIER);
 						}
 						break;
 					default:
 						throw new NoViableAltException(this);
 					}
-					State = 383;
+					State = 385;
 					Match(T__1);
 					}
 				}
@@ -1899,29 +1916,29 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 388;
-			Match(WITH);
-			State = 389;
-			Match(LEFT_PARENTHESIS);
 			State = 390;
+			Match(WITH);
+			State = 391;
+			Match(LEFT_PARENTHESIS);
+			State = 392;
 			property();
-			State = 395;
+			State = 397;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 391;
+				State = 393;
 				Match(T__0);
-				State = 392;
+				State = 394;
 				property();
 				}
 				}
-				State = 397;
+				State = 399;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 398;
+			State = 400;
 			Match(T__1);
 			}
 		}
@@ -1967,7 +1984,7 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 402;
+			State = 404;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case ADD:
@@ -2010,6 +2027,7 @@ internal partial class SqlParser : Parser {
 			case PRINT:
 			case PROPERTIES:
 			case QUERIES:
+			case REBUILD:
 			case REPLACE:
 			case RESUME:
 			case RETENTION:
@@ -2041,27 +2059,27 @@ internal partial class SqlParser : Parser {
 			case IDENTIFIER:
 			case QUOTED_IDENTIFIER:
 				{
-				State = 400;
+				State = 402;
 				name();
 				}
 				break;
 			case STRING:
 				{
-				State = 401;
+				State = 403;
 				_localctx.key = Match(STRING);
 				}
 				break;
 			default:
 				throw new NoViableAltException(this);
 			}
-			State = 404;
+			State = 406;
 			Match(T__2);
-			State = 412;
+			State = 414;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case STRING:
 				{
-				State = 405;
+				State = 407;
 				_localctx.text = Match(STRING);
 				}
 				break;
@@ -2070,29 +2088,29 @@ internal partial class SqlParser : Parser {
 			case DECIMAL:
 			case DOUBLE:
 				{
-				State = 407;
+				State = 409;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==MINUS) {
 					{
-					State = 406;
+					State = 408;
 					Match(MINUS);
 					}
 				}
 
-				State = 409;
+				State = 411;
 				number();
 				}
 				break;
 			case TRUE:
 				{
-				State = 410;
+				State = 412;
 				Match(TRUE);
 				}
 				break;
 			case FALSE:
 				{
-				State = 411;
+				State = 413;
 				Match(FALSE);
 				}
 				break;
@@ -2145,13 +2163,13 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 26, RULE_resource);
 		int _la;
 		try {
-			State = 426;
+			State = 428;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case STRING:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 414;
+				State = 416;
 				Match(STRING);
 				}
 				break;
@@ -2195,6 +2213,7 @@ internal partial class SqlParser : Parser {
 			case PRINT:
 			case PROPERTIES:
 			case QUERIES:
+			case REBUILD:
 			case REPLACE:
 			case RESUME:
 			case RETENTION:
@@ -2227,15 +2246,15 @@ internal partial class SqlParser : Parser {
 			case QUOTED_IDENTIFIER:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 415;
+				State = 417;
 				name();
-				State = 423;
+				State = 425;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				while (_la==DOT || _la==MINUS) {
 					{
 					{
-					State = 416;
+					State = 418;
 					_la = TokenStream.LA(1);
 					if ( !(_la==DOT || _la==MINUS) ) {
 					ErrorHandler.RecoverInline(this);
@@ -2244,7 +2263,7 @@ internal partial class SqlParser : Parser {
 						ErrorHandler.ReportMatch(this);
 					    Consume();
 					}
-					State = 419;
+					State = 421;
 					ErrorHandler.Sync(this);
 					switch (TokenStream.LA(1)) {
 					case ADD:
@@ -2287,6 +2306,7 @@ internal partial class SqlParser : Parser {
 					case PRINT:
 					case PROPERTIES:
 					case QUERIES:
+					case REBUILD:
 					case REPLACE:
 					case RESUME:
 					case RETENTION:
@@ -2318,13 +2338,13 @@ internal partial class SqlParser : Parser {
 					case IDENTIFIER:
 					case QUOTED_IDENTIFIER:
 						{
-						State = 417;
+						State = 419;
 						name();
 						}
 						break;
 					case INTEGER:
 						{
-						State = 418;
+						State = 420;
 						Match(INTEGER);
 						}
 						break;
@@ -2333,7 +2353,7 @@ internal partial class SqlParser : Parser {
 					}
 					}
 					}
-					State = 425;
+					State = 427;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 				}
@@ -2420,116 +2440,116 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 428;
+			State = 430;
 			Match(SELECT);
-			State = 429;
+			State = 431;
 			selectItem();
-			State = 434;
+			State = 436;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 430;
+				State = 432;
 				Match(T__0);
-				State = 431;
+				State = 433;
 				selectItem();
 				}
 				}
-				State = 436;
+				State = 438;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 437;
+			State = 439;
 			Match(FROM);
-			State = 438;
+			State = 440;
 			source();
-			State = 442;
+			State = 444;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
-			while (((((_la - 49)) & ~0x3f) == 0 && ((1L << (_la - 49)) & 1099512287233L) != 0)) {
+			while (((((_la - 49)) & ~0x3f) == 0 && ((1L << (_la - 49)) & 2199023915009L) != 0)) {
 				{
 				{
-				State = 439;
+				State = 441;
 				join();
 				}
 				}
-				State = 444;
+				State = 446;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 447;
+			State = 449;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==WINDOW) {
 				{
-				State = 445;
+				State = 447;
 				Match(WINDOW);
-				State = 446;
+				State = 448;
 				window();
 				}
 			}
 
-			State = 451;
+			State = 453;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==WHERE) {
 				{
-				State = 449;
+				State = 451;
 				Match(WHERE);
-				State = 450;
+				State = 452;
 				_localctx.where = expression();
 				}
 			}
 
-			State = 456;
+			State = 458;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==GROUP) {
 				{
-				State = 453;
-				Match(GROUP);
-				State = 454;
-				Match(BY);
 				State = 455;
+				Match(GROUP);
+				State = 456;
+				Match(BY);
+				State = 457;
 				_localctx.groupBy = keys();
 				}
 			}
 
-			State = 461;
+			State = 463;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==PARTITION) {
 				{
-				State = 458;
-				Match(PARTITION);
-				State = 459;
-				Match(BY);
 				State = 460;
+				Match(PARTITION);
+				State = 461;
+				Match(BY);
+				State = 462;
 				_localctx.partitionBy = keys();
 				}
 			}
 
-			State = 465;
+			State = 467;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==HAVING) {
 				{
-				State = 463;
+				State = 465;
 				Match(HAVING);
-				State = 464;
+				State = 466;
 				_localctx.having = expression();
 				}
 			}
 
-			State = 469;
+			State = 471;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==EMIT) {
 				{
-				State = 467;
+				State = 469;
 				Match(EMIT);
-				State = 468;
+				State = 470;
 				_la = TokenStream.LA(1);
 				if ( !(_la==CHANGES || _la==FINAL) ) {
 				ErrorHandler.RecoverInline(this);
@@ -2541,14 +2561,14 @@ internal partial class SqlParser : Parser {
 				}
 			}
 
-			State = 473;
+			State = 475;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==LIMIT) {
 				{
-				State = 471;
+				State = 473;
 				Match(LIMIT);
-				State = 472;
+				State = 474;
 				Match(INTEGER);
 				}
 			}
@@ -2592,41 +2612,41 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 30, RULE_selectItem);
 		int _la;
 		try {
-			State = 487;
+			State = 489;
 			ErrorHandler.Sync(this);
 			switch ( Interpreter.AdaptivePredict(TokenStream,70,Context) ) {
 			case 1:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 478;
+				State = 480;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 108086664793943551L) != 0)) {
+				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329587887103L) != 0)) {
 					{
-					State = 475;
+					State = 477;
 					name();
-					State = 476;
+					State = 478;
 					Match(DOT);
 					}
 				}
 
-				State = 480;
+				State = 482;
 				Match(STAR);
 				}
 				break;
 			case 2:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 481;
+				State = 483;
 				expression();
-				State = 485;
+				State = 487;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case ARROW:
 					{
-					State = 482;
+					State = 484;
 					Match(ARROW);
-					State = 483;
+					State = 485;
 					Match(STAR);
 					}
 					break;
@@ -2668,6 +2688,7 @@ internal partial class SqlParser : Parser {
 				case PRINT:
 				case PROPERTIES:
 				case QUERIES:
+				case REBUILD:
 				case REPLACE:
 				case RESUME:
 				case RETENTION:
@@ -2698,7 +2719,7 @@ internal partial class SqlParser : Parser {
 				case IDENTIFIER:
 				case QUOTED_IDENTIFIER:
 					{
-					State = 484;
+					State = 486;
 					alias();
 					}
 					break;
@@ -2743,15 +2764,15 @@ internal partial class SqlParser : Parser {
 		AliasContext _localctx = new AliasContext(Context, State);
 		EnterRule(_localctx, 32, RULE_alias);
 		try {
-			State = 492;
+			State = 494;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case AS:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 489;
+				State = 491;
 				Match(AS);
-				State = 490;
+				State = 492;
 				name();
 				}
 				break;
@@ -2792,6 +2813,7 @@ internal partial class SqlParser : Parser {
 			case PRINT:
 			case PROPERTIES:
 			case QUERIES:
+			case REBUILD:
 			case REPLACE:
 			case RESUME:
 			case RETENTION:
@@ -2823,7 +2845,7 @@ internal partial class SqlParser : Parser {
 			case QUOTED_IDENTIFIER:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 491;
+				State = 493;
 				word();
 				}
 				break;
@@ -2864,14 +2886,14 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 494;
-			name();
 			State = 496;
+			name();
+			State = 498;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
-			if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -9184933536684187185L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 108086664791846399L) != 0)) {
+			if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -9184933536684187185L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329583692799L) != 0)) {
 				{
-				State = 495;
+				State = 497;
 				alias();
 				}
 			}
@@ -2921,12 +2943,12 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 503;
+			State = 505;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case INNER:
 				{
-				State = 498;
+				State = 500;
 				Match(INNER);
 				}
 				break;
@@ -2934,21 +2956,21 @@ internal partial class SqlParser : Parser {
 			case LEFT:
 			case RIGHT:
 				{
-				State = 499;
+				State = 501;
 				_la = TokenStream.LA(1);
-				if ( !(((((_la - 49)) & ~0x3f) == 0 && ((1L << (_la - 49)) & 1099512152065L) != 0)) ) {
+				if ( !(((((_la - 49)) & ~0x3f) == 0 && ((1L << (_la - 49)) & 2199023779841L) != 0)) ) {
 				ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				State = 501;
+				State = 503;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==OUTER) {
 					{
-					State = 500;
+					State = 502;
 					Match(OUTER);
 					}
 				}
@@ -2960,23 +2982,23 @@ internal partial class SqlParser : Parser {
 			default:
 				break;
 			}
-			State = 505;
+			State = 507;
 			Match(JOIN);
-			State = 506;
-			source();
 			State = 508;
+			source();
+			State = 510;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==WITHIN) {
 				{
-				State = 507;
+				State = 509;
 				within();
 				}
 			}
 
-			State = 510;
+			State = 512;
 			Match(ON);
-			State = 511;
+			State = 513;
 			expression();
 			}
 		}
@@ -3018,40 +3040,40 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 513;
+			State = 515;
 			Match(WITHIN);
-			State = 521;
+			State = 523;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case INTEGER:
 				{
-				State = 514;
+				State = 516;
 				duration();
 				}
 				break;
 			case LEFT_PARENTHESIS:
 				{
-				State = 515;
-				Match(LEFT_PARENTHESIS);
-				State = 516;
-				duration();
 				State = 517;
-				Match(T__0);
+				Match(LEFT_PARENTHESIS);
 				State = 518;
 				duration();
 				State = 519;
+				Match(T__0);
+				State = 520;
+				duration();
+				State = 521;
 				Match(T__1);
 				}
 				break;
 			default:
 				throw new NoViableAltException(this);
 			}
-			State = 524;
+			State = 526;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==GRACE) {
 				{
-				State = 523;
+				State = 525;
 				grace();
 				}
 			}
@@ -3106,91 +3128,91 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 527;
+			State = 529;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==IDENTIFIER) {
 				{
-				State = 526;
+				State = 528;
 				Match(IDENTIFIER);
 				}
 			}
 
-			State = 545;
+			State = 547;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case TUMBLING:
 				{
-				State = 529;
-				Match(TUMBLING);
-				State = 530;
-				Match(LEFT_PARENTHESIS);
 				State = 531;
-				Match(SIZE);
+				Match(TUMBLING);
 				State = 532;
+				Match(LEFT_PARENTHESIS);
+				State = 533;
+				Match(SIZE);
+				State = 534;
 				_localctx.size = duration();
 				}
 				break;
 			case HOPPING:
 				{
-				State = 533;
-				Match(HOPPING);
-				State = 534;
-				Match(LEFT_PARENTHESIS);
 				State = 535;
-				Match(SIZE);
+				Match(HOPPING);
 				State = 536;
-				_localctx.size = duration();
+				Match(LEFT_PARENTHESIS);
 				State = 537;
-				Match(T__0);
+				Match(SIZE);
 				State = 538;
-				Match(ADVANCE);
+				_localctx.size = duration();
 				State = 539;
-				Match(BY);
+				Match(T__0);
 				State = 540;
+				Match(ADVANCE);
+				State = 541;
+				Match(BY);
+				State = 542;
 				_localctx.advance = duration();
 				}
 				break;
 			case SESSION:
 				{
-				State = 542;
-				Match(SESSION);
-				State = 543;
-				Match(LEFT_PARENTHESIS);
 				State = 544;
+				Match(SESSION);
+				State = 545;
+				Match(LEFT_PARENTHESIS);
+				State = 546;
 				_localctx.size = duration();
 				}
 				break;
 			default:
 				throw new NoViableAltException(this);
 			}
-			State = 550;
+			State = 552;
 			ErrorHandler.Sync(this);
 			switch ( Interpreter.AdaptivePredict(TokenStream,80,Context) ) {
 			case 1:
 				{
-				State = 547;
-				Match(T__0);
-				State = 548;
-				Match(RETENTION);
 				State = 549;
+				Match(T__0);
+				State = 550;
+				Match(RETENTION);
+				State = 551;
 				_localctx.retention = duration();
 				}
 				break;
 			}
-			State = 554;
+			State = 556;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==T__0) {
 				{
-				State = 552;
+				State = 554;
 				Match(T__0);
-				State = 553;
+				State = 555;
 				grace();
 				}
 			}
 
-			State = 556;
+			State = 558;
 			Match(T__1);
 			}
 		}
@@ -3225,11 +3247,11 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 558;
-			Match(GRACE);
-			State = 559;
-			Match(PERIOD);
 			State = 560;
+			Match(GRACE);
+			State = 561;
+			Match(PERIOD);
+			State = 562;
 			duration();
 			}
 		}
@@ -3263,9 +3285,9 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 562;
+			State = 564;
 			Match(INTEGER);
-			State = 563;
+			State = 565;
 			unit();
 			}
 		}
@@ -3296,7 +3318,7 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 565;
+			State = 567;
 			Match(IDENTIFIER);
 			}
 		}
@@ -3333,21 +3355,21 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 567;
+			State = 569;
 			concatenation();
-			State = 572;
+			State = 574;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 568;
+				State = 570;
 				Match(T__0);
-				State = 569;
+				State = 571;
 				concatenation();
 				}
 				}
-				State = 574;
+				State = 576;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3386,21 +3408,21 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 575;
+			State = 577;
 			expression();
-			State = 580;
+			State = 582;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 576;
+				State = 578;
 				Match(T__0);
-				State = 577;
+				State = 579;
 				expression();
 				}
 				}
-				State = 582;
+				State = 584;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3443,21 +3465,21 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 583;
+			State = 585;
 			conjunction();
-			State = 588;
+			State = 590;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==OR) {
 				{
 				{
-				State = 584;
+				State = 586;
 				Match(OR);
-				State = 585;
+				State = 587;
 				conjunction();
 				}
 				}
-				State = 590;
+				State = 592;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3500,21 +3522,21 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 591;
+			State = 593;
 			negation();
-			State = 596;
+			State = 598;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==AND) {
 				{
 				{
-				State = 592;
+				State = 594;
 				Match(AND);
-				State = 593;
+				State = 595;
 				negation();
 				}
 				}
-				State = 598;
+				State = 600;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3557,28 +3579,28 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 602;
+			State = 604;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==NOT) {
 				{
 				{
-				State = 599;
+				State = 601;
 				Match(NOT);
 				}
 				}
-				State = 604;
+				State = 606;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 605;
-			concatenation();
 			State = 607;
+			concatenation();
+			State = 609;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
-			if ((((_la) & ~0x3f) == 0 && ((1L << _la) & 1152921504640401912L) != 0) || ((((_la - 65)) & ~0x3f) == 0 && ((1L << (_la - 65)) & 4611686018427388177L) != 0)) {
+			if ((((_la) & ~0x3f) == 0 && ((1L << _la) & 1152921504640401912L) != 0) || ((((_la - 65)) & ~0x3f) == 0 && ((1L << (_la - 65)) & -9223372036854775535L) != 0)) {
 				{
-				State = 606;
+				State = 608;
 				predicate();
 				}
 			}
@@ -3633,7 +3655,7 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 58, RULE_predicate);
 		int _la;
 		try {
-			State = 642;
+			State = 644;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case T__2:
@@ -3645,7 +3667,7 @@ internal partial class SqlParser : Parser {
 			case LESS:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 609;
+				State = 611;
 				_localctx.@operator = TokenStream.LT(1);
 				_la = TokenStream.LA(1);
 				if ( !((((_la) & ~0x3f) == 0 && ((1L << _la) & 504L) != 0) || _la==LESS) ) {
@@ -3655,7 +3677,7 @@ internal partial class SqlParser : Parser {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				State = 610;
+				State = 612;
 				concatenation();
 				}
 				break;
@@ -3665,57 +3687,57 @@ internal partial class SqlParser : Parser {
 			case NOT:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 612;
+				State = 614;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==NOT) {
 					{
-					State = 611;
+					State = 613;
 					Match(NOT);
 					}
 				}
 
-				State = 630;
+				State = 632;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case BETWEEN:
 					{
-					State = 614;
-					Match(BETWEEN);
-					State = 615;
-					concatenation();
 					State = 616;
-					Match(AND);
+					Match(BETWEEN);
 					State = 617;
+					concatenation();
+					State = 618;
+					Match(AND);
+					State = 619;
 					concatenation();
 					}
 					break;
 				case IN:
 					{
-					State = 619;
-					Match(IN);
-					State = 620;
-					Match(LEFT_PARENTHESIS);
 					State = 621;
-					expressions();
+					Match(IN);
 					State = 622;
+					Match(LEFT_PARENTHESIS);
+					State = 623;
+					expressions();
+					State = 624;
 					Match(T__1);
 					}
 					break;
 				case LIKE:
 					{
-					State = 624;
+					State = 626;
 					Match(LIKE);
-					State = 625;
+					State = 627;
 					concatenation();
-					State = 628;
+					State = 630;
 					ErrorHandler.Sync(this);
 					switch ( Interpreter.AdaptivePredict(TokenStream,89,Context) ) {
 					case 1:
 						{
-						State = 626;
+						State = 628;
 						Match(ESCAPE);
-						State = 627;
+						State = 629;
 						Match(STRING);
 						}
 						break;
@@ -3730,34 +3752,34 @@ internal partial class SqlParser : Parser {
 			case IS:
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 632;
-				Match(IS);
 				State = 634;
+				Match(IS);
+				State = 636;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==NOT) {
 					{
-					State = 633;
+					State = 635;
 					Match(NOT);
 					}
 				}
 
-				State = 640;
+				State = 642;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case NULL:
 					{
-					State = 636;
+					State = 638;
 					Match(NULL);
 					}
 					break;
 				case DISTINCT:
 					{
-					State = 637;
-					Match(DISTINCT);
-					State = 638;
-					Match(FROM);
 					State = 639;
+					Match(DISTINCT);
+					State = 640;
+					Match(FROM);
+					State = 641;
 					concatenation();
 					}
 					break;
@@ -3805,22 +3827,22 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 644;
+			State = 646;
 			sum();
-			State = 649;
+			State = 651;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__8) {
 				{
 				{
-				State = 645;
+				State = 647;
 				_localctx.s9 = Match(T__8);
 				_localctx._operators.Add(_localctx.s9);
-				State = 646;
+				State = 648;
 				sum();
 				}
 				}
-				State = 651;
+				State = 653;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3840,8 +3862,8 @@ internal partial class SqlParser : Parser {
 	public partial class SumContext : ParserRuleContext {
 		public IToken s10;
 		public IList<IToken> _operators = new List<IToken>();
-		public IToken s128;
-		public IToken _tset1308;
+		public IToken s129;
+		public IToken _tset1318;
 		[System.Diagnostics.DebuggerNonUserCode] public ProductContext[] product() {
 			return GetRuleContexts<ProductContext>();
 		}
@@ -3867,30 +3889,30 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 652;
+			State = 654;
 			product();
-			State = 657;
+			State = 659;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__9 || _la==MINUS) {
 				{
 				{
-				State = 653;
-				_localctx._tset1308 = TokenStream.LT(1);
+				State = 655;
+				_localctx._tset1318 = TokenStream.LT(1);
 				_la = TokenStream.LA(1);
 				if ( !(_la==T__9 || _la==MINUS) ) {
-					_localctx._tset1308 = ErrorHandler.RecoverInline(this);
+					_localctx._tset1318 = ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				_localctx._operators.Add(_localctx._tset1308);
-				State = 654;
+				_localctx._operators.Add(_localctx._tset1318);
+				State = 656;
 				product();
 				}
 				}
-				State = 659;
+				State = 661;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3908,11 +3930,11 @@ internal partial class SqlParser : Parser {
 	}
 
 	public partial class ProductContext : ParserRuleContext {
-		public IToken s130;
+		public IToken s131;
 		public IList<IToken> _operators = new List<IToken>();
 		public IToken s11;
 		public IToken s12;
-		public IToken _tset1329;
+		public IToken _tset1339;
 		[System.Diagnostics.DebuggerNonUserCode] public OperandContext[] operand() {
 			return GetRuleContexts<OperandContext>();
 		}
@@ -3938,30 +3960,30 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 660;
+			State = 662;
 			operand();
-			State = 665;
+			State = 667;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__10 || _la==T__11 || _la==STAR) {
 				{
 				{
-				State = 661;
-				_localctx._tset1329 = TokenStream.LT(1);
+				State = 663;
+				_localctx._tset1339 = TokenStream.LT(1);
 				_la = TokenStream.LA(1);
 				if ( !(_la==T__10 || _la==T__11 || _la==STAR) ) {
-					_localctx._tset1329 = ErrorHandler.RecoverInline(this);
+					_localctx._tset1339 = ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				_localctx._operators.Add(_localctx._tset1329);
-				State = 662;
+				_localctx._operators.Add(_localctx._tset1339);
+				State = 664;
 				operand();
 				}
 				}
-				State = 667;
+				State = 669;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3981,8 +4003,8 @@ internal partial class SqlParser : Parser {
 	public partial class OperandContext : ParserRuleContext {
 		public IToken s10;
 		public IList<IToken> _signs = new List<IToken>();
-		public IToken s128;
-		public IToken _tset1351;
+		public IToken s129;
+		public IToken _tset1361;
 		[System.Diagnostics.DebuggerNonUserCode] public PrimaryContext primary() {
 			return GetRuleContext<PrimaryContext>(0);
 		}
@@ -4012,44 +4034,44 @@ internal partial class SqlParser : Parser {
 			int _alt;
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 671;
+			State = 673;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__9 || _la==MINUS) {
 				{
 				{
-				State = 668;
-				_localctx._tset1351 = TokenStream.LT(1);
+				State = 670;
+				_localctx._tset1361 = TokenStream.LT(1);
 				_la = TokenStream.LA(1);
 				if ( !(_la==T__9 || _la==MINUS) ) {
-					_localctx._tset1351 = ErrorHandler.RecoverInline(this);
+					_localctx._tset1361 = ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				_localctx._signs.Add(_localctx._tset1351);
+				_localctx._signs.Add(_localctx._tset1361);
 				}
 				}
-				State = 673;
+				State = 675;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 674;
+			State = 676;
 			primary();
-			State = 678;
+			State = 680;
 			ErrorHandler.Sync(this);
 			_alt = Interpreter.AdaptivePredict(TokenStream,98,Context);
 			while ( _alt!=2 && _alt!=global::Antlr4.Runtime.Atn.ATN.INVALID_ALT_NUMBER ) {
 				if ( _alt==1 ) {
 					{
 					{
-					State = 675;
+					State = 677;
 					suffix();
 					}
 					}
 				}
-				State = 680;
+				State = 682;
 				ErrorHandler.Sync(this);
 				_alt = Interpreter.AdaptivePredict(TokenStream,98,Context);
 			}
@@ -4087,26 +4109,26 @@ internal partial class SqlParser : Parser {
 		SuffixContext _localctx = new SuffixContext(Context, State);
 		EnterRule(_localctx, 68, RULE_suffix);
 		try {
-			State = 687;
+			State = 689;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case LEFT_BRACKET:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 681;
-				Match(LEFT_BRACKET);
-				State = 682;
-				expression();
 				State = 683;
+				Match(LEFT_BRACKET);
+				State = 684;
+				expression();
+				State = 685;
 				Match(T__12);
 				}
 				break;
 			case ARROW:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 685;
+				State = 687;
 				Match(ARROW);
-				State = 686;
+				State = 688;
 				name();
 				}
 				break;
@@ -4256,14 +4278,14 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 70, RULE_primary);
 		int _la;
 		try {
-			State = 779;
+			State = 781;
 			ErrorHandler.Sync(this);
 			switch ( Interpreter.AdaptivePredict(TokenStream,111,Context) ) {
 			case 1:
 				_localctx = new NumberLiteralContext(_localctx);
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 689;
+				State = 691;
 				number();
 				}
 				break;
@@ -4271,9 +4293,9 @@ internal partial class SqlParser : Parser {
 				_localctx = new OtherLiteralContext(_localctx);
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 690;
+				State = 692;
 				_la = TokenStream.LA(1);
-				if ( !(_la==FALSE || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & 144115256795332609L) != 0)) ) {
+				if ( !(_la==FALSE || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & 288230513590665217L) != 0)) ) {
 				ErrorHandler.RecoverInline(this);
 				}
 				else {
@@ -4286,45 +4308,45 @@ internal partial class SqlParser : Parser {
 				_localctx = new CaseContext(_localctx);
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 691;
-				Match(CASE);
 				State = 693;
+				Match(CASE);
+				State = 695;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & 9101792434806554609L) != 0)) {
+				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & -243159204096442383L) != 0)) {
 					{
-					State = 692;
+					State = 694;
 					((CaseContext)_localctx).subject = expression();
 					}
 				}
 
-				State = 696;
+				State = 698;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				do {
 					{
 					{
-					State = 695;
+					State = 697;
 					whenClause();
 					}
 					}
-					State = 698;
+					State = 700;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 				} while ( _la==WHEN );
-				State = 702;
+				State = 704;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==ELSE) {
 					{
-					State = 700;
+					State = 702;
 					Match(ELSE);
-					State = 701;
+					State = 703;
 					((CaseContext)_localctx).otherwise = expression();
 					}
 				}
 
-				State = 704;
+				State = 706;
 				Match(END);
 				}
 				break;
@@ -4332,17 +4354,17 @@ internal partial class SqlParser : Parser {
 				_localctx = new CastContext(_localctx);
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 706;
-				Match(CAST);
-				State = 707;
-				Match(LEFT_PARENTHESIS);
 				State = 708;
-				expression();
+				Match(CAST);
 				State = 709;
-				Match(AS);
+				Match(LEFT_PARENTHESIS);
 				State = 710;
-				type();
+				expression();
 				State = 711;
+				Match(AS);
+				State = 712;
+				type();
+				State = 713;
 				Match(T__1);
 				}
 				break;
@@ -4350,21 +4372,21 @@ internal partial class SqlParser : Parser {
 				_localctx = new ArrayContext(_localctx);
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 713;
+				State = 715;
 				Match(ARRAY);
-				State = 714;
-				Match(LEFT_BRACKET);
 				State = 716;
+				Match(LEFT_BRACKET);
+				State = 718;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & 9101792434806554609L) != 0)) {
+				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & -243159204096442383L) != 0)) {
 					{
-					State = 715;
+					State = 717;
 					expressions();
 					}
 				}
 
-				State = 718;
+				State = 720;
 				Match(T__12);
 				}
 				break;
@@ -4372,45 +4394,45 @@ internal partial class SqlParser : Parser {
 				_localctx = new MapContext(_localctx);
 				EnterOuterAlt(_localctx, 6);
 				{
-				State = 719;
+				State = 721;
 				Match(MAP);
-				State = 720;
+				State = 722;
 				Match(LEFT_PARENTHESIS);
-				State = 734;
+				State = 736;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & 9101792434806554609L) != 0)) {
+				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & -243159204096442383L) != 0)) {
 					{
-					State = 721;
-					expression();
-					State = 722;
-					Match(T__13);
 					State = 723;
 					expression();
-					State = 731;
+					State = 724;
+					Match(T__13);
+					State = 725;
+					expression();
+					State = 733;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 724;
-						Match(T__0);
-						State = 725;
-						expression();
 						State = 726;
-						Match(T__13);
+						Match(T__0);
 						State = 727;
 						expression();
+						State = 728;
+						Match(T__13);
+						State = 729;
+						expression();
 						}
 						}
-						State = 733;
+						State = 735;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
 					}
 				}
 
-				State = 736;
+				State = 738;
 				Match(T__1);
 				}
 				break;
@@ -4418,45 +4440,45 @@ internal partial class SqlParser : Parser {
 				_localctx = new StructContext(_localctx);
 				EnterOuterAlt(_localctx, 7);
 				{
-				State = 737;
+				State = 739;
 				Match(STRUCT);
-				State = 738;
+				State = 740;
 				Match(LEFT_PARENTHESIS);
-				State = 752;
+				State = 754;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 108086664793943551L) != 0)) {
+				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329587887103L) != 0)) {
 					{
-					State = 739;
-					name();
-					State = 740;
-					Match(T__13);
 					State = 741;
+					name();
+					State = 742;
+					Match(T__13);
+					State = 743;
 					expression();
-					State = 749;
+					State = 751;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 742;
-						Match(T__0);
-						State = 743;
-						name();
 						State = 744;
-						Match(T__13);
+						Match(T__0);
 						State = 745;
+						name();
+						State = 746;
+						Match(T__13);
+						State = 747;
 						expression();
 						}
 						}
-						State = 751;
+						State = 753;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
 					}
 				}
 
-				State = 754;
+				State = 756;
 				Match(T__1);
 				}
 				break;
@@ -4464,16 +4486,16 @@ internal partial class SqlParser : Parser {
 				_localctx = new CallContext(_localctx);
 				EnterOuterAlt(_localctx, 8);
 				{
-				State = 755;
+				State = 757;
 				word();
-				State = 756;
+				State = 758;
 				Match(LEFT_PARENTHESIS);
-				State = 766;
+				State = 768;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case STAR:
 					{
-					State = 757;
+					State = 759;
 					Match(STAR);
 					}
 					break;
@@ -4524,6 +4546,7 @@ internal partial class SqlParser : Parser {
 				case PRINT:
 				case PROPERTIES:
 				case QUERIES:
+				case REBUILD:
 				case REPLACE:
 				case RESUME:
 				case RETENTION:
@@ -4562,21 +4585,21 @@ internal partial class SqlParser : Parser {
 				case IDENTIFIER:
 				case QUOTED_IDENTIFIER:
 					{
-					State = 758;
+					State = 760;
 					argument();
-					State = 763;
+					State = 765;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 759;
+						State = 761;
 						Match(T__0);
-						State = 760;
+						State = 762;
 						argument();
 						}
 						}
-						State = 765;
+						State = 767;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
@@ -4587,7 +4610,7 @@ internal partial class SqlParser : Parser {
 				default:
 					break;
 				}
-				State = 768;
+				State = 770;
 				Match(T__1);
 				}
 				break;
@@ -4595,16 +4618,16 @@ internal partial class SqlParser : Parser {
 				_localctx = new ReferenceContext(_localctx);
 				EnterOuterAlt(_localctx, 9);
 				{
-				State = 770;
+				State = 772;
 				name();
-				State = 773;
+				State = 775;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==DOT) {
 					{
-					State = 771;
+					State = 773;
 					Match(DOT);
-					State = 772;
+					State = 774;
 					name();
 					}
 				}
@@ -4615,11 +4638,11 @@ internal partial class SqlParser : Parser {
 				_localctx = new ParenthesizedContext(_localctx);
 				EnterOuterAlt(_localctx, 10);
 				{
-				State = 775;
-				Match(LEFT_PARENTHESIS);
-				State = 776;
-				expressions();
 				State = 777;
+				Match(LEFT_PARENTHESIS);
+				State = 778;
+				expressions();
+				State = 779;
 				Match(T__1);
 				}
 				break;
@@ -4659,13 +4682,13 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 781;
-			Match(WHEN);
-			State = 782;
-			expression();
 			State = 783;
-			Match(THEN);
+			Match(WHEN);
 			State = 784;
+			expression();
+			State = 785;
+			Match(THEN);
+			State = 786;
 			expression();
 			}
 		}
@@ -4706,12 +4729,12 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 802;
+			State = 804;
 			ErrorHandler.Sync(this);
 			switch ( Interpreter.AdaptivePredict(TokenStream,114,Context) ) {
 			case 1:
 				{
-				State = 798;
+				State = 800;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case ADD:
@@ -4754,6 +4777,7 @@ internal partial class SqlParser : Parser {
 				case PRINT:
 				case PROPERTIES:
 				case QUERIES:
+				case REBUILD:
 				case REPLACE:
 				case RESUME:
 				case RETENTION:
@@ -4785,45 +4809,45 @@ internal partial class SqlParser : Parser {
 				case IDENTIFIER:
 				case QUOTED_IDENTIFIER:
 					{
-					State = 786;
+					State = 788;
 					name();
 					}
 					break;
 				case LEFT_PARENTHESIS:
 					{
-					State = 787;
+					State = 789;
 					Match(LEFT_PARENTHESIS);
-					State = 788;
+					State = 790;
 					name();
-					State = 793;
+					State = 795;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 789;
+						State = 791;
 						Match(T__0);
-						State = 790;
+						State = 792;
 						name();
 						}
 						}
-						State = 795;
+						State = 797;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
-					State = 796;
+					State = 798;
 					Match(T__1);
 					}
 					break;
 				default:
 					throw new NoViableAltException(this);
 				}
-				State = 800;
+				State = 802;
 				Match(T__14);
 				}
 				break;
 			}
-			State = 804;
+			State = 806;
 			expression();
 			}
 		}
@@ -4857,9 +4881,9 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 806;
+			State = 808;
 			_la = TokenStream.LA(1);
-			if ( !(((((_la - 132)) & ~0x3f) == 0 && ((1L << (_la - 132)) & 7L) != 0)) ) {
+			if ( !(((((_la - 133)) & ~0x3f) == 0 && ((1L << (_la - 133)) & 7L) != 0)) ) {
 			ErrorHandler.RecoverInline(this);
 			}
 			else {
@@ -4899,7 +4923,7 @@ internal partial class SqlParser : Parser {
 		NameContext _localctx = new NameContext(Context, State);
 		EnterRule(_localctx, 78, RULE_name);
 		try {
-			State = 813;
+			State = 815;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case ADD:
@@ -4939,6 +4963,7 @@ internal partial class SqlParser : Parser {
 			case PRINT:
 			case PROPERTIES:
 			case QUERIES:
+			case REBUILD:
 			case REPLACE:
 			case RESUME:
 			case RETENTION:
@@ -4970,35 +4995,35 @@ internal partial class SqlParser : Parser {
 			case QUOTED_IDENTIFIER:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 808;
+				State = 810;
 				word();
 				}
 				break;
 			case EMIT:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 809;
+				State = 811;
 				Match(EMIT);
 				}
 				break;
 			case MAP:
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 810;
+				State = 812;
 				Match(MAP);
 				}
 				break;
 			case PARTITION:
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 811;
+				State = 813;
 				Match(PARTITION);
 				}
 				break;
 			case STRUCT:
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 812;
+				State = 814;
 				Match(STRUCT);
 				}
 				break;
@@ -5084,6 +5109,7 @@ internal partial class SqlParser : Parser {
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode UNSET() { return GetToken(SqlParser.UNSET, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode VALUES() { return GetToken(SqlParser.VALUES, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode VARIABLES() { return GetToken(SqlParser.VARIABLES, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode REBUILD() { return GetToken(SqlParser.REBUILD, 0); }
 		public WordContext(ParserRuleContext parent, int invokingState)
 			: base(parent, invokingState)
 		{
@@ -5099,9 +5125,9 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 815;
+			State = 817;
 			_la = TokenStream.LA(1);
-			if ( !(((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -9184933536684187249L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 108086664791846399L) != 0)) ) {
+			if ( !(((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -9184933536684187249L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329583692799L) != 0)) ) {
 			ErrorHandler.RecoverInline(this);
 			}
 			else {
@@ -5122,7 +5148,7 @@ internal partial class SqlParser : Parser {
 	}
 
 	private static int[] _serializedATN = {
-		4,1,144,818,2,0,7,0,2,1,7,1,2,2,7,2,2,3,7,3,2,4,7,4,2,5,7,5,2,6,7,6,2,
+		4,1,145,820,2,0,7,0,2,1,7,1,2,2,7,2,2,3,7,3,2,4,7,4,2,5,7,5,2,6,7,6,2,
 		7,7,7,2,8,7,8,2,9,7,9,2,10,7,10,2,11,7,11,2,12,7,12,2,13,7,13,2,14,7,14,
 		2,15,7,15,2,16,7,16,2,17,7,17,2,18,7,18,2,19,7,19,2,20,7,20,2,21,7,21,
 		2,22,7,22,2,23,7,23,2,24,7,24,2,25,7,25,2,26,7,26,2,27,7,27,2,28,7,28,
@@ -5137,286 +5163,287 @@ internal partial class SqlParser : Parser {
 		3,2,176,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,184,8,2,1,2,1,2,1,2,1,2,3,2,190,
 		8,2,1,2,5,2,193,8,2,10,2,12,2,196,9,2,1,2,1,2,1,2,1,2,1,2,3,2,203,8,2,
 		1,2,1,2,1,2,1,2,3,2,209,8,2,3,2,211,8,2,1,2,1,2,1,2,3,2,216,8,2,1,2,1,
-		2,1,2,3,2,221,8,2,1,2,1,2,1,2,1,2,3,2,227,8,2,1,2,1,2,3,2,231,8,2,1,2,
-		1,2,3,2,235,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,243,8,2,1,2,1,2,1,2,1,2,1,
-		2,1,2,1,2,3,2,252,8,2,1,2,1,2,1,2,3,2,257,8,2,1,2,1,2,1,2,3,2,262,8,2,
-		1,2,1,2,3,2,266,8,2,1,2,1,2,1,2,3,2,271,8,2,1,2,1,2,1,2,3,2,276,8,2,1,
-		2,1,2,3,2,280,8,2,1,2,1,2,3,2,284,8,2,3,2,286,8,2,1,3,3,3,289,8,3,1,3,
-		1,3,1,3,1,3,3,3,295,8,3,1,3,3,3,298,8,3,1,3,3,3,301,8,3,1,3,1,3,1,3,1,
-		3,1,3,1,3,1,3,3,3,310,8,3,1,4,1,4,1,5,1,5,1,5,1,6,1,6,1,6,1,6,1,7,1,7,
-		1,7,1,7,5,7,325,8,7,10,7,12,7,328,9,7,1,7,1,7,1,8,1,8,3,8,334,8,8,1,8,
-		1,8,1,8,1,8,1,8,1,8,3,8,342,8,8,1,9,1,9,1,9,1,10,1,10,1,10,1,10,1,10,1,
-		10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,5,10,364,8,10,
-		10,10,12,10,367,9,10,3,10,369,8,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,
-		1,10,3,10,379,8,10,1,10,3,10,382,8,10,1,10,3,10,385,8,10,3,10,387,8,10,
-		1,11,1,11,1,11,1,11,1,11,5,11,394,8,11,10,11,12,11,397,9,11,1,11,1,11,
-		1,12,1,12,3,12,403,8,12,1,12,1,12,1,12,3,12,408,8,12,1,12,1,12,1,12,3,
-		12,413,8,12,1,13,1,13,1,13,1,13,1,13,3,13,420,8,13,5,13,422,8,13,10,13,
-		12,13,425,9,13,3,13,427,8,13,1,14,1,14,1,14,1,14,5,14,433,8,14,10,14,12,
-		14,436,9,14,1,14,1,14,1,14,5,14,441,8,14,10,14,12,14,444,9,14,1,14,1,14,
-		3,14,448,8,14,1,14,1,14,3,14,452,8,14,1,14,1,14,1,14,3,14,457,8,14,1,14,
-		1,14,1,14,3,14,462,8,14,1,14,1,14,3,14,466,8,14,1,14,1,14,3,14,470,8,14,
-		1,14,1,14,3,14,474,8,14,1,15,1,15,1,15,3,15,479,8,15,1,15,1,15,1,15,1,
-		15,1,15,3,15,486,8,15,3,15,488,8,15,1,16,1,16,1,16,3,16,493,8,16,1,17,
-		1,17,3,17,497,8,17,1,18,1,18,1,18,3,18,502,8,18,3,18,504,8,18,1,18,1,18,
-		1,18,3,18,509,8,18,1,18,1,18,1,18,1,19,1,19,1,19,1,19,1,19,1,19,1,19,1,
-		19,3,19,522,8,19,1,19,3,19,525,8,19,1,20,3,20,528,8,20,1,20,1,20,1,20,
-		1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,3,20,
-		546,8,20,1,20,1,20,1,20,3,20,551,8,20,1,20,1,20,3,20,555,8,20,1,20,1,20,
-		1,21,1,21,1,21,1,21,1,22,1,22,1,22,1,23,1,23,1,24,1,24,1,24,5,24,571,8,
-		24,10,24,12,24,574,9,24,1,25,1,25,1,25,5,25,579,8,25,10,25,12,25,582,9,
-		25,1,26,1,26,1,26,5,26,587,8,26,10,26,12,26,590,9,26,1,27,1,27,1,27,5,
-		27,595,8,27,10,27,12,27,598,9,27,1,28,5,28,601,8,28,10,28,12,28,604,9,
-		28,1,28,1,28,3,28,608,8,28,1,29,1,29,1,29,3,29,613,8,29,1,29,1,29,1,29,
-		1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,3,29,629,8,29,3,
-		29,631,8,29,1,29,1,29,3,29,635,8,29,1,29,1,29,1,29,1,29,3,29,641,8,29,
-		3,29,643,8,29,1,30,1,30,1,30,5,30,648,8,30,10,30,12,30,651,9,30,1,31,1,
-		31,1,31,5,31,656,8,31,10,31,12,31,659,9,31,1,32,1,32,1,32,5,32,664,8,32,
-		10,32,12,32,667,9,32,1,33,5,33,670,8,33,10,33,12,33,673,9,33,1,33,1,33,
-		5,33,677,8,33,10,33,12,33,680,9,33,1,34,1,34,1,34,1,34,1,34,1,34,3,34,
-		688,8,34,1,35,1,35,1,35,1,35,3,35,694,8,35,1,35,4,35,697,8,35,11,35,12,
-		35,698,1,35,1,35,3,35,703,8,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,
-		1,35,1,35,1,35,1,35,3,35,717,8,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,
-		35,1,35,1,35,1,35,5,35,730,8,35,10,35,12,35,733,9,35,3,35,735,8,35,1,35,
-		1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,5,35,748,8,35,10,35,
-		12,35,751,9,35,3,35,753,8,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,5,35,762,
-		8,35,10,35,12,35,765,9,35,3,35,767,8,35,1,35,1,35,1,35,1,35,1,35,3,35,
-		774,8,35,1,35,1,35,1,35,1,35,3,35,780,8,35,1,36,1,36,1,36,1,36,1,36,1,
-		37,1,37,1,37,1,37,1,37,5,37,792,8,37,10,37,12,37,795,9,37,1,37,1,37,3,
-		37,799,8,37,1,37,1,37,3,37,803,8,37,1,37,1,37,1,38,1,38,1,39,1,39,1,39,
-		1,39,1,39,3,39,814,8,39,1,40,1,40,1,40,0,0,41,0,2,4,6,8,10,12,14,16,18,
-		20,22,24,26,28,30,32,34,36,38,40,42,44,46,48,50,52,54,56,58,60,62,64,66,
-		68,70,72,74,76,78,80,0,17,2,0,96,96,98,98,2,0,31,31,112,112,2,0,71,71,
-		95,95,2,0,100,100,104,104,2,0,31,31,50,50,3,0,79,79,87,87,105,105,2,0,
-		63,63,90,90,2,0,99,99,103,103,2,0,124,124,128,128,2,0,29,29,47,47,3,0,
-		49,49,68,68,89,89,2,0,3,8,127,127,2,0,10,10,128,128,2,0,11,12,130,130,
-		4,0,46,46,74,74,110,110,131,131,1,0,132,134,19,0,16,19,23,24,29,32,34,
-		36,38,38,42,45,47,47,50,52,55,59,63,63,67,67,71,71,79,88,90,91,93,100,
-		102,105,107,109,111,117,135,136,939,0,82,1,0,0,0,2,86,1,0,0,0,4,285,1,
-		0,0,0,6,309,1,0,0,0,8,311,1,0,0,0,10,313,1,0,0,0,12,316,1,0,0,0,14,320,
-		1,0,0,0,16,331,1,0,0,0,18,343,1,0,0,0,20,386,1,0,0,0,22,388,1,0,0,0,24,
-		402,1,0,0,0,26,426,1,0,0,0,28,428,1,0,0,0,30,487,1,0,0,0,32,492,1,0,0,
-		0,34,494,1,0,0,0,36,503,1,0,0,0,38,513,1,0,0,0,40,527,1,0,0,0,42,558,1,
-		0,0,0,44,562,1,0,0,0,46,565,1,0,0,0,48,567,1,0,0,0,50,575,1,0,0,0,52,583,
-		1,0,0,0,54,591,1,0,0,0,56,602,1,0,0,0,58,642,1,0,0,0,60,644,1,0,0,0,62,
-		652,1,0,0,0,64,660,1,0,0,0,66,671,1,0,0,0,68,687,1,0,0,0,70,779,1,0,0,
-		0,72,781,1,0,0,0,74,802,1,0,0,0,76,806,1,0,0,0,78,813,1,0,0,0,80,815,1,
-		0,0,0,82,83,3,4,2,0,83,84,5,129,0,0,84,85,5,0,0,1,85,1,1,0,0,0,86,87,3,
-		52,26,0,87,88,5,0,0,1,88,3,1,0,0,0,89,286,3,28,14,0,90,93,5,33,0,0,91,
-		92,5,76,0,0,92,94,5,86,0,0,93,91,1,0,0,0,93,94,1,0,0,0,94,96,1,0,0,0,95,
-		97,5,98,0,0,96,95,1,0,0,0,96,97,1,0,0,0,97,98,1,0,0,0,98,100,3,8,4,0,99,
-		101,3,12,6,0,100,99,1,0,0,0,100,101,1,0,0,0,101,102,1,0,0,0,102,114,3,
-		78,39,0,103,105,3,14,7,0,104,103,1,0,0,0,104,105,1,0,0,0,105,107,1,0,0,
-		0,106,108,3,22,11,0,107,106,1,0,0,0,107,108,1,0,0,0,108,115,1,0,0,0,109,
-		111,3,22,11,0,110,109,1,0,0,0,110,111,1,0,0,0,111,112,1,0,0,0,112,113,
-		5,22,0,0,113,115,3,28,14,0,114,104,1,0,0,0,114,110,1,0,0,0,115,286,1,0,
-		0,0,116,117,5,33,0,0,117,119,5,112,0,0,118,120,3,12,6,0,119,118,1,0,0,
-		0,119,120,1,0,0,0,120,121,1,0,0,0,121,122,3,78,39,0,122,123,5,22,0,0,123,
-		124,3,20,10,0,124,286,1,0,0,0,125,126,5,33,0,0,126,127,7,0,0,0,127,129,
-		5,31,0,0,128,130,3,12,6,0,129,128,1,0,0,0,129,130,1,0,0,0,130,131,1,0,
-		0,0,131,132,3,78,39,0,132,133,3,22,11,0,133,286,1,0,0,0,134,135,5,62,0,
-		0,135,136,5,64,0,0,136,160,3,78,39,0,137,139,3,22,11,0,138,137,1,0,0,0,
-		138,139,1,0,0,0,139,140,1,0,0,0,140,161,3,28,14,0,141,142,5,126,0,0,142,
-		147,3,78,39,0,143,144,5,1,0,0,144,146,3,78,39,0,145,143,1,0,0,0,146,149,
-		1,0,0,0,147,145,1,0,0,0,147,148,1,0,0,0,148,150,1,0,0,0,149,147,1,0,0,
-		0,150,151,5,2,0,0,151,153,1,0,0,0,152,141,1,0,0,0,152,153,1,0,0,0,153,
-		154,1,0,0,0,154,155,5,116,0,0,155,157,5,126,0,0,156,158,3,50,25,0,157,
-		156,1,0,0,0,157,158,1,0,0,0,158,159,1,0,0,0,159,161,5,2,0,0,160,138,1,
-		0,0,0,160,152,1,0,0,0,161,286,1,0,0,0,162,163,5,38,0,0,163,165,3,8,4,0,
-		164,166,3,10,5,0,165,164,1,0,0,0,165,166,1,0,0,0,166,167,1,0,0,0,167,170,
-		3,78,39,0,168,169,5,35,0,0,169,171,5,108,0,0,170,168,1,0,0,0,170,171,1,
-		0,0,0,171,286,1,0,0,0,172,173,5,38,0,0,173,175,7,1,0,0,174,176,3,10,5,
-		0,175,174,1,0,0,0,175,176,1,0,0,0,176,177,1,0,0,0,177,286,3,78,39,0,178,
-		179,5,19,0,0,179,180,3,8,4,0,180,181,3,78,39,0,181,183,5,16,0,0,182,184,
-		5,30,0,0,183,182,1,0,0,0,183,184,1,0,0,0,184,185,1,0,0,0,185,194,3,18,
-		9,0,186,187,5,1,0,0,187,189,5,16,0,0,188,190,5,30,0,0,189,188,1,0,0,0,
-		189,190,1,0,0,0,190,191,1,0,0,0,191,193,3,18,9,0,192,186,1,0,0,0,193,196,
-		1,0,0,0,194,192,1,0,0,0,194,195,1,0,0,0,195,286,1,0,0,0,196,194,1,0,0,
-		0,197,198,7,2,0,0,198,286,3,6,3,0,199,210,5,36,0,0,200,202,7,3,0,0,201,
-		203,5,45,0,0,202,201,1,0,0,0,202,203,1,0,0,0,203,211,1,0,0,0,204,205,7,
-		4,0,0,205,211,3,78,39,0,206,208,3,78,39,0,207,209,5,45,0,0,208,207,1,0,
-		0,0,208,209,1,0,0,0,209,211,1,0,0,0,210,200,1,0,0,0,210,204,1,0,0,0,210,
-		206,1,0,0,0,211,286,1,0,0,0,212,215,5,44,0,0,213,216,3,4,2,0,214,216,3,
-		78,39,0,215,213,1,0,0,0,215,214,1,0,0,0,216,286,1,0,0,0,217,220,7,5,0,
-		0,218,221,5,18,0,0,219,221,3,78,39,0,220,218,1,0,0,0,220,219,1,0,0,0,221,
-		286,1,0,0,0,222,223,5,83,0,0,223,226,3,26,13,0,224,225,5,48,0,0,225,227,
-		5,24,0,0,226,224,1,0,0,0,226,227,1,0,0,0,227,230,1,0,0,0,228,229,7,6,0,
-		0,229,231,5,132,0,0,230,228,1,0,0,0,230,231,1,0,0,0,231,234,1,0,0,0,232,
-		233,5,70,0,0,233,235,5,132,0,0,234,232,1,0,0,0,234,235,1,0,0,0,235,286,
-		1,0,0,0,236,237,5,94,0,0,237,238,5,131,0,0,238,239,5,3,0,0,239,243,5,131,
-		0,0,240,241,5,115,0,0,241,243,5,131,0,0,242,236,1,0,0,0,242,240,1,0,0,
-		0,243,286,1,0,0,0,244,245,5,34,0,0,245,246,3,78,39,0,246,247,5,3,0,0,247,
-		248,5,131,0,0,248,252,1,0,0,0,249,250,5,114,0,0,250,252,3,78,39,0,251,
-		244,1,0,0,0,251,249,1,0,0,0,252,286,1,0,0,0,253,256,5,23,0,0,254,255,5,
-		73,0,0,255,257,5,43,0,0,256,254,1,0,0,0,256,257,1,0,0,0,257,258,1,0,0,
-		0,258,259,5,108,0,0,259,261,3,26,13,0,260,262,3,22,11,0,261,260,1,0,0,
-		0,261,262,1,0,0,0,262,265,1,0,0,0,263,264,5,107,0,0,264,266,3,44,22,0,
-		265,263,1,0,0,0,265,266,1,0,0,0,266,286,1,0,0,0,267,270,5,23,0,0,268,269,
-		5,73,0,0,269,271,5,43,0,0,270,268,1,0,0,0,270,271,1,0,0,0,271,272,1,0,
-		0,0,272,275,5,91,0,0,273,274,5,102,0,0,274,276,3,26,13,0,275,273,1,0,0,
-		0,275,276,1,0,0,0,276,279,1,0,0,0,277,278,5,58,0,0,278,280,5,132,0,0,279,
-		277,1,0,0,0,279,280,1,0,0,0,280,283,1,0,0,0,281,282,5,107,0,0,282,284,
-		3,44,22,0,283,281,1,0,0,0,283,284,1,0,0,0,284,286,1,0,0,0,285,89,1,0,0,
-		0,285,90,1,0,0,0,285,116,1,0,0,0,285,125,1,0,0,0,285,134,1,0,0,0,285,162,
-		1,0,0,0,285,172,1,0,0,0,285,178,1,0,0,0,285,197,1,0,0,0,285,199,1,0,0,
-		0,285,212,1,0,0,0,285,217,1,0,0,0,285,222,1,0,0,0,285,242,1,0,0,0,285,
-		251,1,0,0,0,285,253,1,0,0,0,285,267,1,0,0,0,286,5,1,0,0,0,287,289,5,18,
-		0,0,288,287,1,0,0,0,288,289,1,0,0,0,289,290,1,0,0,0,290,295,5,109,0,0,
-		291,295,5,100,0,0,292,295,5,104,0,0,293,295,5,85,0,0,294,288,1,0,0,0,294,
-		291,1,0,0,0,294,292,1,0,0,0,294,293,1,0,0,0,295,297,1,0,0,0,296,298,5,
-		45,0,0,297,296,1,0,0,0,297,298,1,0,0,0,298,310,1,0,0,0,299,301,7,0,0,0,
-		300,299,1,0,0,0,300,301,1,0,0,0,301,302,1,0,0,0,302,310,5,32,0,0,303,304,
-		5,31,0,0,304,310,5,81,0,0,305,310,5,84,0,0,306,310,5,51,0,0,307,310,5,
-		113,0,0,308,310,5,117,0,0,309,294,1,0,0,0,309,300,1,0,0,0,309,303,1,0,
-		0,0,309,305,1,0,0,0,309,306,1,0,0,0,309,307,1,0,0,0,309,308,1,0,0,0,310,
-		7,1,0,0,0,311,312,7,7,0,0,312,9,1,0,0,0,313,314,5,59,0,0,314,315,5,43,
-		0,0,315,11,1,0,0,0,316,317,5,59,0,0,317,318,5,73,0,0,318,319,5,43,0,0,
-		319,13,1,0,0,0,320,321,5,126,0,0,321,326,3,16,8,0,322,323,5,1,0,0,323,
-		325,3,16,8,0,324,322,1,0,0,0,325,328,1,0,0,0,326,324,1,0,0,0,326,327,1,
-		0,0,0,327,329,1,0,0,0,328,326,1,0,0,0,329,330,5,2,0,0,330,15,1,0,0,0,331,
-		341,3,18,9,0,332,334,5,82,0,0,333,332,1,0,0,0,333,334,1,0,0,0,334,335,
-		1,0,0,0,335,342,5,67,0,0,336,342,5,56,0,0,337,338,5,55,0,0,338,339,5,126,
-		0,0,339,340,5,131,0,0,340,342,5,2,0,0,341,333,1,0,0,0,341,336,1,0,0,0,
-		341,337,1,0,0,0,341,342,1,0,0,0,342,17,1,0,0,0,343,344,3,78,39,0,344,345,
-		3,20,10,0,345,19,1,0,0,0,346,347,5,21,0,0,347,348,5,127,0,0,348,349,3,
-		20,10,0,349,350,5,4,0,0,350,387,1,0,0,0,351,352,5,72,0,0,352,353,5,127,
-		0,0,353,354,3,20,10,0,354,355,5,1,0,0,355,356,3,20,10,0,356,357,5,4,0,
-		0,357,387,1,0,0,0,358,359,5,101,0,0,359,368,5,127,0,0,360,365,3,18,9,0,
-		361,362,5,1,0,0,362,364,3,18,9,0,363,361,1,0,0,0,364,367,1,0,0,0,365,363,
-		1,0,0,0,365,366,1,0,0,0,366,369,1,0,0,0,367,365,1,0,0,0,368,360,1,0,0,
-		0,368,369,1,0,0,0,369,370,1,0,0,0,370,387,5,4,0,0,371,372,5,101,0,0,372,
-		387,5,5,0,0,373,384,3,80,40,0,374,381,5,126,0,0,375,378,5,132,0,0,376,
-		377,5,1,0,0,377,379,5,132,0,0,378,376,1,0,0,0,378,379,1,0,0,0,379,382,
-		1,0,0,0,380,382,5,135,0,0,381,375,1,0,0,0,381,380,1,0,0,0,382,383,1,0,
-		0,0,383,385,5,2,0,0,384,374,1,0,0,0,384,385,1,0,0,0,385,387,1,0,0,0,386,
-		346,1,0,0,0,386,351,1,0,0,0,386,358,1,0,0,0,386,371,1,0,0,0,386,373,1,
-		0,0,0,387,21,1,0,0,0,388,389,5,121,0,0,389,390,5,126,0,0,390,395,3,24,
-		12,0,391,392,5,1,0,0,392,394,3,24,12,0,393,391,1,0,0,0,394,397,1,0,0,0,
-		395,393,1,0,0,0,395,396,1,0,0,0,396,398,1,0,0,0,397,395,1,0,0,0,398,399,
-		5,2,0,0,399,23,1,0,0,0,400,403,3,78,39,0,401,403,5,131,0,0,402,400,1,0,
-		0,0,402,401,1,0,0,0,403,404,1,0,0,0,404,412,5,3,0,0,405,413,5,131,0,0,
-		406,408,5,128,0,0,407,406,1,0,0,0,407,408,1,0,0,0,408,409,1,0,0,0,409,
-		413,3,76,38,0,410,413,5,110,0,0,411,413,5,46,0,0,412,405,1,0,0,0,412,407,
-		1,0,0,0,412,410,1,0,0,0,412,411,1,0,0,0,413,25,1,0,0,0,414,427,5,131,0,
-		0,415,423,3,78,39,0,416,419,7,8,0,0,417,420,3,78,39,0,418,420,5,132,0,
-		0,419,417,1,0,0,0,419,418,1,0,0,0,420,422,1,0,0,0,421,416,1,0,0,0,422,
-		425,1,0,0,0,423,421,1,0,0,0,423,424,1,0,0,0,424,427,1,0,0,0,425,423,1,
-		0,0,0,426,414,1,0,0,0,426,415,1,0,0,0,427,27,1,0,0,0,428,429,5,92,0,0,
-		429,434,3,30,15,0,430,431,5,1,0,0,431,433,3,30,15,0,432,430,1,0,0,0,433,
-		436,1,0,0,0,434,432,1,0,0,0,434,435,1,0,0,0,435,437,1,0,0,0,436,434,1,
-		0,0,0,437,438,5,48,0,0,438,442,3,34,17,0,439,441,3,36,18,0,440,439,1,0,
-		0,0,441,444,1,0,0,0,442,440,1,0,0,0,442,443,1,0,0,0,443,447,1,0,0,0,444,
-		442,1,0,0,0,445,446,5,120,0,0,446,448,3,40,20,0,447,445,1,0,0,0,447,448,
-		1,0,0,0,448,451,1,0,0,0,449,450,5,119,0,0,450,452,3,52,26,0,451,449,1,
-		0,0,0,451,452,1,0,0,0,452,456,1,0,0,0,453,454,5,53,0,0,454,455,5,26,0,
-		0,455,457,3,48,24,0,456,453,1,0,0,0,456,457,1,0,0,0,457,461,1,0,0,0,458,
-		459,5,78,0,0,459,460,5,26,0,0,460,462,3,48,24,0,461,458,1,0,0,0,461,462,
-		1,0,0,0,462,465,1,0,0,0,463,464,5,54,0,0,464,466,3,52,26,0,465,463,1,0,
-		0,0,465,466,1,0,0,0,466,469,1,0,0,0,467,468,5,40,0,0,468,470,7,9,0,0,469,
-		467,1,0,0,0,469,470,1,0,0,0,470,473,1,0,0,0,471,472,5,70,0,0,472,474,5,
-		132,0,0,473,471,1,0,0,0,473,474,1,0,0,0,474,29,1,0,0,0,475,476,3,78,39,
-		0,476,477,5,124,0,0,477,479,1,0,0,0,478,475,1,0,0,0,478,479,1,0,0,0,479,
-		480,1,0,0,0,480,488,5,130,0,0,481,485,3,52,26,0,482,483,5,123,0,0,483,
-		486,5,130,0,0,484,486,3,32,16,0,485,482,1,0,0,0,485,484,1,0,0,0,485,486,
-		1,0,0,0,486,488,1,0,0,0,487,478,1,0,0,0,487,481,1,0,0,0,488,31,1,0,0,0,
-		489,490,5,22,0,0,490,493,3,78,39,0,491,493,3,80,40,0,492,489,1,0,0,0,492,
-		491,1,0,0,0,493,33,1,0,0,0,494,496,3,78,39,0,495,497,3,32,16,0,496,495,
-		1,0,0,0,496,497,1,0,0,0,497,35,1,0,0,0,498,504,5,61,0,0,499,501,7,10,0,
-		0,500,502,5,77,0,0,501,500,1,0,0,0,501,502,1,0,0,0,502,504,1,0,0,0,503,
-		498,1,0,0,0,503,499,1,0,0,0,503,504,1,0,0,0,504,505,1,0,0,0,505,506,5,
-		66,0,0,506,508,3,34,17,0,507,509,3,38,19,0,508,507,1,0,0,0,508,509,1,0,
-		0,0,509,510,1,0,0,0,510,511,5,75,0,0,511,512,3,52,26,0,512,37,1,0,0,0,
-		513,521,5,122,0,0,514,522,3,44,22,0,515,516,5,126,0,0,516,517,3,44,22,
-		0,517,518,5,1,0,0,518,519,3,44,22,0,519,520,5,2,0,0,520,522,1,0,0,0,521,
-		514,1,0,0,0,521,515,1,0,0,0,522,524,1,0,0,0,523,525,3,42,21,0,524,523,
-		1,0,0,0,524,525,1,0,0,0,525,39,1,0,0,0,526,528,5,135,0,0,527,526,1,0,0,
-		0,527,528,1,0,0,0,528,545,1,0,0,0,529,530,5,111,0,0,530,531,5,126,0,0,
-		531,532,5,97,0,0,532,546,3,44,22,0,533,534,5,57,0,0,534,535,5,126,0,0,
-		535,536,5,97,0,0,536,537,3,44,22,0,537,538,5,1,0,0,538,539,5,17,0,0,539,
-		540,5,26,0,0,540,541,3,44,22,0,541,546,1,0,0,0,542,543,5,93,0,0,543,544,
-		5,126,0,0,544,546,3,44,22,0,545,529,1,0,0,0,545,533,1,0,0,0,545,542,1,
-		0,0,0,546,550,1,0,0,0,547,548,5,1,0,0,548,549,5,88,0,0,549,551,3,44,22,
-		0,550,547,1,0,0,0,550,551,1,0,0,0,551,554,1,0,0,0,552,553,5,1,0,0,553,
-		555,3,42,21,0,554,552,1,0,0,0,554,555,1,0,0,0,555,556,1,0,0,0,556,557,
-		5,2,0,0,557,41,1,0,0,0,558,559,5,52,0,0,559,560,5,80,0,0,560,561,3,44,
-		22,0,561,43,1,0,0,0,562,563,5,132,0,0,563,564,3,46,23,0,564,45,1,0,0,0,
-		565,566,5,135,0,0,566,47,1,0,0,0,567,572,3,60,30,0,568,569,5,1,0,0,569,
-		571,3,60,30,0,570,568,1,0,0,0,571,574,1,0,0,0,572,570,1,0,0,0,572,573,
-		1,0,0,0,573,49,1,0,0,0,574,572,1,0,0,0,575,580,3,52,26,0,576,577,5,1,0,
-		0,577,579,3,52,26,0,578,576,1,0,0,0,579,582,1,0,0,0,580,578,1,0,0,0,580,
-		581,1,0,0,0,581,51,1,0,0,0,582,580,1,0,0,0,583,588,3,54,27,0,584,585,5,
-		76,0,0,585,587,3,54,27,0,586,584,1,0,0,0,587,590,1,0,0,0,588,586,1,0,0,
-		0,588,589,1,0,0,0,589,53,1,0,0,0,590,588,1,0,0,0,591,596,3,56,28,0,592,
-		593,5,20,0,0,593,595,3,56,28,0,594,592,1,0,0,0,595,598,1,0,0,0,596,594,
-		1,0,0,0,596,597,1,0,0,0,597,55,1,0,0,0,598,596,1,0,0,0,599,601,5,73,0,
-		0,600,599,1,0,0,0,601,604,1,0,0,0,602,600,1,0,0,0,602,603,1,0,0,0,603,
-		605,1,0,0,0,604,602,1,0,0,0,605,607,3,60,30,0,606,608,3,58,29,0,607,606,
-		1,0,0,0,607,608,1,0,0,0,608,57,1,0,0,0,609,610,7,11,0,0,610,643,3,60,30,
-		0,611,613,5,73,0,0,612,611,1,0,0,0,612,613,1,0,0,0,613,630,1,0,0,0,614,
-		615,5,25,0,0,615,616,3,60,30,0,616,617,5,20,0,0,617,618,3,60,30,0,618,
-		631,1,0,0,0,619,620,5,60,0,0,620,621,5,126,0,0,621,622,3,50,25,0,622,623,
-		5,2,0,0,623,631,1,0,0,0,624,625,5,69,0,0,625,628,3,60,30,0,626,627,5,42,
-		0,0,627,629,5,131,0,0,628,626,1,0,0,0,628,629,1,0,0,0,629,631,1,0,0,0,
-		630,614,1,0,0,0,630,619,1,0,0,0,630,624,1,0,0,0,631,643,1,0,0,0,632,634,
-		5,65,0,0,633,635,5,73,0,0,634,633,1,0,0,0,634,635,1,0,0,0,635,640,1,0,
-		0,0,636,641,5,74,0,0,637,638,5,37,0,0,638,639,5,48,0,0,639,641,3,60,30,
-		0,640,636,1,0,0,0,640,637,1,0,0,0,641,643,1,0,0,0,642,609,1,0,0,0,642,
-		612,1,0,0,0,642,632,1,0,0,0,643,59,1,0,0,0,644,649,3,62,31,0,645,646,5,
-		9,0,0,646,648,3,62,31,0,647,645,1,0,0,0,648,651,1,0,0,0,649,647,1,0,0,
-		0,649,650,1,0,0,0,650,61,1,0,0,0,651,649,1,0,0,0,652,657,3,64,32,0,653,
-		654,7,12,0,0,654,656,3,64,32,0,655,653,1,0,0,0,656,659,1,0,0,0,657,655,
-		1,0,0,0,657,658,1,0,0,0,658,63,1,0,0,0,659,657,1,0,0,0,660,665,3,66,33,
-		0,661,662,7,13,0,0,662,664,3,66,33,0,663,661,1,0,0,0,664,667,1,0,0,0,665,
-		663,1,0,0,0,665,666,1,0,0,0,666,65,1,0,0,0,667,665,1,0,0,0,668,670,7,12,
-		0,0,669,668,1,0,0,0,670,673,1,0,0,0,671,669,1,0,0,0,671,672,1,0,0,0,672,
-		674,1,0,0,0,673,671,1,0,0,0,674,678,3,70,35,0,675,677,3,68,34,0,676,675,
-		1,0,0,0,677,680,1,0,0,0,678,676,1,0,0,0,678,679,1,0,0,0,679,67,1,0,0,0,
-		680,678,1,0,0,0,681,682,5,125,0,0,682,683,3,52,26,0,683,684,5,13,0,0,684,
-		688,1,0,0,0,685,686,5,123,0,0,686,688,3,78,39,0,687,681,1,0,0,0,687,685,
-		1,0,0,0,688,69,1,0,0,0,689,780,3,76,38,0,690,780,7,14,0,0,691,693,5,27,
-		0,0,692,694,3,52,26,0,693,692,1,0,0,0,693,694,1,0,0,0,694,696,1,0,0,0,
-		695,697,3,72,36,0,696,695,1,0,0,0,697,698,1,0,0,0,698,696,1,0,0,0,698,
-		699,1,0,0,0,699,702,1,0,0,0,700,701,5,39,0,0,701,703,3,52,26,0,702,700,
-		1,0,0,0,702,703,1,0,0,0,703,704,1,0,0,0,704,705,5,41,0,0,705,780,1,0,0,
-		0,706,707,5,28,0,0,707,708,5,126,0,0,708,709,3,52,26,0,709,710,5,22,0,
-		0,710,711,3,20,10,0,711,712,5,2,0,0,712,780,1,0,0,0,713,714,5,21,0,0,714,
-		716,5,125,0,0,715,717,3,50,25,0,716,715,1,0,0,0,716,717,1,0,0,0,717,718,
-		1,0,0,0,718,780,5,13,0,0,719,720,5,72,0,0,720,734,5,126,0,0,721,722,3,
-		52,26,0,722,723,5,14,0,0,723,731,3,52,26,0,724,725,5,1,0,0,725,726,3,52,
-		26,0,726,727,5,14,0,0,727,728,3,52,26,0,728,730,1,0,0,0,729,724,1,0,0,
-		0,730,733,1,0,0,0,731,729,1,0,0,0,731,732,1,0,0,0,732,735,1,0,0,0,733,
-		731,1,0,0,0,734,721,1,0,0,0,734,735,1,0,0,0,735,736,1,0,0,0,736,780,5,
-		2,0,0,737,738,5,101,0,0,738,752,5,126,0,0,739,740,3,78,39,0,740,741,5,
-		14,0,0,741,749,3,52,26,0,742,743,5,1,0,0,743,744,3,78,39,0,744,745,5,14,
-		0,0,745,746,3,52,26,0,746,748,1,0,0,0,747,742,1,0,0,0,748,751,1,0,0,0,
-		749,747,1,0,0,0,749,750,1,0,0,0,750,753,1,0,0,0,751,749,1,0,0,0,752,739,
-		1,0,0,0,752,753,1,0,0,0,753,754,1,0,0,0,754,780,5,2,0,0,755,756,3,80,40,
-		0,756,766,5,126,0,0,757,767,5,130,0,0,758,763,3,74,37,0,759,760,5,1,0,
-		0,760,762,3,74,37,0,761,759,1,0,0,0,762,765,1,0,0,0,763,761,1,0,0,0,763,
-		764,1,0,0,0,764,767,1,0,0,0,765,763,1,0,0,0,766,757,1,0,0,0,766,758,1,
-		0,0,0,766,767,1,0,0,0,767,768,1,0,0,0,768,769,5,2,0,0,769,780,1,0,0,0,
-		770,773,3,78,39,0,771,772,5,124,0,0,772,774,3,78,39,0,773,771,1,0,0,0,
-		773,774,1,0,0,0,774,780,1,0,0,0,775,776,5,126,0,0,776,777,3,50,25,0,777,
-		778,5,2,0,0,778,780,1,0,0,0,779,689,1,0,0,0,779,690,1,0,0,0,779,691,1,
-		0,0,0,779,706,1,0,0,0,779,713,1,0,0,0,779,719,1,0,0,0,779,737,1,0,0,0,
-		779,755,1,0,0,0,779,770,1,0,0,0,779,775,1,0,0,0,780,71,1,0,0,0,781,782,
-		5,118,0,0,782,783,3,52,26,0,783,784,5,106,0,0,784,785,3,52,26,0,785,73,
-		1,0,0,0,786,799,3,78,39,0,787,788,5,126,0,0,788,793,3,78,39,0,789,790,
-		5,1,0,0,790,792,3,78,39,0,791,789,1,0,0,0,792,795,1,0,0,0,793,791,1,0,
-		0,0,793,794,1,0,0,0,794,796,1,0,0,0,795,793,1,0,0,0,796,797,5,2,0,0,797,
-		799,1,0,0,0,798,786,1,0,0,0,798,787,1,0,0,0,799,800,1,0,0,0,800,801,5,
-		15,0,0,801,803,1,0,0,0,802,798,1,0,0,0,802,803,1,0,0,0,803,804,1,0,0,0,
-		804,805,3,52,26,0,805,75,1,0,0,0,806,807,7,15,0,0,807,77,1,0,0,0,808,814,
-		3,80,40,0,809,814,5,40,0,0,810,814,5,72,0,0,811,814,5,78,0,0,812,814,5,
-		101,0,0,813,808,1,0,0,0,813,809,1,0,0,0,813,810,1,0,0,0,813,811,1,0,0,
-		0,813,812,1,0,0,0,814,79,1,0,0,0,815,816,7,16,0,0,816,81,1,0,0,0,116,93,
-		96,100,104,107,110,114,119,129,138,147,152,157,160,165,170,175,183,189,
-		194,202,208,210,215,220,226,230,234,242,251,256,261,265,270,275,279,283,
-		285,288,294,297,300,309,326,333,341,365,368,378,381,384,386,395,402,407,
-		412,419,423,426,434,442,447,451,456,461,465,469,473,478,485,487,492,496,
-		501,503,508,521,524,527,545,550,554,572,580,588,596,602,607,612,628,630,
-		634,640,642,649,657,665,671,678,687,693,698,702,716,731,734,749,752,763,
-		766,773,779,793,798,802,813
+		2,1,2,3,2,221,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,229,8,2,1,2,1,2,3,2,233,
+		8,2,1,2,1,2,3,2,237,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,245,8,2,1,2,1,2,1,
+		2,1,2,1,2,1,2,1,2,3,2,254,8,2,1,2,1,2,1,2,3,2,259,8,2,1,2,1,2,1,2,3,2,
+		264,8,2,1,2,1,2,3,2,268,8,2,1,2,1,2,1,2,3,2,273,8,2,1,2,1,2,1,2,3,2,278,
+		8,2,1,2,1,2,3,2,282,8,2,1,2,1,2,3,2,286,8,2,3,2,288,8,2,1,3,3,3,291,8,
+		3,1,3,1,3,1,3,1,3,3,3,297,8,3,1,3,3,3,300,8,3,1,3,3,3,303,8,3,1,3,1,3,
+		1,3,1,3,1,3,1,3,1,3,3,3,312,8,3,1,4,1,4,1,5,1,5,1,5,1,6,1,6,1,6,1,6,1,
+		7,1,7,1,7,1,7,5,7,327,8,7,10,7,12,7,330,9,7,1,7,1,7,1,8,1,8,3,8,336,8,
+		8,1,8,1,8,1,8,1,8,1,8,1,8,3,8,344,8,8,1,9,1,9,1,9,1,10,1,10,1,10,1,10,
+		1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,5,10,
+		366,8,10,10,10,12,10,369,9,10,3,10,371,8,10,1,10,1,10,1,10,1,10,1,10,1,
+		10,1,10,1,10,3,10,381,8,10,1,10,3,10,384,8,10,1,10,3,10,387,8,10,3,10,
+		389,8,10,1,11,1,11,1,11,1,11,1,11,5,11,396,8,11,10,11,12,11,399,9,11,1,
+		11,1,11,1,12,1,12,3,12,405,8,12,1,12,1,12,1,12,3,12,410,8,12,1,12,1,12,
+		1,12,3,12,415,8,12,1,13,1,13,1,13,1,13,1,13,3,13,422,8,13,5,13,424,8,13,
+		10,13,12,13,427,9,13,3,13,429,8,13,1,14,1,14,1,14,1,14,5,14,435,8,14,10,
+		14,12,14,438,9,14,1,14,1,14,1,14,5,14,443,8,14,10,14,12,14,446,9,14,1,
+		14,1,14,3,14,450,8,14,1,14,1,14,3,14,454,8,14,1,14,1,14,1,14,3,14,459,
+		8,14,1,14,1,14,1,14,3,14,464,8,14,1,14,1,14,3,14,468,8,14,1,14,1,14,3,
+		14,472,8,14,1,14,1,14,3,14,476,8,14,1,15,1,15,1,15,3,15,481,8,15,1,15,
+		1,15,1,15,1,15,1,15,3,15,488,8,15,3,15,490,8,15,1,16,1,16,1,16,3,16,495,
+		8,16,1,17,1,17,3,17,499,8,17,1,18,1,18,1,18,3,18,504,8,18,3,18,506,8,18,
+		1,18,1,18,1,18,3,18,511,8,18,1,18,1,18,1,18,1,19,1,19,1,19,1,19,1,19,1,
+		19,1,19,1,19,3,19,524,8,19,1,19,3,19,527,8,19,1,20,3,20,530,8,20,1,20,
+		1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,
+		1,20,3,20,548,8,20,1,20,1,20,1,20,3,20,553,8,20,1,20,1,20,3,20,557,8,20,
+		1,20,1,20,1,21,1,21,1,21,1,21,1,22,1,22,1,22,1,23,1,23,1,24,1,24,1,24,
+		5,24,573,8,24,10,24,12,24,576,9,24,1,25,1,25,1,25,5,25,581,8,25,10,25,
+		12,25,584,9,25,1,26,1,26,1,26,5,26,589,8,26,10,26,12,26,592,9,26,1,27,
+		1,27,1,27,5,27,597,8,27,10,27,12,27,600,9,27,1,28,5,28,603,8,28,10,28,
+		12,28,606,9,28,1,28,1,28,3,28,610,8,28,1,29,1,29,1,29,3,29,615,8,29,1,
+		29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,3,
+		29,631,8,29,3,29,633,8,29,1,29,1,29,3,29,637,8,29,1,29,1,29,1,29,1,29,
+		3,29,643,8,29,3,29,645,8,29,1,30,1,30,1,30,5,30,650,8,30,10,30,12,30,653,
+		9,30,1,31,1,31,1,31,5,31,658,8,31,10,31,12,31,661,9,31,1,32,1,32,1,32,
+		5,32,666,8,32,10,32,12,32,669,9,32,1,33,5,33,672,8,33,10,33,12,33,675,
+		9,33,1,33,1,33,5,33,679,8,33,10,33,12,33,682,9,33,1,34,1,34,1,34,1,34,
+		1,34,1,34,3,34,690,8,34,1,35,1,35,1,35,1,35,3,35,696,8,35,1,35,4,35,699,
+		8,35,11,35,12,35,700,1,35,1,35,3,35,705,8,35,1,35,1,35,1,35,1,35,1,35,
+		1,35,1,35,1,35,1,35,1,35,1,35,1,35,3,35,719,8,35,1,35,1,35,1,35,1,35,1,
+		35,1,35,1,35,1,35,1,35,1,35,1,35,5,35,732,8,35,10,35,12,35,735,9,35,3,
+		35,737,8,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,5,35,
+		750,8,35,10,35,12,35,753,9,35,3,35,755,8,35,1,35,1,35,1,35,1,35,1,35,1,
+		35,1,35,5,35,764,8,35,10,35,12,35,767,9,35,3,35,769,8,35,1,35,1,35,1,35,
+		1,35,1,35,3,35,776,8,35,1,35,1,35,1,35,1,35,3,35,782,8,35,1,36,1,36,1,
+		36,1,36,1,36,1,37,1,37,1,37,1,37,1,37,5,37,794,8,37,10,37,12,37,797,9,
+		37,1,37,1,37,3,37,801,8,37,1,37,1,37,3,37,805,8,37,1,37,1,37,1,38,1,38,
+		1,39,1,39,1,39,1,39,1,39,3,39,816,8,39,1,40,1,40,1,40,0,0,41,0,2,4,6,8,
+		10,12,14,16,18,20,22,24,26,28,30,32,34,36,38,40,42,44,46,48,50,52,54,56,
+		58,60,62,64,66,68,70,72,74,76,78,80,0,17,2,0,97,97,99,99,2,0,31,31,113,
+		113,2,0,71,71,96,96,2,0,101,101,105,105,2,0,31,31,50,50,3,0,79,79,88,88,
+		106,106,2,0,63,63,91,91,2,0,100,100,104,104,2,0,125,125,129,129,2,0,29,
+		29,47,47,3,0,49,49,68,68,90,90,2,0,3,8,128,128,2,0,10,10,129,129,2,0,11,
+		12,131,131,4,0,46,46,74,74,111,111,132,132,1,0,133,135,19,0,16,19,23,24,
+		29,32,34,36,38,38,42,45,47,47,50,52,55,59,63,63,67,67,71,71,79,89,91,92,
+		94,101,103,106,108,110,112,118,136,137,942,0,82,1,0,0,0,2,86,1,0,0,0,4,
+		287,1,0,0,0,6,311,1,0,0,0,8,313,1,0,0,0,10,315,1,0,0,0,12,318,1,0,0,0,
+		14,322,1,0,0,0,16,333,1,0,0,0,18,345,1,0,0,0,20,388,1,0,0,0,22,390,1,0,
+		0,0,24,404,1,0,0,0,26,428,1,0,0,0,28,430,1,0,0,0,30,489,1,0,0,0,32,494,
+		1,0,0,0,34,496,1,0,0,0,36,505,1,0,0,0,38,515,1,0,0,0,40,529,1,0,0,0,42,
+		560,1,0,0,0,44,564,1,0,0,0,46,567,1,0,0,0,48,569,1,0,0,0,50,577,1,0,0,
+		0,52,585,1,0,0,0,54,593,1,0,0,0,56,604,1,0,0,0,58,644,1,0,0,0,60,646,1,
+		0,0,0,62,654,1,0,0,0,64,662,1,0,0,0,66,673,1,0,0,0,68,689,1,0,0,0,70,781,
+		1,0,0,0,72,783,1,0,0,0,74,804,1,0,0,0,76,808,1,0,0,0,78,815,1,0,0,0,80,
+		817,1,0,0,0,82,83,3,4,2,0,83,84,5,130,0,0,84,85,5,0,0,1,85,1,1,0,0,0,86,
+		87,3,52,26,0,87,88,5,0,0,1,88,3,1,0,0,0,89,288,3,28,14,0,90,93,5,33,0,
+		0,91,92,5,76,0,0,92,94,5,87,0,0,93,91,1,0,0,0,93,94,1,0,0,0,94,96,1,0,
+		0,0,95,97,5,99,0,0,96,95,1,0,0,0,96,97,1,0,0,0,97,98,1,0,0,0,98,100,3,
+		8,4,0,99,101,3,12,6,0,100,99,1,0,0,0,100,101,1,0,0,0,101,102,1,0,0,0,102,
+		114,3,78,39,0,103,105,3,14,7,0,104,103,1,0,0,0,104,105,1,0,0,0,105,107,
+		1,0,0,0,106,108,3,22,11,0,107,106,1,0,0,0,107,108,1,0,0,0,108,115,1,0,
+		0,0,109,111,3,22,11,0,110,109,1,0,0,0,110,111,1,0,0,0,111,112,1,0,0,0,
+		112,113,5,22,0,0,113,115,3,28,14,0,114,104,1,0,0,0,114,110,1,0,0,0,115,
+		288,1,0,0,0,116,117,5,33,0,0,117,119,5,113,0,0,118,120,3,12,6,0,119,118,
+		1,0,0,0,119,120,1,0,0,0,120,121,1,0,0,0,121,122,3,78,39,0,122,123,5,22,
+		0,0,123,124,3,20,10,0,124,288,1,0,0,0,125,126,5,33,0,0,126,127,7,0,0,0,
+		127,129,5,31,0,0,128,130,3,12,6,0,129,128,1,0,0,0,129,130,1,0,0,0,130,
+		131,1,0,0,0,131,132,3,78,39,0,132,133,3,22,11,0,133,288,1,0,0,0,134,135,
+		5,62,0,0,135,136,5,64,0,0,136,160,3,78,39,0,137,139,3,22,11,0,138,137,
+		1,0,0,0,138,139,1,0,0,0,139,140,1,0,0,0,140,161,3,28,14,0,141,142,5,127,
+		0,0,142,147,3,78,39,0,143,144,5,1,0,0,144,146,3,78,39,0,145,143,1,0,0,
+		0,146,149,1,0,0,0,147,145,1,0,0,0,147,148,1,0,0,0,148,150,1,0,0,0,149,
+		147,1,0,0,0,150,151,5,2,0,0,151,153,1,0,0,0,152,141,1,0,0,0,152,153,1,
+		0,0,0,153,154,1,0,0,0,154,155,5,117,0,0,155,157,5,127,0,0,156,158,3,50,
+		25,0,157,156,1,0,0,0,157,158,1,0,0,0,158,159,1,0,0,0,159,161,5,2,0,0,160,
+		138,1,0,0,0,160,152,1,0,0,0,161,288,1,0,0,0,162,163,5,38,0,0,163,165,3,
+		8,4,0,164,166,3,10,5,0,165,164,1,0,0,0,165,166,1,0,0,0,166,167,1,0,0,0,
+		167,170,3,78,39,0,168,169,5,35,0,0,169,171,5,109,0,0,170,168,1,0,0,0,170,
+		171,1,0,0,0,171,288,1,0,0,0,172,173,5,38,0,0,173,175,7,1,0,0,174,176,3,
+		10,5,0,175,174,1,0,0,0,175,176,1,0,0,0,176,177,1,0,0,0,177,288,3,78,39,
+		0,178,179,5,19,0,0,179,180,3,8,4,0,180,181,3,78,39,0,181,183,5,16,0,0,
+		182,184,5,30,0,0,183,182,1,0,0,0,183,184,1,0,0,0,184,185,1,0,0,0,185,194,
+		3,18,9,0,186,187,5,1,0,0,187,189,5,16,0,0,188,190,5,30,0,0,189,188,1,0,
+		0,0,189,190,1,0,0,0,190,191,1,0,0,0,191,193,3,18,9,0,192,186,1,0,0,0,193,
+		196,1,0,0,0,194,192,1,0,0,0,194,195,1,0,0,0,195,288,1,0,0,0,196,194,1,
+		0,0,0,197,198,7,2,0,0,198,288,3,6,3,0,199,210,5,36,0,0,200,202,7,3,0,0,
+		201,203,5,45,0,0,202,201,1,0,0,0,202,203,1,0,0,0,203,211,1,0,0,0,204,205,
+		7,4,0,0,205,211,3,78,39,0,206,208,3,78,39,0,207,209,5,45,0,0,208,207,1,
+		0,0,0,208,209,1,0,0,0,209,211,1,0,0,0,210,200,1,0,0,0,210,204,1,0,0,0,
+		210,206,1,0,0,0,211,288,1,0,0,0,212,215,5,44,0,0,213,216,3,4,2,0,214,216,
+		3,78,39,0,215,213,1,0,0,0,215,214,1,0,0,0,216,288,1,0,0,0,217,220,7,5,
+		0,0,218,221,5,18,0,0,219,221,3,78,39,0,220,218,1,0,0,0,220,219,1,0,0,0,
+		221,288,1,0,0,0,222,223,5,86,0,0,223,288,3,78,39,0,224,225,5,83,0,0,225,
+		228,3,26,13,0,226,227,5,48,0,0,227,229,5,24,0,0,228,226,1,0,0,0,228,229,
+		1,0,0,0,229,232,1,0,0,0,230,231,7,6,0,0,231,233,5,133,0,0,232,230,1,0,
+		0,0,232,233,1,0,0,0,233,236,1,0,0,0,234,235,5,70,0,0,235,237,5,133,0,0,
+		236,234,1,0,0,0,236,237,1,0,0,0,237,288,1,0,0,0,238,239,5,95,0,0,239,240,
+		5,132,0,0,240,241,5,3,0,0,241,245,5,132,0,0,242,243,5,116,0,0,243,245,
+		5,132,0,0,244,238,1,0,0,0,244,242,1,0,0,0,245,288,1,0,0,0,246,247,5,34,
+		0,0,247,248,3,78,39,0,248,249,5,3,0,0,249,250,5,132,0,0,250,254,1,0,0,
+		0,251,252,5,115,0,0,252,254,3,78,39,0,253,246,1,0,0,0,253,251,1,0,0,0,
+		254,288,1,0,0,0,255,258,5,23,0,0,256,257,5,73,0,0,257,259,5,43,0,0,258,
+		256,1,0,0,0,258,259,1,0,0,0,259,260,1,0,0,0,260,261,5,109,0,0,261,263,
+		3,26,13,0,262,264,3,22,11,0,263,262,1,0,0,0,263,264,1,0,0,0,264,267,1,
+		0,0,0,265,266,5,108,0,0,266,268,3,44,22,0,267,265,1,0,0,0,267,268,1,0,
+		0,0,268,288,1,0,0,0,269,272,5,23,0,0,270,271,5,73,0,0,271,273,5,43,0,0,
+		272,270,1,0,0,0,272,273,1,0,0,0,273,274,1,0,0,0,274,277,5,92,0,0,275,276,
+		5,103,0,0,276,278,3,26,13,0,277,275,1,0,0,0,277,278,1,0,0,0,278,281,1,
+		0,0,0,279,280,5,58,0,0,280,282,5,133,0,0,281,279,1,0,0,0,281,282,1,0,0,
+		0,282,285,1,0,0,0,283,284,5,108,0,0,284,286,3,44,22,0,285,283,1,0,0,0,
+		285,286,1,0,0,0,286,288,1,0,0,0,287,89,1,0,0,0,287,90,1,0,0,0,287,116,
+		1,0,0,0,287,125,1,0,0,0,287,134,1,0,0,0,287,162,1,0,0,0,287,172,1,0,0,
+		0,287,178,1,0,0,0,287,197,1,0,0,0,287,199,1,0,0,0,287,212,1,0,0,0,287,
+		217,1,0,0,0,287,222,1,0,0,0,287,224,1,0,0,0,287,244,1,0,0,0,287,253,1,
+		0,0,0,287,255,1,0,0,0,287,269,1,0,0,0,288,5,1,0,0,0,289,291,5,18,0,0,290,
+		289,1,0,0,0,290,291,1,0,0,0,291,292,1,0,0,0,292,297,5,110,0,0,293,297,
+		5,101,0,0,294,297,5,105,0,0,295,297,5,85,0,0,296,290,1,0,0,0,296,293,1,
+		0,0,0,296,294,1,0,0,0,296,295,1,0,0,0,297,299,1,0,0,0,298,300,5,45,0,0,
+		299,298,1,0,0,0,299,300,1,0,0,0,300,312,1,0,0,0,301,303,7,0,0,0,302,301,
+		1,0,0,0,302,303,1,0,0,0,303,304,1,0,0,0,304,312,5,32,0,0,305,306,5,31,
+		0,0,306,312,5,81,0,0,307,312,5,84,0,0,308,312,5,51,0,0,309,312,5,114,0,
+		0,310,312,5,118,0,0,311,296,1,0,0,0,311,302,1,0,0,0,311,305,1,0,0,0,311,
+		307,1,0,0,0,311,308,1,0,0,0,311,309,1,0,0,0,311,310,1,0,0,0,312,7,1,0,
+		0,0,313,314,7,7,0,0,314,9,1,0,0,0,315,316,5,59,0,0,316,317,5,43,0,0,317,
+		11,1,0,0,0,318,319,5,59,0,0,319,320,5,73,0,0,320,321,5,43,0,0,321,13,1,
+		0,0,0,322,323,5,127,0,0,323,328,3,16,8,0,324,325,5,1,0,0,325,327,3,16,
+		8,0,326,324,1,0,0,0,327,330,1,0,0,0,328,326,1,0,0,0,328,329,1,0,0,0,329,
+		331,1,0,0,0,330,328,1,0,0,0,331,332,5,2,0,0,332,15,1,0,0,0,333,343,3,18,
+		9,0,334,336,5,82,0,0,335,334,1,0,0,0,335,336,1,0,0,0,336,337,1,0,0,0,337,
+		344,5,67,0,0,338,344,5,56,0,0,339,340,5,55,0,0,340,341,5,127,0,0,341,342,
+		5,132,0,0,342,344,5,2,0,0,343,335,1,0,0,0,343,338,1,0,0,0,343,339,1,0,
+		0,0,343,344,1,0,0,0,344,17,1,0,0,0,345,346,3,78,39,0,346,347,3,20,10,0,
+		347,19,1,0,0,0,348,349,5,21,0,0,349,350,5,128,0,0,350,351,3,20,10,0,351,
+		352,5,4,0,0,352,389,1,0,0,0,353,354,5,72,0,0,354,355,5,128,0,0,355,356,
+		3,20,10,0,356,357,5,1,0,0,357,358,3,20,10,0,358,359,5,4,0,0,359,389,1,
+		0,0,0,360,361,5,102,0,0,361,370,5,128,0,0,362,367,3,18,9,0,363,364,5,1,
+		0,0,364,366,3,18,9,0,365,363,1,0,0,0,366,369,1,0,0,0,367,365,1,0,0,0,367,
+		368,1,0,0,0,368,371,1,0,0,0,369,367,1,0,0,0,370,362,1,0,0,0,370,371,1,
+		0,0,0,371,372,1,0,0,0,372,389,5,4,0,0,373,374,5,102,0,0,374,389,5,5,0,
+		0,375,386,3,80,40,0,376,383,5,127,0,0,377,380,5,133,0,0,378,379,5,1,0,
+		0,379,381,5,133,0,0,380,378,1,0,0,0,380,381,1,0,0,0,381,384,1,0,0,0,382,
+		384,5,136,0,0,383,377,1,0,0,0,383,382,1,0,0,0,384,385,1,0,0,0,385,387,
+		5,2,0,0,386,376,1,0,0,0,386,387,1,0,0,0,387,389,1,0,0,0,388,348,1,0,0,
+		0,388,353,1,0,0,0,388,360,1,0,0,0,388,373,1,0,0,0,388,375,1,0,0,0,389,
+		21,1,0,0,0,390,391,5,122,0,0,391,392,5,127,0,0,392,397,3,24,12,0,393,394,
+		5,1,0,0,394,396,3,24,12,0,395,393,1,0,0,0,396,399,1,0,0,0,397,395,1,0,
+		0,0,397,398,1,0,0,0,398,400,1,0,0,0,399,397,1,0,0,0,400,401,5,2,0,0,401,
+		23,1,0,0,0,402,405,3,78,39,0,403,405,5,132,0,0,404,402,1,0,0,0,404,403,
+		1,0,0,0,405,406,1,0,0,0,406,414,5,3,0,0,407,415,5,132,0,0,408,410,5,129,
+		0,0,409,408,1,0,0,0,409,410,1,0,0,0,410,411,1,0,0,0,411,415,3,76,38,0,
+		412,415,5,111,0,0,413,415,5,46,0,0,414,407,1,0,0,0,414,409,1,0,0,0,414,
+		412,1,0,0,0,414,413,1,0,0,0,415,25,1,0,0,0,416,429,5,132,0,0,417,425,3,
+		78,39,0,418,421,7,8,0,0,419,422,3,78,39,0,420,422,5,133,0,0,421,419,1,
+		0,0,0,421,420,1,0,0,0,422,424,1,0,0,0,423,418,1,0,0,0,424,427,1,0,0,0,
+		425,423,1,0,0,0,425,426,1,0,0,0,426,429,1,0,0,0,427,425,1,0,0,0,428,416,
+		1,0,0,0,428,417,1,0,0,0,429,27,1,0,0,0,430,431,5,93,0,0,431,436,3,30,15,
+		0,432,433,5,1,0,0,433,435,3,30,15,0,434,432,1,0,0,0,435,438,1,0,0,0,436,
+		434,1,0,0,0,436,437,1,0,0,0,437,439,1,0,0,0,438,436,1,0,0,0,439,440,5,
+		48,0,0,440,444,3,34,17,0,441,443,3,36,18,0,442,441,1,0,0,0,443,446,1,0,
+		0,0,444,442,1,0,0,0,444,445,1,0,0,0,445,449,1,0,0,0,446,444,1,0,0,0,447,
+		448,5,121,0,0,448,450,3,40,20,0,449,447,1,0,0,0,449,450,1,0,0,0,450,453,
+		1,0,0,0,451,452,5,120,0,0,452,454,3,52,26,0,453,451,1,0,0,0,453,454,1,
+		0,0,0,454,458,1,0,0,0,455,456,5,53,0,0,456,457,5,26,0,0,457,459,3,48,24,
+		0,458,455,1,0,0,0,458,459,1,0,0,0,459,463,1,0,0,0,460,461,5,78,0,0,461,
+		462,5,26,0,0,462,464,3,48,24,0,463,460,1,0,0,0,463,464,1,0,0,0,464,467,
+		1,0,0,0,465,466,5,54,0,0,466,468,3,52,26,0,467,465,1,0,0,0,467,468,1,0,
+		0,0,468,471,1,0,0,0,469,470,5,40,0,0,470,472,7,9,0,0,471,469,1,0,0,0,471,
+		472,1,0,0,0,472,475,1,0,0,0,473,474,5,70,0,0,474,476,5,133,0,0,475,473,
+		1,0,0,0,475,476,1,0,0,0,476,29,1,0,0,0,477,478,3,78,39,0,478,479,5,125,
+		0,0,479,481,1,0,0,0,480,477,1,0,0,0,480,481,1,0,0,0,481,482,1,0,0,0,482,
+		490,5,131,0,0,483,487,3,52,26,0,484,485,5,124,0,0,485,488,5,131,0,0,486,
+		488,3,32,16,0,487,484,1,0,0,0,487,486,1,0,0,0,487,488,1,0,0,0,488,490,
+		1,0,0,0,489,480,1,0,0,0,489,483,1,0,0,0,490,31,1,0,0,0,491,492,5,22,0,
+		0,492,495,3,78,39,0,493,495,3,80,40,0,494,491,1,0,0,0,494,493,1,0,0,0,
+		495,33,1,0,0,0,496,498,3,78,39,0,497,499,3,32,16,0,498,497,1,0,0,0,498,
+		499,1,0,0,0,499,35,1,0,0,0,500,506,5,61,0,0,501,503,7,10,0,0,502,504,5,
+		77,0,0,503,502,1,0,0,0,503,504,1,0,0,0,504,506,1,0,0,0,505,500,1,0,0,0,
+		505,501,1,0,0,0,505,506,1,0,0,0,506,507,1,0,0,0,507,508,5,66,0,0,508,510,
+		3,34,17,0,509,511,3,38,19,0,510,509,1,0,0,0,510,511,1,0,0,0,511,512,1,
+		0,0,0,512,513,5,75,0,0,513,514,3,52,26,0,514,37,1,0,0,0,515,523,5,123,
+		0,0,516,524,3,44,22,0,517,518,5,127,0,0,518,519,3,44,22,0,519,520,5,1,
+		0,0,520,521,3,44,22,0,521,522,5,2,0,0,522,524,1,0,0,0,523,516,1,0,0,0,
+		523,517,1,0,0,0,524,526,1,0,0,0,525,527,3,42,21,0,526,525,1,0,0,0,526,
+		527,1,0,0,0,527,39,1,0,0,0,528,530,5,136,0,0,529,528,1,0,0,0,529,530,1,
+		0,0,0,530,547,1,0,0,0,531,532,5,112,0,0,532,533,5,127,0,0,533,534,5,98,
+		0,0,534,548,3,44,22,0,535,536,5,57,0,0,536,537,5,127,0,0,537,538,5,98,
+		0,0,538,539,3,44,22,0,539,540,5,1,0,0,540,541,5,17,0,0,541,542,5,26,0,
+		0,542,543,3,44,22,0,543,548,1,0,0,0,544,545,5,94,0,0,545,546,5,127,0,0,
+		546,548,3,44,22,0,547,531,1,0,0,0,547,535,1,0,0,0,547,544,1,0,0,0,548,
+		552,1,0,0,0,549,550,5,1,0,0,550,551,5,89,0,0,551,553,3,44,22,0,552,549,
+		1,0,0,0,552,553,1,0,0,0,553,556,1,0,0,0,554,555,5,1,0,0,555,557,3,42,21,
+		0,556,554,1,0,0,0,556,557,1,0,0,0,557,558,1,0,0,0,558,559,5,2,0,0,559,
+		41,1,0,0,0,560,561,5,52,0,0,561,562,5,80,0,0,562,563,3,44,22,0,563,43,
+		1,0,0,0,564,565,5,133,0,0,565,566,3,46,23,0,566,45,1,0,0,0,567,568,5,136,
+		0,0,568,47,1,0,0,0,569,574,3,60,30,0,570,571,5,1,0,0,571,573,3,60,30,0,
+		572,570,1,0,0,0,573,576,1,0,0,0,574,572,1,0,0,0,574,575,1,0,0,0,575,49,
+		1,0,0,0,576,574,1,0,0,0,577,582,3,52,26,0,578,579,5,1,0,0,579,581,3,52,
+		26,0,580,578,1,0,0,0,581,584,1,0,0,0,582,580,1,0,0,0,582,583,1,0,0,0,583,
+		51,1,0,0,0,584,582,1,0,0,0,585,590,3,54,27,0,586,587,5,76,0,0,587,589,
+		3,54,27,0,588,586,1,0,0,0,589,592,1,0,0,0,590,588,1,0,0,0,590,591,1,0,
+		0,0,591,53,1,0,0,0,592,590,1,0,0,0,593,598,3,56,28,0,594,595,5,20,0,0,
+		595,597,3,56,28,0,596,594,1,0,0,0,597,600,1,0,0,0,598,596,1,0,0,0,598,
+		599,1,0,0,0,599,55,1,0,0,0,600,598,1,0,0,0,601,603,5,73,0,0,602,601,1,
+		0,0,0,603,606,1,0,0,0,604,602,1,0,0,0,604,605,1,0,0,0,605,607,1,0,0,0,
+		606,604,1,0,0,0,607,609,3,60,30,0,608,610,3,58,29,0,609,608,1,0,0,0,609,
+		610,1,0,0,0,610,57,1,0,0,0,611,612,7,11,0,0,612,645,3,60,30,0,613,615,
+		5,73,0,0,614,613,1,0,0,0,614,615,1,0,0,0,615,632,1,0,0,0,616,617,5,25,
+		0,0,617,618,3,60,30,0,618,619,5,20,0,0,619,620,3,60,30,0,620,633,1,0,0,
+		0,621,622,5,60,0,0,622,623,5,127,0,0,623,624,3,50,25,0,624,625,5,2,0,0,
+		625,633,1,0,0,0,626,627,5,69,0,0,627,630,3,60,30,0,628,629,5,42,0,0,629,
+		631,5,132,0,0,630,628,1,0,0,0,630,631,1,0,0,0,631,633,1,0,0,0,632,616,
+		1,0,0,0,632,621,1,0,0,0,632,626,1,0,0,0,633,645,1,0,0,0,634,636,5,65,0,
+		0,635,637,5,73,0,0,636,635,1,0,0,0,636,637,1,0,0,0,637,642,1,0,0,0,638,
+		643,5,74,0,0,639,640,5,37,0,0,640,641,5,48,0,0,641,643,3,60,30,0,642,638,
+		1,0,0,0,642,639,1,0,0,0,643,645,1,0,0,0,644,611,1,0,0,0,644,614,1,0,0,
+		0,644,634,1,0,0,0,645,59,1,0,0,0,646,651,3,62,31,0,647,648,5,9,0,0,648,
+		650,3,62,31,0,649,647,1,0,0,0,650,653,1,0,0,0,651,649,1,0,0,0,651,652,
+		1,0,0,0,652,61,1,0,0,0,653,651,1,0,0,0,654,659,3,64,32,0,655,656,7,12,
+		0,0,656,658,3,64,32,0,657,655,1,0,0,0,658,661,1,0,0,0,659,657,1,0,0,0,
+		659,660,1,0,0,0,660,63,1,0,0,0,661,659,1,0,0,0,662,667,3,66,33,0,663,664,
+		7,13,0,0,664,666,3,66,33,0,665,663,1,0,0,0,666,669,1,0,0,0,667,665,1,0,
+		0,0,667,668,1,0,0,0,668,65,1,0,0,0,669,667,1,0,0,0,670,672,7,12,0,0,671,
+		670,1,0,0,0,672,675,1,0,0,0,673,671,1,0,0,0,673,674,1,0,0,0,674,676,1,
+		0,0,0,675,673,1,0,0,0,676,680,3,70,35,0,677,679,3,68,34,0,678,677,1,0,
+		0,0,679,682,1,0,0,0,680,678,1,0,0,0,680,681,1,0,0,0,681,67,1,0,0,0,682,
+		680,1,0,0,0,683,684,5,126,0,0,684,685,3,52,26,0,685,686,5,13,0,0,686,690,
+		1,0,0,0,687,688,5,124,0,0,688,690,3,78,39,0,689,683,1,0,0,0,689,687,1,
+		0,0,0,690,69,1,0,0,0,691,782,3,76,38,0,692,782,7,14,0,0,693,695,5,27,0,
+		0,694,696,3,52,26,0,695,694,1,0,0,0,695,696,1,0,0,0,696,698,1,0,0,0,697,
+		699,3,72,36,0,698,697,1,0,0,0,699,700,1,0,0,0,700,698,1,0,0,0,700,701,
+		1,0,0,0,701,704,1,0,0,0,702,703,5,39,0,0,703,705,3,52,26,0,704,702,1,0,
+		0,0,704,705,1,0,0,0,705,706,1,0,0,0,706,707,5,41,0,0,707,782,1,0,0,0,708,
+		709,5,28,0,0,709,710,5,127,0,0,710,711,3,52,26,0,711,712,5,22,0,0,712,
+		713,3,20,10,0,713,714,5,2,0,0,714,782,1,0,0,0,715,716,5,21,0,0,716,718,
+		5,126,0,0,717,719,3,50,25,0,718,717,1,0,0,0,718,719,1,0,0,0,719,720,1,
+		0,0,0,720,782,5,13,0,0,721,722,5,72,0,0,722,736,5,127,0,0,723,724,3,52,
+		26,0,724,725,5,14,0,0,725,733,3,52,26,0,726,727,5,1,0,0,727,728,3,52,26,
+		0,728,729,5,14,0,0,729,730,3,52,26,0,730,732,1,0,0,0,731,726,1,0,0,0,732,
+		735,1,0,0,0,733,731,1,0,0,0,733,734,1,0,0,0,734,737,1,0,0,0,735,733,1,
+		0,0,0,736,723,1,0,0,0,736,737,1,0,0,0,737,738,1,0,0,0,738,782,5,2,0,0,
+		739,740,5,102,0,0,740,754,5,127,0,0,741,742,3,78,39,0,742,743,5,14,0,0,
+		743,751,3,52,26,0,744,745,5,1,0,0,745,746,3,78,39,0,746,747,5,14,0,0,747,
+		748,3,52,26,0,748,750,1,0,0,0,749,744,1,0,0,0,750,753,1,0,0,0,751,749,
+		1,0,0,0,751,752,1,0,0,0,752,755,1,0,0,0,753,751,1,0,0,0,754,741,1,0,0,
+		0,754,755,1,0,0,0,755,756,1,0,0,0,756,782,5,2,0,0,757,758,3,80,40,0,758,
+		768,5,127,0,0,759,769,5,131,0,0,760,765,3,74,37,0,761,762,5,1,0,0,762,
+		764,3,74,37,0,763,761,1,0,0,0,764,767,1,0,0,0,765,763,1,0,0,0,765,766,
+		1,0,0,0,766,769,1,0,0,0,767,765,1,0,0,0,768,759,1,0,0,0,768,760,1,0,0,
+		0,768,769,1,0,0,0,769,770,1,0,0,0,770,771,5,2,0,0,771,782,1,0,0,0,772,
+		775,3,78,39,0,773,774,5,125,0,0,774,776,3,78,39,0,775,773,1,0,0,0,775,
+		776,1,0,0,0,776,782,1,0,0,0,777,778,5,127,0,0,778,779,3,50,25,0,779,780,
+		5,2,0,0,780,782,1,0,0,0,781,691,1,0,0,0,781,692,1,0,0,0,781,693,1,0,0,
+		0,781,708,1,0,0,0,781,715,1,0,0,0,781,721,1,0,0,0,781,739,1,0,0,0,781,
+		757,1,0,0,0,781,772,1,0,0,0,781,777,1,0,0,0,782,71,1,0,0,0,783,784,5,119,
+		0,0,784,785,3,52,26,0,785,786,5,107,0,0,786,787,3,52,26,0,787,73,1,0,0,
+		0,788,801,3,78,39,0,789,790,5,127,0,0,790,795,3,78,39,0,791,792,5,1,0,
+		0,792,794,3,78,39,0,793,791,1,0,0,0,794,797,1,0,0,0,795,793,1,0,0,0,795,
+		796,1,0,0,0,796,798,1,0,0,0,797,795,1,0,0,0,798,799,5,2,0,0,799,801,1,
+		0,0,0,800,788,1,0,0,0,800,789,1,0,0,0,801,802,1,0,0,0,802,803,5,15,0,0,
+		803,805,1,0,0,0,804,800,1,0,0,0,804,805,1,0,0,0,805,806,1,0,0,0,806,807,
+		3,52,26,0,807,75,1,0,0,0,808,809,7,15,0,0,809,77,1,0,0,0,810,816,3,80,
+		40,0,811,816,5,40,0,0,812,816,5,72,0,0,813,816,5,78,0,0,814,816,5,102,
+		0,0,815,810,1,0,0,0,815,811,1,0,0,0,815,812,1,0,0,0,815,813,1,0,0,0,815,
+		814,1,0,0,0,816,79,1,0,0,0,817,818,7,16,0,0,818,81,1,0,0,0,116,93,96,100,
+		104,107,110,114,119,129,138,147,152,157,160,165,170,175,183,189,194,202,
+		208,210,215,220,228,232,236,244,253,258,263,267,272,277,281,285,287,290,
+		296,299,302,311,328,335,343,367,370,380,383,386,388,397,404,409,414,421,
+		425,428,436,444,449,453,458,463,467,471,475,480,487,489,494,498,503,505,
+		510,523,526,529,547,552,556,574,582,590,598,604,609,614,630,632,636,642,
+		644,651,659,667,673,680,689,695,700,704,718,733,736,751,754,765,768,775,
+		781,795,800,804,815
 	};
 
 	public static readonly ATN _ATN =
