@@ -8,6 +8,17 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 configuration=${CHAOS_CONFIGURATION:-Release}
 [ -n "${CHAOS_NO_BUILD:-}" ] || dotnet build tests/Chaos -c "$configuration" --nologo -v q
 program=artifacts/bin/Chaos/${configuration,,}/Platform.Chaos.dll
+# The pipeline campaign starts with an upgrade. Its first release is built here, because a namespace has no network.
+if [ "${1:-}" = pipeline ] && [ -z "${CHAOS_PREVIOUS:-}" ]; then
+  release=4902c4f
+  export CHAOS_PREVIOUS=$PWD/artifacts/publish/$release/platform
+  if [ ! -x "$CHAOS_PREVIOUS" ]; then
+    source=$(mktemp -d)
+    git archive $release | tar -x -C "$source"
+    dotnet publish "$source/src/Platform" -c Release --use-current-runtime -o "${CHAOS_PREVIOUS%/*}" -v q
+    rm -rf "$source"
+  fi
+fi
 if ! unshare --net --mount --pid --fork --mount-proc true 2>/dev/null; then
   echo "no namespaces here: faults of the network and of mounted disks are skipped" >&2
   exec dotnet "$program" "$@"

@@ -12,6 +12,8 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
 
     private string Output => kafka.PathOf($"{_name}.txt");
 
+    private (string, string) AllowedFiles => ("connector.allowed.paths", Path.GetDirectoryName(Output)!);
+
     [Theory]
     [InlineData("disabled")]
     [InlineData("enabled")]
@@ -76,7 +78,7 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
         await kafka.Admin.CreateTopicsAsync([new NewTopic(_name, 1, 1) { Configs = limit }]).ThrowIfAnyFailed();
         await File.WriteAllLinesAsync(Output, [new('a', 600), new('b', 2_000), new('c', 600)]);
         await using var worker =
-            await TestWorker.StartAsync(kafka.NewCluster(("exactly.once.source.support", exactlyOnce)));
+            await TestWorker.StartAsync(kafka.NewCluster(AllowedFiles, ("exactly.once.source.support", exactlyOnce)));
 
         await worker.PutAsync(_name, FileSource(("value.converter", "StringConverter")));
 
@@ -89,7 +91,7 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
     public async Task A_registry_that_rejects_requests_fails_a_tolerant_task_without_a_skipped_record()
     {
         await File.WriteAllLinesAsync(Output, ["valid"]);
-        await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster(AllowedFiles));
         var wrongUrl = $"{worker.Http.BaseAddress}";
 
         await worker.PutAsync(_name,

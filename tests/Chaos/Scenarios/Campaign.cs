@@ -1,4 +1,5 @@
 using System.Globalization;
+using Platform.Chaos.Pipeline;
 using Platform.Chaos.Reporting;
 
 namespace Platform.Chaos.Scenarios;
@@ -15,15 +16,23 @@ public static class Campaign
         if (words is ["help"])
         {
             Console.WriteLine($"{Help}\n{string.Join('\n', Catalogue.All.Select(scenario => $"  {scenario.Name,-22}{scenario.About}"))}");
+            Console.WriteLine($"  {PipelineCampaign.Name,-22}{PipelineCampaign.About}");
             return 0;
         }
-        var scenarios = Catalogue.Find(words.ElementAtOrDefault(0) ?? "short");
+        var isPipeline = words is [PipelineCampaign.Name, ..];
+        var scenarios = isPipeline ? [] : Catalogue.Find(words.ElementAtOrDefault(0) ?? "short");
         if (args.Contains("--secured"))
             scenarios = [.. scenarios.Select(static scenario => scenario with { Shape = scenario.Shape with { IsSecured = true } })];
         var minutes = double.Parse(words.ElementAtOrDefault(1) ?? "0.5", CultureInfo.InvariantCulture);
         var seed = int.Parse(Option(args, "--seed") ?? $"{Random.Shared.Next(1_000_000)}", CultureInfo.InvariantCulture);
         var folder = Directory.CreateTempSubdirectory("platform-chaos-").FullName;
         Console.WriteLine($"seed {seed}, histories and logs in {folder}");
+        if (isPipeline)
+        {
+            await PipelineCampaign.RunAsync(TimeSpan.FromMinutes(minutes), seed, folder);
+            Directory.Delete(folder, recursive: true);
+            return 0;
+        }
         var page = Option(args, "--report") ?? Path.Combine(folder, "report.md");
         var results = await RunAsync(scenarios, TimeSpan.FromMinutes(minutes) / scenarios.Count, seed, folder, page);
         Console.WriteLine(await File.ReadAllTextAsync(page));

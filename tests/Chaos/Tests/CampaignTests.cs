@@ -15,10 +15,15 @@ public sealed class CampaignTests
     [Trait("Suite", "Slow")]
     public Task The_checker_sees_the_loss_of_acks_1_with_unclean_elections() => RunAsync("control-unclean", minutes: "0.05");
 
-    private static Task RunAsync(string scenario, string minutes) =>
+    [Fact, Requires(Need.Databases)]
+    [Trait("Suite", "Long")]
+    public Task A_pipeline_has_the_right_totals_or_fails_with_the_cause_after_each_action_of_an_operator() =>
+        RunAsync("pipeline", minutes: "20", TimeSpan.FromMinutes(35));
+
+    private static Task RunAsync(string scenario, string minutes, TimeSpan? limit = null) =>
         new TestCommand(Repository.PathOf("chaos.sh"), scenario, minutes, "--seed", "1")
         {
             Variables = ["CHAOS_NO_BUILD=1", $"CHAOS_CONFIGURATION={Artifacts.Configuration}"],
-            Timeout = Limit,
+            Timeout = limit ?? Limit,
         }.SucceedAsync();
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Platform.Protocol;
 using Platform.Sql.Planning;
 using Platform.Streams.State;
@@ -12,6 +13,9 @@ namespace Platform.Sql.Tests.Planning;
 /// </summary>
 public sealed class StateFormatTests : PlanningTest
 {
+    /// <summary>The sequence number of a BY_OFFSET function, which comes from the clock.</summary>
+    private const string SequenceNumber = "(?<=0B0403)([89A-F].){8}[0-7].";
+
     private static readonly string[] Queries =
     [
         """
@@ -48,12 +52,11 @@ public sealed class StateFormatTests : PlanningTest
             var query = QueryCompiler.Compile(definition with { PlanVersion = version }, "app", null, Sql.Errors.Add);
             lines.Add($"{StateLayout.Of(query)}");
             lines.AddRange(Streams.Runtime.InternalTopicSetup.NamesOf(query.Topology.Plan));
-            lines.AddRange(EntriesOf(query));
+            lines.AddRange(EntriesOf(query).Select(static entry => Regex.Replace(entry, SequenceNumber, "-clock-")));
             await Sql.ExecuteAsync($"DROP {definition.Sink.Kind} q DELETE TOPIC;");
         }
 
         var file = Repository.PathOf("tests/Sql.Tests/Planning/state-format.txt");
-        if (!File.Exists(file)) File.WriteAllLines(file, lines); //TEMP
         Assert.Equal(await File.ReadAllLinesAsync(file), lines);
     }
 
