@@ -51,7 +51,8 @@ internal sealed class RecordStream(HttpContext context, ProduceTarget target, st
         if (_reader.IsAtEnd)
         {
             await AnswerAsync(sent);
-            await Output.FlushAsync(Aborted);
+            // A flush would send the end of the chunked body in a packet of its own.
+            await context.Response.CompleteAsync();
             return;
         }
         context.Response.SetStreamHeaders(MediaTypes.Json);
