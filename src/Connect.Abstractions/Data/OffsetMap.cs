@@ -4,19 +4,26 @@ namespace Platform.Connect;
 public sealed class OffsetMap : IEquatable<OffsetMap>
 {
     private readonly (string Name, Value Value)[] _entries;
+    private readonly OffsetMap? _base;
 
     /// <summary>Creates a map. The array is not copied.</summary>
     public OffsetMap(params (string Name, Value Value)[] entries) => _entries = entries;
 
+    /// <summary>Adds entries with new names to a map. Few offsets are ever read, so nothing is copied yet.</summary>
+    internal OffsetMap(OffsetMap shared, (string Name, Value Value)[] entries)
+        : this(entries) => _base = shared;
+
     /// <summary>The entries.</summary>
-    public IReadOnlyList<(string Name, Value Value)> Entries => _entries;
+    public IReadOnlyList<(string Name, Value Value)> Entries => All;
+
+    private (string Name, Value Value)[] All => _base is null ? _entries : field ??= [.. _base.All, .. _entries];
 
     /// <summary>Gets an entry, or <see cref="Value.Absent"/>.</summary>
     public Value this[string name]
     {
         get
         {
-            foreach (var entry in _entries)
+            foreach (var entry in All)
             {
                 if (entry.Name == name)
                     return entry.Value;
@@ -30,9 +37,9 @@ public sealed class OffsetMap : IEquatable<OffsetMap>
     {
         if (ReferenceEquals(this, other))
             return true;
-        if (other is null || other._entries.Length != _entries.Length)
+        if (other is null || other.All.Length != All.Length)
             return false;
-        foreach (var (name, value) in _entries)
+        foreach (var (name, value) in All)
         {
             if (other[name] != value)
                 return false;
@@ -47,11 +54,11 @@ public sealed class OffsetMap : IEquatable<OffsetMap>
     public override int GetHashCode()
     {
         var sum = 0;
-        foreach (var entry in _entries)
+        foreach (var entry in All)
             sum += entry.GetHashCode();
         return sum;
     }
 
     /// <inheritdoc/>
-    public override string ToString() => $"{{{string.Join(", ", _entries.Select(entry => $"{entry.Name}={entry.Value}"))}}}";
+    public override string ToString() => $"{{{string.Join(", ", All.Select(entry => $"{entry.Name}={entry.Value}"))}}}";
 }

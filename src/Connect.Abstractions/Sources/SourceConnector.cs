@@ -20,4 +20,10 @@ public abstract class SourceConnector : Connector
     /// <exception cref="ConnectException">An offset is invalid.</exception>
     public virtual ValueTask<bool> AlterOffsetsAsync(
         PluginContext context, IReadOnlyDictionary<OffsetMap, OffsetMap?> offsets, CancellationToken cancellation) => new(false);
+
+    /// <summary>Checks a signal before the worker stores it, and describes its effect for the user.</summary>
+    /// <exception cref="ConnectException">The signal is invalid.</exception>
+    internal virtual Task<string> CheckSignalAsync(
+        PluginContext context, string json, CancellationToken cancellation) =>
+        throw new ConnectException("Only change capture connectors accept signals.");
 }

@@ -35,4 +35,12 @@ public abstract class SourceTaskContext(PluginContext plugin)
     /// <summary>Aborts the transaction after a record of the current poll. Its records are dropped, but their offsets are stored.
     /// It has an effect only with <c>transaction.boundary=connector</c>.</summary>
     public abstract void AbortTransactionAfter(SourceRecord record);
+
+    /// <summary>Returns the signal that follows the one with this id. Any thread may call it.</summary>
+    internal virtual SourceSignal? SignalAfter(string? id) => null;
+
+    /// <summary>Reports the size of the log that the source keeps for the task. Any thread may call it.</summary>
+    internal virtual void ReportRetainedBytes(long? bytes)
+    {
+    }
 }

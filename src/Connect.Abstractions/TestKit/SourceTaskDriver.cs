@@ -14,6 +14,7 @@ public sealed class SourceTaskDriver : IAsyncDisposable
     private readonly List<DataException> _errors = [];
     private readonly Dictionary<OffsetMap, OffsetMap> _uncommitted = [];
     private readonly Dictionary<OffsetMap, OffsetMap> _committed = [];
+    private volatile SourceSignal[] _signals = [];
     private SourceTask? _task;
     private long _nextOffset;
     private bool _isCommitRequested;
@@ -39,6 +40,9 @@ public sealed class SourceTaskDriver : IAsyncDisposable
 
     /// <summary>The errors that the task has reported with <c>errors.tolerance=all</c>.</summary>
     public IReadOnlyList<DataException> Errors => _errors;
+
+    /// <summary>The size of the log that the task has last reported.</summary>
+    internal long? RetainedBytes { get; private set; }
 
     private SourceTask Running => _task ?? throw new InvalidOperationException($"Call {nameof(StartAsync)} first.");
 
@@ -105,6 +109,14 @@ public sealed class SourceTaskDriver : IAsyncDisposable
             await task.DisposeAsync();
     }
 
+    /// <summary>Checks and sends a signal, as the REST API does.</summary>
+    internal async Task<string> SignalAsync(string json)
+    {
+        var effect = await _connector.CheckSignalAsync(_context, json, CancellationToken.None);
+        _signals = [.. _signals, new SourceSignal($"{_signals.Length}", json)];
+        return effect;
+    }
+
     private async Task FetchAsync(CancellationToken cancellation)
     {
         if (Interlocked.Exchange(ref _isCommitRequested, false))
@@ -148,6 +160,10 @@ public sealed class SourceTaskDriver : IAsyncDisposable
             TaskDriver.ThrowUnlessTolerated(Config, error);
             driver._errors.Add(error);
         }
+
+        internal override SourceSignal? SignalAfter(string? id) => SourceSignal.After(driver._signals, id);
+
+        internal override void ReportRetainedBytes(long? bytes) => driver.RetainedBytes = bytes;
 
         // The driver has no transactions, like a worker without exactly-once support.
         public override void CommitTransactionAfter(SourceRecord record)

@@ -141,12 +141,24 @@ internal static partial class CaptureKeys
 
     /// <summary>Declares patterns that ignore letter case, as all of Debezium's do.</summary>
     public static ConfigKey<IReadOnlyList<Regex>> Names(string name, string documentation, params string[] aliases) =>
-        ConfigKey.List(name, documentation).Select<IReadOnlyList<Regex>>(patterns => [.. patterns.Select(NamePattern)]) with { Aliases = aliases };
+        new(name, ConfigType.List, documentation, text => [.. SplitPatterns(text ?? "").Select(NamePattern)])
+        {
+            Default = "",
+            Aliases = aliases,
+        };
 
     public static Regex NamePattern(string pattern) => JavaPattern.Whole("(?i)" + pattern);
 
     [GeneratedRegex("[^a-zA-Z0-9._-]")]
     public static partial Regex InvalidTopicCharacter();
+
+    // A comma after a backslash belongs to the pattern, as in \d{1\,3}.
+    private static IEnumerable<string> SplitPatterns(string text) => ListedPattern().Matches(text)
+        .Select(match => match.Value.Replace("\\,", ",", StringComparison.Ordinal).Trim())
+        .Where(pattern => pattern.Length > 0);
+
+    [GeneratedRegex(@"(\\.|[^,])+")]
+    private static partial Regex ListedPattern();
 
     private static ConfigKey<string> NameAdjustment(string name, string subject) =>
         ConfigKey.Choice(name, $"How to replace characters that Avro does not allow in {subject} names.", "none", "none", "avro", "avro_unicode");
@@ -154,6 +166,6 @@ internal static partial class CaptureKeys
     private static string[] SplitAtSemicolons(string text) => text.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     private static (Regex, Regex[]) ParseKeyColumns(string entry) => entry.Split(':', StringSplitOptions.TrimEntries) is [var table, var columns]
-        ? (NamePattern(table), [.. columns.Split(',', StringSplitOptions.TrimEntries).Select(NamePattern)])
+        ? (NamePattern(table), [.. SplitPatterns(columns).Select(NamePattern)])
         : throw new FormatException("Each entry must have the form schema.table:column,column");
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Platform.Connectors.ChangeCapture.Incremental;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture;
@@ -10,6 +11,7 @@ internal sealed class CaptureSettings
     private readonly NameFilter _schemas;
     private readonly NameFilter _tables;
     private readonly NameFilter _snapshotTables;
+    private readonly HashSet<string> _signalTables = new(StringComparer.OrdinalIgnoreCase);
     private readonly string _delimiter;
     private readonly string _schemaNames;
     private readonly string _fieldNames;
@@ -31,6 +33,8 @@ internal sealed class CaptureSettings
         _schemas = schemas;
         _tables = new NameFilter(config, CaptureKeys.IncludeTables, CaptureKeys.ExcludeTables);
         _snapshotTables = new NameFilter(config, CaptureKeys.SnapshotTables);
+        if (SignalKeys.IsEnabled(config, SignalKeys.TableChannel))
+            _signalTables.UnionWith(config.Get(SignalKeys.Tables).Select(TableId.Unquote));
         _delimiter = config.Get(CaptureKeys.TopicDelimiter);
         _schemaNames = config.Get(CaptureKeys.SchemaNames);
         _fieldNames = config.Get(CaptureKeys.SanitizeFieldNames) && !config.IsSet(CaptureKeys.FieldNames) ? "avro" : config.Get(CaptureKeys.FieldNames);
@@ -63,6 +67,11 @@ internal sealed class CaptureSettings
     public bool CapturesSchema(string schema) => _schemas.Allows(schema);
 
     public bool Captures(TableId table) => _schemas.Allows(table.Schema) && _tables.Allows(table.ToString());
+
+    public bool IsSignalTable(TableId table) => _signalTables.Contains(table.ToString());
+
+    /// <summary>Whether the task needs the changes of a table, for events or for signals.</summary>
+    public bool Follows(TableId table) => Captures(table) || IsSignalTable(table);
 
     public bool Snapshots(TableId table) => Captures(table) && _snapshotTables.Allows(table.ToString());
 

@@ -17,6 +17,8 @@ internal sealed class CapturedTable
         _columns = [.. columns];
         Id = id;
         Name = id.ToString();
+        HasEvents = settings.Captures(id);
+        HasSignals = settings.IsSignalTable(id);
         Topic = settings.TopicName(settings.Prefix, id.Schema, id.Name);
         foreach (var column in columns.Where(column => column.Type is null && settings.Columns.Allows($"{id}.{column.Name}")))
         {
@@ -35,11 +37,22 @@ internal sealed class CapturedTable
 
     public string Topic { get; }
 
+    /// <summary>False for a signal table that the include and exclude lists omit.</summary>
+    public bool HasEvents { get; }
+
+    public bool HasSignals { get; }
+
+    /// <summary>The places of the record key's columns in a raw row.</summary>
+    public IEnumerable<int> KeyIndexes => _key.Select(member => member.Index);
+
     public Schema? KeySchema { get; }
 
     public Schema RowSchema { get; private set; }
 
     public Schema EnvelopeSchema { get; private set; }
+
+    /// <summary>Whether records have a column. A snapshot must not need the privilege to read the others.</summary>
+    public bool Uses(int column) => _key.Concat(_row).Any(member => member.Index == column);
 
     public SchemaAndValue Key(Value[] raw) => KeySchema is null ? SchemaAndValue.Null : new(KeySchema, KeySchema.NewStruct(Convert(_key, raw)));
 

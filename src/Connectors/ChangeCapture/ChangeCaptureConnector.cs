@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Platform.Connectors.ChangeCapture.Incremental;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture;
@@ -12,9 +13,10 @@ public abstract class ChangeCaptureConnector : SourceConnector
     {
     }
 
-    public override IReadOnlyList<ConfigKey> ConfigKeys => [.. ConfigKey.DeclaredIn(typeof(CaptureKeys)), .. OwnKeys];
+    public override IReadOnlyList<ConfigKey> ConfigKeys =>
+        [.. ConfigKey.DeclaredIn(typeof(CaptureKeys)), .. OwnKeys, .. ConfigKey.DeclaredIn(typeof(SignalKeys))];
 
-    public override IReadOnlyList<string> ConfigPrefixes => ColumnMasks.Prefixes;
+    public override IReadOnlyList<string> ConfigPrefixes => [.. ColumnMasks.Prefixes, SignalKeys.ConsumerPrefix];
 
     private protected abstract IReadOnlyList<ConfigKey> OwnKeys { get; }
 
@@ -27,6 +29,8 @@ public abstract class ChangeCaptureConnector : SourceConnector
 
     public override async ValueTask<IReadOnlyList<ConfigException>> ValidateAsync(PluginContext context, CancellationToken cancellation)
     {
+        if (SignalKeys.IsEnabled(context.Config, SignalKeys.TopicChannel))
+            _ = SignalTopic.OptionsOf(context);
         try
         {
             await CheckAsync(context, cancellation);
@@ -42,9 +46,40 @@ public abstract class ChangeCaptureConnector : SourceConnector
     public override ValueTask<bool> AlterOffsetsAsync(PluginContext context, IReadOnlyDictionary<OffsetMap, OffsetMap?> offsets, CancellationToken cancellation)
     {
         foreach (var offset in offsets.Values.OfType<OffsetMap>())
+        {
             CheckOffset(offset);
+            _ = new SnapshotProgress(offset);
+        }
         return new(true);
     }
+
+    internal override async Task<string> CheckSignalAsync(
+        PluginContext context, string json, CancellationToken cancellation)
+    {
+        if (context.Config.Get(CaptureKeys.Snapshot) == SnapshotMode.InitialOnly)
+            throw new ConnectException($"Signals need a connector that streams. Change {CaptureKeys.Snapshot.Name}.");
+        try
+        {
+            var signal = Signal.Parse(json);
+            if (signal.Type == Signal.Execute)
+                return await CheckSnapshotAsync(context, signal, cancellation);
+            _ = signal.StoppedTables();
+            return $"Sent the signal {signal.Type}.";
+        }
+        catch (FormatException error)
+        {
+            throw new ConnectException($"{error.Message.TrimEnd('.')}.", error);
+        }
+        catch (Exception error) when (DatabaseErrors.IsFromDatabase(error))
+        {
+            throw DatabaseErrors.Explain(error, "The database");
+        }
+    }
+
+    /// <summary>Connects to the database, and runs the <see cref="SignalCheck"/>.</summary>
+    private protected virtual Task<string> CheckSnapshotAsync(
+        PluginContext context, Signal signal, CancellationToken cancellation) =>
+        throw new ConnectException("This connector does not support incremental snapshots.");
 
     /// <summary>Throws a <see cref="ConnectException"/> if a task could not start at the offset.</summary>
     private protected abstract void CheckOffset(OffsetMap offset);

@@ -36,12 +36,18 @@ internal sealed class EventWriter
 
     public IReadOnlyList<ConnectHeader> Headers { get; }
 
+    /// <summary>The latest offset, without <see cref="Progress"/>.</summary>
+    public OffsetMap Position { get; set; } = new();
+
+    /// <summary>The entries that an incremental snapshot adds to each offset.</summary>
+    public (string Name, Value Value)[] Progress { get; set; } = [];
+
     public long NowMs => _settings.Plugin.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public void Advance(OffsetMap offset) => Queue.Advance(_settings.Partition, offset);
+    public void Advance(OffsetMap offset) => Queue.Advance(_settings.Partition, MoveTo(offset));
 
     /// <summary>Stores an offset before any further record is produced.</summary>
-    public void Checkpoint(OffsetMap offset) => Queue.Checkpoint(_settings.Partition, offset);
+    public void Checkpoint(OffsetMap offset) => Queue.Checkpoint(_settings.Partition, MoveTo(offset));
 
     public void Begin(ILogPosition position)
     {
@@ -103,7 +109,15 @@ internal sealed class EventWriter
 
     public void Add(string topic, SchemaAndValue key, SchemaAndValue value, OffsetMap? offset, IReadOnlyList<ConnectHeader> headers, int size = 0) =>
         Queue.Add(
-            new SourceRecord { Topic = topic, Key = key, Value = value, Headers = headers, SourcePartition = _settings.Partition, SourceOffset = offset },
+            new SourceRecord
+            {
+                Topic = topic,
+                Key = key,
+                Value = value,
+                Headers = headers,
+                SourcePartition = _settings.Partition,
+                SourceOffset = offset is null ? null : MoveTo(offset),
+            },
             size);
 
     public void Report(DataException error)
@@ -115,9 +129,15 @@ internal sealed class EventWriter
             _settings.Plugin.Logger.LogWarning("A row was skipped: {Reason}", error.Message);
     }
 
+    private OffsetMap MoveTo(OffsetMap offset)
+    {
+        Position = offset;
+        return Progress.Length == 0 ? offset : new OffsetMap(offset, Progress);
+    }
+
     private void Write(Change change, ILogPosition position)
     {
-        if (_skipped.Contains(change.OtherKey is null ? change.Operation : "u"))
+        if (!change.Table.HasEvents || _skipped.Contains(change.OtherKey is null ? change.Operation : "u"))
             return;
         var offset = position.OffsetAfter(change is { Operation: "c", OtherKey: not null } ? ChangeStep.NewKey : ChangeStep.Event);
         try

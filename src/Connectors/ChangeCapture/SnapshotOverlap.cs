@@ -27,10 +27,10 @@ internal sealed class SnapshotOverlap(DbConnection connection, CaptureSettings s
     {
         if (IsEmpty || !settings.Snapshots(table.Captured.Id))
             return false;
-        if (IsAfterAnyMark(table.Captured))
+        if (WasUnread(table.Captured))
             return true;
-        var mark = resumptions.Find(resumption => resumption.After.Table == table.Captured.Name)?.After;
-        if (mark is null || mark.Key.Length == 0 || mark.Key.Length != table.Key.Count || table.Key.Any(column => row[column].IsNull))
+        var mark = resumptions[0].After;
+        if (!mark.IsWithin(table) || mark.HasAbandoned(mark.Table) || table.Key.Any(column => row[column].IsNull))
             return false;
         return await table.IsAfterAsync(connection, [.. table.Key.Select(column => SourceTable.KeyText(row[column]))], mark.Key, cancellation);
     }
@@ -40,7 +40,7 @@ internal sealed class SnapshotOverlap(DbConnection connection, CaptureSettings s
     {
         if (IsEmpty || !settings.Snapshots(table.Id))
             return false;
-        if (IsAfterAnyMark(table))
+        if (WasUnread(table))
             return true;
         // The event also removes the rows that were read later, so all further changes must be delivered.
         if (resumptions.Exists(resumption => resumption.After.Table == table.Name))
@@ -48,5 +48,10 @@ internal sealed class SnapshotOverlap(DbConnection connection, CaptureSettings s
         return false;
     }
 
-    private bool IsAfterAnyMark(CapturedTable table) => resumptions.Exists(resumption => string.CompareOrdinal(table.Name, resumption.After.Table) > 0);
+    // The first remaining resumption is the first one after the current transaction.
+    private bool WasUnread(CapturedTable table)
+    {
+        var mark = resumptions[0].After;
+        return mark.Table != table.Name && !mark.HasCompleted(table.Name) && !mark.HasAbandoned(table.Name);
+    }
 }

@@ -11,6 +11,20 @@ internal abstract record SourceTable(CapturedTable Captured, IReadOnlyList<strin
     /// <summary>Prints a raw key value for an offset.</summary>
     public static string KeyText(Value raw) => raw.Kind == ValueKind.Bytes ? Convert.ToHexString(raw.AsBytes().Span) : raw.ToString();
 
+    /// <summary>Returns the place of a column in a raw row, or -1.</summary>
+    public int IndexOf(string column)
+    {
+        for (var index = 0; index < Columns.Count; index++)
+        {
+            if (Columns[index] == column)
+                return index;
+        }
+        return -1;
+    }
+
+    /// <summary>Describes the sort order of columns. A stored key is valid only while this stays the same.</summary>
+    public virtual string OrderOf(IEnumerable<int> columns) => string.Join(',', columns.Select(at => Columns[at]));
+
     /// <summary>Whether one key sorts after another. Only the server knows the order of every type and collation.</summary>
     public abstract Task<bool> IsAfterAsync(DbConnection connection, string[] key, string[] other, CancellationToken cancellation);
 }

@@ -5,6 +5,8 @@ namespace Platform.Connectors.Databases;
 /// <param name="Name">The name within the schema.</param>
 internal sealed record TableId(string Schema, string Name)
 {
+    public static string Unquote(string name) => string.Concat(name.Where(character => character is not ('"' or '`')));
+
     public string Quoted(char mark = '"') =>
         Schema.Length == 0 ? SqlCommands.Quote(Name, mark) : $"{SqlCommands.Quote(Schema, mark)}.{SqlCommands.Quote(Name, mark)}";
 

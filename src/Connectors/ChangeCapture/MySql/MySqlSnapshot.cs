@@ -37,7 +37,8 @@ internal sealed class MySqlSnapshot(MySqlConnection connection, MySqlCatalog cat
         var writer = new SnapshotWriter(events, position.Offset, mark, Source);
         writer.Begin();
         var captured = await catalog.ListAsync(cancellation);
-        var tables = captured.FindAll(table => settings.Snapshot != SnapshotMode.NoData && settings.Snapshots(table) && writer.IsPending(table));
+        var tables = captured.FindAll(table => settings.Snapshot != SnapshotMode.NoData && settings.Snapshots(table));
+        tables = writer.Plan(tables, table => table);
         // The metadata locks last until the commit, and keep the tables from being altered.
         foreach (var table in tables)
             await connection.ExecuteAsync($"SELECT 1 FROM {table.Quoted('`')} LIMIT 0", cancellation);

@@ -30,7 +30,8 @@ internal sealed class PostgresSnapshot(NpgsqlConnection connection, CaptureSetti
         writer.Begin();
 
         var tables = (await _catalog.ListAsync(cancellation)).FindAll(table =>
-            settings.Snapshots(table.Id) && (isViaRoot ? !table.IsPartition : !table.IsPartitioned) && writer.IsPending(table.Id));
+            settings.Snapshots(table.Id) && (isViaRoot ? !table.IsPartition : !table.IsPartitioned));
+        tables = writer.Plan(tables, table => table.Id);
         // A table that is rewritten after the transaction has started would appear empty.
         foreach (var table in tables)
             await connection.ExecuteAsync($"LOCK TABLE {From(table)} IN ACCESS SHARE MODE", cancellation);
