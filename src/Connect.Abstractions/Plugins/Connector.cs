@@ -33,4 +33,7 @@ public abstract class Connector : Plugin
 
     /// <summary>The retries of this connector and its tasks.</summary>
     public virtual RetryPolicy Retries(Config config) => RetryPolicy.Default;
+
+    /// <summary>Describes valid configs whose values do not have the effect that users expect.</summary>
+    internal virtual IEnumerable<string> Warnings(Config config) => [];
 }

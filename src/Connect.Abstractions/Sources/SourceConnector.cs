@@ -25,5 +25,5 @@ public abstract class SourceConnector : Connector
     /// <exception cref="ConnectException">The signal is invalid.</exception>
     internal virtual Task<string> CheckSignalAsync(
         PluginContext context, string json, CancellationToken cancellation) =>
-        throw new ConnectException("Only change capture connectors accept signals.");
+        throw new ConnectException(SourceSignal.Unsupported);
 }

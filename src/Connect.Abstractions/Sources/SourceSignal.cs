@@ -5,6 +5,8 @@ namespace Platform.Connect;
 /// <param name="Json">The body of the REST request.</param>
 internal sealed record SourceSignal(string Id, string Json)
 {
+    public const string Unsupported = "Only change capture connectors accept signals and take snapshots.";
+
     /// <summary>Returns the signal after the one with an id, or the first if the list has no such id.</summary>
     public static SourceSignal? After(IReadOnlyList<SourceSignal> signals, string? id)
     {

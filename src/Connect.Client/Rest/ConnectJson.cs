@@ -11,6 +11,7 @@ namespace Platform.Connect.Rest;
 [JsonSerializable(typeof(IReadOnlyDictionary<string, ActiveTopicsInfo>))]
 [JsonSerializable(typeof(IReadOnlyList<TaskInfo>))]
 [JsonSerializable(typeof(ConnectorOffsetList))]
+[JsonSerializable(typeof(SignalRequest))]
 [JsonSerializable(typeof(OperationMessage))]
 [JsonSerializable(typeof(IReadOnlyList<PluginSummary>))]
 [JsonSerializable(typeof(IReadOnlyList<ConfigKeyInfo>))]

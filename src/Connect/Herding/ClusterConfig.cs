@@ -31,6 +31,12 @@ internal sealed record ClusterConfig
     /// <summary>Target states are kept apart because the initial state of a connector is written before its configs.</summary>
     private ImmutableDictionary<string, TargetState> Targets { get; init; } = [];
 
+    /// <summary>Signals are kept apart because compaction can leave them before their connector's record.</summary>
+    private ImmutableDictionary<string, SourceSignal[]> Signals { get; init; } = [];
+
+    /// <summary>The signals that were sent to a connector, oldest first.</summary>
+    public IReadOnlyList<SourceSignal> SignalsOf(string connector) => Signals.GetValueOrDefault(connector, []);
+
     public bool Contains(WorkItem item) =>
         Connectors.TryGetValue(item.Connector, out var connector)
         && (!item.IsTask || (connector.Target != TargetState.Stopped && item.Task < connector.Tasks.Configs.Count));
@@ -75,6 +81,8 @@ internal sealed record ClusterConfig
             return SetConnector(connector, json, offset);
         if (NameAfter(ConfigRecords.TargetStatePrefix) is { } targeted)
             return SetTarget(targeted, json, offset);
+        if (NameAfter(ConfigRecords.SignalPrefix)?.Split('-', 2) is [var id, var signalled])
+            return SetSignal(signalled, id, entry.Value);
         if (json is not { } value)
             return this;
         if (NameAfter(ConfigRecords.TaskPrefix) is { } name && WorkItem.ParseTask(name) is { } task)
@@ -109,6 +117,13 @@ internal sealed record ClusterConfig
             return changed;
         var restarts = (target == TargetState.Stopped) != (connector.Target == TargetState.Stopped);
         return changed.Replace(connector with { Target = target, Version = restarts ? offset : connector.Version }, offset);
+    }
+
+    private ClusterConfig SetSignal(string name, string id, string? json)
+    {
+        var others = SignalsOf(name).Where(signal => signal.Id != id);
+        SourceSignal[] signals = json is null ? [.. others] : [.. others, new SourceSignal(id, json)];
+        return this with { Signals = signals.Length == 0 ? Signals.Remove(name) : Signals.SetItem(name, signals) };
     }
 
     private ClusterConfig CommitTasks(string name, int count, bool isNative, long offset)

@@ -26,6 +26,9 @@ internal static class ConfigRecords
     public const string RestartPrefix = "restart-connector-";
     public const string LoggerPrefix = "logger-cluster-";
 
+    /// <summary>The id of a signal and its connector follow. Java workers log these records and skip them.</summary>
+    public const string SignalPrefix = "signal-";
+
     /// <summary>Marks task configs that a Platform connector has generated.</summary>
     public const string NativeTasks = "native";
 
@@ -54,6 +57,12 @@ internal static class ConfigRecords
         RestartPrefix + request.Connector,
         $$"""{"include-tasks":{{(Value)request.IncludesTasks}},"only-failed":{{(Value)request.IsOnlyFailed}}}""",
         request.Task?.ToString(CultureInfo.InvariantCulture));
+
+    public static StateEntry Signal(string connector, SourceSignal signal) =>
+        new($"{SignalPrefix}{signal.Id}-{connector}", signal.Json);
+
+    public static StateEntry[] SignalDeletions(string connector, IEnumerable<SourceSignal> signals) =>
+        [.. signals.Select(signal => Signal(connector, signal) with { Value = null })];
 
     public static StateEntry LoggerLevel(string logger, string level) => new(LoggerPrefix + logger, $$"""{"level":{{JavaJson.Quote(level)}}}""");
 

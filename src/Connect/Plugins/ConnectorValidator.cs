@@ -59,8 +59,8 @@ internal sealed class ConnectorValidator(ConnectorSetup setup)
         return [.. unused.Concat(setup.IgnoredClientProperties).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Describes the unused configs whose names are close to that of a config that is not set.</summary>
-    public IReadOnlyList<string> FindMisspelled()
+    /// <summary>Describes the configs that have no effect. Call it after a validation.</summary>
+    public IReadOnlyList<string> FindWarnings()
     {
         var unused = FindUnused();
         var unset = _keys.Concat(setup.Connector.ConfigKeys).Select(key => key.Name).Except(Config.Values.Keys).ToList();
@@ -69,7 +69,11 @@ internal sealed class ConnectorValidator(ConnectorSetup setup)
         {
             if (PropertyNames.Nearest(name, unset) is { } intended)
                 warnings.Add($"{name} is not a known config and has no effect. Did you mean {intended}?");
+            else
+                warnings.Add($"{name} is not supported and has no effect. Remove it.");
         }
+        if (_errors.Count == 0)
+            warnings.AddRange(setup.Connector.Warnings(Config));
         return warnings;
     }
 

@@ -36,6 +36,7 @@ internal sealed class ConnectServer : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(Listen);
         builder.Services.AddOpenApi(Documentation.Name, SingleDocument.Configure)
             .AddSingleton(rest).AddSingleton(Worker).AddSingleton(Operations)
+            .AddSingleton(new SignalOperations(Worker))
             .AddSingleton(new OffsetOperations(Worker))
             .AddSingleton(new ConnectorViews(Worker, Operations, rest.Get(RestKeys.MaskSecrets)));
         builder.Services.ConfigureHttpJsonOptions(json =>

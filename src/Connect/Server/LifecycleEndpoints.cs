@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.HttpResults;
+using Platform.Api.Http;
 using Platform.Connect.Herding;
 using Platform.Connect.Rest;
 using Platform.Connect.Workers;
@@ -19,6 +20,16 @@ internal static class LifecycleEndpoints
         connector.MapPost("/tasks/{task:int}/restart", RestartTaskAsync).WithName("restartTask").WithSummary("Restart a task");
         connector.MapGet("/topics", GetTopics).WithName("getConnectorActiveTopics").WithSummary("List the topics that a connector has used");
         connector.MapPut("/topics/reset", ResetTopicsAsync).WithName("resetConnectorActiveTopics").WithSummary("Clear the list of used topics");
+        connector.MapPost("/signals", SignalAsync).WithName("signalConnector").Accepts<SignalRequest>(MediaTypes.Json)
+            .WithSummary("Send a signal to a change capture connector, for example to start an incremental snapshot");
+    }
+
+    private static async Task<Accepted<OperationMessage>> SignalAsync(
+        HttpContext context, ConnectorName connector, SignalOperations operations)
+    {
+        var json = await RequestBody.ReadAsync(context, body => body.GetRawText());
+        var effect = await operations.SendAsync(connector.Value, json, context.RequestAborted);
+        return TypedResults.Accepted(uri: (string?)null, new OperationMessage(effect));
     }
 
     private static async Task<ConnectorStateInfo> GetStatusAsync(

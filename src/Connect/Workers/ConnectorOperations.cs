@@ -34,7 +34,7 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
         {
             var setup = new ConnectorSetup(worker.Context, WorkItem.ConnectorOf(properties.GetValueOrDefault(ConnectorKeys.Name.Name, "")), properties);
             var validator = new ConnectorValidator(setup);
-            return (setup.Plugin, await validator.ValidateAsync(cancellation), validator.FindMisspelled());
+            return (setup.Plugin, await validator.ValidateAsync(cancellation), validator.FindWarnings());
         }
         catch (ConfigException error)
         {
@@ -104,7 +104,8 @@ internal sealed class ConnectorOperations(Worker worker) : IDisposable
     public async Task DeleteAsync(string name, CancellationToken cancellation)
     {
         await FindAsync(name, cancellation);
-        await worker.WriteConfigAsync(ConfigRecords.Deletion(name), cancellation);
+        var signals = ConfigRecords.SignalDeletions(name, worker.Configs.Current.SignalsOf(name));
+        await worker.WriteConfigAsync([.. signals, .. ConfigRecords.Deletion(name)], cancellation);
         await ForgetTopicsAsync(name, cancellation);
     }
 

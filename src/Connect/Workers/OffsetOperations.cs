@@ -70,6 +70,9 @@ internal sealed class OffsetOperations(Worker worker)
         var current = await stored.ReadAsync(cancellation);
         offsets ??= Tombstones(current);
         var isConfirmed = await ((SourceConnector)setup.Connector).AlterOffsetsAsync(setup.Context, offsets, cancellation);
+        // The offsets say which signals were applied. With other offsets, a task would apply them again.
+        if (config.SignalsOf(setup.Item.Connector) is { Count: > 0 } signals)
+            await worker.WriteConfigAsync(ConfigRecords.SignalDeletions(setup.Item.Connector, signals), cancellation);
         await stored.WriteAsync(offsets, cancellation);
         return isConfirmed;
     }

@@ -48,6 +48,9 @@ internal sealed class WorkerMetrics : IDisposable
             () => PerTask(null, task => task.LastErrorAtMs));
         Gauge("sink_task_partitions", "Partitions that a sink task owns.", [ConnectorLabel, TaskLabel],
             () => PerTask(PluginKind.Sink, task => task.Partitions));
+        Gauge("source_task_slot_retained_wal_bytes", "WAL that PostgreSQL retains for the task's replication slot.",
+            [ConnectorLabel, TaskLabel],
+            () => PerTask(PluginKind.Source, task => task.RetainedBytes).Where(sample => sample.Value >= 0));
     }
 
     private IEnumerable<WorkRunner> Connectors => _worker.Runners.Values.Where(runner => !runner.Item.IsTask);

@@ -53,6 +53,15 @@ public abstract class ChangeCaptureConnector : SourceConnector
         return new(true);
     }
 
+    internal override IEnumerable<string> Warnings(Config config)
+    {
+        foreach (var warning in SignalKeys.Warnings(config))
+            yield return warning;
+        var interval = CaptureKeys.HeartbeatIntervalMs;
+        if (config.IsSet(CaptureKeys.HeartbeatQuery) && config.Get(interval) == 0)
+            yield return $"{CaptureKeys.HeartbeatQuery.Name} has no effect without {interval.Name}.";
+    }
+
     internal override async Task<string> CheckSignalAsync(
         PluginContext context, string json, CancellationToken cancellation)
     {

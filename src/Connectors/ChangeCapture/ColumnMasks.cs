@@ -19,6 +19,8 @@ internal sealed partial class ColumnMasks
             _rules.Add((config.Get(CaptureKeys.Names(name, "")), Parse(name)));
     }
 
+    public bool Covers(string fullName) => _rules.Exists(rule => NameFilter.Matches(rule.Columns, fullName));
+
     public ColumnType Apply(string fullName, Column column, ColumnType type) =>
         _rules.Find(rule => NameFilter.Matches(rule.Columns, fullName)).Apply?.Invoke(column, type) ?? type;
 

@@ -44,6 +44,8 @@ internal sealed class EventWriter
 
     public long NowMs => _settings.Plugin.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
+    public bool Skips(CapturedTable table, string operation) => !table.HasEvents || _skipped.Contains(operation);
+
     public void Advance(OffsetMap offset) => Queue.Advance(_settings.Partition, MoveTo(offset));
 
     /// <summary>Stores an offset before any further record is produced.</summary>
@@ -137,7 +139,7 @@ internal sealed class EventWriter
 
     private void Write(Change change, ILogPosition position)
     {
-        if (!change.Table.HasEvents || _skipped.Contains(change.OtherKey is null ? change.Operation : "u"))
+        if (Skips(change.Table, change.OtherKey is null ? change.Operation : "u"))
             return;
         var offset = position.OffsetAfter(change is { Operation: "c", OtherKey: not null } ? ChangeStep.NewKey : ChangeStep.Event);
         try

@@ -28,9 +28,8 @@ internal sealed class RowChanges(
                 events.Update(table.Captured, isWholeRow ? before : null, after, position);
             return;
         }
-        if (!isWholeRow)
-            table.Captured.FillRequired(before);
-        if (!await overlap.ContainsAsync(table, before, cancellation))
+        var hasOldKey = isWholeRow || TryComplete(table.Captured, before, "u");
+        if (hasOldKey && !await overlap.ContainsAsync(table, before, cancellation))
             events.DeleteOldKey(table.Captured, before, after, position);
         if (!isInSnapshot)
             events.CreateNewKey(table.Captured, before, after, position);
@@ -43,10 +42,32 @@ internal sealed class RowChanges(
             events.Delete(table.Captured, row, position);
     }
 
+    /// <summary>Handles a delete of which the log has only the columns of the replica identity.</summary>
+    public ValueTask DeleteByIdentityAsync(SourceTable table, Value[] row, CancellationToken cancellation)
+    {
+        if (TryComplete(table.Captured, row, "d"))
+            return DeleteAsync(table, row, cancellation);
+        signals?.Snapshot.OnChange(table, row, after: null);
+        return ValueTask.CompletedTask;
+    }
+
     public void Truncate(CapturedTable table)
     {
         signals?.Snapshot.Invalidate(table.Id);
         if (!overlap.ContainsTruncate(table))
             events.Truncate(table, position);
+    }
+
+    // With zeros in place of missing key columns, the tombstone would delete another row's record.
+    private bool TryComplete(CapturedTable table, Value[] oldRow, string operation)
+    {
+        var hasKey = table.KeyIndexes.All(column => !oldRow[column].IsNull);
+        table.FillRequired(oldRow);
+        if (hasKey || events.Skips(table, operation) || position.OffsetAfter(ChangeStep.Event) is null)
+            return hasKey;
+        events.Report(new DataException($"A delete event of {table.Name} has no record key, because the table's "
+            + $"replica identity lacks key columns. Set {CaptureKeys.KeyColumns.Name} to the columns of the replica "
+            + $"identity. Another key needs ALTER TABLE {table.Id.Quoted()} REPLICA IDENTITY FULL before the change."));
+        return false;
     }
 }

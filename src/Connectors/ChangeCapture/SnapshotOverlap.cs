@@ -15,6 +15,10 @@ internal sealed class SnapshotOverlap(DbConnection connection, CaptureSettings s
     public OffsetMap Offset(params (string Name, Value Value)[] entries) =>
         IsEmpty ? new(entries) : new([.. entries, (CaptureOffset.Resumptions, _json ??= JsonSerializer.Serialize(resumptions))]);
 
+    /// <summary>Creates an offset that also has the entries of <paramref name="shared"/>.</summary>
+    public OffsetMap Offset(OffsetMap shared, params (string Name, Value Value)[] entries) =>
+        new(shared, IsEmpty ? entries : [.. Offset(entries).Entries]);
+
     /// <summary>Forgets the resumptions that the stream has passed.</summary>
     public void Pass(long position)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Platform.Connectors.Databases;
@@ -12,14 +13,23 @@ internal static class PostgresText
     // A type modifier includes the size of a variable-length value's header.
     private const int ModifierOffset = 4;
 
+    // The most decimal places of a numeric. Rescaling a number with a larger exponent would take unbounded memory.
+    private const int MaxScale = 16_383;
+
+    private static readonly SearchValues<char> DecimalCharacters = SearchValues.Create("0123456789.");
+
     public static long Integer(string text) => long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
 
-    public static byte[] Bytes(string text) => Convert.FromHexString(text.AsSpan(2));
+    public static byte[] Bytes(string text) =>
+        text is ['\\', 'x', ..] ? Convert.FromHexString(text.AsSpan(2)) : throw Malformed("bytea");
 
     public static Value Decimal(string text)
     {
+        var digits = text.AsSpan(text.StartsWith('-') ? 1 : 0);
+        if (digits.ContainsAnyExcept(DecimalCharacters) || digits.Count('.') > 1)
+            return Scientific(text);
         // Most numbers fit 64 bits, and BigInteger would cost more than the rest of the row.
-        if (text.Length <= 18 && text.Length > 0 && char.IsAsciiDigit(text[^1]) && !text.AsSpan().ContainsAny('e', 'E'))
+        if (text.Length <= 18 && text.Length > 0 && char.IsAsciiDigit(text[^1]))
         {
             long unscaled = 0;
             foreach (var character in text)
@@ -27,7 +37,7 @@ internal static class PostgresText
             var point = text.IndexOf('.', StringComparison.Ordinal);
             return Value.FromDecimal(text[0] == '-' ? -unscaled : unscaled, point < 0 ? 0 : text.Length - point - 1);
         }
-        return BigDecimal.TryParse(text, out var number) ? number : throw new FormatException($"A decimal cannot hold {text}");
+        return Scientific(text);
     }
 
     /// <summary>Decodes the type modifier of <c>numeric</c>. Both parts are null for a column that accepts any scale.</summary>
@@ -37,14 +47,23 @@ internal static class PostgresText
     /// <summary>Decodes the type modifier of <c>char</c> and <c>varchar</c>.</summary>
     public static int? TextLength(int modifier) => modifier < ModifierOffset ? null : modifier - ModifierOffset;
 
-    /// <summary>Parses an array of one dimension.</summary>
-    public static Value Array(string text, Func<Value, Value> convert)
+    /// <summary>Parses an array of one dimension. Its bounds, as in <c>[0:1]={7,8}</c>, are dropped.</summary>
+    public static Value Array(string text, Func<Value, Value> convert, char delimiter = ',')
     {
-        if (!text.StartsWith('{') || text.StartsWith("{{", StringComparison.Ordinal))
-            throw new FormatException("A record cannot hold an array that has several dimensions or does not start at index 1");
+        if (text.StartsWith('['))
+            text = text[(text.IndexOf('=', StringComparison.Ordinal) + 1)..];
+        if (text is not ['{', .., '}'])
+            throw Malformed("array");
+        if (text[1] == '{')
+            throw new FormatException("A record cannot hold an array that has several dimensions");
         var items = new List<Value>();
-        for (var position = 1; position < text.Length - 1; position++)
-            items.Add(Item(text, ref position) is { } item ? convert(item) : Value.Null);
+        var rest = text.AsSpan(1..^1);
+        while (!rest.IsEmpty)
+        {
+            if (items.Count > 0)
+                rest = rest[0] == delimiter ? rest[1..] : throw Malformed("array");
+            items.Add(Item(ref rest, delimiter) is { } item ? convert(item) : Value.Null);
+        }
         return Value.FromArray([.. items]);
     }
 
@@ -52,11 +71,14 @@ internal static class PostgresText
     public static KeyValuePair<Value, Value>[] Hstore(string text)
     {
         var entries = new List<KeyValuePair<Value, Value>>();
-        for (var position = 0; position < text.Length; position += ", ".Length)
+        var rest = text.AsSpan();
+        while (!rest.IsEmpty)
         {
-            var key = Item(text, ref position);
-            position += "=>".Length;
-            entries.Add(new(key, Item(text, ref position)));
+            if (entries.Count > 0)
+                rest = rest.StartsWith(", ") ? rest[2..] : throw Malformed("hstore");
+            var key = Item(ref rest, ',') ?? throw Malformed("hstore");
+            rest = rest.StartsWith("=>") ? rest[2..] : throw Malformed("hstore");
+            entries.Add(new(key, Item(ref rest, ',')));
         }
         return [.. entries];
     }
@@ -65,19 +87,33 @@ internal static class PostgresText
     public static string QuoteItem(string? item) =>
         item is null ? "NULL" : $"\"{item.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    private static string? Item(string text, ref int position)
+    public static FormatException Malformed(string type) => new($"The text is not a valid {type}");
+
+    private static Value Scientific(string text) =>
+        BigDecimal.TryParse(text, out var number) && number.Scale is >= -MaxScale and <= MaxScale
+            ? number
+            : throw new FormatException($"A decimal cannot hold {text}");
+
+    private static string? Item(ref ReadOnlySpan<char> rest, char delimiter)
     {
-        if (text[position] != '"')
+        if (!rest.StartsWith('"'))
         {
-            var length = text.AsSpan(position).IndexOfAny(',', '}');
-            var word = length < 0 ? text[position..] : text.Substring(position, length);
-            position += word.Length;
-            return word == "NULL" ? null : word;
+            var word = rest.IndexOf(delimiter) is var length and >= 0 ? rest[..length] : rest;
+            rest = word.IsEmpty ? throw Malformed("item") : rest[word.Length..];
+            return word is "NULL" ? null : word.ToString();
         }
         var item = new StringBuilder();
-        for (position++; text[position] != '"'; position++)
-            item.Append(text[position] == '\\' ? text[++position] : text[position]);
-        position++;
-        return item.ToString();
+        for (var position = 1; position < rest.Length; position++)
+        {
+            if (rest[position] == '"')
+            {
+                rest = rest[(position + 1)..];
+                return item.ToString();
+            }
+            if (rest[position] == '\\' && position + 1 < rest.Length)
+                position++;
+            item.Append(rest[position]);
+        }
+        throw Malformed("quoted item");
     }
 }

@@ -35,11 +35,17 @@ internal static class SqlTime
     /// <summary>Parses a time to microseconds and subtracts its UTC offset. The time may be negative or longer than a day.</summary>
     public static long ParseTime(ReadOnlySpan<char> text)
     {
-        if (text.StartsWith('-'))
-            return -ParseTime(text[1..]);
-        text = text.TrimEnd('Z');
-        if (text.IndexOfAny('+', '-') is var sign and > 0)
-            return ParseTime(text[..sign]) - ParseTime(text[sign..].TrimStart('+'));
+        var sign = text.StartsWith('-') ? -1 : 1;
+        text = text[(sign < 0 ? 1 : 0)..].TrimEnd('Z');
+        var zone = text.IndexOfAny('+', '-');
+        if (zone < 0)
+            return sign * ParseClock(text);
+        var offset = ParseClock(text[(zone + 1)..]);
+        return checked(sign * (ParseClock(text[..zone]) + (text[zone] == '-' ? offset : -offset)));
+    }
+
+    private static long ParseClock(ReadOnlySpan<char> text)
+    {
         long micros = 0;
         if (text.IndexOf('.') is var point and >= 0)
         {

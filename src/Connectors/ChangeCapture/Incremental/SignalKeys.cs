@@ -30,6 +30,27 @@ internal static class SignalKeys
     public static readonly ConfigKey<int> ChunkSize = ConfigKey.Int32("incremental.snapshot.chunk.size",
         "The maximum number of rows that an incremental snapshot reads at a time.", 1024, min: 1, max: 1 << 29);
 
+    public static readonly ConfigKey<string> ReadOnly = ConfigKey.String("read.only",
+        "Incremental snapshots never write watermarks to the database, so only true has its effect.", "true");
+
+    public static IEnumerable<string> Warnings(Config config)
+    {
+        if (config.Get(Channels).Except([TableChannel, TopicChannel], StringComparer.OrdinalIgnoreCase).Any())
+            yield return $"{Channels.Name} supports only {TableChannel} and {TopicChannel}. Others have no effect.";
+        if (!config.Get(ReadOnly).Equals("true", StringComparison.OrdinalIgnoreCase))
+            yield return $"{ReadOnly.Name} has no effect: incremental snapshots never write to the database.";
+        (ConfigKey Key, string Channel)[] dependent =
+        [
+            (Tables, TableChannel), (Topic, TopicChannel), (Servers, TopicChannel), (Group, TopicChannel),
+            (PollIntervalMs, TopicChannel),
+        ];
+        foreach (var (key, channel) in dependent)
+        {
+            if (config.IsSet(key) && !IsEnabled(config, channel))
+                yield return $"{key.Name} has no effect unless {Channels.Name} includes {channel}.";
+        }
+    }
+
     public static bool IsEnabled(Config config, string channel) =>
         config.Get(Channels).Contains(channel, StringComparer.OrdinalIgnoreCase);
 }

@@ -8,24 +8,25 @@ namespace Platform.Connectors.ChangeCapture.Postgres;
 /// <summary>Reads tables and types from the system catalogs.</summary>
 internal sealed partial class PostgresCatalog(NpgsqlConnection connection, CaptureSettings settings)
 {
-    private const string TablesQuery = """
-        SELECT c.oid, n.nspname, c.relname, c.relkind = 'p', c.relispartition, c.relreplident::text
-        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p' AND n.nspname NOT IN ('pg_catalog', 'information_schema')
-          AND (n.nspname, c.relname) <> ('public', 'spatial_ref_sys')
-        """;
-
     private const string ColumnsQuery = """
         SELECT a.attname, a.atttypid, a.atttypmod, NOT a.attnotnull,
           CASE WHEN a.attgenerated = '' THEN pg_get_expr(d.adbin, d.adrelid) END,
-          (SELECT k.n FROM unnest(i.indkey) WITH ORDINALITY k(attnum, n) WHERE k.attnum = a.attnum AND k.n <= i.indnkeyatts),
+          a.attnum, a.attgenerated <> '',
           '::' || format_type(a.atttypid, a.atttypmod) || coalesce(
             (SELECT format(' COLLATE %s.%I', o.collnamespace::regnamespace, o.collname) FROM pg_collation o WHERE o.oid = a.attcollation), ''),
-          c.relreplident IN ('d', 'f')
-        FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid
+          coalesce(has_column_privilege(a.attrelid, a.attnum, 'SELECT'), false)
+        FROM pg_attribute a
           LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-          LEFT JOIN pg_index i ON i.indrelid = a.attrelid AND i.indisprimary
         WHERE a.attrelid = $1::bigint::oid AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum
+        """;
+
+    // The best index for a record key comes first.
+    private const string IndexesQuery = """
+        SELECT (i.indkey::int2[])[0:i.indnkeyatts - 1]::int[], i.indisprimary, i.indisreplident
+        FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
+        WHERE i.indrelid = $1::bigint::oid AND i.indisunique AND (i.indisvalid OR i.indisprimary)
+          AND i.indpred IS NULL AND i.indexprs IS NULL
+        ORDER BY i.indisprimary DESC, i.indisreplident DESC, c.relname
         """;
 
     private const string TypeQuery = """
@@ -40,51 +41,117 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
     private readonly PostgresTypes _types = new(settings);
     private readonly Dictionary<(uint Oid, int Modifier), PostgresType> _builtInTypes = [];
 
-    /// <summary>Lists the captured tables in the order of their names.</summary>
-    public async Task<List<ListedTable>> ListAsync(CancellationToken cancellation)
-    {
-        var tables = await connection.QueryAsync(TablesQuery, row => new ListedTable(
-            row.GetFieldValue<uint>(0), new TableId(row.GetString(1), row.GetString(2)), row.GetBoolean(3), row.GetBoolean(4), row.GetString(5)), cancellation);
-        return [.. tables.Where(table => settings.Captures(table.Id)).OrderBy(table => table.Id.ToString(), StringComparer.Ordinal)];
-    }
+    // An incremental snapshot describes its table for each chunk. Its records should still share their schemas.
+    private (string Definition, PostgresTable Table)? _last;
 
-    /// <summary>Describes a table as it is now.</summary>
-    public async Task<PostgresTable> DescribeAsync(ListedTable table, CancellationToken cancellation)
+    /// <summary>Describes a table as it is now, with the columns and rows that the publication has.</summary>
+    public async Task<PostgresTable> DescribeAsync(
+        ListedTable table, bool includesGenerated, CancellationToken cancellation)
     {
-        var attributes = await ReadAttributesAsync(table.Oid, cancellation);
-        return await CreateAsync(table.Id, attributes, PrimaryKeyOf(attributes), cancellation);
+        var (published, rowFilter) = await Publication.ReadFiltersAsync(connection, settings, table, cancellation);
+        var current = await ReadAttributesAsync(table.Oid, cancellation);
+        var attributes = current.FindAll(attribute =>
+            published?.Contains(attribute.Number) ?? (includesGenerated || !attribute.IsGenerated));
+        var indexes = await ReadIndexesAsync(table.Oid, attributes, cancellation);
+        var key = RecordKeyOf(table.Id, indexes);
+        var identity = IdentityOf(indexes);
+        var definition = string.Join('\n', [table.Id, rowFilter, .. attributes, "", .. key, "", .. identity]);
+        if (_last is { } last && last.Definition == definition)
+            return last.Table;
+        var described = await CreateAsync(table.Id, attributes, key, identity, cancellation);
+        _last = (definition, described with { RowFilter = rowFilter ?? described.RowFilter });
+        return _last.Value.Table;
     }
 
     /// <summary>Describes a table as it was at a place in the log. The log has names and types; the catalog adds nullability and defaults.</summary>
     public async Task<PostgresTable> DescribeAsync(RelationMessage relation, CancellationToken cancellation)
     {
+        var id = new TableId(relation.Namespace, relation.RelationName);
         var current = await ReadAttributesAsync(relation.RelationId, cancellation);
         var attributes = new List<Attribute>();
-        var key = new List<Attribute>();
-        var hasKeyFlags = relation.ReplicaIdentity == RelationMessage.ReplicaIdentitySetting.Default;
+        var identity = new List<Attribute>();
+        var hasKeyFlags = relation.ReplicaIdentity != RelationMessage.ReplicaIdentitySetting.AllColumns;
         foreach (var column in relation.Columns)
         {
             var isKey = hasKeyFlags && column.Flags.HasFlag(RelationMessage.Column.ColumnFlags.PartOfKey);
             var known = current.Find(attribute => attribute.Name == column.ColumnName)
-                ?? new Attribute(column.ColumnName, 0, -1, !isKey, null, null, "", false);
+                ?? FindRenamed(current, relation, attributes.Count)
+                ?? new Attribute(column.ColumnName, 0, -1, !isKey, null, 0, false, "", false);
             var defaultSql = known.Type == column.DataTypeId ? known.Default : null;
             attributes.Add(known with { Type = column.DataTypeId, Modifier = column.TypeModifier, Default = defaultSql });
             if (isKey)
-                key.Add(attributes[^1]);
+                identity.Add(attributes[^1]);
         }
-        key = key.Count > 0 ? [.. key.OrderBy(attribute => attribute.KeyPosition ?? int.MaxValue)] : PrimaryKeyOf(attributes);
-        return await CreateAsync(new TableId(relation.Namespace, relation.RelationName), attributes, key, cancellation);
+        var indexes = await ReadIndexesAsync(relation.RelationId, attributes, cancellation);
+        if (identity.Count > 0)
+        {
+            // The log knows the index of that time, and the catalog knows the order of its columns.
+            var isPrimary = relation.ReplicaIdentity == RelationMessage.ReplicaIdentitySetting.Default;
+            var ordered = indexes.Find(index => index.Columns.ToHashSet().SetEquals(identity))?.Columns ?? identity;
+            var place = isPrimary ? 0 : indexes.Count(index => index.IsPrimary);
+            indexes.Insert(place, new UniqueIndex(ordered, isPrimary, IsReplicaIdentity: true));
+        }
+        if (current.Exists(attribute => attribute.IsGenerated))
+            RequireLoggedKey(id, await ReadIndexesAsync(relation.RelationId, current, cancellation), attributes);
+        return await CreateAsync(id, attributes, RecordKeyOf(id, indexes), IdentityOf(indexes), cancellation);
     }
 
-    private static List<Attribute> PrimaryKeyOf(List<Attribute> attributes) =>
-        [.. attributes.Where(attribute => attribute.KeyPosition is not null).OrderBy(attribute => attribute.KeyPosition)];
+    // A column keeps its number when it is renamed. The place in the log is that number unless earlier ones are missing.
+    private static Attribute? FindRenamed(List<Attribute> current, RelationMessage relation, int place)
+    {
+        var column = relation.Columns[place];
+        var found = current.Find(attribute => attribute.Number == place + 1 && attribute.Type == column.DataTypeId);
+        if (found is null || found.IsGenerated || relation.Columns.Any(other => other.ColumnName == found.Name))
+            return null;
+        return found with { Name = column.ColumnName };
+    }
+
+    /// <summary>The columns that identify a row both in a query and in the old row of a change.</summary>
+    private static List<Attribute> IdentityOf(List<UniqueIndex> indexes)
+    {
+        var candidates = indexes.Find(index => index.IsReplicaIdentity) is { } identity ? [identity] : indexes;
+        return candidates.Select(index => index.Columns)
+            .FirstOrDefault(columns => columns.TrueForAll(column => column.IsReadable && !column.IsOptional), []);
+    }
+
+    private List<Attribute> RecordKeyOf(TableId id, List<UniqueIndex> indexes)
+    {
+        // Masks do not apply to keys, so a unique index must not expose a column that values hide.
+        bool IsShown(Attribute column) => !column.IsGenerated
+            && settings.Columns.Allows($"{id}.{column.Name}") && !settings.Masks.Covers($"{id}.{column.Name}");
+
+        return indexes.Find(index => index.IsPrimary || index.Columns.TrueForAll(IsShown))?.Columns ?? [];
+    }
+
+    private void RequireLoggedKey(TableId id, List<UniqueIndex> indexes, List<Attribute> logged)
+    {
+        var missing = indexes.Find(index => index.IsPrimary)?.Columns
+            .Find(column => column.IsGenerated && !logged.Exists(other => other.Number == column.Number));
+        if (missing is null || settings.KeyColumns.Any(entry => entry.Table.IsMatch(id.ToString())))
+            return;
+        throw new ConnectException($"The changes of {id} lack their primary key, because the log omits the generated "
+            + $"column {missing.Name}. Name other columns in {CaptureKeys.KeyColumns.Name}.");
+    }
 
     private Task<List<Attribute>> ReadAttributesAsync(uint table, CancellationToken cancellation) => connection.QueryAsync(ColumnsQuery,
-        row => new Attribute(row.GetString(0), row.GetFieldValue<uint>(1), row.GetInt32(2), row.GetBoolean(3), row.TextOrNull(4), row.Int32OrNull(5),
-            row.GetString(6), row.GetBoolean(7)),
+        row => new Attribute(row.GetString(0), row.GetFieldValue<uint>(1), row.GetInt32(2), row.GetBoolean(3),
+            row.TextOrNull(4), row.GetInt16(5), row.GetBoolean(6), row.GetString(7), row.GetBoolean(8)),
         cancellation, (long)table);
 
-    private async Task<PostgresTable> CreateAsync(TableId id, List<Attribute> attributes, List<Attribute> key, CancellationToken cancellation)
+    /// <summary>Reads the unique indexes whose columns are all among <paramref name="attributes"/>.</summary>
+    private async Task<List<UniqueIndex>> ReadIndexesAsync(
+        uint table, List<Attribute> attributes, CancellationToken cancellation)
+    {
+        var byNumber = attributes.ToLookup(attribute => attribute.Number);
+        var indexes = await connection.QueryAsync(IndexesQuery,
+            row => (Numbers: row.GetFieldValue<int[]>(0), IsPrimary: row.GetBoolean(1), IsIdentity: row.GetBoolean(2)),
+            cancellation, (long)table);
+        return indexes.FindAll(index => index.Numbers.All(byNumber.Contains)).ConvertAll(index => new UniqueIndex(
+            [.. index.Numbers.Distinct().SelectMany(number => byNumber[number])], index.IsPrimary, index.IsIdentity));
+    }
+
+    private async Task<PostgresTable> CreateAsync(TableId id, List<Attribute> attributes, List<Attribute> key,
+        List<Attribute> identity, CancellationToken cancellation)
     {
         var columns = new List<Column>();
         foreach (var attribute in attributes)
@@ -101,9 +168,8 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
             columns.Add(new Column(attribute.Name, type.Name, mapped, attribute.IsOptional) { Default = defaultValue, Length = length, Scale = scale });
         }
         var captured = new CapturedTable(settings, id, columns, [.. key.Select(attribute => attribute.Name)]);
-        var logged = key.TrueForAll(part => part.LogHasKey) ? key : [];
-        return new PostgresTable(captured, attributes.ConvertAll(attribute => attribute.Name), logged.ConvertAll(attributes.IndexOf),
-            logged.ConvertAll(part => part.Cast));
+        return new PostgresTable(captured, attributes.ConvertAll(attribute => attribute.Name),
+            identity.ConvertAll(attributes.IndexOf), attributes.ConvertAll(attribute => attribute.Cast));
     }
 
     private async Task<PostgresType> ResolveAsync(uint oid, int modifier, CancellationToken cancellation)
@@ -139,7 +205,9 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
     [GeneratedRegex("""^\(?('(?<text>([^']|'')*)'|(?<text>-?[0-9.]+|true|false))\)?(::[\w ."]+(\([0-9,]+\))?[\w ]*)*$""")]
     private static partial Regex Literal();
 
-    internal sealed record ListedTable(uint Oid, TableId Id, bool IsPartitioned, bool IsPartition, string ReplicaIdentity);
+    private sealed record Attribute(
+        string Name, uint Type, int Modifier, bool IsOptional, string? Default, int Number, bool IsGenerated,
+        string Cast, bool IsReadable);
 
-    private sealed record Attribute(string Name, uint Type, int Modifier, bool IsOptional, string? Default, int? KeyPosition, string Cast, bool LogHasKey);
+    private sealed record UniqueIndex(List<Attribute> Columns, bool IsPrimary, bool IsReplicaIdentity);
 }

@@ -1,3 +1,4 @@
+using Platform.Connectors.ChangeCapture.Incremental;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Postgres;
@@ -7,10 +8,21 @@ namespace Platform.Connectors.ChangeCapture.Postgres;
 public sealed class PostgresConnector : ChangeCaptureConnector
 {
     private const int OldestVersion = 13;
+    private const int FirstVersionWithFailover = 17;
 
     private protected override IReadOnlyList<ConfigKey> OwnKeys => ConfigKey.DeclaredIn(typeof(PostgresKeys));
 
     public override SourceTask CreateTask(SourceTaskContext context) => new PostgresTask(context);
+
+    internal override IEnumerable<string> Warnings(Config config)
+    {
+        foreach (var warning in base.Warnings(config))
+            yield return warning;
+        if (config.Get(PostgresKeys.Plugin) != "pgoutput")
+            yield return $"{PostgresKeys.Plugin.Name} has no effect: the connector always uses pgoutput.";
+        if (config.IsSet(PostgresKeys.SslFactory))
+            yield return $"{PostgresKeys.SslFactory.Name} has no effect. Use {PostgresKeys.SslMode.Name}.";
+    }
 
     private protected override void CheckOffset(OffsetMap offset) => _ = new PostgresOffset(offset).Start;
 
@@ -18,15 +30,31 @@ public sealed class PostgresConnector : ChangeCaptureConnector
     {
         var settings = PostgresTask.ReadSettings(context);
         _ = new NameFilter(context.Config, PostgresKeys.IncludeMessages, PostgresKeys.ExcludeMessages);
-        await using var connection = await PostgresTask.ConnectAsync(context, cancellation);
+        using var endpoint = new PostgresEndpoint(context);
+        await using var connection = await endpoint.ConnectAsync(cancellation);
         if (connection.PostgreSqlVersion.Major < OldestVersion)
             throw new ConfigException(CaptureKeys.Hostname.Name, $"Change capture needs PostgreSQL {OldestVersion} or later, not {connection.ServerVersion}.");
+        if (connection.PostgreSqlVersion.Major < FirstVersionWithFailover && context.Config.Get(PostgresKeys.FailoverSlot))
+        {
+            throw PostgresKeys.FailoverSlot.Invalid("true",
+                $"Failover slots need PostgreSQL {FirstVersionWithFailover} or later, not {connection.ServerVersion}");
+        }
         var level = (await connection.QueryAsync("SHOW wal_level", row => row.GetString(0), cancellation))[0];
         if (level != "logical" && settings.Snapshot != SnapshotMode.InitialOnly)
         {
             throw new ConfigException(CaptureKeys.Hostname.Name,
                 $"The server has wal_level={level}, but change capture needs logical. Run ALTER SYSTEM SET wal_level = logical, and restart PostgreSQL.");
         }
+    }
+
+    private protected override async Task<string> CheckSnapshotAsync(
+        PluginContext context, Signal signal, CancellationToken cancellation)
+    {
+        using var endpoint = new PostgresEndpoint(context);
+        await using var connection = await endpoint.ConnectAsync(cancellation);
+        var window = new WalWindow(connection, context.Time, streamLsn: () => 0);
+        var reader = new PostgresChunkReader(connection, PostgresTask.ReadSettings(context), window);
+        return await SignalCheck.RunAsync(signal, reader, cancellation);
     }
 
     private protected override ConfigKey KeyOf(Exception error) => DatabaseErrors.IsUnknownDatabase(error) ? PostgresKeys.Database : base.KeyOf(error);

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Npgsql;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Postgres;
@@ -16,7 +15,8 @@ internal static partial class PostgresKeys
 
     public static readonly ConfigKey<string?> SslRootCertificate = ConfigKey.OptionalString("database.sslrootcert", "A PEM file with the trusted CAs.");
     public static readonly ConfigKey<string?> SslCertificate = ConfigKey.OptionalString("database.sslcert", "A PEM file with the client certificate.");
-    public static readonly ConfigKey<string?> SslKey = ConfigKey.OptionalString("database.sslkey", "A PEM file with the client's private key.");
+    public static readonly ConfigKey<string?> SslKey = ConfigKey.OptionalString("database.sslkey",
+        "The client's private key, as PEM or DER PKCS #8 (.pk8), or with its certificate as PKCS #12 (.p12).");
     public static readonly ConfigKey<string?> SslPassword = ConfigKey.Password("database.sslpassword", "The password of the private key.");
 
     public static readonly ConfigKey<string> Plugin =
@@ -27,6 +27,12 @@ internal static partial class PostgresKeys
 
     public static readonly ConfigKey<bool> DropSlot =
         ConfigKey.Boolean("slot.drop.on.stop", "Whether to drop the slot when the task stops. Changes until the next start are then lost.", false);
+
+    public static readonly ConfigKey<bool> FailoverSlot = ConfigKey.Boolean("slot.failover",
+        "Whether standbys synchronize the slot, so that it survives a failover. It needs PostgreSQL 17.", false);
+
+    public static readonly ConfigKey<long> LockTimeoutMs = ConfigKey.Int64("snapshot.lock.timeout.ms",
+        "How long a snapshot waits for a locked table before it is retried. A negative value means no limit.", 10_000);
 
     public static readonly ConfigKey<string> Publication = ConfigKey.String("publication.name", "The publication to read.", "dbz_publication");
 
@@ -68,36 +74,11 @@ internal static partial class PostgresKeys
     public static readonly ConfigKey SslFactory =
         UnsupportedConfig.Declare("database.sslfactory", "Use database.sslmode.", "org.postgresql.ssl.NonValidatingFactory", "org.postgresql.ssl.LibPQFactory");
 
-    public static readonly ConfigKey FailoverSlot = UnsupportedConfig.Declare("slot.failover", "Create the failover slot before the connector.", "false");
     public static readonly ConfigKey StreamParameters = UnsupportedConfig.Declare("slot.stream.params", "Filter tables with the publication.");
     public static readonly ConfigKey FlushLsn = UnsupportedConfig.Declare("flush.lsn.source", "The connector confirms each stored offset.", "true");
 
     public static readonly ConfigKey FlushMode =
         UnsupportedConfig.Declare("lsn.flush.mode", "The connector confirms each stored offset.", "connector", "connector_and_driver");
-
-    public static string ConnectionString(PluginContext plugin)
-    {
-        var config = plugin.Config;
-        string? PathOf(ConfigKey<string?> key) => config.Get(key) is { } path ? plugin.Files.Resolve(key, path) : null;
-
-        return new NpgsqlConnectionStringBuilder
-        {
-            Host = config.Get(CaptureKeys.Hostname),
-            Port = config.Get(Port),
-            Database = config.Get(Database),
-            Username = config.Get(CaptureKeys.User),
-            Password = config.Get(CaptureKeys.Password),
-            SslMode = PostgresConnections.ParseSslMode(config.Get(SslMode)),
-            RootCertificate = PathOf(SslRootCertificate),
-            SslCertificate = PathOf(SslCertificate),
-            SslKey = PathOf(SslKey),
-            SslPassword = config.Get(SslPassword),
-            // Creating a slot waits for all open transactions, and a snapshot can take hours.
-            CommandTimeout = 0,
-            Options = string.Join(' ', PostgresText.Settings.Append("lc_monetary=C").Append("statement_timeout=0")
-                .Append("idle_in_transaction_session_timeout=0").Select(setting => $"-c {setting}")),
-        }.WithDefaults().ConnectionString;
-    }
 
     private static (Regex, string) ParseIdentity(string entry)
     {

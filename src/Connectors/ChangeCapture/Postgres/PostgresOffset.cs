@@ -23,6 +23,9 @@ internal sealed class PostgresOffset(OffsetMap entries) : CaptureOffset(entries)
     public long Start => Number(CommitLsn) ?? Number(Lsn)
         ?? throw new ConnectException($"The offset {Entries} is invalid: it needs a number as {Lsn} or {CommitLsn}. Correct or reset the offsets.");
 
+    /// <summary>The position up to which the server's WAL has caused records.</summary>
+    public long Reached => Math.Max(Start, Number(TransactionLsn) + 1 ?? 0);
+
     /// <summary>The furthest position that a connector with this offset can have confirmed. Debezium also confirms positions within transactions.</summary>
     public long Confirmable => Number(TransactionLsn) is null ? Math.Max(Start, Number(Lsn) ?? 0) : Start;
 }

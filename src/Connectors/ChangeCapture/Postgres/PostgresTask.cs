@@ -1,8 +1,8 @@
 using Npgsql;
 using Npgsql.Replication;
-using Npgsql.Replication.PgOutput;
 using NpgsqlTypes;
 using Platform.Client;
+using Platform.Connectors.ChangeCapture.Incremental;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Postgres;
@@ -14,13 +14,15 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
     private static readonly TimeSpan CancelTimeout = TimeSpan.FromSeconds(3);
 
     private readonly CaptureSettings _settings = ReadSettings(context.Plugin);
-    private readonly string _connectionString = PostgresKeys.ConnectionString(context.Plugin);
+    private readonly PostgresEndpoint _endpoint = new(context.Plugin);
     private readonly string _slot = context.Config.Get(PostgresKeys.Slot);
-    private bool _hasStarted;
+
+    // Null until the task has a slot.
+    private SlotMonitor? _monitor;
 
     // The slot may release everything before this position, because the worker has stored it.
-    private long _committedLsn;
-    private volatile LogicalReplicationConnection? _streaming;
+    private volatile PostgresOffset? _committed;
+    private volatile Session? _streaming;
     private volatile int _senderProcessId;
 
     public static SourceInfo Source { get; } = new("postgresql", new("schema", Schema.String), new("table", Schema.String),
@@ -33,28 +35,29 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
     public static CaptureSettings ReadSettings(PluginContext plugin) =>
         new(plugin, Source, new NameFilter(plugin.Config, PostgresKeys.IncludeSchemas, PostgresKeys.ExcludeSchemas), plugin.Config.Get(PostgresKeys.Times));
 
-    public static Task<NpgsqlConnection> ConnectAsync(PluginContext plugin, CancellationToken cancellation) =>
-        new NpgsqlConnection(PostgresKeys.ConnectionString(plugin)).OpenWithAsync(plugin.Config.Get(CaptureKeys.InitialStatements), cancellation);
-
     public override ValueTask OnOffsetsCommittedAsync(IReadOnlyDictionary<OffsetMap, OffsetMap> offsets, CancellationToken cancellation)
     {
         if (offsets.TryGetValue(_settings.Partition, out var offset))
         {
-            Volatile.Write(ref _committedLsn, new PostgresOffset(offset).Start);
-            _streaming?.SetReplicationStatus(Lsn(_committedLsn));
+            _committed = new PostgresOffset(offset);
+            Confirm();
         }
         return ValueTask.CompletedTask;
     }
 
     public override async ValueTask DisposeAsync()
     {
+        using var endpoint = _endpoint;
         await base.DisposeAsync();
-        if (!_hasStarted || !Context.Config.Get(PostgresKeys.DropSlot))
+        if (_monitor is null)
+            return;
+        await _monitor.DisposeAsync();
+        if (!Context.Config.Get(PostgresKeys.DropSlot))
             return;
         try
         {
             using var timeout = new CancellationTokenSource(DropTimeout, Context.Plugin.Time);
-            await using var replication = new LogicalReplicationConnection(_connectionString);
+            await using var replication = new LogicalReplicationConnection(endpoint.ConnectionString);
             await replication.Open(timeout.Token);
             await replication.DropReplicationSlot(_slot, wait: true, timeout.Token);
         }
@@ -67,22 +70,31 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
     protected override async Task ReadAsync(RecordQueue queue, IReadOnlyDictionary<OffsetMap, OffsetMap> offsets, CancellationToken cancellation)
     {
         var stored = StartOffset(_settings, offsets) is { } offset ? new PostgresOffset(offset) : null;
-        await using var connection = await ConnectAsync(Context.Plugin, cancellation);
+        await using var connection = await _endpoint.ConnectAsync(cancellation);
         var events = new EventWriter(_settings, queue);
+        await using var signals =
+            new SignalProcessor(Context, _settings, events, offsets.GetValueOrDefault(_settings.Partition));
         if (_settings.Snapshot == SnapshotMode.InitialOnly)
         {
             await SnapshotOnlyAsync(connection, events, stored, cancellation);
             return;
         }
-        var start = await new PostgresStartup(connection, _connectionString, _settings, Context.IsExactlyOnce).PrepareAsync(stored, cancellation);
-        _hasStarted = true;
+        var start = await new PostgresStartup(connection, _endpoint.ConnectionString, _settings, Context.IsExactlyOnce)
+            .PrepareAsync(stored, cancellation);
+        _monitor ??= new SlotMonitor(Context, _endpoint);
         queue.MarkReady();
         var overlap = new SnapshotOverlap(connection, _settings, start.Resumptions);
+        var history = start.History.AtStart(start.Lsn, start.Offset);
         if (start.NeedsSnapshot)
-            await new PostgresSnapshot(connection, _settings, events, overlap).ReadAsync(start.Lsn, start.Mark, start.IsViaRoot, cancellation);
+        {
+            await new PostgresSnapshot(connection, _settings, events, overlap)
+                .ReadAsync(start.Lsn, history, start.Mark, start.IsViaRoot, cancellation);
+        }
         else if (start.Offset is null)
-            events.Checkpoint(new OffsetMap((PostgresOffset.Lsn, start.Lsn)));
-        var streaming = StreamAsync(connection, events, overlap, new WalPosition(_settings, overlap, start.Lsn, start.Offset), cancellation);
+            events.Checkpoint(new OffsetMap(history, [(PostgresOffset.Lsn, start.Lsn)]));
+        var position = new WalPosition(_settings, overlap, start.Lsn, start.Offset, start.History);
+        var stream = new WalStream(connection, _settings, events, signals, overlap, position);
+        var streaming = StreamAsync(stream, start.History, cancellation);
         await Background.WhenEnded(streaming.WaitAsync(cancellation));
         await Background.WhenEnded(streaming.WaitAsync(CancelTimeout, Context.Plugin.Time, CancellationToken.None));
         if (!streaming.IsCompleted)
@@ -96,7 +108,7 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
         try
         {
             using var timeout = new CancellationTokenSource(DropTimeout, Context.Plugin.Time);
-            await using var connection = await ConnectAsync(Context.Plugin, timeout.Token);
+            await using var connection = await _endpoint.ConnectAsync(timeout.Token);
             await connection.ExecuteAsync("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE slot_name = $1 AND active_pid = $2",
                 timeout.Token, _slot, _senderProcessId);
         }
@@ -106,7 +118,12 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
         }
     }
 
-    private static NpgsqlLogSequenceNumber Lsn(long position) => new((ulong)position);
+    // The worker may still commit an offset from before a failover, whose position means nothing on this server.
+    private void Confirm()
+    {
+        if (_streaming is { } session && _committed is { } offset && session.History.HasIssued(offset))
+            session.Replication.SetReplicationStatus(new NpgsqlLogSequenceNumber((ulong)offset.Start));
+    }
 
     private async Task SnapshotOnlyAsync(NpgsqlConnection connection, EventWriter events, PostgresOffset? stored, CancellationToken cancellation)
     {
@@ -114,59 +131,33 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
         if (stored is null || stored.IsInSnapshot)
         {
             var lsn = stored?.Start ?? await PostgresStartup.ReadServerLsnAsync(connection, cancellation);
+            var isViaRoot = Context.Config.Get(PostgresKeys.ViaPartitionRoot);
             await PostgresSnapshot.BeginAsync(connection, exportedName: null, cancellation);
             await new PostgresSnapshot(connection, _settings, events, new SnapshotOverlap(connection, _settings, []))
-                .ReadAsync(lsn, stored?.Mark, Context.Config.Get(PostgresKeys.ViaPartitionRoot), cancellation);
+                .ReadAsync(lsn, history: new(), stored?.Mark, isViaRoot, cancellation);
         }
         await IdleAsync(connection, cancellation);
     }
 
-    private async Task StreamAsync(
-        NpgsqlConnection connection, EventWriter events, SnapshotOverlap overlap, WalPosition position, CancellationToken cancellation)
+    private async Task StreamAsync(WalStream stream, ServerHistory history, CancellationToken cancellation)
     {
-        var statusInterval = TimeSpan.FromMilliseconds(Context.Config.Get(PostgresKeys.StatusIntervalMs));
-        await using var replication = new LogicalReplicationConnection(_connectionString) { WalReceiverStatusInterval = statusInterval };
+        await using var replication = new LogicalReplicationConnection(_endpoint.ConnectionString)
+        {
+            WalReceiverStatusInterval = TimeSpan.FromMilliseconds(Context.Config.Get(PostgresKeys.StatusIntervalMs)),
+        };
         await replication.Open(cancellation);
-        _streaming = replication;
+        _streaming = new Session(replication, history);
         _senderProcessId = replication.ProcessID;
-        replication.SetReplicationStatus(Lsn(Volatile.Read(ref _committedLsn)));
-        var options = new PgOutputReplicationOptions(Context.Config.Get(PostgresKeys.Publication), PgOutputProtocolVersion.V1,
-            messages: replication.PostgreSqlVersion.Major >= 14 ? true : null);
-        var decoder = new WalDecoder(_settings, new PostgresCatalog(connection, _settings), events, position, overlap);
-        var idle = new IdleProgress(replication, events, position, statusInterval, Context.Plugin.Time);
-        var heartbeats = new Heartbeats(_settings, events, connection);
-
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        await using var messages = replication.StartReplication(new PgOutputReplicationSlot(_slot), options, stop.Token, Lsn(position.CommitLsn))
-            .GetAsyncEnumerator(stop.Token);
-        var tick = Task.CompletedTask;
-        Task<bool>? next = null;
+        Confirm();
         try
         {
-            while (true)
-            {
-                next ??= messages.MoveNextAsync().AsTask();
-                if (tick.IsCompleted || (!next.IsCompleted && await Task.WhenAny(next, tick) == tick))
-                {
-                    cancellation.ThrowIfCancellationRequested();
-                    idle.Check(next);
-                    await heartbeats.BeatIfDueAsync(cancellation);
-                    tick = Task.Delay(heartbeats.CheckInterval < statusInterval ? heartbeats.CheckInterval : statusInterval, Context.Plugin.Time, stop.Token);
-                    continue;
-                }
-                if (!await next)
-                    return;
-                next = null;
-                await decoder.DecodeAsync(messages.Current, cancellation);
-                await events.Queue.WaitForRoomAsync(cancellation);
-            }
+            await stream.RunAsync(replication, cancellation);
         }
         finally
         {
             _streaming = null;
-            // An enumerator cannot be disposed while it is reading.
-            await stop.CancelAsync();
-            await Background.WhenEnded(next ?? Task.CompletedTask);
         }
     }
+
+    private sealed record Session(LogicalReplicationConnection Replication, ServerHistory History);
 }

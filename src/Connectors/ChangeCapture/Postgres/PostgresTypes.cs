@@ -38,7 +38,8 @@ internal sealed class PostgresTypes(CaptureSettings settings)
         if (Map(type.Item) is not { } item)
             return null;
         var schema = Schema.Array(type.Item.Labels is null ? item.Schema.Optional() : item.Schema);
-        return new ColumnType(schema, raw => PostgresText.Array(raw.AsString(), item.Convert)) { Zero = "{}" };
+        var delimiter = type.Item.Name == "box" ? ';' : ',';
+        return new(schema, raw => PostgresText.Array(raw.AsString(), item.Convert, delimiter)) { Zero = "{}" };
     }
 
     private ColumnType? Unknown() => _shared.IncludesUnknown ? _shared.Binary(raw => Encoding.UTF8.GetBytes(raw.AsString())) : null;
@@ -122,6 +123,8 @@ internal sealed class PostgresTypes(CaptureSettings settings)
     private static byte[] Bits(string text)
     {
         var digits = text.AsSpan().TrimStart('0');
+        if (digits.ContainsAnyExcept('0', '1'))
+            throw PostgresText.Malformed("bit string");
         var bytes = new byte[(digits.Length + 7) / 8];
         for (var bit = 0; bit < digits.Length; bit++)
             bytes[bit / 8] |= (byte)((digits[^(bit + 1)] - '0') << (bit % 8));
@@ -130,11 +133,24 @@ internal sealed class PostgresTypes(CaptureSettings settings)
 
     private static string ZonedTime(string text) => SqlTime.Time(SqlTime.TimeOfDay(SqlTime.ParseTime(text))) + "Z";
 
-    private static string HstoreText(string text) => JsonSerializer.Serialize(
-        PostgresText.Hstore(text).ToDictionary(entry => entry.Key.AsString(), entry => entry.Value.IsNull ? null : entry.Value.AsString()), HstoreJson);
+    private static string HstoreText(string text)
+    {
+        var entries = new Dictionary<string, string?>();
+        foreach (var (key, value) in PostgresText.Hstore(text))
+        {
+            if (!entries.TryAdd(key.AsString(), value.IsNull ? null : value.AsString()))
+                throw PostgresText.Malformed("hstore");
+        }
+        return JsonSerializer.Serialize(entries, HstoreJson);
+    }
 
-    private static double[] Numbers(string bracketed) =>
-        [.. bracketed[1..^1].Split(',', StringSplitOptions.RemoveEmptyEntries).Select(number => double.Parse(number, CultureInfo.InvariantCulture))];
+    private static double[] Numbers(string bracketed)
+    {
+        if (bracketed is not (['(', .., ')'] or ['[', .., ']']))
+            throw PostgresText.Malformed("list of numbers");
+        var numbers = bracketed[1..^1].Split(',', StringSplitOptions.RemoveEmptyEntries);
+        return Array.ConvertAll(numbers, number => double.Parse(number, CultureInfo.InvariantCulture));
+    }
 
     private static (double, double, Value) ParsePoint(Value raw) =>
         Numbers(raw.AsString()) is [var x, var y] ? (x, y, Value.Null) : throw new FormatException("A point must have two coordinates");
@@ -143,7 +159,10 @@ internal sealed class PostgresTypes(CaptureSettings settings)
     private static ColumnType Geometry(Schema schema) => new(schema, raw =>
     {
         const int HasSrid = 0x2000_0000;
+        const int MinLength = 9;
         var wkb = Convert.FromHexString(raw.AsString());
+        if (wkb.Length < MinLength)
+            throw PostgresText.Malformed("geometry");
         int Read(int at) => wkb[0] == 1 ? BinaryPrimitives.ReadInt32LittleEndian(wkb.AsSpan(at)) : BinaryPrimitives.ReadInt32BigEndian(wkb.AsSpan(at));
 
         return schema.NewStruct(wkb, (Read(1) & HasSrid) == 0 ? Value.Null : Read(5));
@@ -176,8 +195,10 @@ internal sealed class PostgresTypes(CaptureSettings settings)
                 continue;
             if (text[end] == 'T')
                 isTime = true;
+            else if ((isTime ? "   HMS" : "YMD").IndexOf(text[end]) is var unit and >= 0)
+                parts[unit] = decimal.Parse(text.AsSpan(start..end), CultureInfo.InvariantCulture);
             else
-                parts[(isTime ? "   HMS" : "YMD").IndexOf(text[end])] = decimal.Parse(text.AsSpan(start..end), CultureInfo.InvariantCulture);
+                throw PostgresText.Malformed("interval");
             start = end + 1;
         }
         return parts;

@@ -6,19 +6,86 @@ namespace Platform.Connectors.ChangeCapture.Postgres;
 /// <summary>Prepares the publication, which decides the tables whose changes the server sends.</summary>
 internal static class Publication
 {
+    private const int FirstVersionWithFilters = 15;
+
+    // A publication that has the whole schema ignores the filter of a table.
+    private const string FiltersQuery = """
+        SELECT ARRAY(SELECT unnest(r.prattrs)::int), pg_get_expr(r.prqual, r.prrelid)
+        FROM pg_publication_rel r JOIN pg_publication p ON p.oid = r.prpubid JOIN pg_class c ON c.oid = r.prrelid
+        WHERE p.pubname = $1 AND r.prrelid = $2::bigint::oid
+          AND NOT EXISTS (SELECT FROM pg_publication_namespace WHERE pnpubid = p.oid AND pnnspid = c.relnamespace)
+        """;
+
     /// <summary>Creates or updates the publication. Returns whether it reports changes of partitions under their partitioned table.</summary>
     public static async Task<bool> PrepareAsync(NpgsqlConnection connection, CaptureSettings settings, CancellationToken cancellation)
     {
+        var all = await TableList.ReadAsync(connection, cancellation);
+        var isViaRoot = await CreateAsync(connection, settings, all, cancellation);
+        var name = settings.Config.Get(PostgresKeys.Publication);
+        var published = await connection.QueryAsync(
+            "SELECT schemaname, tablename FROM pg_publication_tables WHERE pubname = $1",
+            row => new TableId(row.GetString(0), row.GetString(1)), cancellation, name);
+        var needed = TableList.SelectReadable(all, settings, isViaRoot)
+            .Concat(all.Where(table => settings.IsSignalTable(table.Id)));
+        foreach (var table in needed.ExceptBy(published, table => table.Id))
+        {
+            settings.Plugin.Logger.LogWarning("The publication {Publication} has no changes of {Table}. {Advice}",
+                name, table.Id, AdviceFor(table, isViaRoot));
+        }
+        if (settings.Config.IsSet(PostgresKeys.ViaPartitionRoot)
+            && settings.Config.Get(PostgresKeys.ViaPartitionRoot) != isViaRoot)
+        {
+            settings.Plugin.Logger.LogWarning(
+                "{Config} has no effect on the existing publication {Publication}. Change it with ALTER PUBLICATION",
+                PostgresKeys.ViaPartitionRoot.Name, name);
+        }
+        return isViaRoot;
+    }
+
+    public static async Task<bool> IsViaRootAsync(
+        NpgsqlConnection connection, CaptureSettings settings, CancellationToken cancellation)
+    {
+        var found = await connection.QueryAsync("SELECT pubviaroot FROM pg_publication WHERE pubname = $1",
+            row => row.GetBoolean(0), cancellation, settings.Config.Get(PostgresKeys.Publication));
+        return found.FirstOrDefault(settings.Config.Get(PostgresKeys.ViaPartitionRoot));
+    }
+
+    /// <summary>Reads the numbers of a table's published columns and its row filter. Null stands for all.</summary>
+    public static async Task<(int[]? Columns, string? Rows)> ReadFiltersAsync(
+        NpgsqlConnection connection, CaptureSettings settings, ListedTable table, CancellationToken cancellation)
+    {
+        if (connection.PostgreSqlVersion.Major < FirstVersionWithFilters || settings.Snapshot == SnapshotMode.InitialOnly)
+            return default;
+        var filters = await connection.QueryAsync(FiltersQuery,
+            row => (row.GetFieldValue<int[]>(0) is { Length: > 0 } columns ? columns : null, row.TextOrNull(1)),
+            cancellation, settings.Config.Get(PostgresKeys.Publication), (long)table.Oid);
+        return filters.FirstOrDefault();
+    }
+
+    private static string AdviceFor(ListedTable table, bool isViaRoot)
+    {
+        var config = PostgresKeys.ViaPartitionRoot.Name;
+        if (table.IsPartitioned && !isViaRoot)
+            return $"Include its partitions, or use a publication that was created with {config}=true";
+        if (table.Ancestors.Length > 0 && isViaRoot)
+            return $"Include its partitioned table, or use a publication that was created with {config}=false";
+        return $"Add the table to it, or set {PostgresKeys.CreatePublication.Name}=filtered";
+    }
+
+    private static async Task<bool> CreateAsync(
+        NpgsqlConnection connection, CaptureSettings settings, List<ListedTable> all, CancellationToken cancellation)
+    {
         var name = settings.Config.Get(PostgresKeys.Publication);
         var mode = settings.Config.Get(PostgresKeys.CreatePublication);
-        var tables = await new PostgresCatalog(connection, settings).ListAsync(cancellation);
+        var tables = all.FindAll(table => settings.Captures(table.Id));
         await SetReplicaIdentitiesAsync(connection, settings, tables, cancellation);
         if (tables.Count == 0)
             settings.Plugin.Logger.LogWarning("No table matches the include and exclude lists. Table names have the form schema.table");
         if (tables.Count == 0 && mode == PublicationMode.Filtered)
             throw new ConnectException($"The publication {name} would be empty, because no table matches. Check {CaptureKeys.IncludeTables.Name}.");
 
-        var list = string.Join(", ", tables.Select(table => $"ONLY {table.Id.Quoted()}"));
+        var followed = all.Where(table => settings.Follows(table.Id));
+        var list = string.Join(", ", followed.Select(table => $"ONLY {table.Id.Quoted()}"));
         var existing = await connection.QueryAsync("SELECT puballtables, pubviaroot FROM pg_publication WHERE pubname = $1",
             row => (HasAllTables: row.GetBoolean(0), IsViaRoot: row.GetBoolean(1)), cancellation, name);
         if (existing is [var publication])
@@ -48,7 +115,7 @@ internal static class Publication
     }
 
     private static async Task SetReplicaIdentitiesAsync(
-        NpgsqlConnection connection, CaptureSettings settings, List<PostgresCatalog.ListedTable> tables, CancellationToken cancellation)
+        NpgsqlConnection connection, CaptureSettings settings, List<ListedTable> tables, CancellationToken cancellation)
     {
         var identities = settings.Config.Get(PostgresKeys.ReplicaIdentities);
         foreach (var table in tables)

@@ -7,10 +7,15 @@ namespace Platform.Connectors.ChangeCapture.Postgres;
 /// <summary>The state of the connector's replication slot.</summary>
 /// <param name="Confirmed">The server no longer sends transactions that committed before this position.</param>
 /// <param name="IsInvalidated">Whether the server has removed WAL that the slot needs.</param>
-internal sealed record ReplicationSlot(long Confirmed, bool IsInvalidated)
+/// <param name="IsFailover">Whether standbys synchronize the slot.</param>
+internal sealed record ReplicationSlot(long Confirmed, bool IsInvalidated, bool IsFailover)
 {
+    // Older servers lack some of these columns, and the JSON form then has null.
     private const string Query = """
-        SELECT plugin, database, (confirmed_flush_lsn - '0/0')::bigint, wal_status = 'lost', active_pid FROM pg_replication_slots WHERE slot_name = $1
+        SELECT plugin, database, (confirmed_flush_lsn - '0/0')::bigint,
+          wal_status = 'lost' OR j->>'conflicting' = 'true' OR j->>'invalidation_reason' IS NOT NULL,
+          active_pid, j @> '{"failover": true}'
+        FROM pg_replication_slots s, to_jsonb(s) j WHERE slot_name = $1
         """;
 
     /// <summary>Returns null if the slot does not exist.</summary>
@@ -18,7 +23,8 @@ internal sealed record ReplicationSlot(long Confirmed, bool IsInvalidated)
     {
         var name = config.Get(PostgresKeys.Slot);
         var rows = await connection.QueryAsync(Query, row => (Plugin: row.TextOrNull(0), Database: row.TextOrNull(1), Process: row.TextOrNull(4),
-            Slot: new ReplicationSlot(row.IsDBNull(2) ? 0 : row.GetInt64(2), !row.IsDBNull(3) && row.GetBoolean(3))), cancellation, name);
+            Slot: new ReplicationSlot(row.IsDBNull(2) ? 0 : row.GetInt64(2), !row.IsDBNull(3) && row.GetBoolean(3),
+                row.GetBoolean(5))), cancellation, name);
         if (rows is not [var found])
             return null;
         if (found.Plugin != "pgoutput" || found.Database != connection.Database)
@@ -38,7 +44,8 @@ internal sealed record ReplicationSlot(long Confirmed, bool IsInvalidated)
         null => "does not exist",
         { IsInvalidated: true } => "was invalidated by the server (see max_slot_wal_keep_size)",
         _ when slot.Confirmed > offset.Confirmable => $"is already at {Print(slot.Confirmed)}, so it was recreated or another client has read it",
-        _ when offset.Start > serverLsn => $"is on a server whose log ends at {Print(serverLsn)}, so the database was restored or replaced",
+        _ when offset.Reached > serverLsn =>
+            $"is on a server whose log ends at {Print(serverLsn)}, so the database was restored or replaced",
         _ => null,
     };
 

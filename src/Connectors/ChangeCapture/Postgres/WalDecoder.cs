@@ -1,15 +1,20 @@
 using Npgsql.Replication.PgOutput;
 using Npgsql.Replication.PgOutput.Messages;
+using Platform.Connectors.ChangeCapture.Incremental;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Postgres;
 
 /// <summary>Turns the messages of <c>pgoutput</c> into events.</summary>
-internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catalog, EventWriter events, WalPosition position, SnapshotOverlap overlap)
+internal sealed class WalDecoder(
+    CaptureSettings settings, PostgresCatalog catalog, EventWriter events, WalPosition position,
+    SnapshotOverlap overlap, SignalProcessor signals, WalWindow window)
 {
+    public const int FirstVersionWithMessages = 14;
+
     private static readonly Schema MessageKey = PostgresTask.Source.Struct("MessageKey", new SchemaField("prefix", SourceInfo.OptionalString));
 
-    private readonly RowChanges _changes = new(events, position, overlap);
+    private readonly RowChanges _changes = new(events, position, overlap, signals);
     private readonly NameFilter _messagePrefixes = new(settings.Config, PostgresKeys.IncludeMessages, PostgresKeys.ExcludeMessages);
     private readonly ColumnType _messageContent = settings.Types.Binary(raw => raw.AsBytes().ToArray());
     private Schema? _messageValue;
@@ -40,7 +45,7 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
             case BeginMessage begin:
                 position.Begin(begin);
                 events.Begin(position);
-                break;
+                return window.OnTransactionAsync(begin.TransactionXid, cancellation);
             case CommitMessage commit:
                 events.Commit(position, position.Complete((long)(ulong)commit.TransactionEndLsn));
                 position.EndTransaction();
@@ -49,8 +54,15 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
         return ValueTask.CompletedTask;
     }
 
-    private async ValueTask DescribeAsync(RelationMessage relation, CancellationToken cancellation) => _tables[relation.RelationId] =
-        settings.Captures(new TableId(relation.Namespace, relation.RelationName)) ? await catalog.DescribeAsync(relation, cancellation) : null;
+    private async ValueTask DescribeAsync(RelationMessage relation, CancellationToken cancellation)
+    {
+        var id = new TableId(relation.Namespace, relation.RelationName);
+        signals.Snapshot.Invalidate(id);
+        // After a rename, the changes of a chunk's rows have another name.
+        if (_tables.GetValueOrDefault(relation.RelationId) is { } previous)
+            signals.Snapshot.Invalidate(previous.Captured.Id);
+        _tables[relation.RelationId] = settings.Follows(id) ? await catalog.DescribeAsync(relation, cancellation) : null;
+    }
 
     private async ValueTask InsertAsync(InsertMessage insert, CancellationToken cancellation)
     {
@@ -81,10 +93,12 @@ internal sealed class WalDecoder(CaptureSettings settings, PostgresCatalog catal
         position.MoveTo(delete, "DELETE");
         if (_tables[delete.Relation.RelationId] is not { } table)
             return;
-        var row = delete is FullDeleteMessage full
-            ? await ReadAsync(full.OldRow, cancellation)
-            : table.Captured.FillRequired(await ReadAsync(((KeyDeleteMessage)delete).Key, cancellation));
-        await _changes.DeleteAsync(table, row, cancellation);
+        var oldRow = delete is FullDeleteMessage full ? full.OldRow : ((KeyDeleteMessage)delete).Key;
+        var row = await ReadAsync(oldRow, cancellation);
+        if (delete is FullDeleteMessage)
+            await _changes.DeleteAsync(table, row, cancellation);
+        else
+            await _changes.DeleteByIdentityAsync(table, row, cancellation);
     }
 
     private void Truncate(TruncateMessage truncate)

@@ -4,7 +4,9 @@ using Platform.Connectors.Databases;
 namespace Platform.Connectors.ChangeCapture.Postgres;
 
 /// <summary>Follows the stream's position. The server sends a partly delivered transaction again, and this class recognizes its delivered records.</summary>
-internal sealed class WalPosition(CaptureSettings settings, SnapshotOverlap overlap, long startLsn, PostgresOffset? stored) : ILogPosition
+internal sealed class WalPosition(
+    CaptureSettings settings, SnapshotOverlap overlap, long startLsn, PostgresOffset? stored, ServerHistory server)
+    : ILogPosition
 {
     private static readonly int StepsPerChange = Enum.GetValues<ChangeStep>().Length;
 
@@ -12,6 +14,7 @@ internal sealed class WalPosition(CaptureSettings settings, SnapshotOverlap over
     private readonly long _resumedTransaction = stored?.Number(PostgresOffset.TransactionLsn) ?? 0;
     private readonly (long Lsn, long Step) _delivered = (stored?.Number(PostgresOffset.Lsn) ?? 0, stored?.Number(PostgresOffset.Step) ?? 0);
     private bool _hasCommitted = stored?.Number(PostgresOffset.CommitLsn) is not null;
+    private OffsetMap _history = server.AtStart(startLsn, stored);
     private long? _xid;
     private long _transactionLsn;
     private long _lsn;
@@ -59,8 +62,11 @@ internal sealed class WalPosition(CaptureSettings settings, SnapshotOverlap over
     {
         CommitLsn = _lsn = lsn;
         _hasCommitted = true;
+        if (_xid is not null)
+            _history = server.After(lsn, Micros);
         overlap.Pass(lsn);
-        return overlap.Offset((PostgresOffset.ProcessedLsn, lsn), (PostgresOffset.MessageType, "COMMIT"), (PostgresOffset.CommitLsn, lsn),
+        return overlap.Offset(_history, (PostgresOffset.ProcessedLsn, lsn),
+            (PostgresOffset.MessageType, "COMMIT"), (PostgresOffset.CommitLsn, lsn),
             (PostgresOffset.Lsn, lsn), (PostgresOffset.TransactionId, _xid ?? Value.Null), (PostgresOffset.Micros, Micros));
     }
 
@@ -84,7 +90,8 @@ internal sealed class WalPosition(CaptureSettings settings, SnapshotOverlap over
         long number = (Math.Max(_changesAtLsn, 0) * StepsPerChange) + (int)step;
         if (_transactionLsn == _resumedTransaction && (_lsn, number).CompareTo(_delivered) <= 0)
             return null;
-        return overlap.Offset((PostgresOffset.ProcessedLsn, _lsn), (PostgresOffset.MessageType, _messageType), (PostgresOffset.CommitLsn, CommitLsn),
+        return overlap.Offset(_history, (PostgresOffset.ProcessedLsn, _lsn),
+            (PostgresOffset.MessageType, _messageType), (PostgresOffset.CommitLsn, CommitLsn),
             (PostgresOffset.Lsn, _lsn), (PostgresOffset.TransactionId, xid), (PostgresOffset.Micros, Micros),
             (PostgresOffset.TransactionLsn, _transactionLsn), (PostgresOffset.Step, number));
     }

@@ -45,6 +45,16 @@ internal sealed class ConnectorCommands(
         return await AskAsync("validate the configs", (client, cancellation) => new DraftRequests(client, draft).ValidateAsync(cancellation));
     }
 
+    /// <summary>Starts an incremental snapshot of some tables, or of all. Returns the worker's description.</summary>
+    public async Task<(string? Effect, string? Error)> SnapshotAsync(string name, string[] tables)
+    {
+        OperationMessage? result = null;
+        var what = $"start a snapshot of {string.Join(", ", tables.DefaultIfEmpty("all tables"))}";
+        var error = await ChangeAsync(Change.Connector, name, what, async (client, cancellation) =>
+            result = await client.SignalAsync(name, SignalRequest.Snapshot(tables), cancellation));
+        return (result?.Message, error);
+    }
+
     public Task<string?> SaveAsync(ConnectorDraft draft) => ChangeAsync(Change.Connector, draft.Name,
         draft.IsNew ? "create the connector" : "change the connector's configs",
         (client, cancellation) => new DraftRequests(client, draft).SaveAsync(cancellation));

@@ -48,6 +48,10 @@ public sealed record ConnectorStatus(
 
     public string Class => ConnectClient.ClassOf(Config) ?? "";
 
+    /// <summary>Whether it is a change capture connector. A config may omit the end of the class name.</summary>
+    public bool TakesSnapshots =>
+        ShortName(Class).Replace("Connector", "", StringComparison.Ordinal) is "Postgres" or "MySql" or "MariaDb";
+
     public int RunningTasks => Tasks.Count(task => task.State is RunState.Running or RunState.Retrying);
 
     /// <summary>The topics that the <c>topics</c> config of a sink lists.</summary>

@@ -36,6 +36,7 @@ internal static class ConnectorsCommand
         TargetCommand("stop", "Stop a connector and remove its tasks.", TargetState.Stopped, "stopped"),
         TargetCommand("resume", "Resume a paused or stopped connector.", TargetState.Started, "resumed"),
         ClientCommand.ForConnect("restart", "Restart a connector and its tasks.", RestartAsync, Name, OnlyFailed, TaskId),
+        SnapshotCommand.Create(),
         ClientCommand.ForConnect("offsets", "Show the offsets of a connector.", ShowOffsetsAsync, Name),
         ClientCommand.ForConnect("reset-offsets", "Reset all offsets of a stopped connector, or set some.", ResetOffsetsAsync, Name, OffsetFile),
         ClientCommand.ForConnect("plugins", "List the installed connector classes.", ListPluginsAsync, All),

@@ -1,0 +1,83 @@
+using Npgsql;
+using Npgsql.Replication;
+using Npgsql.Replication.PgOutput;
+using Npgsql.Replication.PgOutput.Messages;
+using NpgsqlTypes;
+using Platform.Client;
+using Platform.Connectors.ChangeCapture.Incremental;
+
+namespace Platform.Connectors.ChangeCapture.Postgres;
+
+/// <summary>Reads the slot's messages. Heartbeats, signals and incremental snapshots take turns with them.</summary>
+internal sealed class WalStream(
+    NpgsqlConnection connection, CaptureSettings settings, EventWriter events, SignalProcessor signals,
+    SnapshotOverlap overlap, WalPosition position)
+{
+    // Npgsql handles keepalives itself, so a waiting chunk has to poll for their position.
+    private static readonly TimeSpan WatermarkPoll = TimeSpan.FromMilliseconds(5);
+
+    private TimeProvider Time => settings.Plugin.Time;
+
+    private bool IsWaitingForWatermark => position.IsBetweenTransactions && signals.Snapshot.IsRunning;
+
+    public async Task RunAsync(LogicalReplicationConnection replication, CancellationToken cancellation)
+    {
+        // Between transactions, a message in flight is a BEGIN, and all commits before its position have been decoded.
+        var window = new WalWindow(connection, Time,
+            () => Math.Max(position.CommitLsn, (long)(ulong)replication.LastReceivedLsn));
+        await window.StartAsync(cancellation);
+        signals.Start(new PostgresChunkReader(connection, settings, window));
+        var catalog = new PostgresCatalog(connection, settings);
+        var decoder = new WalDecoder(settings, catalog, events, position, overlap, signals, window);
+        var statusInterval = replication.WalReceiverStatusInterval;
+        var idle = new IdleProgress(replication, events, position, statusInterval, Time);
+        var heartbeats = new Heartbeats(settings, events, connection);
+        var tickInterval = heartbeats.CheckInterval < statusInterval ? heartbeats.CheckInterval : statusInterval;
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        await using var messages = Start(replication, stop.Token);
+        var tick = Task.CompletedTask;
+        Task<bool>? next = null;
+        try
+        {
+            while (true)
+            {
+                next ??= messages.MoveNextAsync().AsTask();
+                if (tick.IsCompleted)
+                {
+                    cancellation.ThrowIfCancellationRequested();
+                    idle.Check(next);
+                    await heartbeats.BeatIfDueAsync(cancellation);
+                    tick = Task.Delay(tickInterval, Time, stop.Token);
+                }
+                var hasStepped = position.IsBetweenTransactions && await signals.StepAsync(cancellation);
+                if (!next.IsCompleted && !hasStepped)
+                    await Task.WhenAny(next, IsWaitingForWatermark ? Task.Delay(WatermarkPoll, Time, stop.Token) : tick);
+                if (!next.IsCompleted)
+                    continue;
+                if (!await next)
+                    return;
+                next = null;
+                await decoder.DecodeAsync(messages.Current, cancellation);
+                await events.Queue.WaitForRoomAsync(cancellation);
+            }
+        }
+        finally
+        {
+            // An enumerator cannot be disposed while it is reading.
+            await stop.CancelAsync();
+            await Background.WhenEnded(next ?? Task.CompletedTask);
+        }
+    }
+
+    private IAsyncEnumerator<PgOutputReplicationMessage> Start(
+        LogicalReplicationConnection replication, CancellationToken cancellation)
+    {
+        var options = new PgOutputReplicationOptions(
+            settings.Config.Get(PostgresKeys.Publication), PgOutputProtocolVersion.V1,
+            messages: replication.PostgreSqlVersion.Major >= WalDecoder.FirstVersionWithMessages ? true : null);
+        var slot = new PgOutputReplicationSlot(settings.Config.Get(PostgresKeys.Slot));
+        var start = new NpgsqlLogSequenceNumber((ulong)position.CommitLsn);
+        return replication.StartReplication(slot, options, cancellation, start).GetAsyncEnumerator(cancellation);
+    }
+}
