@@ -19,6 +19,8 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
     private readonly Dictionary<SourceRecord, bool> _boundaries = new(ReferenceEqualityComparer.Instance);
     private bool _isCommitRequested;
 
+    public override bool IsExactlyOnce => setup.Worker.Config.IsExactlyOnce;
+
     public override async ValueTask<IReadOnlyDictionary<OffsetMap, OffsetMap>> ReadOffsetsAsync(CancellationToken cancellation) =>
         await _offsets.ReadAsync(cancellation);
 
@@ -31,6 +33,11 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
     public override void CommitTransactionAfter(SourceRecord record) => _boundaries[record] = true;
 
     public override void AbortTransactionAfter(SourceRecord record) => _boundaries[record] = false;
+
+    internal override SourceSignal? SignalAfter(string? id) =>
+        SourceSignal.After(control.Services.Configs.Current.SignalsOf(setup.Item.Connector), id);
+
+    internal override void ReportRetainedBytes(long? bytes) => control.Counters.RetainedBytes = bytes ?? -1;
 
     public async Task RunAsync()
     {

@@ -38,6 +38,9 @@ internal sealed class TaskCounters
 
     public long LastErrorAtMs { get; set; }
 
+    /// <summary>The size of the log that the source system keeps for the task; -1 if it is unknown.</summary>
+    public long RetainedBytes { get; set; } = -1;
+
     /// <summary>The partitions that a sink task owns.</summary>
     public int Partitions { get; set; }
 }
