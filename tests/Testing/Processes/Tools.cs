@@ -18,6 +18,12 @@ public static class Tools
     /// <summary>A conda environment with OpenSearch.</summary>
     public static string OpenSearch { get; } = Variable("TEST_OPENSEARCH") ?? CondaEnvironment("opensearch");
 
+    /// <summary>A conda environment with the MySQL server. Debian has only MariaDB.</summary>
+    public static string MySql { get; } = Variable("TEST_MYSQL") ?? CondaEnvironment("mysql");
+
+    /// <summary>A conda environment with PostgreSQL 17 or later, which has failover slots.</summary>
+    public static string PostgreSql { get; } = Variable("TEST_POSTGRESQL") ?? CondaEnvironment("postgresql");
+
     public static bool IsOnPath(string program) => (Variable("PATH") ?? "").Split(Path.PathSeparator)
         .Append("/usr/sbin").Any(directory => File.Exists(Path.Combine(directory, program)));
 

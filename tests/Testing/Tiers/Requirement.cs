@@ -56,6 +56,8 @@ public sealed class Requirement(RequirementKind kind, string reason, Func<bool> 
             () => JavaTool.ClassPath is not null && Tools.IsOnPath("javac")),
         Need.Kubernetes => Installed("Helm and Kubernetes", () => Directory.Exists(Tools.Kubernetes), " --all"),
         Need.OpenSearch => Installed("OpenSearch", () => Directory.Exists(Tools.OpenSearch), " --all"),
+        Need.MySql => Installed("MySQL", () => Directory.Exists(Tools.MySql), " --all"),
+        Need.RecentPostgres => Installed("PostgreSQL 17 or later", () => Directory.Exists(Tools.PostgreSql), " --all"),
         Need.ConnectRecordings => Data("recordings of Kafka Connect and Debezium", ConnectContract.Variable),
         Need.SqlCases => Data("ksqlDB's published cases", "TEST_SQL_CONTRACT"),
         _ => throw new ArgumentOutOfRangeException(nameof(need)),

@@ -12,6 +12,6 @@ public enum Need
 {
     Linux, Unix, Root,
     Bash, Browser, Compose, Curl, Databases, Gcc, Kcat, Kerberos, Nftables, Nginx, Node, Prometheus, Python, S3,
-    Socat, Tmux, ApacheKafka, Kubernetes, OpenSearch,
+    Socat, Tmux, ApacheKafka, Kubernetes, OpenSearch, MySql, RecentPostgres,
     ConnectRecordings, SqlCases,
 }
