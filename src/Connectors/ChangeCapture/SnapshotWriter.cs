@@ -13,7 +13,7 @@ internal sealed class SnapshotWriter(EventWriter events, OffsetMap position, Sna
     private (SourceTable Table, Value[] Row, OffsetMap Offset)? _held;
     private string _marker = mark is { Table.Length: > 0 } ? "true" : "first";
     private (SourceTable Table, string Marker, StructValue Value)? _source;
-    private OffsetMap _tableOffset = position;
+    private OffsetMap _tableOffset = new();
     private string[] _keyNames = [];
     private Queue<string> _pending = [];
     private string _earlier = mark?.Earlier ?? "";

@@ -71,7 +71,21 @@ internal sealed class JsonDataWriter(JsonOutput output, NullDefaults defaults, b
                 + $"Schema has scale {layout.Scale}, value has scale {number.Scale}.");
     }
 
+    // All records of a snapshot share their source struct, which is about half of each record.
     private void WriteStruct(JsonLayout layout, StructValue value)
+    {
+        var isRepeated = ReferenceEquals(layout.LastWritten.Value, value);
+        if (isRepeated && layout.LastWritten.Json is { } json)
+        {
+            output.Raw(json);
+            return;
+        }
+        var start = output.Written.Length;
+        WriteFields(layout, value);
+        layout.LastWritten = (value, isRepeated ? output.Written[start..].ToArray() : null);
+    }
+
+    private void WriteFields(JsonLayout layout, StructValue value)
     {
         var fields = layout.Fields;
         if (value.Type.FieldArray.Length != fields.Length)

@@ -41,4 +41,7 @@ internal sealed class JsonLayout
     public JsonLayout? Values { get; }
 
     public JsonLayout[] Fields { get; }
+
+    /// <summary>The struct that was last written here, and its JSON if it has been written twice in a row.</summary>
+    public (StructValue? Value, byte[]? Json) LastWritten { get; set; }
 }
