@@ -42,7 +42,7 @@ internal sealed class ColumnTypes(Config config, TimeMode times)
     });
 
     public static ColumnType ZonedTimestamp(int? digits) => new(Schema.String.Named(DebeziumTypes.ZonedTimestamp), raw =>
-        raw.AsString().EndsWith("infinity", StringComparison.Ordinal) ? raw : SqlTime.IsoTimestamp(SqlTime.ParseTimestamp(raw.AsString()), digits))
+        SqlTime.ToIsoTimestamp(raw.AsString(), digits))
     { Zero = Epoch };
 
     public ColumnType Binary(Func<Value, byte[]> read) => _binaries switch

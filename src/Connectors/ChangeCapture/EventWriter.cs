@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture;
@@ -25,11 +26,13 @@ internal sealed class EventWriter
         _skipped = config.Get(CaptureKeys.SkippedOperations);
         _hasTombstones = config.Get(CaptureKeys.Tombstones);
         _skipsUnchanged = config.Get(CaptureKeys.SkipUnchanged);
-        Headers = !config.Get(CaptureKeys.ContextHeaders) ? [] :
+        // The worker converts immutable headers only once.
+        ImmutableArray<ConnectHeader> headers = !config.Get(CaptureKeys.ContextHeaders) ? [] :
         [
             ContextHeader("connectorLogicalName", settings.Prefix), ContextHeader("taskId", "0"), ContextHeader("connectorName", settings.Source.Connector),
             ContextHeader("runId", Guid.CreateVersion7(settings.Plugin.Time.GetUtcNow()).ToString()),
         ];
+        Headers = headers;
     }
 
     public RecordQueue Queue { get; }

@@ -44,6 +44,12 @@ internal sealed class SnapshotWriter(EventWriter events, OffsetMap position, Sna
 
     public Task AddAsync(SourceTable table, Value[] row, CancellationToken cancellation)
     {
+        Add(table, row);
+        return events.Queue.WaitForRoomAsync(cancellation);
+    }
+
+    public void Add(SourceTable table, Value[] row)
+    {
         var isSameTable = ReferenceEquals(_held?.Table, table);
         if (_held is { } held)
         {
@@ -56,7 +62,6 @@ internal sealed class SnapshotWriter(EventWriter events, OffsetMap position, Sna
         for (var index = 0; index < key.Length; index++)
             key[index] = (_keyNames[index], SourceTable.KeyText(row[table.Key[index]]));
         _held = (table, row, new OffsetMap(_tableOffset, key));
-        return events.Queue.WaitForRoomAsync(cancellation);
     }
 
     public void Complete()

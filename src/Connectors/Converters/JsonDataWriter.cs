@@ -74,6 +74,11 @@ internal sealed class JsonDataWriter(JsonOutput output, NullDefaults defaults, b
     // All records of a snapshot share their source struct, which is about half of each record.
     private void WriteStruct(JsonLayout layout, StructValue value)
     {
+        if (!layout.IsChangeSource)
+        {
+            WriteFields(layout, value);
+            return;
+        }
         var isRepeated = ReferenceEquals(layout.LastWritten.Value, value);
         if (isRepeated && layout.LastWritten.Json is { } json)
         {

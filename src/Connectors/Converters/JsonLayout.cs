@@ -15,6 +15,7 @@ internal sealed class JsonLayout
         Keys = schema.KeySchema is null ? null : new JsonLayout(schema.KeySchema, field);
         Values = schema.ValueSchema is null ? null : new JsonLayout(schema.ValueSchema, field);
         Fields = [.. schema.Fields.Select(member => new JsonLayout(member.Schema, member.Name))];
+        IsChangeSource = field == "source" && schema.Name?.StartsWith("io.debezium.", StringComparison.Ordinal) == true;
         Utf8Name = Encoding.UTF8.GetBytes(field ?? "");
         var label = new JsonOutput();
         label.String(field);
@@ -41,6 +42,9 @@ internal sealed class JsonLayout
     public JsonLayout? Values { get; }
 
     public JsonLayout[] Fields { get; }
+
+    /// <summary>Whether this is the <c>source</c> struct of a change event.</summary>
+    public bool IsChangeSource { get; }
 
     /// <summary>The struct that was last written here, and its JSON if it has been written twice in a row.</summary>
     public (StructValue? Value, byte[]? Json) LastWritten { get; set; }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Platform.Serialization.Languages;
 
@@ -97,10 +98,14 @@ internal sealed class JsonOutput
         _length += written;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private Span<byte> Reserve(int size)
     {
         if (_bytes.Length - _length < size)
-            Array.Resize(ref _bytes, Math.Max(checked(_length + size), (int)Math.Min(2L * _bytes.Length, Array.MaxLength)));
+            Grow(size);
         return _bytes.AsSpan(_length);
     }
+
+    private void Grow(int size) =>
+        Array.Resize(ref _bytes, Math.Max(checked(_length + size), (int)Math.Min(2L * _bytes.Length, Array.MaxLength)));
 }

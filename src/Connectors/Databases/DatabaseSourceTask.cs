@@ -5,6 +5,8 @@ namespace Platform.Connectors.Databases;
 /// <summary>A source task whose reader runs in the background. After a failure, a new reader continues after the last record that was polled.</summary>
 internal abstract class DatabaseSourceTask(SourceTaskContext context, int maxBatchSize, int maxQueueSize, long maxQueueBytes) : SourceTask
 {
+    private const int SmallBatch = 128;
+
     private static readonly TimeSpan IdlePoll = TimeSpan.FromMilliseconds(500);
 
     // Without this wait, a poll that is faster than the reader would wake up for every single record.
@@ -38,6 +40,8 @@ internal abstract class DatabaseSourceTask(SourceTaskContext context, int maxBat
         }
         var hasEnded = _reader.IsCompleted;
         _entries.Clear();
+        // With exactly-once support, each poll costs a transaction.
+        queue.RunDeferred(Context.IsExactlyOnce ? maxBatchSize : SmallBatch);
         queue.Take(_entries, maxBatchSize);
         if (_entries.Count == 0 && hasEnded)
             await EndReaderAsync();

@@ -12,7 +12,8 @@ internal static class PostgresClientKey
     private const int PasswordLength = 64;
 
     // The password is random, so one iteration is enough.
-    private static readonly PbeParameters Encryption = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1);
+    private static readonly PbeParameters Encryption =
+        new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1);
 
     /// <summary>Changes the builder if necessary. Dispose the result after the last connection was opened.</summary>
     /// <exception cref="ConfigException">The key is invalid.</exception>
@@ -35,7 +36,7 @@ internal static class PostgresClientKey
         var password = RandomNumberGenerator.GetHexString(PasswordLength);
         var pem = ToPem(RSA.Create, content, builder.SslPassword, password)
             ?? ToPem(ECDsa.Create, content, builder.SslPassword, password)
-            ?? throw config.Invalid(path, "It is not an RSA or EC key in PEM or PKCS #8 form, or its password is wrong");
+            ?? throw config.Invalid(path, "It is not an RSA or EC key in PEM or PKCS #8 form, or has another password");
         var file = WriteTemporary(Encoding.ASCII.GetBytes(pem), ".pem");
         builder.SslKey = file.Name;
         builder.SslPassword = password;

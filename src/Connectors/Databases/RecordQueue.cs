@@ -7,6 +7,7 @@ internal sealed class RecordQueue(int maxRecords, long maxBytes)
 
     private readonly Lock _lock = new();
     private readonly Queue<Entry> _entries = new();
+    private readonly Queue<(Action Add, int Size, TaskCompletionSource Done)> _deferred = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource? _hasEntries;
     private TaskCompletionSource? _hasRoom;
@@ -45,6 +46,38 @@ internal sealed class RecordQueue(int maxRecords, long maxBytes)
     /// <summary>Adds the error of a row that cannot be converted. The task applies <c>errors.tolerance</c> when it reaches that position.</summary>
     public void Report(DataException error) => Add(new Entry(null, null, null, error, 0));
 
+    /// <summary>Lets a poll add the entries for some raw data. Records that wait in the queue survive garbage
+    /// collections, which is expensive. The reader must not add entries itself until the result completes.</summary>
+    public Task Defer(Action add, int size)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock)
+        {
+            _deferred.Enqueue((add, size, done));
+            _bytes += size;
+            _hasEntries?.SetResult();
+            _hasEntries = null;
+        }
+        return done.Task;
+    }
+
+    /// <summary>Runs deferred work until the queue has a number of entries, or is full.</summary>
+    public void RunDeferred(int count)
+    {
+        while (true)
+        {
+            (Action Add, int Size, TaskCompletionSource Done) work;
+            lock (_lock)
+            {
+                if (_entries.Count >= count || (_entries.Count > 0 && IsFull) || !_deferred.TryDequeue(out work))
+                    return;
+                _bytes -= work.Size;
+            }
+            work.Add();
+            work.Done.SetResult();
+        }
+    }
+
     public Task WaitForRoomAsync(CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
@@ -55,7 +88,11 @@ internal sealed class RecordQueue(int maxRecords, long maxBytes)
     public Task WaitForEntriesAsync()
     {
         lock (_lock)
-            return _entries.Count > 0 ? Task.CompletedTask : (_hasEntries ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        {
+            if (_entries.Count > 0 || _deferred.Count > 0)
+                return Task.CompletedTask;
+            return (_hasEntries ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
     }
 
     /// <summary>Moves entries to a list. An error is always the first entry, so that the records before it are delivered even if it fails the task.</summary>

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace Platform.Connectors.Databases;
 
 /// <summary>Parses and prints the dates and times of SQL. .NET's types lack years outside 1 to 9999, <c>24:00</c> and infinity.</summary>
-internal static class SqlTime
+internal static partial class SqlTime
 {
     /// <summary>The number of fractional digits of a microsecond.</summary>
     public const int MaxDigits = 6;
@@ -99,6 +101,24 @@ internal static class SqlTime
         return $"{IsoDate(days)}T{Time(micros - (days * MicrosPerDay), digits)}Z";
     }
 
+    /// <summary>Converts a timestamp's text to that of <see cref="IsoTimestamp"/>. Infinity stays as it is.</summary>
+    public static string ToIsoTimestamp(string text, int? digits)
+    {
+        const string Template = "0000-00-00T00:00:00.000000Z";
+        const int DateLength = 10;
+        if (text.EndsWith("infinity", StringComparison.Ordinal))
+            return text;
+        if (digits != MaxDigits || !UtcTimestamp().IsMatch(text))
+            return IsoTimestamp(ParseTimestamp(text), digits);
+        // PostgreSQL's usual text already has all digits in their places.
+        return string.Create(Template.Length, text, static (iso, text) =>
+        {
+            Template.CopyTo(iso);
+            text.AsSpan(..^"+00".Length).CopyTo(iso);
+            iso[DateLength] = 'T';
+        });
+    }
+
     public static long FloorDivide(long value, long divisor) => (value / divisor) - (value % divisor < 0 ? 1 : 0);
 
     public static long TimeOfDay(long micros) => micros - (FloorDivide(micros, MicrosPerDay) * MicrosPerDay);
@@ -118,6 +138,9 @@ internal static class SqlTime
             throw new FormatException("The calendar has no such date");
         return checked(new DateOnly(shifted, month, day).DayNumber - DaysBefore1970 + (cycles * DaysPerCycle));
     }
+
+    [GeneratedRegex(@"^[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9]{2}:[0-9]{2}:[0-9]{2}(?:\.[0-9]{1,6})?\+00\z")]
+    private static partial Regex UtcTimestamp();
 
     private static int Number(ReadOnlySpan<char> digits) => int.Parse(digits, NumberStyles.None, CultureInfo.InvariantCulture);
 }

@@ -55,11 +55,12 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
         var indexes = await ReadIndexesAsync(table.Oid, attributes, cancellation);
         var key = RecordKeyOf(table.Id, indexes);
         var identity = IdentityOf(indexes);
-        var definition = string.Join('\n', [table.Id, rowFilter, .. attributes, "", .. key, "", .. identity]);
+        var definition =
+            string.Join('\n', [table.Oid, table.Id, rowFilter, .. attributes, "", .. key, "", .. identity]);
         if (_last is { } last && last.Definition == definition)
             return last.Table;
         var described = await CreateAsync(table.Id, attributes, key, identity, cancellation);
-        _last = (definition, described with { RowFilter = rowFilter ?? described.RowFilter });
+        _last = (definition, described with { Oid = table.Oid, RowFilter = rowFilter ?? described.RowFilter });
         return _last.Value.Table;
     }
 
@@ -93,10 +94,11 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
         }
         if (current.Exists(attribute => attribute.IsGenerated))
             RequireLoggedKey(id, await ReadIndexesAsync(relation.RelationId, current, cancellation), attributes);
-        return await CreateAsync(id, attributes, RecordKeyOf(id, indexes), IdentityOf(indexes), cancellation);
+        var table = await CreateAsync(id, attributes, RecordKeyOf(id, indexes), IdentityOf(indexes), cancellation);
+        return table with { Oid = relation.RelationId };
     }
 
-    // A column keeps its number when it is renamed. The place in the log is that number unless earlier ones are missing.
+    // A renamed column keeps its number. The place in the log is that number unless earlier ones are missing.
     private static Attribute? FindRenamed(List<Attribute> current, RelationMessage relation, int place)
     {
         var column = relation.Columns[place];

@@ -34,7 +34,8 @@ public sealed class PostgresConnector : ChangeCaptureConnector
         await using var connection = await endpoint.ConnectAsync(cancellation);
         if (connection.PostgreSqlVersion.Major < OldestVersion)
             throw new ConfigException(CaptureKeys.Hostname.Name, $"Change capture needs PostgreSQL {OldestVersion} or later, not {connection.ServerVersion}.");
-        if (connection.PostgreSqlVersion.Major < FirstVersionWithFailover && context.Config.Get(PostgresKeys.FailoverSlot))
+        if (connection.PostgreSqlVersion.Major < FirstVersionWithFailover
+            && context.Config.Get(PostgresKeys.FailoverSlot))
         {
             throw PostgresKeys.FailoverSlot.Invalid("true",
                 $"Failover slots need PostgreSQL {FirstVersionWithFailover} or later, not {connection.ServerVersion}");

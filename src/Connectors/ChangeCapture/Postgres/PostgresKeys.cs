@@ -66,7 +66,8 @@ internal static partial class PostgresKeys
 
     public static readonly ConfigKey<int> MoneyDigits = ConfigKey.Int32("money.fraction.digits", "The scale of money columns.", 2, min: 0, max: 10);
     public static readonly ConfigKey<string> Placeholder = UnavailableValue.Key;
-    public static readonly ConfigKey<int> FetchSize = ConfigKey.Int32("snapshot.fetch.size", "The rows that a snapshot fetches at a time.", 10_240, min: 1);
+    public static readonly ConfigKey<int> FetchSize =
+        ConfigKey.Int32("snapshot.fetch.size", "The number of rows that a snapshot reads ahead.", 10_240, min: 1);
 
     public static readonly ConfigKey<int> StatusIntervalMs = ConfigKey.Int32("status.update.interval.ms",
         "How often the connector reports its position to the server, and advances its offset while the captured tables are idle.", 10_000, min: 1);

@@ -6,8 +6,13 @@ namespace Platform.Connectors.ChangeCapture.Postgres;
 /// <summary>Reads the existing rows in one transaction.</summary>
 internal sealed class PostgresSnapshot(NpgsqlConnection connection, CaptureSettings settings, EventWriter events, SnapshotOverlap overlap)
 {
+    private const int RowsPerBlock = 256;
+
     private readonly PostgresCatalog _catalog = new(connection, settings);
     private readonly int _fetchSize = settings.Config.Get(PostgresKeys.FetchSize);
+
+    // The latest blocks of rows. Each task completes when a poll has turned its block into records.
+    private readonly Queue<Task> _blocks = new();
 
     /// <summary>Starts the transaction, at the position of a slot's exported snapshot if there is one.</summary>
     public static async Task BeginAsync(NpgsqlConnection connection, string? exportedName, CancellationToken cancellation)
@@ -30,13 +35,16 @@ internal sealed class PostgresSnapshot(NpgsqlConnection connection, CaptureSetti
             $"[null,\"{startLsn}\"]", table.Schema, table.Name, transactionId, startLsn, Value.Null, Value.Null, Value.Null));
         writer.Begin();
 
-        var readable = TableList.SelectReadable(await TableList.ReadAsync(connection, cancellation), settings, isViaRoot);
+        var readable =
+            TableList.SelectReadable(await TableList.ReadAsync(connection, cancellation), settings, isViaRoot);
         var tables = writer.Plan(readable.Where(table => settings.Snapshots(table.Id)), table => table.Id);
         await LockAsync(tables, cancellation);
+        // An index delivers the first row at once, and needs no temporary files.
+        await connection.ExecuteAsync("SET LOCAL enable_sort = off; SET LOCAL jit = off", cancellation);
         foreach (var table in tables)
             await ReadTableAsync(table, writer, cancellation);
         await connection.ExecuteAsync("COMMIT", cancellation);
-        writer.Complete();
+        await events.Queue.Defer(writer.Complete, size: 0).WaitAsync(cancellation);
         settings.Plugin.Logger.LogInformation("The snapshot is complete");
     }
 
@@ -74,20 +82,20 @@ internal sealed class PostgresSnapshot(NpgsqlConnection connection, CaptureSetti
             query += $" AND ({key}) > {table.KeyLiteral(after)}";
         if (key.Length > 0)
             query += $" ORDER BY {key}";
-        await connection.ExecuteAsync($"DECLARE rows NO SCROLL CURSOR FOR {query}", cancellation);
 
-        await using var fetch = new NpgsqlCommand($"FETCH {_fetchSize} FROM rows", connection) { AllResultTypesAreUnknown = true };
-        for (var fetched = _fetchSize; fetched == _fetchSize;)
+        var blockRows = Math.Min(_fetchSize, RowsPerBlock);
+        await foreach (var block in CopyText.ReadBlocksAsync(connection, query, blockRows, cancellation))
         {
-            await using var reader = await fetch.ExecuteReaderAsync(cancellation);
-            for (fetched = 0; await reader.ReadAsync(cancellation); fetched++)
-            {
-                var row = new Value[table.Columns.Count];
-                for (var index = 0; index < row.Length; index++)
-                    row[index] = reader.IsDBNull(index) ? Value.Null : reader.GetString(index);
-                await writer.AddAsync(table, row, cancellation);
-            }
+            _blocks.Enqueue(events.Queue.Defer(() => WriteBlock(block, table, writer), block.Length));
+            if (_blocks.Count >= _fetchSize / blockRows)
+                await _blocks.Dequeue().WaitAsync(cancellation);
+            await events.Queue.WaitForRoomAsync(cancellation);
         }
-        await connection.ExecuteAsync("CLOSE rows", cancellation);
+    }
+
+    private static void WriteBlock(ReadOnlySpan<byte> block, PostgresTable table, SnapshotWriter writer)
+    {
+        while (!block.IsEmpty)
+            writer.Add(table, CopyText.ParseRow(ref block, table.Columns.Count));
     }
 }

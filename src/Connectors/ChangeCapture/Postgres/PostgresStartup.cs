@@ -39,7 +39,7 @@ internal sealed class PostgresStartup(NpgsqlConnection connection, string connec
         await replication.Open(cancellation);
         var history = await ServerHistory.ReadAsync(connection, replication, settings.Config, cancellation);
         var slot = await ReplicationSlot.FindAsync(connection, settings.Config, cancellation);
-        if (stored is not null && await FindGapAsync(replication, history, slot, stored, cancellation) is { } gap)
+        if (stored is not null && await FindGapAsync(history, slot, stored, cancellation) is { } gap)
         {
             if (!settings.Config.Get(PostgresKeys.DropSlot))
                 settings.OnGap(gap, ReplicationSlot.Print(stored.Start));
@@ -78,11 +78,11 @@ internal sealed class PostgresStartup(NpgsqlConnection connection, string connec
         return new StartPoint(lsn, Offset: null, isViaRoot, history) { NeedsSnapshot = needsSnapshot };
     }
 
-    private async Task<string?> FindGapAsync(ReplicationConnection replication, ServerHistory history,
-        ReplicationSlot? slot, PostgresOffset stored, CancellationToken cancellation)
+    private async Task<string?> FindGapAsync(
+        ServerHistory history, ReplicationSlot? slot, PostgresOffset stored, CancellationToken cancellation)
     {
-        if (await history.FindForkAsync(replication, stored, cancellation) is { } fork)
-            return fork;
+        if (history.FindReplacement(stored) is { } replacement)
+            return replacement;
         if (ReplicationSlot.FindGap(slot, stored, await ReadServerLsnAsync(connection, cancellation)) is { } gap)
             return $"The replication slot {_slot} {gap}";
         return await history.FindRewriteAsync(connection, slot!, stored, cancellation);

@@ -8,6 +8,9 @@ internal sealed record PostgresTable(
     CapturedTable Captured, IReadOnlyList<string> Columns, IReadOnlyList<int> Key, IReadOnlyList<string> Casts)
     : SourceTable(Captured, Columns, Key)
 {
+    /// <summary>It tells a table from another one that has taken its name.</summary>
+    public uint Oid { get; init; }
+
     /// <summary>The publication's condition for the rows whose changes the log has.</summary>
     public string RowFilter { get; init; } = "TRUE";
 
@@ -18,12 +21,13 @@ internal sealed record PostgresTable(
     /// <summary>Starts a query for raw rows. A column is NULL unless records have it or the caller needs it.</summary>
     public string Select(ListedTable listed, Func<int, bool> isNeeded)
     {
-        var columns = Columns.Select((name, at) => Captured.Uses(at) || isNeeded(at) ? SqlCommands.Quote(name) : "NULL");
+        var columns =
+            Columns.Select((name, at) => Captured.Uses(at) || isNeeded(at) ? SqlCommands.Quote(name) : "NULL");
         return $"SELECT {string.Join(", ", columns)} FROM {listed.From} WHERE ({RowFilter})";
     }
 
     public override string OrderOf(IEnumerable<int> columns) =>
-        string.Join(',', columns.Select(column => Columns[column] + Casts[column]));
+        $"{Oid}:" + string.Join(',', columns.Select(column => Columns[column] + Casts[column]));
 
     public override async Task<bool> IsAfterAsync(DbConnection connection, string[] key, string[] other, CancellationToken cancellation)
     {

@@ -54,7 +54,8 @@ internal static class Publication
     public static async Task<(int[]? Columns, string? Rows)> ReadFiltersAsync(
         NpgsqlConnection connection, CaptureSettings settings, ListedTable table, CancellationToken cancellation)
     {
-        if (connection.PostgreSqlVersion.Major < FirstVersionWithFilters || settings.Snapshot == SnapshotMode.InitialOnly)
+        if (connection.PostgreSqlVersion.Major < FirstVersionWithFilters
+            || settings.Snapshot == SnapshotMode.InitialOnly)
             return default;
         var filters = await connection.QueryAsync(FiltersQuery,
             row => (row.GetFieldValue<int[]>(0) is { Length: > 0 } columns ? columns : null, row.TextOrNull(1)),

@@ -1,7 +1,5 @@
-using System.Text;
 using Npgsql;
 using Npgsql.Replication;
-using NpgsqlTypes;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Postgres;
@@ -25,7 +23,7 @@ internal sealed class ServerHistory
     private const string LastCommitQuery = """
         SELECT (lsn - '0/0')::bigint, ('x' || encode(substring(data FROM 19 FOR 8), 'hex'))::bit(64)::bigint
         FROM pg_logical_slot_peek_binary_changes($1::name, $2::pg_lsn, NULL, VARIADIC $3)
-        WHERE get_byte(data, 0) = ascii('C') AND lsn <= $2::pg_lsn ORDER BY lsn DESC LIMIT 1
+        WHERE get_byte(data, 0) = ascii('C') ORDER BY lsn DESC LIMIT 1
         """;
 
     private readonly ReplicationSystemIdentification _system;
@@ -33,23 +31,22 @@ internal sealed class ServerHistory
     private readonly Config _config;
     private readonly OffsetMap _server;
 
-    private ServerHistory(ReplicationSystemIdentification system, long startMicros, bool isStandby, Config config)
+    private ServerHistory(ReplicationSystemIdentification system, long startMicros, Config config)
     {
         _system = system;
         _startMicros = startMicros;
         _config = config;
-        // A standby changes its timeline without interrupting the stream.
-        _server = new OffsetMap((SystemId, system.SystemId), (Timeline, isStandby ? Value.Null : (long)system.Timeline),
+        _server = new OffsetMap((SystemId, system.SystemId), (Timeline, (long)system.Timeline),
             (ServerStart, startMicros), (PublicationName, config.Get(PostgresKeys.Publication)));
     }
 
     public static async Task<ServerHistory> ReadAsync(
         NpgsqlConnection connection, ReplicationConnection replication, Config config, CancellationToken cancellation)
     {
-        var (start, isStandby) = (await connection.QueryAsync("SELECT pg_postmaster_start_time(), pg_is_in_recovery()",
-            row => (row.GetDateTime(0), row.GetBoolean(1)), cancellation))[0];
+        var start = (await connection.QueryAsync(
+            "SELECT pg_postmaster_start_time()", row => row.GetDateTime(0), cancellation))[0];
         var system = await replication.IdentifySystem(cancellation);
-        return new ServerHistory(system, SourceInfo.Micros(start), isStandby, config);
+        return new ServerHistory(system, SourceInfo.Micros(start), config);
     }
 
     /// <summary>Whether the server has been running since before the offset was created.</summary>
@@ -64,33 +61,25 @@ internal sealed class ServerHistory
     }
 
     /// <summary>The entries for the offsets after a transaction.</summary>
-    public OffsetMap After(long lsn, long? micros) => new(_server, [(LastLsn, lsn), (LastMicros, micros ?? Value.Null)]);
+    public OffsetMap After(long lsn, long? micros) =>
+        new(_server, [(LastLsn, lsn), (LastMicros, micros ?? Value.Null)]);
 
     /// <summary>Explains why an offset belongs to another server or timeline, or returns null.</summary>
-    public async Task<string?> FindForkAsync(
-        ReplicationConnection replication, PostgresOffset offset, CancellationToken cancellation)
+    public string? FindReplacement(PostgresOffset offset)
     {
         if (offset.Text(SystemId) is { } system && system != _system.SystemId)
             return $"The server was replaced: its system identifier is {_system.SystemId} instead of {system}";
-        if (offset.Number(Timeline) is not { } timeline || timeline == _system.Timeline)
-            return null;
-        var file = timeline < _system.Timeline
-            ? Encoding.UTF8.GetString((await replication.TimelineHistory(_system.Timeline, cancellation)).Content)
-            : "";
-        // Each line has an earlier timeline and the position at which the server left it.
-        var fork = file.Split('\n').Select(line => line.Split('\t')).FirstOrDefault(line => line[0] == $"{timeline}");
-        if (fork is [_, var lsn, ..] && offset.Reached <= (long)(ulong)NpgsqlLogSequenceNumber.Parse(lsn))
-            return null;
-        return $"The server's timeline {_system.Timeline} does not include the stored position of timeline {timeline}, "
-            + "so the database was restored, or a lagging standby was promoted";
+        if (offset.Number(Timeline) is { } timeline && timeline > _system.Timeline)
+            return $"The server has the timeline {_system.Timeline} instead of {timeline}, so it is a former primary";
+        return null;
     }
 
-    /// <summary>Recognizes a restored copy of the data directory. It has the same timeline and an older state of the
-    /// slot, but other transactions between the slot and the offset.</summary>
+    /// <summary>Recognizes a restored data directory, and a promoted standby that was lagging. Such a server has an
+    /// older state of the slot, and other transactions between the slot and the offset.</summary>
     public async Task<string?> FindRewriteAsync(
         NpgsqlConnection connection, ReplicationSlot slot, PostgresOffset offset, CancellationToken cancellation)
     {
-        if (HasIssued(offset) || !HasSamePublication(offset) || slot.Confirmed >= offset.Start)
+        if (HasIssued(offset) || !HasSamePublication(offset) || slot.Confirmed >= offset.Reached)
             return null;
         if (offset.Number(LastLsn) is not { } lastLsn || lastLsn > offset.Start)
             return null;
@@ -100,12 +89,17 @@ internal sealed class ServerHistory
             options = [.. options, "messages", "true"];
         var commits = await connection.QueryAsync(LastCommitQuery,
             row => (Lsn: row.GetInt64(0), Micros: row.GetInt64(1) + MicrosBefore2000),
-            cancellation, _config.Get(PostgresKeys.Slot), ReplicationSlot.Print(offset.Start), options);
+            cancellation, _config.Get(PostgresKeys.Slot), ReplicationSlot.Print(offset.Reached), options);
         var last = commits.FirstOrDefault();
-        var isSame = offset.Number(LastMicros) is { } micros && lastLsn > slot.Confirmed
-            ? last == (lastLsn, micros)
-            : last.Lsn <= lastLsn;
-        return isSame ? null : "The WAL has other transactions than the connector has read, so the database was restored";
+        bool isSame;
+        if (offset.Number(PostgresOffset.TransactionLsn) is not null)
+            isSame = last.Micros == offset.Number(PostgresOffset.Micros);
+        else if (offset.Number(LastMicros) is { } micros && lastLsn > slot.Confirmed)
+            isSame = last == (lastLsn, micros);
+        else
+            isSame = last.Lsn <= lastLsn;
+        return isSame ? null : "The WAL has other transactions than the connector has read, so the database was "
+            + "restored, or a lagging standby was promoted";
     }
 
     private bool HasSamePublication(PostgresOffset offset) => _server[PublicationName] == offset.Text(PublicationName);

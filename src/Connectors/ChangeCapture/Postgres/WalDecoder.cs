@@ -61,7 +61,8 @@ internal sealed class WalDecoder(
         // After a rename, the changes of a chunk's rows have another name.
         if (_tables.GetValueOrDefault(relation.RelationId) is { } previous)
             signals.Snapshot.Invalidate(previous.Captured.Id);
-        _tables[relation.RelationId] = settings.Follows(id) ? await catalog.DescribeAsync(relation, cancellation) : null;
+        _tables[relation.RelationId] =
+            settings.Follows(id) ? await catalog.DescribeAsync(relation, cancellation) : null;
     }
 
     private async ValueTask InsertAsync(InsertMessage insert, CancellationToken cancellation)

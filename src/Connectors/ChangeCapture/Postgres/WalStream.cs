@@ -18,7 +18,7 @@ internal sealed class WalStream(
 
     private TimeProvider Time => settings.Plugin.Time;
 
-    private bool IsWaitingForWatermark => position.IsBetweenTransactions && signals.Snapshot.IsRunning;
+    private bool AwaitsWatermark => position.IsBetweenTransactions && signals.Snapshot.IsRunning;
 
     public async Task RunAsync(LogicalReplicationConnection replication, CancellationToken cancellation)
     {
@@ -52,7 +52,7 @@ internal sealed class WalStream(
                 }
                 var hasStepped = position.IsBetweenTransactions && await signals.StepAsync(cancellation);
                 if (!next.IsCompleted && !hasStepped)
-                    await Task.WhenAny(next, IsWaitingForWatermark ? Task.Delay(WatermarkPoll, Time, stop.Token) : tick);
+                    await Task.WhenAny(next, AwaitsWatermark ? Task.Delay(WatermarkPoll, Time, stop.Token) : tick);
                 if (!next.IsCompleted)
                     continue;
                 if (!await next)
