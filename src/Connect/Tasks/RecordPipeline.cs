@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Platform.Client.Consuming;
 using Platform.Client.Producing;
 using Platform.Connect.Configuration;
@@ -15,6 +16,7 @@ internal sealed class RecordPipeline : IDisposable
     private readonly (Converter Plugin, Stage Stage) _values;
     private readonly (IHeaderConverter Plugin, Stage Stage) _headers;
     private readonly Step[] _steps;
+    private (string? Topic, object? Headers, RecordHeader[] Bytes) _lastHeaders = (null, null, []);
 
     /// <exception cref="ConfigException">A plugin is missing, or its configs are invalid.</exception>
     public RecordPipeline(ConnectorSetup setup)
@@ -49,9 +51,7 @@ internal sealed class RecordPipeline : IDisposable
     public async ValueTask<ProducerRecord> SerializeAsync(ConnectRecord record, CancellationToken cancellation)
     {
         CurrentStage = _headers.Stage;
-        RecordHeader[] headers = record.Headers.Count == 0 ? [] : new RecordHeader[record.Headers.Count];
-        for (var index = 0; index < headers.Length; index++)
-            headers[index] = new RecordHeader(record.Headers[index].Name, _headers.Plugin.FromConnectHeader(record.Topic, record.Headers[index]));
+        var headers = record.Headers.Count == 0 ? [] : SerializeHeaders(record);
         CurrentStage = _keys.Stage;
         var key = await _keys.Plugin.FromConnectDataAsync(record.Topic, record.Key, cancellation);
         CurrentStage = _values.Stage;
@@ -89,6 +89,22 @@ internal sealed class RecordPipeline : IDisposable
     {
         foreach (var plugin in _plugins.OfType<IDisposable>())
             plugin.Dispose();
+    }
+
+    // Change events all share one list of headers.
+    private RecordHeader[] SerializeHeaders(ConnectRecord record)
+    {
+        if (ReferenceEquals(record.Headers, _lastHeaders.Headers) && record.Topic == _lastHeaders.Topic)
+            return _lastHeaders.Bytes;
+        var headers = new RecordHeader[record.Headers.Count];
+        for (var index = 0; index < headers.Length; index++)
+        {
+            var header = record.Headers[index];
+            headers[index] = new RecordHeader(header.Name, _headers.Plugin.FromConnectHeader(record.Topic, header));
+        }
+        if (record.Headers is ImmutableArray<ConnectHeader>)
+            _lastHeaders = (record.Topic, record.Headers, headers);
+        return headers;
     }
 
     private ConnectHeader[] DeserializeHeaders(string topic, RecordHeaders consumed)
