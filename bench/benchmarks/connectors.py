@@ -5,6 +5,7 @@ import os
 
 from confluent_kafka import Producer
 
+from harness.cluster import Side
 from harness.process import BenchmarkError, Stopwatch, request
 from harness.run import Run
 from harness.stores import S3, Postgres
@@ -36,6 +37,7 @@ def measure(run: Run) -> None:
             measure_snapshot(run, worker, postgres)
             measure_changes(run, worker, postgres)
             measure_upserts(run, worker, postgres)
+    measure_incremental_snapshots(run)
     for extension in S3_FORMATS:
         for side in run.turns(run.builds):
             with S3() as s3, start_worker(side) as worker:
@@ -51,22 +53,53 @@ def insert(after: int, count: int) -> str:
     return f"insert into orders select {ROW} from generate_series({after + 1}, {after + count}) i"
 
 
-def measure_snapshot(run: Run, worker: Worker, postgres: Postgres) -> None:
-    rows = run.size.rows
-    postgres.sql(f"create table orders {COLUMNS}", insert(0, rows), "vacuum orders", "checkpoint")
-    worker.cluster.create_topic(CAPTURED)
-    config = {
+def capture_config(postgres: Postgres) -> dict[str, object]:
+    return {
         "database.hostname": "127.0.0.1",
         "database.port": postgres.port,
         "database.user": "postgres",
         "database.dbname": "postgres",
         "table.include.list": "public.orders",
         "topic.prefix": "shop",
+        **PLAIN_JSON,
     }
+
+
+def create_orders(worker: Worker, postgres: Postgres, rows: int) -> None:
+    postgres.sql(f"create table orders {COLUMNS}", insert(0, rows), "vacuum orders", "checkpoint")
+    worker.cluster.create_topic(CAPTURED)
+
+
+def measure_incremental_snapshots(run: Run) -> None:
+    # An earlier release may lack incremental snapshots.
+    for side in run.turns([run.platform]):
+        _, small = take_incremental_snapshot(side, run.size.rows // 10)
+        rate, large = take_incremental_snapshot(side, run.size.rows)
+        run.record(side, "Incremental snapshot: rows/s", rate)
+        run.record(side, "Incremental snapshot: peak memory, MB", large)
+        run.record(side, "Incremental snapshot: peak memory with ten times the rows, ratio", large / small)
+
+
+def take_incremental_snapshot(side: Side, rows: int) -> tuple[float, float]:
+    """Returns the rate and the peak memory of a new worker."""
+    with Postgres() as postgres, start_worker(side) as worker:
+        create_orders(worker, postgres, rows)
+        worker.create("capture", "PostgresConnector", capture_config(postgres) | {"snapshot.mode": "no_data"})
+        worker.wait_for_tasks(1)
+        signal = {"type": "execute-snapshot", "data": {"data-collections": ["public.orders"]}}
+        with Stopwatch() as ours:
+            request("POST", f"{worker.url}/capture/signals", signal)
+            worker.process.wait_until(lambda: worker.end_offset(CAPTURED) >= rows)
+        return rows / ours.seconds, worker.process.megabytes(peak=True)
+
+
+def measure_snapshot(run: Run, worker: Worker, postgres: Postgres) -> None:
+    rows = run.size.rows
+    create_orders(worker, postgres, rows)
     with Stopwatch() as baseline:
         postgres.sql(r"\copy orders to orders.txt")
     with Stopwatch() as ours:
-        worker.create("capture", "PostgresConnector", config | PLAIN_JSON)
+        worker.create("capture", "PostgresConnector", capture_config(postgres))
         worker.process.wait_until(lambda: worker.end_offset(CAPTURED) >= rows)
     record_rates(run, worker, "PostgreSQL snapshot, next to `COPY TO`: rows/s", rows, ours, baseline)
     run.record(worker.cluster.side, "PostgreSQL snapshot: peak memory, MB", worker.process.megabytes(peak=True))

@@ -112,7 +112,7 @@ public sealed class RestApiTests(KafkaFixture kafka) : IClassFixture<KafkaFixtur
         var document = await worker.GetAsync("/openapi/connect.json");
 
         var operations = document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject(), (path, method) => (Path: path.Key, Operation: method.Value!));
-        Assert.Equal(30, operations.Count());
+        Assert.Equal(31, operations.Count());
         Assert.All(operations.Where(one => one.Path.Contains("{connector}", StringComparison.Ordinal)), one =>
             Assert.Contains(one.Operation["parameters"]!.AsArray(), parameter => (string?)parameter!["name"] == "connector"
                 && (string?)parameter["schema"]!["type"] == "string"));

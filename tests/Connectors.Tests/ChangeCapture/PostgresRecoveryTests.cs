@@ -164,6 +164,7 @@ public sealed class PostgresRecoveryTests(DatabaseServers servers)
         };
         var driver = Driver(database, ("database.port", $"{wire.Endpoint.Port}"), ("database.sslmode", "disable"), ("slot.drop.on.stop", "true"));
         await driver.StartAsync();
+        await driver.ReadAsync(1);
         await starting.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
         await driver.DisposeAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));

@@ -8,6 +8,7 @@ using Platform.Connect.Configuration;
 using Platform.Connect.Rest;
 using Platform.Connect.Server;
 using Platform.Connect.Workers;
+using Platform.Testing.Servers;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
@@ -109,6 +110,30 @@ public sealed class ConnectorPageTests(Chromium chromium) : PlatformPage(chromiu
         Assert.Equal(config, (await _connect.GetConnectorAsync("archive", CancellationToken.None)).Config.ToDictionary());
         Assert.Contains(received, frame => frame.Contains("sftp://alice:[hidden]@", StringComparison.Ordinal));
         Assert.DoesNotContain(received, frame => frame.Contains(Secret, StringComparison.Ordinal));
+    }
+
+    [Fact, Requires(Need.Databases)]
+    public async Task The_snapshot_button_reads_the_existing_rows_of_a_running_connector()
+    {
+        Page.SetDefaultTimeout(TimeoutMs);
+        await using var postgres = await PostgresServer.StartAsync();
+        await postgres.RunAsync("", "create table orders (id int primary key); insert into orders values (1)");
+        var config = new Config(
+            ("connector.class", "PostgresConnector"), ("topic.prefix", "shop"), ("snapshot.mode", "no_data"),
+            ("database.hostname", "127.0.0.1"), ("database.port", $"{postgres.Port}"), ("database.dbname", "postgres"),
+            ("database.user", postgres.User), ("database.password", DatabaseServer.Password));
+        await _connect.PutAsync("shop", config.Values, CancellationToken.None);
+        await Page.OpenAsync("/c/local/connectors/shop");
+        await Expect(Page.Locator("[data-tasks]")).ToContainTextAsync("running", Eventually);
+
+        await Button("Snapshot").ClickAsync();
+        await Page.FillAsync("#snapshot-tables", "orders");
+        await InDialog("Start snapshot").ClickAsync();
+        await Expect(Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("No captured table matches", Eventually);
+        await Page.FillAsync("#snapshot-tables", "public.orders");
+        await InDialog("Start snapshot").ClickAsync();
+
+        await Expect(Page.Locator("main")).ToContainTextAsync("shop.public.orders", Eventually);
     }
 
     protected override async Task<DashboardOptions> OptionsAsync(DashboardOptions options)

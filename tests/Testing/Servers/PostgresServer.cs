@@ -5,12 +5,11 @@ public sealed class PostgresServer : DatabaseServer
 {
     private const string Account = "postgres";
 
+    private readonly string _programs;
     private bool _isRunning;
 
-    private PostgresServer()
-        : base("postgres")
-    {
-    }
+    private PostgresServer(string programs)
+        : base("postgres") => _programs = programs;
 
     public override string User => Account;
 
@@ -20,9 +19,54 @@ public sealed class PostgresServer : DatabaseServer
     private string Data => Path.Combine(Root, "data");
 
     /// <summary>Starts an empty server. Each setting is a line of <c>postgresql.conf</c>.</summary>
-    public static async Task<PostgresServer> StartAsync(params string[] settings)
+    public static Task<PostgresServer> StartAsync(params string[] settings) => CreateAsync(Programs, settings);
+
+    /// <summary>Starts an empty server of version 17 or later.</summary>
+    public static Task<PostgresServer> StartRecentAsync(params string[] settings) =>
+        CreateAsync(Path.Combine(Tools.PostgreSql, "bin"), settings);
+
+    /// <summary>Restarts this server, and starts another one on a copy of its files, as a restore does.</summary>
+    public async Task<PostgresServer> StartCopyAsync()
     {
-        var server = new PostgresServer();
+        var copy = await CopyAsync();
+        await copy.StartAgainAsync();
+        return copy;
+    }
+
+    /// <summary>Restarts this server, and starts a standby that can synchronize failover slots.</summary>
+    public async Task<PostgresServer> StartStandbyAsync()
+    {
+        var standby = await CopyAsync("hot_standby_feedback=on", "primary_slot_name='standby'",
+            $"primary_conninfo='host=127.0.0.1 port={Port} user={User} password={Password} dbname={Account}'");
+        await RunAsync("", "select pg_create_physical_replication_slot('standby', true)");
+        await standby.WriteFileAsync("standby.signal", []);
+        await standby.StartAgainAsync();
+        return standby;
+    }
+
+    /// <summary>Writes a private file into the data directory, and returns its path.</summary>
+    public async Task<string> WriteFileAsync(string name, byte[] content)
+    {
+        var path = Path.Combine(Data, name);
+        await File.WriteAllBytesAsync(path, content);
+        await RunProgramAsync(new TestCommand("chmod", ["600", path]));
+        await RunProgramAsync(new TestCommand("chown", ["--reference", Data, path]));
+        return path;
+    }
+
+    private async Task<PostgresServer> CopyAsync(params string[] settings)
+    {
+        var copy = new PostgresServer(_programs);
+        await RunAsOwnerAsync("pg_ctl", "stop", "--wait", "--mode", "fast");
+        await RunProgramAsync(new TestCommand("cp", ["-aT", Root, copy.Root]));
+        await StartAgainAsync();
+        await File.AppendAllLinesAsync(Path.Combine(copy.Data, "postgresql.conf"), [$"port={copy.Port}", .. settings]);
+        return copy;
+    }
+
+    private static async Task<PostgresServer> CreateAsync(string programs, string[] settings)
+    {
+        var server = new PostgresServer(programs);
         var passwordFile = Path.Combine(server.Root, "password");
         await File.WriteAllTextAsync(passwordFile, Password);
         if (Environment.IsPrivilegedProcess)
@@ -31,7 +75,8 @@ public sealed class PostgresServer : DatabaseServer
         await File.AppendAllLinesAsync(Path.Combine(server.Data, "postgresql.conf"),
         [
             $"port={server.Port}", "listen_addresses='127.0.0.1'", "unix_socket_directories=''", "timezone='UTC'", "fsync=off", "full_page_writes=off",
-            "wal_level=logical", "max_replication_slots=100", "max_wal_senders=40", "dynamic_shared_memory_type=mmap", .. settings,
+            "wal_level=logical", "max_replication_slots=200", "max_wal_senders=40",
+            "dynamic_shared_memory_type=mmap", .. settings,
         ]);
         await server.StartAgainAsync();
         return server;
@@ -60,7 +105,7 @@ public sealed class PostgresServer : DatabaseServer
 
     // PostgreSQL does not run as root.
     private Task<string[]> RunAsOwnerAsync(string program, params string[] arguments) =>
-        RunProgramAsync(new TestCommand(Path.Combine(Programs, program), [.. arguments, "-D", Data])
+        RunProgramAsync(new TestCommand(Path.Combine(_programs, program), [.. arguments, "-D", Data])
         {
             UserInsteadOfRoot = Account,
             WorkingDirectory = Root,

@@ -101,13 +101,16 @@ public sealed class ConnectorCommandsTests : IAsyncLifetime
     [Theory]
     [InlineData(Role.Operator, false, "You need the admin role")]
     [InlineData(Role.Admin, true, "The dashboard is read-only")]
-    public async Task Only_an_admin_of_a_writable_dashboard_validates_and_saves(Role role, bool isReadOnly, string expected)
+    public async Task Only_an_admin_of_a_writable_dashboard_validates_saves_and_snapshots(
+        Role role, bool isReadOnly, string expected)
     {
         var draft = await LoadAsync();
         var commands = Commands(ViewerWith(role, isReadOnly));
 
         Assert.StartsWith(expected, (await commands.ValidateAsync(draft)).Error, StringComparison.Ordinal);
         Assert.StartsWith(expected, await commands.SaveAsync(draft), StringComparison.Ordinal);
+        Assert.StartsWith(expected, (await commands.SnapshotAsync("archive", [])).Error, StringComparison.Ordinal);
+        Assert.Contains("start a snapshot", JsonSerializer.Serialize(_audit.Entries), StringComparison.Ordinal);
     }
 
     [Theory]
