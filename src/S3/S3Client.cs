@@ -10,7 +10,10 @@ internal static class S3Client
     /// <summary>Without an access key, this searches the credential chain, which may block.</summary>
     /// <exception cref="AmazonClientException">No credentials or no region were found.</exception>
     public static AmazonS3Client Create(Uri? endpoint, string? region, bool isPathStyle,
-        string? accessKeyId = null, string? secretKey = null, string? sessionToken = null)
+        string? accessKeyId = null, string? secretKey = null, string? sessionToken = null) =>
+        Create(endpoint, region, isPathStyle, Credentials(accessKeyId, secretKey, sessionToken));
+
+    public static AmazonS3Client Create(Uri? endpoint, string? region, bool isPathStyle, AWSCredentials credentials)
     {
         var config = new AmazonS3Config
         {
@@ -22,6 +25,12 @@ internal static class S3Client
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
+        Locate(config, endpoint, region);
+        return new AmazonS3Client(credentials, config);
+    }
+
+    public static void Locate(ClientConfig config, Uri? endpoint, string? region)
+    {
         if (endpoint is not null)
         {
             config.ServiceURL = endpoint.ToString();
@@ -31,12 +40,13 @@ internal static class S3Client
         {
             config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
         }
-        var credentials = (accessKeyId, sessionToken) switch
+    }
+
+    public static AWSCredentials Credentials(string? accessKeyId, string? secretKey, string? sessionToken = null) =>
+        (accessKeyId, sessionToken) switch
         {
             (null, _) => AwsCredentialChain.Find(),
             (_, null) => new BasicAWSCredentials(accessKeyId, secretKey),
             _ => new SessionAWSCredentials(accessKeyId, secretKey, sessionToken),
         };
-        return new AmazonS3Client(credentials, config);
-    }
 }

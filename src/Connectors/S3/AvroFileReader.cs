@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.IO.Hashing;
 using System.Text;
 using Platform.Connect.Mappings;
+using Platform.Protocol.Compression;
 using Platform.Serialization.Avro;
 using Platform.Serialization.Codecs;
 using Platform.Serialization.Languages;
@@ -14,6 +15,11 @@ namespace Platform.Connectors.S3;
 /// <summary>Reads an Avro object container file.</summary>
 internal static class AvroFileReader
 {
+    // A block is decoded in parts, because its values take much more memory than its bytes.
+    private const int PartBytes = 256 << 10;
+    private const int PartRecords = 64 << 10;
+    private const int MaxPartValues = 4_000_000;
+
     /// <exception cref="DataException">The file is corrupt.</exception>
     public static IEnumerable<ObjectRow> Read(Stream file)
     {
@@ -33,14 +39,14 @@ internal static class AvroFileReader
         }
     }
 
-    private static Func<byte[], long, List<ObjectRow>> CreateBlockReader(string schemaText)
+    private static Func<byte[], long, IEnumerable<ObjectRow>> CreateBlockReader(string schemaText)
     {
         try
         {
             var model = (AvroModel)new AvroLanguage().Read(schemaText, [], new ParseOptions(IsNew: false, Normalize: false)).Model;
             var type = SchemaCodec.For(model).Type;
             var (schema, importer) = AvroToConnect.Convert(model.Root, type, new MappingOptions { IsEnhanced = true });
-            return (block, count) => ReadValues(block, count, type).ConvertAll(value => Import(schema, importer, value));
+            return (block, count) => ReadValues(block, count, type).Select(value => Import(schema, importer, value));
         }
         catch (SchemaParseException error)
         {
@@ -60,14 +66,32 @@ internal static class AvroFileReader
         }
     }
 
-    private static List<Value> ReadValues(byte[] block, long count, DataType type)
+    private static IEnumerable<Value> ReadValues(ReadOnlyMemory<byte> block, long count, DataType type)
     {
-        var reader = new AvroReader(block);
+        // Only null and empty records take no bytes.
+        if (count > Math.Max(block.Length, ValueLimits.BaseValues))
+            throw new DataException("An Avro block declares more records than it can hold.");
+        do
+        {
+            var values = ReadPart(ref block, Math.Min(count, PartRecords), type);
+            count -= values.Count;
+            if (count == 0 && !block.IsEmpty)
+                throw new DataException("An Avro block has data after its last record.");
+            foreach (var value in values)
+                yield return value;
+        }
+        while (count > 0);
+    }
+
+    private static List<Value> ReadPart(ref ReadOnlyMemory<byte> block, long count, DataType type)
+    {
+        var reader = new AvroReader(block.Span, MaxPartValues);
         var values = new List<Value>();
         try
         {
-            while (values.Count < count)
+            while (values.Count < count && reader.Position < PartBytes)
                 values.Add(reader.Read(type, depth: 0));
+            block = block[reader.Position..];
             return values;
         }
         catch (DataMismatchException error)
@@ -85,7 +109,12 @@ internal static class AvroFileReader
             if (count < 0)
                 ReadLong(file);
             for (; count != 0; count -= Math.Sign(count))
-                metadata[Encoding.UTF8.GetString(ReadBytes(file, ReadLong(file)))] = Encoding.UTF8.GetString(ReadBytes(file, ReadLong(file)));
+            {
+                var name = Encoding.UTF8.GetString(ReadBytes(file, ReadLong(file)));
+                var value = ReadBytes(file, ReadLong(file));
+                if (name is "avro.schema" or "avro.codec")
+                    metadata[name] = Encoding.UTF8.GetString(value);
+            }
         }
         return metadata;
     }
@@ -114,7 +143,10 @@ internal static class AvroFileReader
     private static byte[] ReadSnappy(byte[] block)
     {
         var compressed = block.AsSpan(..^sizeof(uint));
-        CheckLength(Snappy.GetUncompressedLength(compressed));
+        var length = Snappy.GetUncompressedLength(compressed);
+        CheckLength(length);
+        if (!SnappyBlockCheck.ProducesExactly(compressed, length))
+            throw new DataException("The Snappy data of an Avro block is corrupt.");
         var data = Snappy.DecompressToArray(compressed);
         return Crc32.HashToUInt32(data) == BinaryPrimitives.ReadUInt32BigEndian(block.AsSpan(^sizeof(uint)))
             ? data
@@ -130,6 +162,8 @@ internal static class AvroFileReader
     private static byte[] ReadBytes(Stream file, long length)
     {
         CheckLength(length);
+        if (length > file.Length - file.Position)
+            throw new DataException("The Avro file is truncated.");
         var bytes = new byte[length];
         file.ReadExactly(bytes);
         return bytes;

@@ -52,18 +52,13 @@ internal sealed class AvroFileWriter : IObjectWriter
 
     public void Add(SinkRecord record)
     {
-        try
-        {
-            _block.Write(AvroWriter.Write(_layout.Type, _layout.Exporter.Export(record.Value.Value)));
-        }
-        catch (DataMismatchException error)
-        {
-            throw new DataException($"The value does not fit its Avro schema: {error.Message}", error);
-        }
+        _block.Write(Encode(record));
         _blockRecords++;
         if (_block.WrittenCount >= BlockBytes)
             EndBlock();
     }
+
+    public void Check(SinkRecord record) => Encode(record);
 
     public Task<ArraySegment<byte>> FinishAsync(CancellationToken cancellation)
     {
@@ -101,6 +96,18 @@ internal sealed class AvroFileWriter : IObjectWriter
         Span<byte> checksum = stackalloc byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(checksum, Crc32.HashToUInt32(block));
         return [.. Snappy.CompressToArray(block), .. checksum];
+    }
+
+    private ReadOnlySpan<byte> Encode(SinkRecord record)
+    {
+        try
+        {
+            return AvroWriter.Write(_layout.Type, _layout.Exporter.Export(record.Value.Value));
+        }
+        catch (DataMismatchException error)
+        {
+            throw new DataException($"The value does not fit its Avro schema: {error.Message}", error);
+        }
     }
 
     private void EndBlock()

@@ -10,6 +10,7 @@ internal sealed class Bucket : IDisposable
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(4);
 
     private readonly AmazonS3Client _client;
+    private readonly AssumedRole? _role;
     private readonly Config _config;
     private readonly string _name;
     private readonly TimeProvider _time;
@@ -19,8 +20,10 @@ internal sealed class Bucket : IDisposable
         _config = context.Config;
         _time = context.Time;
         _name = _config.Get(S3Keys.Bucket);
+        var credentials = S3Client.Credentials(_config.Get(S3Keys.AccessKeyId), _config.Get(S3Keys.SecretKey));
+        _role = AssumedRole.ArnOf(_config) is { } arn ? new AssumedRole(context, arn, credentials) : null;
         _client = S3Client.Create(_config.Get(S3Keys.Endpoint), _config.Get(S3Keys.Region),
-            _config.Get(S3Keys.PathStyle), _config.Get(S3Keys.AccessKeyId), _config.Get(S3Keys.SecretKey));
+            _config.Get(S3Keys.PathStyle), _role ?? credentials);
     }
 
     public async Task PutAsync(string key, ArraySegment<byte> content, CancellationToken cancellation)
@@ -47,7 +50,11 @@ internal sealed class Bucket : IDisposable
     public Task<(Stream File, string ETag)?> DownloadAsync(string key, CancellationToken cancellation) =>
         CallAsync("read", key, token => _client.DownloadAsync(_name, key, token), cancellation);
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _client.Dispose();
+        _role?.Dispose();
+    }
 
     private async Task<T> CallAsync<T>(string action, string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellation)
     {
@@ -55,6 +62,8 @@ internal sealed class Bucket : IDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
+            if (_role is not null)
+                await _role.RenewAsync(either.Token);
             return await call(either.Token);
         }
         catch (AmazonServiceException error) when (!S3Errors.IsTransient(error))

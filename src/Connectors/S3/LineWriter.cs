@@ -17,6 +17,8 @@ internal sealed class LineWriter(Func<SinkRecord, ReadOnlySpan<byte>> serialize,
         _content.Write(separator);
     }
 
+    public void Check(SinkRecord record) => serialize(record);
+
     public void Dispose() => _content.Dispose();
 
     public async Task<ArraySegment<byte>> FinishAsync(CancellationToken cancellation)

@@ -1,21 +1,18 @@
-using System.Text;
-
 namespace Platform.Connectors.S3;
 
 /// <summary>The objects for a range of offsets of one partition. They are uploaded together.</summary>
 internal sealed class ObjectBatch(SinkPlan plan, SinkRecord first, long wallclockMs)
 {
-    private const int MaxKeyBytes = 1024;
+    private readonly Dictionary<(string Prefix, string Suffix), ObjectGroup> _objects = [];
+    private readonly Dictionary<Schema, Func<Value, Value>?> _projections = [];
+    private readonly Schema? _keySchema = first.Key.Schema;
 
-    /// <summary>An estimate of the memory of an empty writer. It limits the number of open objects.</summary>
-    private const int WriterBytes = 4096;
-
-    private readonly Dictionary<(string Prefix, string Suffix), (string Key, IObjectWriter Writer)> _objects = [];
-    private readonly Schema? _schema = first.Value.Schema;
-    private readonly long _firstRecordMs = plan.RecordRotation?.TimeOf(first) ?? 0;
+    // These come from the first record that has them. A successor repeats an upload without knowing earlier batches.
+    private SchemaAndValue? _firstValue;
+    private long? _firstRecordMs;
 
     /// <summary>The object of the previous record, which spares most records the hashing of their name.</summary>
-    private ((string Prefix, string Suffix) Name, (string Key, IObjectWriter Writer) Target) _last;
+    private ((string Prefix, string Suffix) Name, ObjectGroup? Target) _last;
 
     public long Start { get; } = first.Offset;
 
@@ -32,30 +29,36 @@ internal sealed class ObjectBatch(SinkPlan plan, SinkRecord first, long wallcloc
     /// <summary>Whether a record can be in the same batch as the first one.</summary>
     public bool Accepts(SinkRecord record)
     {
-        if (record.Offset < End || (plan.RotatesOnSchemaChange && record.Value.Schema != _schema))
+        if (record.Offset < End)
             return false;
-        return plan.RecordRotation is not var (timeOf, spanMs) || timeOf(record) - _firstRecordMs < spanMs;
+        if (plan.Keys is not null && !record.Key.Value.IsNull && record.Key.Schema != _keySchema)
+            return false;
+        if (HasOtherSchema(record) && ProjectionOf(record.Value.Schema) is null)
+            return false;
+        return plan.RecordRotation is not var (timeOf, spanMs) || (timeOf(record) - _firstRecordMs ?? 0) < spanMs;
     }
 
     /// <exception cref="DataException">The record cannot be written. The batch is unchanged.</exception>
     public void Add(SinkRecord record)
     {
         var name = plan.NameOf(record, wallclockMs);
-        var target = _last.Target;
-        var isNew = name != _last.Name && !_objects.TryGetValue(name, out target);
-        if (isNew)
+        var firstRecordMs = _firstRecordMs ?? plan.RecordRotation?.TimeOf(record);
+        if (HasOtherSchema(record))
         {
-            var key = name.Prefix + record.Offset.ToString(plan.OffsetFormat, CultureInfo.InvariantCulture) + name.Suffix;
-            if (Encoding.UTF8.GetByteCount(key) > MaxKeyBytes)
-                throw new DataException($"The key of the record's object is longer than the {MaxKeyBytes} bytes that S3 allows. Partition by shorter fields.");
-            target = (key, plan.CreateWriter(record.Value.Schema));
+            var projected = ProjectionOf(record.Value.Schema)!(record.Value.Value);
+            record = record with { Value = new(_firstValue?.Schema, projected) };
         }
-        var sizeBefore = isNew ? -WriterBytes : target.Writer.Size;
-        target.Writer.Add(record);
-        if (isNew)
+        var known = name == _last.Name ? _last.Target : _objects.GetValueOrDefault(name);
+        var target = known ?? new ObjectGroup(plan, name, record);
+        var sizeBefore = target.Size;
+        target.Add(record);
+        if (known is null)
             _objects.Add(name, target);
+        if (plan.WritesValueOf(record))
+            _firstValue ??= record.Value;
+        _firstRecordMs = firstRecordMs;
         _last = (name, target);
-        Size += target.Writer.Size - sizeBefore;
+        Size += target.Size - sizeBefore;
         Count++;
         End = record.Offset + 1;
     }
@@ -63,12 +66,19 @@ internal sealed class ObjectBatch(SinkPlan plan, SinkRecord first, long wallcloc
     /// <summary>Uploads the objects. After a failure, the next call continues with the object that failed.</summary>
     public async Task UploadAsync(Bucket bucket, CancellationToken cancellation)
     {
-        foreach (var (name, (key, writer)) in _objects.ToArray())
-        {
-            await bucket.PutAsync(key, await writer.FinishAsync(cancellation), cancellation);
-            _objects.Remove(name);
-            // After a failure, the request may still be reading the content, so only a success returns it to the pool.
-            (writer as IDisposable)?.Dispose();
-        }
+        foreach (var group in _objects.Values)
+            await group.UploadAsync(bucket, cancellation);
+    }
+
+    private bool HasOtherSchema(SinkRecord record) => plan.Compatibility is not null && _firstValue is { } value
+        && record.Value.Schema != value.Schema && plan.WritesValueOf(record);
+
+    private Func<Value, Value>? ProjectionOf(Schema? source)
+    {
+        if (source is null || _firstValue?.Schema is not { } target || plan.Compatibility is not { } mode)
+            return null;
+        if (!_projections.TryGetValue(source, out var projection))
+            _projections[source] = projection = SchemaProjection.Find(mode, source, target);
+        return projection;
     }
 }

@@ -31,10 +31,17 @@ internal sealed class ParquetFileWriter : IObjectWriter
             "zstd" => (".zstd", CompressionMethod.Zstd),
             _ => ("", CompressionMethod.None),
         };
-        return new($"{infix}.parquet", schema => new ParquetFileWriter(schema ?? throw AvroFileWriter.SchemaRequired("ParquetFormat"), compression));
+        IObjectWriter Create(Schema? schema) =>
+            new ParquetFileWriter(schema ?? throw AvroFileWriter.SchemaRequired("ParquetFormat"), compression);
+
+        return new($"{infix}.parquet", Create) { RequiresStructs = true };
     }
 
-    public void Add(SinkRecord record)
+    public void Add(SinkRecord record) => AddRow(record, isKept: true);
+
+    public void Check(SinkRecord record) => AddRow(record, isKept: false);
+
+    private void AddRow(SinkRecord record, bool isKept)
     {
         var row = Transforms.Members.RequireStruct(record.Value.Value, "ParquetFormat");
         var isComplete = false;
@@ -49,7 +56,7 @@ internal sealed class ParquetFileWriter : IObjectWriter
             Size = 0;
             foreach (var column in _columns)
             {
-                column.EndRow(isComplete);
+                column.EndRow(isComplete && isKept);
                 Size += column.Size;
             }
         }

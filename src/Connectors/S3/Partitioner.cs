@@ -86,7 +86,11 @@ internal sealed class Partitioner
     public bool HasMoved(long fromMs, long toMs) =>
         UsesWallclock && _path is not null && ObjectPaths.PeriodOf(fromMs, _durationMs, _zone) != ObjectPaths.PeriodOf(toMs, _durationMs, _zone);
 
-    public long TimeOf(SinkRecord record)
+    /// <summary>Returns null for a tombstone if the time is a field of the value.</summary>
+    public long? RotationTimeOf(SinkRecord record) =>
+        _timePath is not null && record.Value.Value.IsNull ? null : TimeOf(record);
+
+    private long TimeOf(SinkRecord record)
     {
         if (_timePath is null)
             return ObjectPaths.TimestampOf(record);

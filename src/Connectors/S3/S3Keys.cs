@@ -14,8 +14,6 @@ internal static class S3Keys
     public const string Parquet = FormatPackage + "parquet.ParquetFormat";
     public const string Bytes = FormatPackage + "bytearray.ByteArrayFormat";
 
-    private const string RoleAdvice = "Set aws.access.key.id and aws.secret.access.key, or give the role to the worker.";
-
     public static readonly ConfigKey<string> Bucket =
         ConfigKey.String("s3.bucket.name", "The bucket. It must exist.").WithAliases("aws.s3.bucket.name");
 
@@ -46,11 +44,9 @@ internal static class S3Keys
     public static readonly ConfigKey CustomerKey =
         UnsupportedConfig.Declare("s3.sse.customer.key", "Use s3.ssea.name.") with { Type = ConfigType.Password };
 
-    public static readonly ConfigKey Provider = UnsupportedConfig.Declare("s3.credentials.provider.class", RoleAdvice,
-        "com.amazonaws.auth.DefaultAWSCredentialsProviderChain", "software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider")
-        .WithAliases("aws.credentials.provider");
-
-    public static readonly ConfigKey Role = UnsupportedConfig.Declare("aws.sts.role.arn", RoleAdvice);
+    public static readonly ConfigKey<string?> Provider = ConfigKey
+        .OptionalString("s3.credentials.provider.class", $"AWS's default chain, or {AssumedRole.ProviderClass}.")
+        .Select(CheckProvider).WithAliases("aws.credentials.provider");
 
     public static readonly ConfigKey Proxy = UnsupportedConfig.Declare("s3.proxy.url", "Set HTTPS_PROXY in the worker's environment.");
 
@@ -66,7 +62,11 @@ internal static class S3Keys
         .Select(text => Encoding.UTF8.GetBytes(Regex.Unescape(text)));
 
     /// <summary>The configs that locate the bucket and authenticate.</summary>
-    public static ConfigKey[] Access => [Bucket, Region, Endpoint, PathStyle, AccessKeyId, SecretKey, CustomerKey, Provider, Role, Proxy];
+    public static ConfigKey[] Access =>
+    [
+        Bucket, Region, Endpoint, PathStyle, AccessKeyId, SecretKey, CustomerKey, Provider, Proxy,
+        .. ConfigKey.DeclaredIn(typeof(AssumedRole)),
+    ];
 
     /// <summary>The configs that protect new objects.</summary>
     public static ConfigKey[] Uploads => [Encryption, KmsKey, Acl];
@@ -81,5 +81,18 @@ internal static class S3Keys
             throw new ConfigException(SecretKey.Name, $"Set both {AccessKeyId.Name} and {SecretKey.Name}, or neither.");
         if (config.IsSet(KmsKey) && config.Get(Encryption) != "aws:kms")
             throw new ConfigException(KmsKey.Name, $"{KmsKey.Name} requires {Encryption.Name}=aws:kms.");
+        AssumedRole.ArnOf(config);
+    }
+
+    private static string? CheckProvider(string? name)
+    {
+        string[] known =
+        [
+            AssumedRole.ProviderClass, "com.amazonaws.auth.DefaultAWSCredentialsProviderChain",
+            "software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider",
+        ];
+        return name is null || known.Contains(name, StringComparer.OrdinalIgnoreCase)
+            ? name
+            : throw new FormatException($"Use one of {string.Join(", ", known)}");
     }
 }

@@ -8,8 +8,28 @@ namespace Platform.Connectors.S3;
 [Plugin("io.confluent.connect.s3.S3SinkConnector")]
 public sealed class S3SinkConnector : SinkConnector
 {
-    internal static readonly ConfigKey<string> OnNull =
-        ConfigKey.Choice("behavior.on.null.values", "Whether a tombstone is an error or is skipped.", "fail", "fail", "ignore");
+    internal static readonly ConfigKey<string> OnNull = ConfigKey.Choice("behavior.on.null.values",
+        "Whether a tombstone is an error, is skipped, or has its key written.", "fail", "fail", "ignore", "write");
+
+    private static readonly ConfigKey<string> TombstoneDirectory =
+        ConfigKey.String("tombstone.encoded.partition", "The directory of a topic's tombstones.", "tombstone");
+
+    private static readonly ConfigKey<SchemaCompatibility> Compatibility = ConfigKey
+        .Choice("schema.compatibility", "The versions that are converted to the schema of an object: older ones with "
+            + "BACKWARD and FULL, and newer ones with FORWARD.", "NONE", "NONE", "BACKWARD", "FORWARD", "FULL")
+        .Select(word => Enum.Parse<SchemaCompatibility>(word, ignoreCase: true));
+
+    private static readonly ConfigKey<bool> StoreKeys =
+        ConfigKey.Boolean("store.kafka.keys", "Whether keys are written to further objects.", false);
+
+    private static readonly ConfigKey<bool> StoreHeaders =
+        ConfigKey.Boolean("store.kafka.headers", "Whether headers are written to further objects.", false);
+
+    private static readonly ConfigKey<string> KeyFormat = ConfigKey.Choice("keys.format.class",
+        "The format of the objects with keys.", S3Keys.Avro, S3Keys.Json, S3Keys.Avro, S3Keys.Parquet, S3Keys.Bytes);
+
+    private static readonly ConfigKey<string> HeaderFormat = ConfigKey.Choice("headers.format.class",
+        "The format of the objects with headers.", S3Keys.Avro, S3Keys.Json, S3Keys.Avro, S3Keys.Parquet, S3Keys.Bytes);
 
     private static readonly ConfigKey<string> Format =
         ConfigKey.Choice("format.class", "The format of the objects.", null, S3Keys.Json, S3Keys.Avro, S3Keys.Parquet, S3Keys.Bytes);
@@ -51,10 +71,7 @@ public sealed class S3SinkConnector : SinkConnector
         S3Keys.BytesSeparator,
         ConfigKey.Choice("storage.class", "Has no effect.", "io.confluent.connect.s3.storage.S3Storage", "io.confluent.connect.s3.storage.S3Storage"),
         ConfigKey.OptionalInt64("s3.part.size", "Has no effect. Each object is uploaded in one request."),
-        UnsupportedConfig.Declare("schema.compatibility", "Each change of the schema starts new objects.", "NONE"),
         UnsupportedConfig.Declare("directory.delim", "Directories are separated by slashes.", "/"),
-        UnsupportedConfig.Declare("store.kafka.keys", "Use Aiven's class with format.output.fields=key,value.", "false"),
-        UnsupportedConfig.Declare("store.kafka.headers", "Copy headers into the value with HeaderToValue.", "false"),
         UnsupportedConfig.Declare("s3.object.tagging", "The start offset is part of each name.", "false"),
         UnsupportedConfig.Declare("s3.schema.partition.affix.type", "Route each schema to its own topic.", "NONE"),
     ];
@@ -73,8 +90,10 @@ public sealed class S3SinkConnector : SinkConnector
 
     private static SinkPlan PlanOf(Config config)
     {
+        CheckCompanions(config);
+        var tombstones = config.Get(TombstoneDirectory);
         var partitioner = new Partitioner(config);
-        var format = FormatOf(config);
+        var format = FormatOf(config, Format);
         var root = S3Keys.RootOf(config);
         var delimiter = config.Get(S3Keys.FileDelimiter);
         var zone = config.Get(Partitioner.Zone);
@@ -87,31 +106,45 @@ public sealed class S3SinkConnector : SinkConnector
             CreateWriter = format.CreateWriter,
             NameOf = (record, wallclockMs) =>
             {
-                var parts = (record.Topic, Directory: partitioner.DirectoryOf(record, wallclockMs), record.Origin);
+                var isTombstone = record.Value.Value.IsNull;
+                var directory = isTombstone ? tombstones : partitioner.DirectoryOf(record, wallclockMs);
+                // The suffix keeps tombstones apart from values, even in the same directory.
+                var suffix = isTombstone ? ".tombstone" : format.Extension;
+                var parts = (record.Topic, Directory: directory, record.Origin);
                 if (parts == lastParts)
-                    return (lastPrefix, format.Extension);
+                    return (lastPrefix, suffix);
                 // The name has the original topic, because two topics that are routed to one directory have the same offsets.
                 var (topic, partition) = record.Origin;
                 lastPrefix = $"{root}{ObjectPaths.Escape(record.Topic)}/{parts.Directory}/{topic}{delimiter}{partition}{delimiter}";
                 lastParts = parts;
-                return (lastPrefix, format.Extension);
+                return (lastPrefix, suffix);
             },
             OffsetFormat = $"D{config.Get(OffsetWidth)}",
             MaxRecords = config.Get(FlushSize),
             IsExpired = (beganMs, nowMs) => partitioner.HasMoved(beganMs, nowMs)
                 || (rotateMs > 0 && partitioner.UsesWallclock && nowMs - beganMs >= rotateMs)
                 || (scheduleMs > 0 && ObjectPaths.PeriodOf(beganMs, scheduleMs, zone) != ObjectPaths.PeriodOf(nowMs, scheduleMs, zone)),
-            RecordRotation = rotateMs > 0 && !partitioner.UsesWallclock ? (partitioner.TimeOf, rotateMs) : null,
+            RecordRotation = rotateMs > 0 && !partitioner.UsesWallclock ? (partitioner.RotationTimeOf, rotateMs) : null,
             OnNull = config.Get(OnNull),
-            RotatesOnSchemaChange = true,
+            Compatibility = config.Get(Compatibility),
+            Keys = config.Get(StoreKeys) ? CompanionFormat.ForKeys(FormatOf(config, KeyFormat)) : null,
+            Headers = config.Get(StoreHeaders) ? CompanionFormat.ForHeaders(FormatOf(config, HeaderFormat)) : null,
         };
     }
 
-    private static ObjectFormat FormatOf(Config config)
+    private static void CheckCompanions(Config config)
+    {
+        if (config.Get(OnNull) == "write" && !config.Get(StoreKeys))
+            throw new ConfigException(OnNull.Name, $"{OnNull.Name}=write requires {StoreKeys.Name}=true.");
+        if (config.Get(StoreHeaders) && config.Get(HeaderFormat) == S3Keys.Bytes)
+            throw HeaderFormat.Invalid(S3Keys.Bytes, "Headers require JsonFormat, AvroFormat or ParquetFormat");
+    }
+
+    private static ObjectFormat FormatOf(Config config, ConfigKey<string> key)
     {
         var usesGzip = config.Get(Compression) == "gzip";
         var compressed = usesGzip ? ".gz" : "";
-        switch (config.Get(Format))
+        switch (config.Get(key))
         {
             case S3Keys.Json:
                 var json = PlainJson.CreateConverter(config.Get(Decimals) == "NUMERIC");
@@ -133,5 +166,5 @@ public sealed class S3SinkConnector : SinkConnector
 
     private static ReadOnlySpan<byte> BytesOf(SinkRecord record) => record.Value.Value.Kind == ValueKind.Bytes
         ? record.Value.Value.AsBytes().Span
-        : throw new DataException("ByteArrayFormat requires values that are bytes. Set value.converter to ByteArrayConverter.");
+        : throw new DataException("ByteArrayFormat requires bytes. Use ByteArrayConverter as the converter.");
 }

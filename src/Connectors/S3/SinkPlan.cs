@@ -21,12 +21,20 @@ internal sealed record SinkPlan
     public required Func<long, long, bool> IsExpired { get; init; }
 
     /// <summary>The time of a record and the longest span of a batch, if batches rotate by the time of their records.</summary>
-    public (Func<SinkRecord, long> TimeOf, long SpanMs)? RecordRotation { get; init; }
+    public (Func<SinkRecord, long?> TimeOf, long SpanMs)? RecordRotation { get; init; }
 
     /// <summary>What happens to a null value: fail, ignore or write.</summary>
     public required string OnNull { get; init; }
 
     public bool FlushesOnCommit { get; init; }
 
-    public bool RotatesOnSchemaChange { get; init; }
+    /// <summary>The schemas that may share an object; null if all may.</summary>
+    public SchemaCompatibility? Compatibility { get; init; }
+
+    public CompanionFormat? Keys { get; init; }
+
+    public CompanionFormat? Headers { get; init; }
+
+    /// <summary>If keys have their own objects, a tombstone has no row of values.</summary>
+    public bool WritesValueOf(SinkRecord record) => Keys is null || !record.Value.Value.IsNull;
 }

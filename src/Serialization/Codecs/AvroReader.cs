@@ -13,6 +13,13 @@ internal ref struct AvroReader(ReadOnlySpan<byte> data)
     /// <summary>Fields, items and entries that may still be read.</summary>
     private long _budget = ValueLimits.ValuesFor(data.Length);
 
+    /// <summary>Reads the start of a long sequence of records, with a lower limit than its size would allow.</summary>
+    public AvroReader(ReadOnlySpan<byte> data, long maxValues)
+        : this(data) => _budget = Math.Min(_budget, maxValues);
+
+    /// <summary>The number of bytes that were read.</summary>
+    public readonly int Position => _position;
+
     public Value Read(DataType type, int depth) => type.Kind switch
     {
         DataKind.Null => Value.Null,

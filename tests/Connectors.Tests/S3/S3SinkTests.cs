@@ -10,7 +10,7 @@ using Platform.Testing.S3;
 namespace Platform.Connectors.Tests.S3;
 
 [Trait("Suite", "Slow"), Collection(S3Fixture.Collection), Requires(Need.S3)]
-public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
+public sealed partial class S3SinkTests(S3Fixture s3) : IAsyncLifetime
 {
     private const string Partitioners = "io.confluent.connect.storage.partitioner.";
     private const string Formats = "io.confluent.connect.s3.format.";
@@ -233,7 +233,7 @@ public sealed class S3SinkTests(S3Fixture s3) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("store.kafka.keys", "true")]
+    [InlineData("behavior.on.null.values", "write")]
     [InlineData("s3.sse.kms.key.id", "key")]
     [InlineData("path.format", "xxxx/ww")]
     public async Task A_config_that_would_have_no_effect_is_rejected(string name, string value) =>
