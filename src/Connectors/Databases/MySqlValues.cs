@@ -37,6 +37,14 @@ internal static class MySqlValues
         return builder;
     }
 
+    public static Value[] ReadRow(DbDataReader result)
+    {
+        var row = new Value[result.FieldCount];
+        for (var index = 0; index < row.Length; index++)
+            row[index] = Read(result, index);
+        return row;
+    }
+
     /// <summary>Returns integers, floating-point numbers and binary data as such, and all other values as the server's text.</summary>
     public static Value Read(DbDataReader row, int column)
     {

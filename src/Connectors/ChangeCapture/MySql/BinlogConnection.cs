@@ -8,9 +8,15 @@ using MySqlConnector;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
 
+/// <summary>The server cannot continue the stream, for example because its binlog was purged or reset.</summary>
+internal sealed class UnreadableBinlogException(string message) : ConnectException(message);
+
 /// <summary>The replica's side of MySQL's protocol, which the driver does not offer: it authenticates and requests the binlog.</summary>
 internal sealed class BinlogConnection(MySqlEndpoint endpoint, TimeProvider time) : IAsyncDisposable
 {
+    /// <summary>With this id, the stream ends with the binlog, and replaces no other connection.</summary>
+    public const long NoReplica = 0;
+
     private const int HeaderSize = 4;
     private const int MaxPayload = 0xff_ffff;
     private const int BufferSize = 64 << 10;
@@ -22,6 +28,7 @@ internal sealed class BinlogConnection(MySqlEndpoint endpoint, TimeProvider time
     private const byte Utf8Collation = 45;
     private const byte QueryCommand = 0x03;
     private const byte DumpCommand = 0x12;
+    private const byte StopAtEnd = 0x01;
     private const byte SendAnnotations = 0x02;
     private const byte Ok = 0x00;
     private const byte MoreData = 0x01;
@@ -56,9 +63,11 @@ internal sealed class BinlogConnection(MySqlEndpoint endpoint, TimeProvider time
                 + "@master_binlog_checksum = @@global.binlog_checksum, @source_binlog_checksum = @@global.binlog_checksum, "
                 + $"@master_heartbeat_period = {nanos}, @source_heartbeat_period = {nanos}")]);
             await ReadPacketAsync();
-            await SendCommandAsync(
-                [DumpCommand, .. Int32(start.Position), isMariaDb ? SendAnnotations : (byte)0, 0, .. Int32(serverId), .. Encoding.UTF8.GetBytes(start.File)]);
+            var flags = (byte)((isMariaDb ? SendAnnotations : 0) | (serverId == NoReplica ? StopAtEnd : 0));
+            var file = Encoding.UTF8.GetBytes(start.File);
+            await SendCommandAsync([DumpCommand, .. Int32(start.Position), flags, 0, .. Int32(serverId), .. file]);
             _stream = new BufferedStream(_stream, BufferSize);
+            _timeout.CancelAfter(System.Threading.Timeout.InfiniteTimeSpan);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -70,15 +79,22 @@ internal sealed class BinlogConnection(MySqlEndpoint endpoint, TimeProvider time
         }
     }
 
-    /// <summary>Returns the next event, with its header.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> ReadEventAsync()
+    /// <summary>Returns the next event, with its header, or null at the end of the stream.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>?> ReadEventAsync()
     {
-        _timeout.CancelAfter(ReadTimeout);
         try
         {
-            var packet = await ReadPacketAsync();
-            _timeout.CancelAfter(System.Threading.Timeout.InfiniteTimeSpan);
-            return packet is [Ok, ..] ? packet.AsMemory(1) : throw new EndOfStreamException("The server ended the binlog stream.");
+            var reading = ReadPacketAsync();
+            // Most events are already in the buffer, and need no timer.
+            var isWaiting = !reading.IsCompleted;
+            if (isWaiting)
+                _timeout.CancelAfter(ReadTimeout);
+            var packet = await reading;
+            if (isWaiting)
+                _timeout.CancelAfter(System.Threading.Timeout.InfiniteTimeSpan);
+            if (packet is not [Ok, ..])
+                return null;
+            return packet.AsMemory(1);
         }
         catch (OperationCanceledException) when (!_stop.Token.IsCancellationRequested)
         {
@@ -190,6 +206,8 @@ internal sealed class BinlogConnection(MySqlEndpoint endpoint, TimeProvider time
             await _stream.ReadExactlyAsync(_header, _timeout.Token);
             length = BinaryPrimitives.ReadInt32LittleEndian(_header) & MaxPayload;
             _sequence = (byte)(_header[3] + 1);
+            if (packet.Length + length > PacketReader.MaxBytes)
+                throw PacketReader.Corrupt("it is larger than any max_allowed_packet");
             Array.Resize(ref packet, packet.Length + length);
             await _stream.ReadExactlyAsync(packet.AsMemory(packet.Length - length), _timeout.Token);
         }
@@ -199,10 +217,13 @@ internal sealed class BinlogConnection(MySqlEndpoint endpoint, TimeProvider time
     private static ConnectException ToException(PacketReader error)
     {
         const int MariaDbConnectionKilled = 1927;
+        const int BinlogUnreadable = 1236;
         var code = (MySqlErrorCode)error.Unsigned(2);
         if (error.Rest.Span is [(byte)'#', ..])
             error.Take(6);
         var message = $"The server ended the binlog connection with error {(int)code}: {error.TerminatedText()}";
+        if ((int)code == BinlogUnreadable)
+            return new UnreadableBinlogException(message);
         return code is MySqlErrorCode.ConnectionCountError or MySqlErrorCode.ServerShutdown or MySqlErrorCode.QueryInterrupted
             or MySqlErrorCode.TooManyUserConnections or (MySqlErrorCode)MariaDbConnectionKilled
             ? new RetriableException(message)

@@ -1,3 +1,5 @@
+using Platform.Connectors.ChangeCapture.Incremental;
+
 namespace Platform.Connectors.ChangeCapture.MySql;
 
 /// <summary>Captures the changes of a MySQL or MariaDB server from its binlog. The two classes differ only in the names in their records.</summary>
@@ -13,7 +15,24 @@ public abstract class BinlogConnector : ChangeCaptureConnector
 
     public override SourceTask CreateTask(SourceTaskContext context) => new MySqlTask(context, ReadSettings(context.Plugin));
 
-    private protected override void CheckOffset(OffsetMap offset) => _ = new MySqlOffset(offset).Start;
+    private protected override void CheckOffset(OffsetMap offset)
+    {
+        var parsed = new MySqlOffset(offset);
+        _ = parsed.Start;
+        parsed.ReadGtids();
+    }
+
+    private protected override async Task<string> CheckSnapshotAsync(
+        PluginContext context, Signal signal, CancellationToken cancellation)
+    {
+        var endpoint = new MySqlEndpoint(context);
+        await using var connection = await endpoint.ConnectAsync(cancellation);
+        var catalog = new MySqlCatalog(connection, ReadSettings(context));
+        var variables = await catalog.ReadVariablesAsync(cancellation);
+        var server = new BinlogServer(connection, endpoint, variables, context.Time);
+        var reader = new MySqlChunkReader(connection, server, catalog, context.Time);
+        return await SignalCheck.RunAsync(signal, reader, cancellation);
+    }
 
     private protected override async Task CheckAsync(PluginContext context, CancellationToken cancellation)
     {

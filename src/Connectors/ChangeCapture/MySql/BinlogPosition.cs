@@ -3,81 +3,173 @@ using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
 
-/// <summary>Follows the stream's position. A task reads a partly delivered transaction again, and this class recognizes its delivered records.</summary>
-internal sealed class BinlogPosition(CaptureSettings settings, SnapshotOverlap overlap, long serverId, BinlogCoordinates start, MySqlOffset? stored)
-    : ILogPosition
+/// <summary>Follows the stream's position, and recognizes the delivered records of a repeated transaction.</summary>
+internal sealed class BinlogPosition : ILogPosition
 {
-    private readonly BinlogCoordinates _resumedTransaction = start;
+    private readonly CaptureSettings _settings;
+    private readonly SnapshotOverlap _overlap;
+    private readonly BinlogServer _server;
+    private readonly long _deliveredUntil;
+    private readonly List<PartialTransaction> _partial;
+    private readonly ChangeCounter _counter = new();
 
-    private readonly (long Event, long Row, long Step) _delivered =
-        (stored?.Number(MySqlOffset.EventPosition) ?? -1, stored?.Number(MySqlOffset.EventRow) ?? 0, stored?.Number(MySqlOffset.Step) ?? 0);
+    // The last delivered record of the first transaction, on the server that the offset names.
+    private (long Event, long Row, long Step)? _delivered;
 
-    private string? _booleans = stored?.Booleans;
-    private long _originId;
+    // The entries that stay the same within a transaction.
+    private OffsetMap _shared;
+    private long? _created;
+    private BinlogEvent? _event;
+    private LoggedTransaction? _current;
+    private string? _gtid;
+    private int _row;
+
+    public BinlogPosition(CaptureSettings settings, SnapshotOverlap overlap, BinlogServer server,
+        BooleanColumns booleans, BinlogStart start, MySqlOffset? stored)
+    {
+        _settings = settings;
+        _overlap = overlap;
+        _server = server;
+        _created = start.Created;
+        _deliveredUntil = start.DeliveredUntil;
+        _partial = stored?.ReadPartial(includesCurrent: start.IsRelocated) ?? [];
+        _delivered = start.IsRelocated ? null : stored?.LastRecord;
+        Booleans = booleans;
+        Transaction = start.Coordinates;
+        Gtids = start.Gtids;
+        Micros = (stored?.Number(MySqlOffset.Seconds) ?? 0) * SqlTime.MicrosPerSecond;
+        _shared = CreateShared();
+    }
 
     /// <summary>The start of the current transaction, or of the next one.</summary>
-    public BinlogCoordinates Transaction { get; private set; } = start;
+    public BinlogCoordinates Transaction { get; private set; }
 
-    public long EventPosition { get; private set; }
+    /// <summary>The completely delivered transactions; null without GTIDs.</summary>
+    public GtidSet? Gtids { get; private set; }
 
-    public int Row { get; set; }
-
-    public string? Gtid { get; set; }
+    /// <summary>Offsets show a change of these only after its transaction, because a restart repeats the DDL.</summary>
+    public BooleanColumns Booleans { get; }
 
     public string? Query { get; set; }
-
-    public long? Thread { get; set; }
 
     public string? TransactionId { get; private set; }
 
     public long Micros { get; private set; }
 
-    /// <summary>The full names of the columns that records show as booleans.</summary>
-    public SortedSet<string> BooleanColumns { get; } = new(
-        stored?.Booleans is { } json ? JsonSerializer.Deserialize<string[]>(json)! : [], StringComparer.OrdinalIgnoreCase);
-
     /// <summary>The offset that has only the start of the current transaction.</summary>
-    public OffsetMap Offset => CreateOffset();
+    public OffsetMap Offset => new(_shared, [(MySqlOffset.Seconds, Micros / SqlTime.MicrosPerSecond)]);
 
-    public void StoreBooleanColumns() => _booleans = BooleanColumns.Count == 0 ? null : JsonSerializer.Serialize(BooleanColumns);
+    /// <summary>Whether the offset lies within the next transaction.</summary>
+    public bool IsResuming => _delivered is not null;
 
-    public void MoveTo(long eventPosition, long seconds, long originId)
+    /// <summary>Whether the next transaction was delivered from another server.</summary>
+    public bool HasDelivered(LoggedTransaction next) =>
+        _deliveredUntil > 0 && Transaction.Order <= _deliveredUntil && next.Gtid.Id is { } id
+        && Gtids?.Contains(id) == true;
+
+    public void Open(LoggedTransaction transaction)
     {
-        EventPosition = eventPosition;
-        Micros = seconds * SqlTime.MicrosPerSecond;
-        _originId = originId;
-        Row = 0;
+        _current = transaction;
+        _gtid = transaction.Gtid.Id?.ToString();
+        _counter.Restart(_partial.Count == 0 ? null : _partial.Find(partial => partial.Gtid == _gtid));
+        TransactionId = Query = null;
     }
 
-    public void Begin() => TransactionId = Gtid ?? $"file={Transaction.File},pos={Transaction.Position}";
+    public void Begin() => TransactionId = _gtid ?? $"file={Transaction.File},pos={Transaction.Position}";
 
-    /// <summary>Records that everything before a place is delivered.</summary>
-    public void Complete(BinlogCoordinates next)
+    public void MoveTo(BinlogEvent logged)
+    {
+        _event = logged;
+        _row = -1;
+        Micros = _current?.Gtid.CommitMicros is { } micros and > 0 ? micros : logged.Seconds * SqlTime.MicrosPerSecond;
+    }
+
+    /// <summary>Moves to the next row of the event. BEGIN and a statement count as rows without a table.</summary>
+    public void NextChange(string table = "")
+    {
+        _row++;
+        _counter.Count(table);
+    }
+
+    /// <summary>Records that the current transaction is delivered.</summary>
+    public void Complete(long end)
+    {
+        _counter.CheckComplete();
+        if (_partial.Count > 0)
+            _partial.RemoveAll(partial => partial.Gtid == _gtid);
+        if (_current?.Gtid.Id is { } id)
+            Gtids?.Add(id);
+        else
+            Gtids = null;
+        Skip(end);
+    }
+
+    public void Skip(long end)
+    {
+        _delivered = null;
+        MoveTo(Transaction with { Position = end });
+    }
+
+    public void EnterFile(string file, long created)
+    {
+        if (file == Transaction.File && created != _created)
+            throw new RetriableException($"The binlog file {file} was replaced while the connector was reading it.");
+        if (file == Transaction.File)
+            return;
+        var start = BinlogCoordinates.StartOf(file);
+        if (start.Sequence <= Transaction.Sequence)
+            throw new RetriableException("The binlog was reset while the connector was reading it.");
+        _created = created;
+        MoveTo(start);
+    }
+
+    public StructValue Source(TableId table) => _settings.Source.Create(
+        _settings.Prefix, Micros, snapshot: null, table.Schema, sequence: null, NameOf(table), _event!.OriginId, _gtid,
+        Transaction.File, _event.Position, _row, _current!.Thread ?? Value.Null, Query);
+
+    public StructValue SnapshotSource(TableId table, string marker, long micros) => _settings.Source.Create(
+        _settings.Prefix, micros, marker, table.Schema, sequence: null, NameOf(table), 0, Value.Null,
+        Transaction.File, Transaction.Position, 0, Value.Null, Value.Null);
+
+    public OffsetMap? OffsetAfter(ChangeStep step)
+    {
+        var place = _event!.Position + _event.Index;
+        if (_delivered?.CompareTo((place, _row, (long)step)) >= 0 || _counter.WasDelivered(step))
+            return null;
+        return new OffsetMap(_shared,
+        [
+            (MySqlOffset.Seconds, Micros / SqlTime.MicrosPerSecond), (MySqlOffset.EventPosition, place),
+            (MySqlOffset.EventRow, _row), (MySqlOffset.Step, (int)step), (MySqlOffset.EventGtid, _gtid ?? ""),
+            (MySqlOffset.EventTable, _counter.Table), (MySqlOffset.EventTableRow, _counter.Number),
+        ]);
+    }
+
+    private static string? NameOf(TableId table) => table.Name.Length == 0 ? null : table.Name;
+
+    private void MoveTo(BinlogCoordinates next)
     {
         Transaction = next;
-        overlap.Pass(next.Order);
+        _overlap.Pass(next.Order);
+        _shared = CreateShared();
     }
 
-    public void EndTransaction()
+    private OffsetMap CreateShared()
     {
-        TransactionId = Gtid = Query = null;
-        Thread = null;
-    }
-
-    public StructValue Source(TableId table) => settings.Source.Create(settings.Prefix, Micros, snapshot: null, table.Schema, sequence: null,
-        table.Name.Length == 0 ? null : table.Name, _originId, Gtid, Transaction.File, EventPosition, Row, Thread ?? Value.Null, Query);
-
-    public OffsetMap? OffsetAfter(ChangeStep step) => Transaction == _resumedTransaction && (EventPosition, (long)Row, (long)step).CompareTo(_delivered) <= 0
-        ? null
-        : CreateOffset((MySqlOffset.EventPosition, EventPosition), (MySqlOffset.EventRow, Row), (MySqlOffset.Step, (int)step));
-
-    private OffsetMap CreateOffset(params ReadOnlySpan<(string, Value)> within)
-    {
-        (string, Value)[] entries =
+        Span<(string Name, Value Value)> entries =
         [
-            (MySqlOffset.Seconds, Micros / SqlTime.MicrosPerSecond), (MySqlOffset.File, Transaction.File), (MySqlOffset.Position, Transaction.Position),
-            (MySqlOffset.Server, serverId), .. within,
+            (MySqlOffset.File, Transaction.File), (MySqlOffset.Position, Transaction.Position),
+            (MySqlOffset.Server, _server.Id), (MySqlOffset.ServerUuid, _server.Uuid),
+            (MySqlOffset.Created, _created ?? Value.Null), (MySqlOffset.Gtids, Gtids?.ToString()),
+            (MySqlOffset.DeliveredUntil, Transaction.Order <= _deliveredUntil ? _deliveredUntil : Value.Null),
+            (MySqlOffset.Partial, _partial.Count == 0 ? null : JsonSerializer.Serialize(_partial)),
+            (MySqlOffset.BooleanColumns, Booleans.Json),
         ];
-        return overlap.Offset(_booleans is null ? entries : [.. entries, (MySqlOffset.BooleanColumns, _booleans)]);
+        var count = 0;
+        foreach (var entry in entries)
+        {
+            if (!entry.Value.IsNull)
+                entries[count++] = entry;
+        }
+        return _overlap.Offset([.. entries[..count]]);
     }
 }

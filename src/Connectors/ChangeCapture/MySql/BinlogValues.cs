@@ -26,6 +26,8 @@ internal static class BinlogValues
     {
         static int SizeOf(int digits) => (digits / DigitsPerGroup * 4) + GroupSizes[digits % DigitsPerGroup];
 
+        if (precision == 0 || scale > precision)
+            throw PacketReader.Corrupt("a decimal has an invalid precision");
         var whole = precision - scale;
         var bytes = body.Take(SizeOf(whole) + SizeOf(scale)).ToArray();
         var isNegative = (bytes[0] & 0x80) == 0;
@@ -67,7 +69,7 @@ internal static class BinlogValues
         BinlogType.DateTime => PackedDateTime(body.BigEndian(5) - 0x80_0000_0000, Fraction(body, stored.Size)),
         BinlogType.Timestamp => Timestamp((body.BigEndian(4) * SqlTime.MicrosPerSecond) + Fraction(body, stored.Size)),
         BinlogType.Time => Time(body, stored.Size),
-        BinlogType.Enum => body.Unsigned(stored.Size) is var number and > 0 ? stored.Column.Labels[(int)number - 1] : "",
+        BinlogType.Enum => Label(body.Unsigned(stored.Size), stored.Column.Labels),
         BinlogType.Set => Set(body.Unsigned(stored.Size), stored.Column.Labels),
         BinlogType.Json => BinaryJson.ToText(body.Take(body.Unsigned(stored.Size))),
         BinlogType.String or BinlogType.Varchar => Text(body.Take(body.Unsigned(stored.Size > byte.MaxValue ? 2 : 1)).Span, stored),
@@ -79,7 +81,32 @@ internal static class BinlogValues
 
     private static Value Date(int packed) => MySqlValues.DateTimeText(packed >> 9, (packed >> 5) & 15, packed & 31, microsOfDay: 0);
 
-    private static Value Timestamp(long micros) => micros == 0 ? Value.Null : SqlTime.IsoTimestamp(micros);
+    private static Value Timestamp(long micros)
+    {
+        var time = DateTime.UnixEpoch.AddTicks(micros * TimeSpan.TicksPerMicrosecond);
+        var microsOfDay = micros % TimeSpan.MicrosecondsPerDay;
+        return micros == 0 ? Value.Null : MySqlValues.DateTimeText(time.Year, time.Month, time.Day, microsOfDay);
+    }
+
+    private static string Label(long number, IReadOnlyList<string> labels)
+    {
+        if (number < 0 || number > labels.Count)
+            throw PacketReader.Corrupt("an enum has an unknown value");
+        return number == 0 ? "" : labels[(int)number - 1];
+    }
+
+    /// <summary>Prints an address as MariaDB does. Unlike .NET, it also shortens a single group of zeros.</summary>
+    private static string Inet6(byte[] address)
+    {
+        string[] groups = [.. address.Chunk(2).Select(pair => $"{(pair[0] << 8) | pair[1]:x}")];
+        var (start, zeros) = groups.Select((_, index) => groups.Skip(index).TakeWhile(group => group == "0").Count())
+            .Index().MaxBy(run => run.Item);
+        if (start == 0 && (zeros == 6 || (zeros == 5 && groups[5] == "ffff")))
+            return $"::{(zeros == 5 ? "ffff:" : "")}{new IPAddress(address[12..])}";
+        return zeros == 0
+            ? string.Join(':', groups)
+            : $"{string.Join(':', groups[..start])}::{string.Join(':', groups[(start + zeros)..])}";
+    }
 
     // Each byte of a fraction holds two digits.
     private static long Fraction(PacketReader body, int digits) => body.BigEndian((digits + 1) / 2) * FractionUnit(digits);
@@ -99,17 +126,19 @@ internal static class BinlogValues
 
     private static Value Text(ReadOnlySpan<byte> bytes, BinlogColumn stored)
     {
-        if (stored.Encoding is { } encoding)
-            return encoding.GetString(bytes);
+        if (stored.Decode is { } decode)
+            return decode(bytes);
         if (stored.Type != BinlogType.String)
             return bytes.ToArray();
         // The binlog drops the trailing zeros of a fixed size.
         var padded = new byte[stored.Size];
-        bytes.CopyTo(padded);
+        if (!bytes.TryCopyTo(padded))
+            throw PacketReader.Corrupt("a value is longer than its column");
         return stored.Column.Type switch
         {
             "uuid" => new Guid(padded, bigEndian: true).ToString(),
-            "inet4" or "inet6" => new IPAddress(padded).ToString(),
+            "inet6" => Inet6(padded),
+            "inet4" => new IPAddress(padded).ToString(),
             _ => (Value)padded,
         };
     }

@@ -5,18 +5,19 @@ using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
 
-/// <summary>Reads tables, settings and binlog files from the server.</summary>
+/// <summary>Reads tables and settings from the server.</summary>
 internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSettings settings)
 {
     private const string ColumnsQuery = """
         SELECT column_name, data_type, is_nullable, column_type, COALESCE(numeric_precision, character_maximum_length),
-          COALESCE(numeric_scale, datetime_precision), column_default, extra, character_set_name, collation_name
+          COALESCE(numeric_scale, datetime_precision), column_default, extra, character_set_name, collation_name,
+          column_key, generation_expression
         FROM information_schema.columns WHERE table_schema = ? AND table_name = ? ORDER BY ordinal_position
         """;
 
     // Without a primary key, the server uses the first unique index whose columns are NOT NULL, and lists that index first.
     private const string KeyQuery = """
-        SELECT index_name, column_name, nullable = 'YES' OR column_name IS NULL OR (sub_part IS NOT NULL AND index_name <> 'PRIMARY'), seq_in_index
+        SELECT index_name, column_name, seq_in_index
         FROM information_schema.statistics WHERE table_schema = ? AND table_name = ? AND non_unique = 0
         """;
 
@@ -24,9 +25,12 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
         [("log_bin", "ON"), ("binlog_format", "ROW"), ("binlog_row_image", "FULL"), ("binlog_row_metadata", "FULL")];
 
     private static readonly (string Name, string Value)[] UnsupportedVariables =
-        [("log_bin_compress", "ON"), ("binlog_transaction_compression", "ON"), ("binlog_row_value_options", "PARTIAL_JSON")];
+        [("binlog_row_value_options", "PARTIAL_JSON")];
 
     private readonly bool _ignoresBuiltIn = settings.Config.Get(MySqlKeys.IgnoreBuiltIn);
+    private readonly Dictionary<string, Func<ReadOnlySpan<byte>, string>> _decoders = [];
+
+    public BooleanColumns Booleans => field ??= new(Captures);
 
     public bool IsMariaDb => connection.ServerVersion.Contains("MariaDB", StringComparison.OrdinalIgnoreCase);
 
@@ -49,9 +53,18 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
         static string Print((string Name, string Value) variable) => $"{variable.Name}={variable.Value}";
     }
 
-    /// <summary>Lists the binlog files, each with its current end.</summary>
-    public Task<List<BinlogCoordinates>> ListLogsAsync(CancellationToken cancellation) => connection.QueryAsync("SHOW BINARY LOGS",
-        row => new BinlogCoordinates(row.GetString(0), Convert.ToInt64(row.GetValue(1), CultureInfo.InvariantCulture)), cancellation);
+    public async Task<Func<ReadOnlySpan<byte>, string>> DecoderOfAsync(string charset, CancellationToken cancellation)
+    {
+        if (!_decoders.TryGetValue(charset, out var decoder))
+            _decoders[charset] = decoder = await Charset.LoadAsync(connection, charset, cancellation);
+        return decoder;
+    }
+
+    public Task<bool> IsVersionedAsync(TableId table, CancellationToken cancellation) =>
+        MatchesAsync(table, "table_type = 'SYSTEM VERSIONED'", cancellation);
+
+    public Task<bool> ExistedBeforeAsync(TableId table, long seconds, CancellationToken cancellation) =>
+        MatchesAsync(table, $"create_time < FROM_UNIXTIME({seconds})", cancellation);
 
     /// <summary>Maps the id of each collation to its character set.</summary>
     public async Task<Dictionary<int, string>> ReadCharsetsAsync(CancellationToken cancellation)
@@ -73,19 +86,54 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
         return [.. tables.Where(Captures).OrderBy(table => table.ToString(), StringComparer.Ordinal)];
     }
 
-    public async Task<MySqlTable> DescribeAsync(TableId table, CancellationToken cancellation)
+    public async Task<MySqlTable> DescribeAsync(TableId table, bool isSnapshot, CancellationToken cancellation)
     {
-        var parts = await connection.QueryAsync(KeyQuery,
-            row => (Index: row.GetString(0), Column: row.TextOrNull(1), IsUnusable: row.Int32OrNull(2) == 1, Place: row.Int32OrNull(3)),
-            cancellation, table.Schema, table.Name);
-        var key = parts.GroupBy(part => part.Index).OrderBy(index => index.Key != "PRIMARY").FirstOrDefault(index => !index.Any(part => part.IsUnusable));
-        var columns = await ReadColumnsAsync(table, cancellation);
-        List<string> names = [.. key?.OrderBy(part => part.Place).Select(part => part.Column!) ?? []];
-        return MySqlTable.Create(settings, table, columns, names.FindAll(name => columns.Exists(column => column.Name == name)), isSnapshot: true);
+        var columns = (await ReadColumnsAsync(table, cancellation)).ConvertAll(column => Booleans.Apply(table, column));
+        var key = columns.FindAll(column => column.IsKey).ConvertAll(column => column.Name);
+        if (key.Count > 1)
+        {
+            var parts = await connection.QueryAsync(KeyQuery,
+                row => (Index: row.GetString(0), Column: row.TextOrNull(1), Place: row.Int32OrNull(2)),
+                cancellation, table.Schema, table.Name);
+            var primary = parts.GroupBy(part => part.Index).OrderBy(index => index.Key != "PRIMARY")
+                .FirstOrDefault(index => !key.Except(index.Select(part => part.Column)).Any());
+            key = [.. key.OrderBy(name => primary?.First(part => part.Column == name).Place)];
+        }
+        return MySqlTable.Create(settings, table, columns, key, isSnapshot);
     }
 
-    public Task<List<MySqlColumn>> ReadColumnsAsync(TableId table, CancellationToken cancellation) =>
-        connection.QueryAsync(ColumnsQuery, ReadColumn, cancellation, table.Schema, table.Name);
+    public async Task<List<MySqlColumn>> ReadColumnsAsync(TableId table, CancellationToken cancellation)
+    {
+        var columns = await connection.QueryAsync(ColumnsQuery, ReadColumn, cancellation, table.Schema, table.Name);
+        foreach (var (index, column) in columns.Index().Where(entry => HasInexactDefault(entry.Item)).ToList())
+            columns[index] = column with { Default = await ReadDefaultAsync(table, column.Name, cancellation) };
+        return columns;
+    }
+
+    // The catalog truncates binary data, and has question marks for the characters that utf8mb3 lacks.
+    private static bool HasInexactDefault(MySqlColumn column) => !column.Default.IsNull
+        && (column.Type is "binary" or "varbinary" || column.Default.AsString().Contains('?'));
+
+    private async Task<Value> ReadDefaultAsync(TableId table, string column, CancellationToken cancellation)
+    {
+        var sql = $"SELECT DEFAULT(t.{SqlCommands.Quote(column, '`')}) "
+            + $"FROM (SELECT 1) one LEFT JOIN {table.Quoted('`')} t ON TRUE LIMIT 1";
+        try
+        {
+            return (await connection.QueryAsync(sql, row => MySqlValues.Read(row, 0), cancellation))[0];
+        }
+        catch (MySqlException error) when (!DatabaseErrors.IsTransient(error))
+        {
+            // The column is gone or not readable. Its default only describes it, and every row has its own value.
+            return Value.Null;
+        }
+    }
+
+    private async Task<bool> MatchesAsync(TableId table, string condition, CancellationToken cancellation)
+    {
+        var sql = $"SELECT 1 FROM information_schema.tables WHERE table_schema = ? AND table_name = ? AND {condition}";
+        return (await connection.QueryAsync(sql, _ => true, cancellation, table.Schema, table.Name)).Count > 0;
+    }
 
     private MySqlColumn ReadColumn(DbDataReader row)
     {
@@ -98,6 +146,8 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
             Labels = [.. Quoted().Matches(declaration).Select(label => Unquote(label.Value))],
             Charset = row.TextOrNull(8),
             Collation = row.TextOrNull(9),
+            IsKey = row.TextOrNull(10) == "PRI",
+            IsRowEnd = row.TextOrNull(11) == "ROW END",
         };
         // MariaDB prints a default as SQL. MySQL prints the value itself, and flags an expression.
         return row.TextOrNull(6) switch
@@ -108,7 +158,7 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
                 : column with { Default = text },
             "NULL" => column,
             ['\'', ..] and var text => column with { Default = Unquote(text) },
-            ['b', '\'', ..] or ['-' or (>= '0' and <= '9'), ..] => column with { Default = row.GetString(6) },
+            ['b' or 'x', '\'', ..] or ['-' or (>= '0' and <= '9'), ..] => column with { Default = row.GetString(6) },
             _ => column with { HasComputedDefault = true },
         };
     }

@@ -11,6 +11,10 @@ internal sealed class MySqlEndpoint
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
+    // The binlog has CHAR values without padding, and has generated primary keys. MariaDB skips the comment.
+    private const string MatchBinlog = "SET sql_mode = REPLACE(@@sql_mode, 'PAD_CHAR_TO_FULL_LENGTH', '') "
+        + "/*!80030 , show_gipk_in_create_table_and_information_schema = ON */";
+
     private readonly Config _config;
     private readonly X509Certificate2Collection? _trusted;
 
@@ -66,7 +70,8 @@ internal sealed class MySqlEndpoint
                 return ValueTask.CompletedTask;
             };
         }
-        return connection.OpenWithAsync([MySqlValues.SessionSettings, .. _config.Get(CaptureKeys.InitialStatements)], cancellation);
+        return connection.OpenWithAsync(
+            [MySqlValues.SessionSettings, MatchBinlog, .. _config.Get(CaptureKeys.InitialStatements)], cancellation);
     }
 
     public bool AcceptsServer(object sender, X509Certificate? certificate, X509Chain? sent, SslPolicyErrors errors)

@@ -6,6 +6,8 @@ namespace Platform.Connectors.ChangeCapture.MySql;
 
 internal static class MySqlKeys
 {
+    private const string AllSources = "The connector reads the transactions of all sources. Filter by table instead.";
+
     public static readonly ConfigKey<int> Port = ConfigKey.Int32("database.port", "The port of the database server.", 3306, min: 1, max: ushort.MaxValue);
 
     public static readonly ConfigKey<long> ServerId =
@@ -46,9 +48,13 @@ internal static class MySqlKeys
     public static readonly ConfigKey<bool> IgnoreBuiltIn = ConfigKey.Boolean("table.ignore.builtin", "Whether to skip the server's own databases.", true);
 
     public static readonly ConfigKey<string> Locking = ConfigKey.Choice("snapshot.locking.mode",
-        "With none, a MySQL snapshot starts without a brief global read lock, and some changes may be repeated. MariaDB needs no lock.", "minimal",
+        "How long a snapshot blocks writes: briefly at its start on MySQL (minimal, minimal_percona), until its end "
+        + "(extended), or never. With none, MySQL may repeat some changes.", "minimal",
         "minimal", "minimal_percona", "extended", "none");
 
-    public static readonly ConfigKey GtidIncludes = UnsupportedConfig.Declare("gtid.source.includes", "The connector follows one server's binlog files.");
-    public static readonly ConfigKey GtidExcludes = UnsupportedConfig.Declare("gtid.source.excludes", "The connector follows one server's binlog files.");
+    public static readonly ConfigKey<long> LockTimeoutMs = ConfigKey.Int64("snapshot.lock.timeout.ms",
+        "How long a snapshot waits for a lock before it retries. The server counts whole seconds.", 10_000);
+
+    public static readonly ConfigKey GtidIncludes = UnsupportedConfig.Declare("gtid.source.includes", AllSources);
+    public static readonly ConfigKey GtidExcludes = UnsupportedConfig.Declare("gtid.source.excludes", AllSources);
 }

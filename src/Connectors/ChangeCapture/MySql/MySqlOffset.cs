@@ -1,10 +1,21 @@
+using System.Text.Json;
+
 namespace Platform.Connectors.ChangeCapture.MySql;
 
 /// <summary>A place in a server's binlog.</summary>
 internal readonly record struct BinlogCoordinates(string File, long Position)
 {
-    /// <summary>One number that orders all places. A file's name ends with its sequence number, and positions have 32 bits.</summary>
-    public long Order => (long.Parse(File.AsSpan(File.LastIndexOf('.') + 1), CultureInfo.InvariantCulture) << 32) | Position;
+    /// <summary>The position of a file's first event.</summary>
+    public const long FirstPosition = 4;
+
+    /// <summary>The number at the end of the file's name, or 0.</summary>
+    public long Sequence =>
+        long.TryParse(File.AsSpan(File.LastIndexOf('.') + 1), CultureInfo.InvariantCulture, out var number) ? number : 0;
+
+    /// <summary>One number that orders all places. Positions have 32 bits.</summary>
+    public long Order => (Sequence << 32) | Position;
+
+    public static BinlogCoordinates StartOf(string file) => new(file, FirstPosition);
 
     public override string ToString() => $"{File}:{Position}";
 }
@@ -24,8 +35,30 @@ internal sealed class MySqlOffset(OffsetMap entries) : CaptureOffset(entries)
     public const string EventRow = "event_row";
     public const string Step = "event_step";
 
+    /// <summary>The same record as a <see cref="PartialTransaction"/>, for another server.</summary>
+    public const string EventGtid = "event_gtid";
+    public const string EventTable = "event_table";
+    public const string EventTableRow = "event_table_row";
+
+    /// <summary>The transactions that were partly delivered from other servers, as JSON.</summary>
+    public const string Partial = "partial_transactions";
+
+    /// <summary>The completely delivered transactions.</summary>
+    public const string Gtids = "gtids";
+
+    /// <summary>After a failover, the <see cref="BinlogCoordinates.Order"/> of the last delivered transaction.
+    /// A replica can log transactions in another order, so undelivered ones may precede it.</summary>
+    public const string DeliveredUntil = "gtids_until";
+
+    /// <summary>Debezium's entry for the server that first executed the last event.</summary>
+    public const string Origin = "server_id";
+
+    /// <summary>The creation time of the file. A server that was reset or restored uses the same names again.</summary>
+    public const string Created = "binlog_created_sec";
+
     /// <summary>The id of the server whose binlog this is. Another server has other files and positions.</summary>
     public const string Server = "binlog_server_id";
+    public const string ServerUuid = "binlog_server_uuid";
 
     /// <summary>The columns that were declared BOOLEAN after the snapshot. Neither the binlog nor the catalog tells them from TINYINT.</summary>
     public const string BooleanColumns = "boolean_columns";
@@ -34,5 +67,25 @@ internal sealed class MySqlOffset(OffsetMap entries) : CaptureOffset(entries)
         ? new BinlogCoordinates(file.AsString(), position)
         : throw new ConnectException($"The offset {Entries} is invalid: it needs a name as {File} and a number as {Position}. Correct or reset the offsets.");
 
-    public string? Booleans => Entries[BooleanColumns].IsNull ? null : Entries[BooleanColumns].ToString();
+    /// <summary>False for an offset of Debezium.</summary>
+    public bool NamesServer => Number(Server) is not null;
+
+    public (long Event, long Row, long Step)? LastRecord =>
+        Number(EventPosition) is { } position ? (position, Number(EventRow) ?? 0, Number(Step) ?? 0) : null;
+
+    /// <summary>Whether the offset has a time, and that time is earlier than another one.</summary>
+    public bool Predates(long seconds) => Number(Seconds) is { } own and > 0 && own < seconds;
+
+    public GtidSet? ReadGtids() => Text(Gtids) is { } text ? GtidSet.Parse(text) : null;
+
+    public List<PartialTransaction> ReadPartial(bool includesCurrent)
+    {
+        var partial = JsonSerializer.Deserialize<List<PartialTransaction>>(Text(Partial) ?? "[]")!;
+        if (includesCurrent && Text(EventGtid) is { Length: > 0 } gtid)
+        {
+            partial.RemoveAll(earlier => earlier.Gtid == gtid);
+            partial.Add(new(gtid, Text(EventTable) ?? "", Number(EventTableRow) ?? 0, (ChangeStep)(Number(Step) ?? 0)));
+        }
+        return partial;
+    }
 }

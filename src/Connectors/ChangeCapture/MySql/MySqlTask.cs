@@ -1,4 +1,5 @@
 using MySqlConnector;
+using Platform.Connectors.ChangeCapture.Incremental;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
@@ -13,65 +14,94 @@ internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings setti
 
     protected override string Database => $"MySQL at {_endpoint.Host}:{_endpoint.Port}";
 
+    private TimeProvider Time => Context.Plugin.Time;
+
     protected override async Task ReadAsync(RecordQueue queue, IReadOnlyDictionary<OffsetMap, OffsetMap> offsets, CancellationToken cancellation)
     {
-        var stored = StartOffset(settings, offsets) is { } offset ? new MySqlOffset(offset) : null;
+        var offset = StartOffset(settings, offsets);
+        var stored = offset is null ? null : new MySqlOffset(offset);
         await using var connection = await _endpoint.ConnectAsync(cancellation);
         var catalog = new MySqlCatalog(connection, settings);
-        var variables = await catalog.ReadVariablesAsync(cancellation);
-        var serverId = long.Parse(variables["server_id"], CultureInfo.InvariantCulture);
-        var isDone = settings.Snapshot == SnapshotMode.InitialOnly && stored is { IsInSnapshot: false };
-        if (stored is not null && !isDone && FindGap(stored, serverId, await catalog.ListLogsAsync(cancellation)) is { } gap)
-        {
-            settings.OnGap(gap, stored.Start.ToString());
+        var server = new BinlogServer(connection, _endpoint, await catalog.ReadVariablesAsync(cancellation), Time);
+        var start = stored is null ? null : await FindStartAsync(server, stored, cancellation);
+        if (start is null)
             stored = null;
-        }
+        catalog.Booleans.Load(stored?.Text(MySqlOffset.BooleanColumns));
 
         var events = new EventWriter(settings, queue);
-        var snapshot = new MySqlSnapshot(connection, catalog, settings, events);
-        var needsSnapshot = stored is null || stored.IsInSnapshot;
-        var now = needsSnapshot ? await snapshot.BeginAsync(cancellation) : default;
-        var resumptions = stored?.ReadResumptions() ?? [];
-        if (Context.IsExactlyOnce && settings.Snapshot != SnapshotMode.NoData && stored?.Mark is { } mark)
-            resumptions.Add(new SnapshotResumption(mark, now.Order));
-        var overlap = new SnapshotOverlap(connection, settings, resumptions);
-        var position = new BinlogPosition(settings, overlap, serverId, stored?.Start ?? now, stored);
-        if (needsSnapshot)
+        await using var signals =
+            new SignalProcessor(Context, settings, events, offsets.GetValueOrDefault(settings.Partition));
+        await using var snapshot = new MySqlSnapshot(connection, _endpoint, server, catalog, settings, events);
+        var now = stored is { IsInSnapshot: false } ? null : await snapshot.BeginAsync(cancellation);
+        start ??= now!;
+        var overlap = new SnapshotOverlap(connection, settings, ResumptionsOf(stored, start, now));
+        var position = new BinlogPosition(settings, overlap, server, catalog.Booleans, start, stored);
+        if (now is not null)
             await snapshot.ReadAsync(position, stored?.Mark, cancellation);
-        else
-            queue.MarkReady();
+        queue.MarkReady();
         if (settings.Snapshot == SnapshotMode.InitialOnly)
             await IdleAsync(connection, cancellation);
 
         var tables = new BinlogTables(settings, catalog, position, await catalog.ReadCharsetsAsync(cancellation));
-        var decoder = new BinlogDecoder(settings, catalog, tables, events, position, overlap) { HasChecksums = variables["binlog_checksum"] != "NONE" };
-        await StreamAsync(connection, decoder, events, position.Transaction, catalog.IsMariaDb, cancellation);
-    }
-
-    private static string? FindGap(MySqlOffset stored, long serverId, List<BinlogCoordinates> logs)
-    {
-        if (stored.Number(MySqlOffset.Server) is { } previous && previous != serverId)
-            return $"The server has the id {serverId}, but the offset belongs to the binlog of server {previous}";
-        return logs.Exists(end => end.File == stored.Start.File && end.Position >= stored.Start.Position) ? null : "The server's binlog was purged or reset";
-    }
-
-    private async Task StreamAsync(
-        MySqlConnection connection, BinlogDecoder decoder, EventWriter events, BinlogCoordinates start, bool isMariaDb, CancellationToken cancellation)
-    {
-        var time = Context.Plugin.Time;
-        var heartbeats = new Heartbeats(settings, events, connection);
-        await using var binlog = new BinlogConnection(_endpoint, time);
-        await binlog.OpenAsync(Context.Config.Get(MySqlKeys.ServerId), start, heartbeats.CheckInterval, isMariaDb, cancellation);
-        var pingedAt = time.GetTimestamp();
-        while (true)
+        var decoder = new BinlogDecoder(settings, catalog, tables, events, position, overlap, signals);
+        using var stream = new BinlogStream(settings, server, catalog, decoder, events, position);
+        signals.Start(new MySqlChunkReader(connection, server, catalog, Time) { Streaming = (stream, position, tables) });
+        try
         {
-            await decoder.DecodeAsync(await binlog.ReadEventAsync(), cancellation);
-            await events.Queue.WaitForRoomAsync(cancellation);
-            await heartbeats.BeatIfDueAsync(cancellation);
-            if (time.GetElapsedTime(pingedAt) < PingInterval)
+            await StreamAsync(connection, stream, signals, events, server.IsMariaDb, cancellation);
+        }
+        catch (UnreadableBinlogException error)
+        {
+            // A purge or a reset must have the same outcome as it has while the task is stopped.
+            var next = await FindStartAsync(server, new MySqlOffset(events.Position), cancellation);
+            if (next is null or { IsRelocated: true })
+                throw new RetriableException(error.Message, error);
+            throw;
+        }
+    }
+
+    private async Task<BinlogStart?> FindStartAsync(
+        BinlogServer server, MySqlOffset stored, CancellationToken cancellation)
+    {
+        var history = new BinlogHistory(server, settings, stored);
+        return settings.Snapshot == SnapshotMode.InitialOnly
+            ? history.KeepStart()
+            : await history.FindStartAsync(cancellation);
+    }
+
+    private List<SnapshotResumption> ResumptionsOf(MySqlOffset? stored, BinlogStart start, BinlogStart? now)
+    {
+        // Another server's positions mean nothing here. Without them, some changes are repeated, and none are lost.
+        var resumptions = stored is null || start.IsRelocated ? [] : stored.ReadResumptions();
+        if (Context.IsExactlyOnce && settings.Snapshot != SnapshotMode.NoData && now is not null
+            && stored?.Mark is { } mark)
+            resumptions.Add(new SnapshotResumption(mark, now.Coordinates.Order));
+        return resumptions;
+    }
+
+    private async Task StreamAsync(MySqlConnection connection, BinlogStream stream, SignalProcessor signals,
+        EventWriter events, bool isMariaDb, CancellationToken cancellation)
+    {
+        var heartbeats = new Heartbeats(settings, events, connection);
+        await using var binlog = new BinlogConnection(_endpoint, Time);
+        var replicaId = Context.Config.Get(MySqlKeys.ServerId);
+        await binlog.OpenAsync(replicaId, stream.End, heartbeats.CheckInterval, isMariaDb, cancellation);
+        var pingedAt = Time.GetTimestamp();
+        while (await binlog.ReadEventAsync() is { } bytes)
+        {
+            await stream.AddAsync(bytes, cancellation);
+            if (stream.IsInTransaction)
+                continue;
+            do
+            {
+                await events.Queue.WaitForRoomAsync(cancellation);
+                await heartbeats.BeatIfDueAsync(cancellation);
+            }
+            while (await signals.StepAsync(cancellation));
+            if (Time.GetElapsedTime(pingedAt) < PingInterval)
                 continue;
             await connection.ExecuteAsync("DO 0", cancellation);
-            pingedAt = time.GetTimestamp();
+            pingedAt = Time.GetTimestamp();
         }
     }
 }

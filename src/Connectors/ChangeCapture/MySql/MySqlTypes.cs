@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Text;
 using Platform.Connectors.Databases;
 
@@ -21,8 +22,14 @@ internal sealed record MySqlColumn(string Name, string Type, bool IsOptional)
     /// <summary>The values of an enum or a set.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
-    /// <summary>The text of a constant default.</summary>
-    public string? Default { get; init; }
+    /// <summary>The text or the bytes of a constant default.</summary>
+    public Value Default { get; init; }
+
+    /// <summary>Whether the server uses the column in its primary key, which can also be a unique index.</summary>
+    public bool IsKey { get; init; }
+
+    /// <summary>Whether it is the declared end time of a system-versioned table.</summary>
+    public bool IsRowEnd { get; init; }
 
     public bool HasComputedDefault { get; init; }
 
@@ -45,18 +52,17 @@ internal sealed class MySqlTypes(CaptureSettings settings)
     public Column Map(MySqlColumn column, bool isSnapshot)
     {
         var type = Number(column) is { } number ? number with { Zero = "0" } : Other(column, isSnapshot);
-        Value defaultValue = column.Default;
+        var defaultValue = column.Default;
         if (column.HasComputedDefault && column.IsTemporal)
             defaultValue = type!.Zero;
-        else if (column.IsTemporal && column.Default?.StartsWith("0000-00", StringComparison.Ordinal) == true)
+        else if (column.IsTemporal && column.Default.ToString().StartsWith("0000-00", StringComparison.Ordinal))
             defaultValue = column.IsOptional ? Value.Null : type!.Zero;
         return new Column(column.Name, column.Type, type, column.IsOptional) { Default = defaultValue, Length = column.Length, Scale = column.Scale };
     }
 
     private ColumnType? Number(MySqlColumn column) => (column.Type, column.IsUnsigned) switch
     {
-        ("boolean", _) => new(Schema.Boolean,
-            raw => Integer(raw) is var number and (0 or 1) ? number == 1 : throw new FormatException("A boolean must be 0 or 1")),
+        ("boolean", _) => new(Schema.Boolean, raw => Integer(raw) != 0),
         ("tinyint", _) or ("smallint", false) => new(Schema.Int16, raw => Integer(raw)),
         ("smallint" or "mediumint", _) or ("int", false) => new(Schema.Int32, raw => Integer(raw)),
         ("bigint", true) when settings.Config.Get(MySqlKeys.UnsignedBigints) == "precise" => new(Schema.Decimal(0), raw => BigDecimal.Parse(raw.ToString())),
@@ -76,6 +82,7 @@ internal sealed class MySqlTypes(CaptureSettings settings)
         "char" or "varchar" or "tinytext" or "text" or "mediumtext" or "longtext" or "inet4" or "inet6" => ColumnTypes.Text(),
         "binary" or "varbinary" or "tinyblob" or "blob" or "mediumblob" or "longblob" => _shared.Binary(Bytes),
         "json" => ColumnTypes.Text(DebeziumTypes.Json),
+        "vector" => new(Schema.Array(Schema.Float32).Named("io.debezium.data.FloatVector"), Vector),
         "uuid" => ColumnTypes.Text(DebeziumTypes.Uuid),
         "enum" => ColumnTypes.Enum(DebeziumTypes.Enum, column.Labels),
         "set" => ColumnTypes.Enum(DebeziumTypes.EnumSet, column.Labels),
@@ -99,6 +106,9 @@ internal sealed class MySqlTypes(CaptureSettings settings)
 
     private static byte[] Bytes(Value raw) => raw.Kind == ValueKind.Bytes ? raw.AsBytes().ToArray() : Encoding.UTF8.GetBytes(raw.ToString());
 
+    private static Value Vector(Value raw) =>
+        Value.FromArray(Array.ConvertAll(MemoryMarshal.Cast<byte, float>(Bytes(raw)).ToArray(), item => (Value)item));
+
     private static byte[] Bits(long bits, int length)
     {
         var bytes = new byte[sizeof(long)];
@@ -107,8 +117,9 @@ internal sealed class MySqlTypes(CaptureSettings settings)
     }
 
     // A geometry is its SRID and well-known binary, whose header has five bytes.
-    private static double Coordinate(Value raw, int index) =>
-        BinaryPrimitives.ReadDoubleLittleEndian(Geometry(raw)[(SridSize + 5 + (index * sizeof(double)))..]);
+    private static double Coordinate(Value raw, int index) => Geometry(raw).Length == SridSize + 5 + 16
+        ? BinaryPrimitives.ReadDoubleLittleEndian(Geometry(raw)[(SridSize + 5 + (index * sizeof(double)))..])
+        : throw new FormatException("The point does not have two coordinates");
 
     private static Value Srid(Value raw) => BinaryPrimitives.ReadInt32LittleEndian(Geometry(raw)) is var srid and not 0 ? srid : Value.Null;
 

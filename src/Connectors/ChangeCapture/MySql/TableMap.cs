@@ -19,11 +19,27 @@ internal sealed class BinlogColumn
     public int Size { get; set; }
 
     /// <summary>Null for binary data.</summary>
-    public Encoding? Encoding { get; set; }
+    public string? Charset { get; set; }
+
+    /// <summary>Decodes <see cref="Charset"/>.</summary>
+    public Func<ReadOnlySpan<byte>, string>? Decode { get; private set; }
+
+    /// <summary>The encoded values of an enum or a set.</summary>
+    public List<ReadOnlyMemory<byte>> Labels { get; } = [];
+
+    /// <summary>Whether queries omit the column.</summary>
+    public bool IsHidden { get; set; }
 
     public MySqlColumn Column { get; set; } = new("", "", IsOptional: true);
 
     public bool IsNumeric => Type is (>= BinlogType.Tiny and <= BinlogType.Int24) or BinlogType.Decimal or BinlogType.Year;
+
+    public void SetDecoder(Func<ReadOnlySpan<byte>, string>? decode)
+    {
+        Decode = decode;
+        decode ??= Encoding.UTF8.GetString;
+        Column = Column with { Labels = Labels.ConvertAll(label => decode(label.Span)) };
+    }
 }
 
 /// <summary>The columns of a table map event. With <c>binlog_row_metadata=FULL</c> it describes the table as it was, so no DDL has to be parsed.</summary>
@@ -40,6 +56,8 @@ internal sealed class TableMap
     {
         _table = table;
         var types = body.Take(body.Packed()).ToArray();
+        if (types.Length == 0)
+            throw PacketReader.Corrupt("a table has no columns");
         var sizes = new PacketReader(body.Take(body.Packed()));
         var nullable = body.Take((types.Length + 7) / 8).ToArray();
         while (!body.IsEmpty)
@@ -73,6 +91,13 @@ internal sealed class TableMap
     public List<BinlogColumn> Columns { get; }
 
     public List<string> PrimaryKey { get; }
+
+    /// <summary>Reads the start of the event, up to the table's name.</summary>
+    public static TableId ReadName(PacketReader body)
+    {
+        body.Take(8);
+        return new TableId(body.Text(body.Byte() + 1).TrimEnd('\0'), body.Text(body.Byte() + 1).TrimEnd('\0'));
+    }
 
     public static bool IsSet(ReadOnlySpan<byte> bitmap, int index) => (bitmap[index / 8] & (1 << (index % 8))) != 0;
 
@@ -109,7 +134,13 @@ internal sealed class TableMap
                 throw new ConnectException($"The column {_table}.{column.Name} has the binlog type {(int)type}, which is not supported. "
                     + "It is compressed or has an old time format. Convert it with ALTER TABLE, or exclude the table.");
         }
-        return stored;
+        var isValid = type switch
+        {
+            BinlogType.Bit => stored.Column.Length <= 64,
+            BinlogType.String => stored.Type is BinlogType.String or BinlogType.Enum or BinlogType.Set,
+            _ => stored.Column.Scale is null || stored.Size <= SqlTime.MaxDigits,
+        };
+        return isValid ? stored : throw PacketReader.Corrupt($"the type of {_table}.{column.Name} is invalid");
     }
 
     private void AssignCharsets(Metadata withDefault, Metadata perColumn, Dictionary<int, string> charsets, List<BinlogColumn> columns)
@@ -119,38 +150,21 @@ internal sealed class TableMap
         {
             Array.Fill(collations, exceptions.Packed());
             while (!exceptions.IsEmpty)
-                collations[exceptions.Packed()] = exceptions.Packed();
+                collations[exceptions.Packed(collations.Length)] = exceptions.Packed();
         }
-        for (var index = 0; !Field(perColumn).IsEmpty; index++)
+        for (var index = 0; index < collations.Length && !Field(perColumn).IsEmpty; index++)
             collations[index] = Field(perColumn).Packed();
         foreach (var (column, collation) in columns.Zip(collations))
-            column.Encoding = EncodingOf(charsets.GetValueOrDefault(collation, $"of collation {collation}"), column.Column.Name);
-    }
-
-    private Encoding? EncodingOf(string charset, string column) => charset switch
-    {
-        "binary" => null,
-        "utf8" or "utf8mb3" or "utf8mb4" or "ascii" => Encoding.UTF8,
-        "ucs2" or "utf16" => Encoding.BigEndianUnicode,
-        "utf16le" => Encoding.Unicode,
-        "utf32" => new UTF32Encoding(bigEndian: true, byteOrderMark: false),
-        _ => CodePagesEncodingProvider.Instance.GetEncoding(charset switch
         {
-            "latin1" => "windows-1252",
-            "latin7" => "iso-8859-13",
-            ['c', 'p', '1', '2', _, _] => $"windows-{charset[2..]}",
-            "koi8u" => "koi8-u",
-            "ujis" => "euc-jp",
-            "cp932" => "shift_jis",
-            "euckr" => "korean",
-            "tis620" => "tis-620",
-            _ => charset,
-        }) ?? throw new ConnectException($"The character set {charset} of {_table}.{column} is not supported. Convert the column, or exclude the table."),
-    };
+            var charset = charsets.GetValueOrDefault(collation)
+                ?? throw PacketReader.Corrupt($"{_table}.{column.Column.Name} has the unknown collation {collation}");
+            column.Charset = charset == "binary" ? null : charset;
+        }
+    }
 
     private MySqlColumn Complete(BinlogColumn stored)
     {
-        var isText = stored.Encoding is not null;
+        var isText = stored.Charset is not null;
         var type = stored.Type switch
         {
             BinlogType.Tiny => "tinyint",
@@ -161,16 +175,15 @@ internal sealed class TableMap
             BinlogType.String => isText ? "char" : "binary",
             BinlogType.Varchar => isText ? "varchar" : "varbinary",
             BinlogType.Blob when isText => "text",
-            BinlogType.Geometry => GeometryTypes[Field(Metadata.GeometryTypes).Packed()],
+            BinlogType.Geometry => GeometryTypes[Field(Metadata.GeometryTypes).Packed(GeometryTypes.Length)],
             var other => other.ToString().ToLowerInvariant(),
         };
         if (stored.Type is not (BinlogType.Enum or BinlogType.Set))
             return stored.Column with { Type = type };
         var list = Field(stored.Type == BinlogType.Enum ? Metadata.EnumLabels : Metadata.SetLabels);
-        var labels = new string[list.Packed()];
-        for (var index = 0; index < labels.Length; index++)
-            labels[index] = (stored.Encoding ?? Encoding.UTF8).GetString(list.Take(list.Packed()).Span);
-        return stored.Column with { Type = type, Labels = labels };
+        for (var count = list.Packed(); count > 0; count--)
+            stored.Labels.Add(list.Take(list.Packed()));
+        return stored.Column with { Type = type };
     }
 
     private List<string> ReadPrimaryKey()
@@ -180,7 +193,7 @@ internal sealed class TableMap
         var names = new List<string>();
         while (!parts.IsEmpty)
         {
-            names.Add(Columns[parts.Packed()].Column.Name);
+            names.Add(Columns[parts.Packed(Columns.Count)].Column.Name);
             if (hasPrefixes)
                 parts.Packed();
         }

@@ -1,0 +1,116 @@
+using System.Globalization;
+using Platform.Connectors.Tests.Databases;
+using Platform.Testing.Servers;
+
+namespace Platform.Connectors.Tests.ChangeCapture.Binlog;
+
+[Collection(DatabaseServers.Name), Requires(Need.Databases, Need.MySql), Trait("Suite", "Slow")]
+public sealed class MySqlBinlogTests(DatabaseServers servers) : BinlogTests
+{
+    protected override string SetCompression => "set binlog_transaction_compression =";
+
+    protected override string ResetBinlog => "reset binary logs and gtids";
+
+    [Fact]
+    public async Task JSON_vectors_and_generated_keys_are_the_same_in_the_snapshot_and_in_the_binlog()
+    {
+        var doubles = Enumerable.Range(-20, 45).Select(power => $"1e{power}, -1.2345678901234567e{power}");
+        var database = await CreateAsync($"""
+            set sql_generate_invisible_primary_key = on;
+            create table t (v vector(2), n int, j json, index ((n + 1)), s varchar(3) charset latin1);
+            insert into t values (string_to_vector('[1.5, -2]'), 1, json_object('é😀', json_array(null, true, -70000,
+              18446744073709551615, 1.50, 0e0, {string.Join(", ", doubles)}, json_object(), date '2024-02-29',
+              time '-01:02:03.4', timestamp '2024-02-29 01:02:03', cast(repeat('a', 99) as binary), x'ff',
+              convert(x'225c2f080a011f7fe280a8' using utf8mb4), repeat('x', 70000))), 'é')
+            """);
+
+        var row = (await AssertSnapshotEqualsBinlogAsync(database)).Value["before"];
+
+        Assert.Equal(Value.FromArray(1.5f, -2f), row["v"]);
+    }
+
+    [Theory]
+    [InlineData("automatic", ":[0-9]+$")]
+    [InlineData("automatic:batch", ":batch:1$")]
+    public async Task Events_have_their_GTID_and_the_commit_time(string assignment, string pattern)
+    {
+        var database = await CreateAsync(Items);
+        await using var driver = await StartAsync(database);
+
+        var status = (await database.RunAsync($"""
+            set gtid_next = '{assignment}', original_commit_timestamp = 1700000000123456; {Insert(2, 2)}
+            flush binary logs; show binary log status
+            """))[0].Split('|');
+
+        var source = (await driver.ReadAsync(2))[1].Value.Value["source"];
+        Assert.Equal(1700000000123456, source["ts_us"].AsInt64());
+        Assert.Matches(pattern, source["gtid"].AsString());
+
+        // An offset without GTIDs gets them from the start of its file.
+        var offset = new OffsetMap(("file", status[0]), ("pos", long.Parse(status[1], CultureInfo.InvariantCulture)));
+        await driver.DisposeAsync();
+        await using var adopted = await StartAtAsync(database, offset);
+        await database.RunAsync(Insert(3, 3));
+        var gtids = (await adopted.ReadAsync(1))[0].SourceOffset!["gtids"];
+        Assert.Equal([status[4]], await database.RunAsync($"select gtid_subtract('{gtids}', '')"));
+    }
+
+    [Fact]
+    public async Task An_encrypted_binlog_continues_after_the_snapshot_and_after_a_restart()
+    {
+        var database = await CreateAsync($"set global binlog_encryption = on; {Items}");
+        await using var driver = await StartAsync(database);
+
+        await database.RunAsync($"{Insert(2, 3)} set global binlog_encryption = off; {Insert(4, 4)}");
+
+        Assert.Equal(["r 1", .. Created(2, 4)], await ReadWithKillsAsync(driver, 1, 1, 2));
+    }
+
+    [Fact]
+    public async Task Table_locks_give_a_consistent_snapshot_where_the_global_lock_is_denied()
+    {
+        var database = await CreateAsync($"""
+            {Workload.Table} create user hosted identified by 'secret';
+            grant select, replication slave, replication client on *.* to hosted
+            """);
+        var user = ("database.user", "hosted");
+        var error = await Assert.ThrowsAsync<ConnectException>(() => StartAsync(database, user));
+        Assert.Contains("Grant RELOAD or LOCK TABLES", error.Message);
+        await using (var unlocked = await StartAsync(database, user, ("snapshot.locking.mode", "none")))
+            Assert.Equal(["r a|0|0"], await unlocked.ReadChangesAsync(1));
+        await database.RunAsync("grant lock tables on *.* to hosted");
+        var workload = new Workload();
+
+        var starting = StartAsync(database, user);
+        await workload.RunAsync(database, () => starting);
+
+        await using var driver = await starting;
+        await workload.AssertEqualAsync(driver, database);
+    }
+
+    [Fact]
+    public async Task Streaming_and_incremental_snapshots_work_without_GTIDs()
+    {
+        static string Switch(params string[] modes) => string.Concat(modes.Select(mode => $"set global gtid_mode = {mode};"));
+
+        var database = await CreateAsync(Switch("on_permissive", "off_permissive", "off"));
+        try
+        {
+            await An_incremental_snapshot_under_writes_and_restarts_ends_with_equal_tables();
+        }
+        finally
+        {
+            await database.RunAsync(Switch("off_permissive", "on_permissive", "on"));
+        }
+    }
+
+    protected override Task<TestDatabase> CreateAsync(string sql) => servers.MySqlAsync(sql);
+
+    protected override async Task<DatabaseServer> StartServerAsync(params string[] options) =>
+        await MySqlServer.StartAsync(options);
+
+    protected override string ReplicateFrom(DatabaseServer source) => $"""
+        change replication source to source_host = '127.0.0.1', source_port = {source.Port}, source_ssl = 1,
+          source_user = '{source.User}', source_password = '{DatabaseServer.Password}', source_auto_position = 1
+        """;
+}
