@@ -86,9 +86,8 @@ public abstract class ChangeCaptureConnector : SourceConnector
     }
 
     /// <summary>Connects to the database, and runs the <see cref="SignalCheck"/>.</summary>
-    private protected virtual Task<string> CheckSnapshotAsync(
-        PluginContext context, Signal signal, CancellationToken cancellation) =>
-        throw new ConnectException("This connector does not support incremental snapshots.");
+    private protected abstract Task<string> CheckSnapshotAsync(
+        PluginContext context, Signal signal, CancellationToken cancellation);
 
     /// <summary>Throws a <see cref="ConnectException"/> if a task could not start at the offset.</summary>
     private protected abstract void CheckOffset(OffsetMap offset);

@@ -4,12 +4,12 @@ namespace Platform.Connectors.ChangeCapture;
 
 /// <summary>Decides which events the log's row changes cause.</summary>
 internal sealed class RowChanges(
-    EventWriter events, ILogPosition position, SnapshotOverlap overlap, SignalProcessor? signals = null)
+    EventWriter events, ILogPosition position, SnapshotOverlap overlap, SignalProcessor signals)
 {
     public async ValueTask InsertAsync(SourceTable table, Value[] row, CancellationToken cancellation)
     {
         var afterSignal = table.Captured.HasSignals ? position.OffsetAfter(ChangeStep.Event) : null;
-        if (afterSignal is not null && signals is not null)
+        if (afterSignal is not null)
             await signals.OnRowAsync(row, cancellation);
         if (!await overlap.ContainsAsync(table, row, cancellation))
             events.Create(table.Captured, row, position);
@@ -20,7 +20,7 @@ internal sealed class RowChanges(
     /// <summary>Handles an update. The log may have the whole old row, only its key, or nothing of it.</summary>
     public async ValueTask UpdateAsync(SourceTable table, Value[]? before, bool isWholeRow, Value[] after, CancellationToken cancellation)
     {
-        signals?.Snapshot.OnChange(table, before, after);
+        signals.Snapshot.OnChange(table, before, after);
         var isInSnapshot = await overlap.ContainsAsync(table, after, cancellation);
         if (before is null || !table.Captured.ChangesKey(before, after, isWholeRow))
         {
@@ -37,7 +37,7 @@ internal sealed class RowChanges(
 
     public async ValueTask DeleteAsync(SourceTable table, Value[] row, CancellationToken cancellation)
     {
-        signals?.Snapshot.OnChange(table, row, after: null);
+        signals.Snapshot.OnChange(table, row, after: null);
         if (!await overlap.ContainsAsync(table, row, cancellation))
             events.Delete(table.Captured, row, position);
     }
@@ -47,7 +47,7 @@ internal sealed class RowChanges(
     {
         if (TryComplete(table.Captured, row, "d"))
             return DeleteAsync(table, row, cancellation);
-        signals?.Snapshot.OnChange(table, row, after: null);
+        signals.Snapshot.OnChange(table, row, after: null);
         return ValueTask.CompletedTask;
     }
 

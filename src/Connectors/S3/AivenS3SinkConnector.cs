@@ -45,6 +45,8 @@ public sealed partial class AivenS3SinkConnector : SinkConnector
 
     public override SinkTask CreateTask(SinkTaskContext context) => new S3SinkTask(context, PlanOf(context.Config));
 
+    internal override IEnumerable<string> Warnings(Config config) => AssumedRole.Warnings(config);
+
     public override ValueTask<IReadOnlyList<ConfigException>> ValidateAsync(PluginContext context, CancellationToken cancellation)
     {
         S3Keys.Check(context.Config);

@@ -59,6 +59,10 @@ internal sealed class AssumedRole : AWSCredentials, IDisposable
             ?? throw new ConfigException(ProviderArn.Name, $"{ProviderClass} requires {ProviderArn.Name}.");
     }
 
+    public static IEnumerable<string> Warnings(Config config) => S3Keys.WarnUnless(config, ArnOf(config) is not null,
+        $"{Arn.Name} or {S3Keys.Provider.Name}={ProviderClass}",
+        ProviderArn, SessionName, ExternalId, DurationSeconds, Endpoint);
+
     public override ImmutableCredentials GetCredentials() =>
         _current ?? throw new InvalidOperationException($"Call {nameof(RenewAsync)} before each request.");
 

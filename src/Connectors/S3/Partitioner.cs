@@ -70,6 +70,13 @@ internal sealed class Partitioner
 
     public bool UsesWallclock { get; }
 
+    public static IEnumerable<string> Warnings(Config config) =>
+    [
+        .. S3Keys.WarnUnless(config, config.Get(Class) == "Field", "FieldPartitioner", FieldNames),
+        .. S3Keys.WarnUnless(config, config.Get(Class) == "TimeBased", "TimeBasedPartitioner", PathFormat, DurationMs),
+        .. S3Keys.WarnUnless(config, config.Get(Extractor) == "RecordField", "RecordField", TimeField),
+    ];
+
     public string DirectoryOf(SinkRecord record, long wallclockMs)
     {
         if (_fields.Count > 0)

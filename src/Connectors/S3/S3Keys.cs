@@ -74,6 +74,11 @@ internal static class S3Keys
     /// <summary>The start of all keys below <c>topics.dir</c>.</summary>
     public static string RootOf(Config config) => config.Get(TopicsDirectory).Trim('/') is { Length: > 0 } top ? $"{top}/" : "";
 
+    /// <summary>Describes the configs that are set although their condition is not met.</summary>
+    public static IEnumerable<string> WarnUnless(
+        Config config, bool isMet, string condition, params ConfigKey[] keys) =>
+        keys.Where(key => !isMet && config.IsSet(key)).Select(key => $"{key.Name} has no effect without {condition}.");
+
     /// <exception cref="ConfigException">The configs contradict each other.</exception>
     public static void Check(Config config)
     {

@@ -63,6 +63,9 @@ public sealed class S3SinkConnector : SinkConnector
     private static readonly ConfigKey<bool> ConnectMetadata =
         ConfigKey.Boolean("connect.meta.data", "Whether Avro schemas get the connect.* properties.", true);
 
+    private static readonly ConfigKey PartSize =
+        ConfigKey.OptionalInt64("s3.part.size", "Has no effect. Each object is uploaded in one request.");
+
     private static readonly ConfigKey[] Others =
     [
         S3Keys.TopicsDirectory,
@@ -70,7 +73,6 @@ public sealed class S3SinkConnector : SinkConnector
         S3Keys.BytesExtension,
         S3Keys.BytesSeparator,
         ConfigKey.Choice("storage.class", "Has no effect.", "io.confluent.connect.s3.storage.S3Storage", "io.confluent.connect.s3.storage.S3Storage"),
-        ConfigKey.OptionalInt64("s3.part.size", "Has no effect. Each object is uploaded in one request."),
         UnsupportedConfig.Declare("directory.delim", "Directories are separated by slashes.", "/"),
         UnsupportedConfig.Declare("s3.object.tagging", "The start offset is part of each name.", "false"),
         UnsupportedConfig.Declare("s3.schema.partition.affix.type", "Route each schema to its own topic.", "NONE"),
@@ -86,6 +88,32 @@ public sealed class S3SinkConnector : SinkConnector
         S3Keys.Check(context.Config);
         PlanOf(context.Config);
         return new([]);
+    }
+
+    internal override IEnumerable<string> Warnings(Config config)
+    {
+        bool Writes(string format) => config.Get(Format) == format
+            || (config.Get(StoreKeys) && config.Get(KeyFormat) == format)
+            || (config.Get(StoreHeaders) && config.Get(HeaderFormat) == format);
+
+        IEnumerable<string> Unless(bool isMet, string condition, params ConfigKey[] keys) =>
+            S3Keys.WarnUnless(config, isMet, condition, keys);
+
+        return
+        [
+            .. AssumedRole.Warnings(config),
+            .. Partitioner.Warnings(config),
+            .. Unless(isMet: false, "multipart uploads, which this sink does not use", PartSize),
+            .. Unless(Writes(S3Keys.Json) || Writes(S3Keys.Bytes), "JsonFormat or ByteArrayFormat", Compression),
+            .. Unless(Writes(S3Keys.Json), "JsonFormat", Decimals),
+            .. Unless(Writes(S3Keys.Bytes), "ByteArrayFormat", S3Keys.BytesExtension, S3Keys.BytesSeparator),
+            .. Unless(Writes(S3Keys.Parquet), "ParquetFormat", ParquetCodec),
+            .. Unless(Writes(S3Keys.Avro), "AvroFormat", AvroCodec, Enhanced, ConnectMetadata),
+            .. Unless(Writes(S3Keys.Avro), "AvroFormat", MappingOptions.ScrubNamesKey),
+            .. Unless(config.Get(StoreKeys), $"{StoreKeys.Name}=true", KeyFormat),
+            .. Unless(config.Get(StoreHeaders), $"{StoreHeaders.Name}=true", HeaderFormat),
+            .. Unless(config.Get(OnNull) == "write", $"{OnNull.Name}=write", TombstoneDirectory),
+        ];
     }
 
     private static SinkPlan PlanOf(Config config)

@@ -45,6 +45,8 @@ public sealed class S3SourceConnector : SourceConnector
     public override ValueTask<IReadOnlyList<Config>> DivideAsync(PluginContext context, int maxTasks, CancellationToken cancellation) =>
         new([.. Enumerable.Range(0, maxTasks).Select(task => ObjectSelector.ConfigOf(task, maxTasks))]);
 
+    internal override IEnumerable<string> Warnings(Config config) => AssumedRole.Warnings(config);
+
     public override ValueTask<IReadOnlyList<ConfigException>> ValidateAsync(PluginContext context, CancellationToken cancellation)
     {
         S3Keys.Check(context.Config);

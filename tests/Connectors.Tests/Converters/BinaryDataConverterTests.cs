@@ -34,5 +34,7 @@ public sealed class BinaryDataConverterTests : IDisposable
         _converter.Configure(new PluginContext(new Config(configs)), isKey: false);
 
     private async Task<string?> WriteAsync(SchemaAndValue data) =>
-        await _converter.FromConnectDataAsync("t", data, default) is { } bytes ? Encoding.UTF8.GetString(bytes.Span) : null;
+        await _converter.FromConnectDataAsync("t", data, default) is { } bytes
+            ? Encoding.UTF8.GetString(bytes.Span)
+            : null;
 }

@@ -10,10 +10,13 @@ public sealed class DatabaseServers : ICollectionFixture<DatabaseServers>, IAsyn
 
     private readonly Lazy<Task<PostgresServer>> _postgres = new(() => PostgresServer.StartAsync());
     private readonly Lazy<Task<MariaDbServer>> _mariaDb = new(() => MariaDbServer.StartAsync());
+    private readonly Lazy<Task<MySqlServer>> _mySql = new(() => MySqlServer.StartAsync());
 
     public async Task<TestDatabase> PostgresAsync(string sql = "", string? name = null) => await CreateAsync(await _postgres.Value, sql, name);
 
     public async Task<TestDatabase> MariaDbAsync(string sql = "", string? name = null) => await CreateAsync(await _mariaDb.Value, sql, name);
+
+    public async Task<TestDatabase> MySqlAsync(string sql) => await CreateAsync(await _mySql.Value, sql, name: null);
 
     public Task<TestDatabase> CreateAsync(string kind, string sql = "") => kind == "postgres" ? PostgresAsync(sql) : MariaDbAsync(sql);
 
@@ -25,6 +28,8 @@ public sealed class DatabaseServers : ICollectionFixture<DatabaseServers>, IAsyn
             await (await _postgres.Value).DisposeAsync();
         if (_mariaDb.IsValueCreated)
             await (await _mariaDb.Value).DisposeAsync();
+        if (_mySql.IsValueCreated)
+            await (await _mySql.Value).DisposeAsync();
     }
 
     private static async Task<TestDatabase> CreateAsync(DatabaseServer server, string sql, string? name) =>

@@ -58,7 +58,8 @@ public sealed class AssumedRoleTests : IDisposable
 
     private static async Task UploadAsync(SinkTaskDriver sink, int offset)
     {
-        await sink.PutAsync(new SinkRecord { Topic = "t", Origin = new("t", 0), Offset = offset, Value = new(null, 1) });
+        await sink.PutAsync(
+            new SinkRecord { Topic = "t", Origin = new("t", 0), Offset = offset, Value = new(null, 1) });
         await sink.PutAsync();
     }
 

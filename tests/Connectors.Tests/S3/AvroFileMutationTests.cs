@@ -15,8 +15,8 @@ public sealed class AvroFileMutationTests
     [InlineData("snappy")]
     public async Task A_mutated_file_is_read_or_reported_as_corrupt(string codec)
     {
-        var file = await WriteAsync(codec, Row, Enumerable.Range(0, 40).Select(id => (Value)Row.NewStruct(
-            id, Value.FromArray($"t{id}", Value.Null), Value.FromMap([new("a", id)]), 1.25m, DateTimeOffset.UnixEpoch)));
+        var file = await WriteAsync(codec, Row, Enumerable.Range(0, 40).Select(id => (Value)Row.NewStruct(id,
+            Value.FromArray($"t{id}", Value.Null), Value.FromMap([new("a", id)]), 1.25m, DateTimeOffset.UnixEpoch)));
         Assert.Equal(40, Count(file));
 
         await ByteMutations.AssertHandledAsync(

@@ -104,8 +104,11 @@ public sealed partial class S3SinkTests
         Assert.Equal(2, _offsets[Origin].Offset);
     }
 
-    private static SinkRecord Keyed(int id) =>
-        Orders(id, 1)[0] with { Key = SchemaAndValue.FromString($"k{id}"), Headers = [new("h", new(Schema.Int32, id))] };
+    private static SinkRecord Keyed(int id) => Orders(id, 1)[0] with
+    {
+        Key = SchemaAndValue.FromString($"k{id}"),
+        Headers = [new("h", new(Schema.Int32, id))],
+    };
 
     private static SinkRecord Tombstone(int id) => Keyed(id) with { Value = SchemaAndValue.Null };
 }

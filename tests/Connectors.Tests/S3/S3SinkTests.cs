@@ -239,6 +239,18 @@ public sealed partial class S3SinkTests(S3Fixture s3) : IAsyncLifetime
     public async Task A_config_that_would_have_no_effect_is_rejected(string name, string value) =>
         Assert.Equal(name, (await Assert.ThrowsAsync<ConfigException>(() => StartAsync((name, value)))).Key);
 
+    [Theory]
+    [InlineData("s3.part.size", "5242880")]
+    [InlineData("s3.compression.type", "gzip")]
+    [InlineData("partition.field.name", "status")]
+    [InlineData("s3.credentials.provider.sts.role.arn", "archive")]
+    public void A_config_that_does_not_apply_causes_a_warning(string name, string value)
+    {
+        var config = new Config(("format.class", S3Keys.Avro), ("avro.codec", "snappy"), (name, value));
+
+        Assert.StartsWith($"{name} has no effect", Assert.Single(new S3SinkConnector().Warnings(config)));
+    }
+
     [Fact, Requires(Need.ConnectRecordings)]
     public async Task Published_configs_start()
     {

@@ -39,8 +39,8 @@ public sealed class MySqlServer : DatabaseServer
 
     public override async Task<string[]> RunAsync(string database, string sql)
     {
-        var client = new TestCommand(
-            "mariadb", "--no-defaults", "-BNr", "--default-character-set=utf8mb4", "-uroot", $"-S{Root}/socket", database);
+        var client = new TestCommand("mariadb",
+            "--no-defaults", "-BNr", "--default-character-set=utf8mb4", "-uroot", $"-S{Root}/socket", database);
         return [.. (await RunProgramAsync(client, sql)).Select(row => row.Replace('\t', '|'))];
     }
 

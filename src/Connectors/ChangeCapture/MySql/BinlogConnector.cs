@@ -1,3 +1,4 @@
+using MySqlConnector;
 using Platform.Connectors.ChangeCapture.Incremental;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
@@ -14,6 +15,17 @@ public abstract class BinlogConnector : ChangeCaptureConnector
     private protected override IReadOnlyList<ConfigKey> OwnKeys => ConfigKey.DeclaredIn(typeof(MySqlKeys));
 
     public override SourceTask CreateTask(SourceTaskContext context) => new MySqlTask(context, ReadSettings(context.Plugin));
+
+    internal override IEnumerable<string> Warnings(Config config)
+    {
+        foreach (var warning in base.Warnings(config))
+            yield return warning;
+        if (config.Get(MySqlKeys.Locking) == "minimal_percona")
+            yield return $"{MySqlKeys.Locking.Name}=minimal_percona takes the locks of minimal, not a backup lock.";
+        var verifies = config.Get(MySqlKeys.SslMode) is MySqlSslMode.VerifyCA or MySqlSslMode.VerifyFull;
+        if (config.IsSet(MySqlKeys.TrustStore) && !verifies)
+            yield return $"{MySqlKeys.TrustStore.Name} has no effect. Set {MySqlKeys.SslMode.Name}=verify_identity.";
+    }
 
     private protected override void CheckOffset(OffsetMap offset)
     {

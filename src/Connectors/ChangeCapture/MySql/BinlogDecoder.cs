@@ -10,7 +10,7 @@ internal sealed class BinlogDecoder(CaptureSettings settings, MySqlCatalog catal
     private readonly RowChanges _changes = new(events, position, overlap, signals);
     private readonly SchemaChanges _schemaChanges = new(settings, events);
 
-    /// <summary>Delivers a transaction that ends with an event. An XA transaction's content was logged earlier.</summary>
+    /// <summary>Delivers a transaction. The content of an XA transaction was logged when it was prepared.</summary>
     public async ValueTask DecodeAsync(
         LoggedTransaction transaction, LoggedTransaction content, BinlogEvent last, CancellationToken cancellation)
     {

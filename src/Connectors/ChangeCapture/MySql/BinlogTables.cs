@@ -50,7 +50,8 @@ internal sealed class BinlogTables(CaptureSettings settings, MySqlCatalog catalo
         var hasHiddenPeriod = await HasHiddenPeriodAsync(table, map, current, cancellation);
         foreach (var stored in map.Columns)
         {
-            stored.SetDecoder(stored.Charset is null ? null : await catalog.DecoderOfAsync(stored.Charset, cancellation));
+            stored.SetDecoder(
+                stored.Charset is null ? null : await catalog.DecoderOfAsync(stored.Charset, cancellation));
             var name = stored.Column.Name;
             if (current.Find(column => column.Name == name) is { } known)
                 stored.Column = WithCatalog(stored, known);

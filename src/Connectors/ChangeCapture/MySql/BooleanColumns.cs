@@ -3,7 +3,7 @@ using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
 
-/// <summary>Follows the columns that DDL declares as BOOLEAN. The binlog and the catalog show them as TINYINT.</summary>
+/// <summary>Follows the columns that DDL declares as BOOLEAN. The server shows them as TINYINT.</summary>
 internal sealed class BooleanColumns(Func<TableId, bool> captures)
 {
     // A table that is not captured can replace a captured one. This limit keeps such tables from inflating offsets.

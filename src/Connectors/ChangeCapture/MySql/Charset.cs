@@ -96,7 +96,8 @@ internal sealed class Charset
         if (code is < FirstSupplementary or > LastSupplementary)
             return (new Rune('?'), code > 0xff_ffff ? 4 : 1);
         // GB18030 numbers the supplementary planes consecutively.
-        var index = ((bytes[0] - 0x90) * 12_600) + ((bytes[1] - '0') * 1260) + ((bytes[2] - 0x81) * 10) + bytes[3] - '0';
+        var index = ((bytes[0] - 0x90) * 12_600) + ((bytes[1] - '0') * 1260)
+            + ((bytes[2] - 0x81) * 10) + bytes[3] - '0';
         return (Rune.TryCreate(0x1_0000 + index, out var character) ? character : new Rune('?'), 4);
     }
 }

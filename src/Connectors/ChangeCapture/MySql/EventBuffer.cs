@@ -2,7 +2,7 @@ using Platform.S3;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
 
-/// <summary>Holds the events of a transaction until its outcome is known. A large one moves to a temporary file.</summary>
+/// <summary>Holds a transaction's events until its outcome is known. A large one moves to a temporary file.</summary>
 internal sealed class EventBuffer : IDisposable
 {
     public const int MaxMemoryBytes = 8 << 20;

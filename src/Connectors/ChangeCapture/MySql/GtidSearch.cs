@@ -17,7 +17,7 @@ internal sealed class GtidSearch(BinlogServer server, GtidSet delivered, List<Pa
 
     private bool HasFoundAll => _missingPartial.Count == 0 && _found.SetEquals(delivered);
 
-    /// <summary>Selects the last file before which all transactions are delivered. Returns false if it is purged.</summary>
+    /// <summary>Selects the last file that only delivered transactions precede. False if it is purged.</summary>
     public async Task<bool> SelectFilesAsync(List<BinlogCoordinates> files, CancellationToken cancellation)
     {
         _found.Add(await server.ReadPurgedAsync(cancellation));

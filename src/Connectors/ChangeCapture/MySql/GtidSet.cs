@@ -82,12 +82,13 @@ internal sealed class GtidSet
         return text.ToString();
     }
 
-    private static Range RangeOf(Gtid id) => new(id.Source, id.ServerId is null ? id.Number : 0, id.Number, id.ServerId);
+    private static Range RangeOf(Gtid id) =>
+        new(id.Source, id.ServerId is null ? id.Number : 0, id.Number, id.ServerId);
 
     private static long Number(string text) => long.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
 
-    private bool Contains(Range wanted) =>
-        _ranges.Exists(range => range.Source == wanted.Source && range.First <= wanted.First && range.Last >= wanted.Last);
+    private bool Contains(Range wanted) => _ranges.Exists(
+        range => range.Source == wanted.Source && range.First <= wanted.First && range.Last >= wanted.Last);
 
     private void AddEntry(string entry)
     {

@@ -13,7 +13,8 @@ internal sealed record LoggedStatement(string Verb, TableId Target)
 
     private static readonly Regex Start = new(
         @"^(\s|/\*.*?\*/|(--|#)[^\n]*\n)*((?<verb>CREATE|ALTER|DROP|RENAME)\s+((OR\s+REPLACE|ONLINE|IGNORE|UNIQUE|FULLTEXT|SPATIAL)\s+)*"
-        + $@"(TABLES?|(?<database>DATABASE|SCHEMA)|INDEX\s+{Name}\s+ON)\s+(IF\s+(NOT\s+)?EXISTS\s+)?|(?<verb>TRUNCATE)\s+(TABLE\s+)?"
+        + $@"(TABLES?|(?<database>DATABASE|SCHEMA)|INDEX\s+{Name}\s+ON)\s+(IF\s+(NOT\s+)?EXISTS\s+)?"
+        + @"|(?<verb>TRUNCATE)\s+(TABLE\s+)?"
         + @"|(?<verb>LOAD)\s.*?\sINTO\s+TABLE\s+"
         + @"|(?<verb>INSERT|REPLACE|UPDATE|DELETE)\s+((LOW_PRIORITY|HIGH_PRIORITY|DELAYED|QUICK|IGNORE|INTO|FROM)\s+)*)"
         + $@"((?<schema>{Name})\s*\.\s*)?(?<name>{Name})", Options);
@@ -33,5 +34,6 @@ internal sealed record LoggedStatement(string Verb, TableId Target)
         return new LoggedStatement(verb, target);
     }
 
-    public static string Unquote(string name) => name[0] is '`' or '"' ? name[1..^1].Replace("``", "`", StringComparison.Ordinal) : name;
+    public static string Unquote(string name) =>
+        name[0] is '`' or '"' ? name[1..^1].Replace("``", "`", StringComparison.Ordinal) : name;
 }

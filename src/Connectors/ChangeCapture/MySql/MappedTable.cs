@@ -7,7 +7,7 @@ namespace Platform.Connectors.ChangeCapture.MySql;
 /// <param name="RowEnd">The place of the end time in a system-versioned table, or -1.</param>
 internal sealed record MappedTable(ReadOnlyMemory<byte> Map, List<BinlogColumn> Columns, MySqlTable Table, int RowEnd)
 {
-    /// <summary>Returns null for a history row. A system-versioned table deletes a row by setting its end time.</summary>
+    /// <summary>Returns null for a history row. A versioned table deletes a row by setting its end time.</summary>
     public Value[]? ReadRow(PacketReader rows)
     {
         var row = BinlogValues.ReadRow(rows, Columns);

@@ -69,7 +69,8 @@ internal sealed class MySqlChunkReader(
 
     public async Task EndAsync(CancellationToken cancellation)
     {
-        await connection.ExecuteAsync("COMMIT", cancellation);
+        await connection.ExecuteAsync(
+            "COMMIT; SET lock_wait_timeout = DEFAULT, innodb_lock_wait_timeout = DEFAULT", cancellation);
         _watermark = (await server.ReadStatusAsync(cancellation)).End.Order;
     }
 

@@ -10,7 +10,7 @@ internal readonly record struct BinlogCoordinates(string File, long Position)
 
     /// <summary>The number at the end of the file's name, or 0.</summary>
     public long Sequence =>
-        long.TryParse(File.AsSpan(File.LastIndexOf('.') + 1), CultureInfo.InvariantCulture, out var number) ? number : 0;
+        long.TryParse(File.AsSpan(File.LastIndexOf('.') + 1), CultureInfo.InvariantCulture, out var last) ? last : 0;
 
     /// <summary>One number that orders all places. Positions have 32 bits.</summary>
     public long Order => (Sequence << 32) | Position;

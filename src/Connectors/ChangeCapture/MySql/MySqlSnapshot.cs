@@ -82,7 +82,8 @@ internal sealed class MySqlSnapshot(MySqlConnection connection, MySqlEndpoint en
         return (start, gtids[0] is { } text ? GtidSet.Parse(text) : null);
     }
 
-    private async Task<(BinlogCoordinates, GtidSet?)> BeginMySqlAsync(bool hasGlobalLock, CancellationToken cancellation)
+    private async Task<(BinlogCoordinates, GtidSet?)> BeginMySqlAsync(
+        bool hasGlobalLock, CancellationToken cancellation)
     {
         var (start, committed) = await server.ReadStatusAsync(cancellation);
         // Without the global lock, the binlog can have transactions that have not committed yet.

@@ -54,7 +54,8 @@ internal sealed record MySqlTable(CapturedTable Captured, List<MySqlColumn> Defi
         return comparison == "=" ? $"({rest})" : $"({columns[0]} {comparison[0]} {literals[0]} OR {rest})";
     }
 
-    public string[] KeyLiterals(string[] key) => [.. Key.Zip(key, (column, text) => Literal(Definitions[column], text))];
+    public string[] KeyLiterals(string[] key) =>
+        [.. Key.Zip(key, (column, text) => Literal(Definitions[column], text))];
 
     /// <summary>Creates the query for raw rows. It omits the columns that neither records nor the order need.</summary>
     public string Select(IReadOnlyList<int> ordered, string clauses)
@@ -76,8 +77,8 @@ internal sealed record MySqlTable(CapturedTable Captured, List<MySqlColumn> Defi
         return (await connection.QueryAsync(sql, row => row.Int32OrNull(0) == 1, cancellation))[0];
     }
 
-    private static bool IsResumable(MySqlColumn column) => column.IsInteger || column
-        is { Type: "binary" or "varbinary" or "decimal" or "uuid" } or { Type: "char" or "varchar", Collation: not null };
+    private static bool IsResumable(MySqlColumn column) => column.IsInteger || column.Type is "decimal" or "uuid"
+        || column is { Type: "binary" or "varbinary" } or { Type: "char" or "varchar", Collation: not null };
 
     private static string ValueOf(MySqlColumn column)
     {

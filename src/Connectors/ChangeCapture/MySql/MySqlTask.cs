@@ -45,7 +45,8 @@ internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings setti
         var tables = new BinlogTables(settings, catalog, position, await catalog.ReadCharsetsAsync(cancellation));
         var decoder = new BinlogDecoder(settings, catalog, tables, events, position, overlap, signals);
         using var stream = new BinlogStream(settings, server, catalog, decoder, events, position);
-        signals.Start(new MySqlChunkReader(connection, server, catalog, Time) { Streaming = (stream, position, tables) });
+        signals.Start(
+            new MySqlChunkReader(connection, server, catalog, Time) { Streaming = (stream, position, tables) });
         try
         {
             await StreamAsync(connection, stream, signals, events, server.IsMariaDb, cancellation);

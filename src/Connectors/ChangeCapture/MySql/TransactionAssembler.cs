@@ -85,7 +85,7 @@ internal sealed class TransactionAssembler(Func<TableId, bool> captures, bool in
             TakePrepared(xid)?.Dispose();
     }
 
-    /// <summary>Takes over the prepared XA transactions of an assembler that has read up to the same position.</summary>
+    /// <summary>Takes over the prepared XA transactions of an assembler that is at the same position.</summary>
     public void AdoptPrepared(TransactionAssembler other)
     {
         foreach (var xid in other._prepared.Keys.Except(_prepared.Keys).ToList())

@@ -16,7 +16,7 @@ public abstract partial class BinlogTests
     [InlineData(Current, "c 4")]
     [InlineData(EarlierRelease, "c 4")]
     [InlineData(Debezium, "c 3")]
-    public async Task An_offset_continues_in_its_own_binlog_and_is_rejected_in_a_replacement(string entries, string next)
+    public async Task An_offset_continues_in_its_own_binlog_but_not_in_a_replacement(string entries, string next)
     {
         var database = await CreateAsync(Items);
         await ResetAsync(database);
@@ -62,8 +62,7 @@ public abstract partial class BinlogTests
     [Fact]
     public async Task A_failover_within_a_transaction_and_under_writes_ends_with_equal_tables()
     {
-        var unused = await CreateAsync("");
-        await ResetAsync(unused);
+        await ResetAsync(await CreateAsync(""));
         var primary = await CreateAsync(Items + Workload.Table);
         // The replica divides the same rows into other events.
         await using var server = await StartServerAsync(
@@ -79,7 +78,8 @@ public abstract partial class BinlogTests
         var offset = await workload.ReadAsync(first, until: record => record.Describe() == "c 1700");
         await first.DisposeAsync();
 
-        Assert.Contains("lacks", (await Assert.ThrowsAsync<ConnectException>(() => StartAtAsync(replica, offset))).Message);
+        var error = await Assert.ThrowsAsync<ConnectException>(() => StartAtAsync(replica, offset));
+        Assert.Contains("lacks transactions", error.Message);
         await server.RunAsync("", $"{ReplicateFrom(primary.Server)}; start replica sql_thread");
         await Eventually.AssertAsync(() => Assert.ThrowsAsync<RetriableException>(() => StartAtAsync(replica, offset)));
         await server.RunAsync("", "stop replica; start replica");

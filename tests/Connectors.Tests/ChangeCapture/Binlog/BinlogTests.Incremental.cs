@@ -37,7 +37,7 @@ public abstract partial class BinlogTests
     [InlineData("enum('z', 'a')", "'z'", "'a'")]
     [InlineData("bigint unsigned", "1", "18446744073709551615")]
     [InlineData("varbinary(2)", "x'00'", "x'ff'")]
-    public async Task An_incremental_snapshot_has_the_keys_and_values_of_the_binlog(string type, string low, string high)
+    public async Task An_incremental_snapshot_has_the_records_of_the_binlog(string type, string low, string high)
     {
         var database = await CreateAsync("");
         await using var driver = await StartAsync(database, ("incremental.snapshot.chunk.size", "1"));

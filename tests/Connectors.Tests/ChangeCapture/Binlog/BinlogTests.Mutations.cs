@@ -12,13 +12,15 @@ public abstract partial class BinlogTests
     {
         const string Changes = """
             begin; insert into t values (1, -1.5, 'b', 'a,b', 'x', 'y', repeat('z', 300), 5, now(3), now(6), '-1:00',
-              now(), 2000, point(1, 2), json_object('a', json_array(1, 2.5e0, 1.25, null, now(), json_object('b', 'c'))));
+              now(), 2000, point(1, 2),
+              json_object('a', json_array(1, 2.5e0, 1.25, null, now(), json_object('b', 'c'))));
             savepoint s; update t set id = 2; delete from t; commit;
             """;
         var database = await CreateAsync($"""
             flush binary logs;
             create table t (id int primary key, n decimal(20, 3), e enum('a', 'b'), s set('a', 'b'), c char(3),
-              b binary(3), x text, f bit(9), d datetime(3), ts timestamp(6), t time(2), day date, y year, p point, j json);
+              b binary(3), x text, f bit(9), d datetime(3), ts timestamp(6), t time(2), day date, y year,
+              p point, j json);
             set sql_mode = ''; {Changes} {SetCompression} ON; {Changes} {SetCompression} OFF
             """);
         var events = await ReadLastFileAsync(database);
@@ -65,7 +67,8 @@ public abstract partial class BinlogTests
 
     private int CountRows(LoggedTransaction transaction)
     {
-        Dictionary<int, string> charsets = new() { [8] = "latin1", [45] = "utf8mb4", [63] = "binary", [255] = "utf8mb4" };
+        Dictionary<int, string> charsets =
+            new() { [8] = "latin1", [45] = "utf8mb4", [63] = "binary", [255] = "utf8mb4" };
         List<BinlogColumn>? columns = null;
         var count = 0;
         foreach (var logged in transaction.Events.Read())

@@ -8,7 +8,7 @@ public abstract partial class BinlogTests
 {
     protected const string Items = "create table items (id int primary key); insert into items values (1);";
 
-    /// <summary>The statement that compresses the further changes of a session, with ON or OFF to be appended.</summary>
+    /// <summary>The statement that compresses further changes, if ON is appended.</summary>
     protected abstract string SetCompression { get; }
 
     [Fact]
@@ -47,7 +47,8 @@ public abstract partial class BinlogTests
         var fields = (await AssertSnapshotEqualsBinlogAsync(database)).Schema!.Fields[0].Schema.Fields;
 
         Assert.Equal(
-            ["ab\0\0"u8.ToArray(), new byte[] { 0xff, 0, 0x61 }, "😀"], fields.TakeLast(3).Select(f => f.Schema.Default));
+            ["ab\0\0"u8.ToArray(), new byte[] { 0xff, 0, 0x61 }, "😀"],
+            fields.TakeLast(3).Select(f => f.Schema.Default));
     }
 
     [Theory]
@@ -108,7 +109,8 @@ public abstract partial class BinlogTests
         await using var driver = await StartAsync(database);
         await PrepareAsync("undone", "(99)");
         await PrepareAsync("late", "(3), (4)");
-        await database.RunAsync("xa start 'one'; insert into items values (2); xa end 'one'; xa commit 'one' one phase");
+        await database.RunAsync(
+            "xa start 'one'; insert into items values (2); xa end 'one'; xa commit 'one' one phase");
         await EndAsync("xa rollback 'undone'");
         await EndAsync("xa commit 'late'");
         await EndAsync("xa commit 'early'");
@@ -152,7 +154,8 @@ public abstract partial class BinlogTests
     public async Task Extended_locking_blocks_writes_until_the_snapshot_ends()
     {
         var database = await CreateAsync(Items + Insert(2, 9));
-        await using var driver = await StartAsync(database, ("snapshot.locking.mode", "extended"), ("max.queue.size", "1"));
+        await using var driver = await StartAsync(
+            database, ("snapshot.locking.mode", "extended"), ("max.queue.size", "1"));
 
         var write = database.RunAsync(Insert(10, 10));
 

@@ -30,7 +30,8 @@ public sealed class MariaDbBinlogTests(DatabaseServers servers) : BinlogTests
             """);
         await using var driver = await StartAsync(database, ("column.include.list", ".*[.]v"));
 
-        await database.RunAsync("update t set v = 2; delete from t; delete history from t; insert t (id, v) value (1, 3)");
+        await database.RunAsync(
+            "update t set v = 2; delete from t; delete history from t; insert t (id, v) value (1, 3)");
 
         var records = await driver.ReadAsync(5);
         Assert.Equal(["r 1", "u 2", "d 2", "tombstone", "c 3"], records.Select(record => record.Describe()));
@@ -38,7 +39,7 @@ public sealed class MariaDbBinlogTests(DatabaseServers servers) : BinlogTests
     }
 
     [Fact]
-    public async Task Addresses_have_the_text_of_the_server() => await AssertSnapshotEqualsBinlogAsync(await CreateAsync("""
+    public async Task Addresses_have_the_same_text() => await AssertSnapshotEqualsBinlogAsync(await CreateAsync("""
         create table t (a inet6, b inet6, c inet6, d inet6, e inet6, f inet6);
         insert into t values ('1:0:2:3:4:5:6:7', '::ffff:1.2.3.4', '::1.2.3.4', 'fe80::5efe:1.2.3.4', '::', '::1')
         """));

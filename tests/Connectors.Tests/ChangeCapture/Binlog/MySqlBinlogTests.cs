@@ -91,7 +91,8 @@ public sealed class MySqlBinlogTests(DatabaseServers servers) : BinlogTests
     [Fact]
     public async Task Streaming_and_incremental_snapshots_work_without_GTIDs()
     {
-        static string Switch(params string[] modes) => string.Concat(modes.Select(mode => $"set global gtid_mode = {mode};"));
+        static string Switch(params string[] modes) =>
+            string.Concat(modes.Select(mode => $"set global gtid_mode = {mode};"));
 
         var database = await CreateAsync(Switch("on_permissive", "off_permissive", "off"));
         try

@@ -2,7 +2,7 @@ using Platform.Connectors.Tests.Databases;
 
 namespace Platform.Connectors.Tests.ChangeCapture.Binlog;
 
-/// <summary>Writes to a table at random, and checks that each event continues from the previous one of its row.</summary>
+/// <summary>Writes to a table at random, and checks that each event follows the previous one of its row.</summary>
 internal sealed class Workload
 {
     public const string Table = """
@@ -53,7 +53,8 @@ internal sealed class Workload
     {
         await database.RunAsync("insert into accounts values ('end', 0, 0)");
         await ReadAsync(driver, until: record => record.Describe() == "c end|0|0");
-        Assert.Equal((await database.RunAsync("select * from accounts")).Order(), _rows.Values.OfType<string>().Order());
+        Assert.Equal(
+            (await database.RunAsync("select * from accounts")).Order(), _rows.Values.OfType<string>().Order());
     }
 
     private static string? Print(Value row) => row.IsNull ? null : DriverExtensions.Columns(row);
