@@ -87,12 +87,16 @@ internal sealed class Charset
         if (_extendsAscii && bytes[0] < 128)
             return (new Rune(bytes[0]), 1);
         var code = 0u;
-        for (var length = 1; length <= Math.Min(_maxLength, bytes.Length); length++)
+        (Rune, int)? longest = null;
+        for (var length = 1; length <= Math.Min(bytes[0] < 128 ? 1 : _maxLength, bytes.Length); length++)
         {
             code = (code << 8) | bytes[length - 1];
             if (_characters.TryGetValue(code, out var known))
-                return (known, length);
+                longest = (known, length);
         }
+        // MySQL also accepts the first bytes of some characters by themselves.
+        if (longest is { } match)
+            return match;
         if (code is < FirstSupplementary or > LastSupplementary)
             return (new Rune('?'), code > 0xff_ffff ? 4 : 1);
         // GB18030 numbers the supplementary planes consecutively.

@@ -106,7 +106,7 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
     {
         var columns = await connection.QueryAsync(ColumnsQuery, ReadColumn, cancellation, table.Schema, table.Name);
         foreach (var (index, column) in columns.Index().Where(entry => HasInexactDefault(entry.Item)).ToList())
-            columns[index] = column with { Default = await ReadDefaultAsync(table, column.Name, cancellation) };
+            columns[index] = column with { Default = await ReadDefaultAsync(table, column, cancellation) };
         return columns;
     }
 
@@ -114,12 +114,16 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
     private static bool HasInexactDefault(MySqlColumn column) => !column.Default.IsNull
         && (column.Type is "binary" or "varbinary" || column.Default.AsString().Contains('?'));
 
-    private async Task<Value> ReadDefaultAsync(TableId table, string column, CancellationToken cancellation)
+    private async Task<Value> ReadDefaultAsync(TableId table, MySqlColumn column, CancellationToken cancellation)
     {
-        var sql = $"SELECT DEFAULT(t.{SqlCommands.Quote(column, '`')}) "
-            + $"FROM (SELECT 1) one LEFT JOIN {table.Quoted('`')} t ON TRUE LIMIT 1";
+        var name = SqlCommands.Quote(column.Name, '`');
+        // For a NOT NULL column without a row, only MariaDB returns the default, and only from a derived table.
+        var source = IsMariaDb ? $"(SELECT {name} FROM {table.Quoted('`')} LIMIT 0)" : table.Quoted('`');
+        var sql = $"SELECT DEFAULT(t.{name}) FROM (SELECT 1) one LEFT JOIN {source} t ON TRUE LIMIT 1";
         try
         {
+            if (!IsMariaDb && !column.IsOptional)
+                return await ReadDeclaredDefaultAsync(table, column, cancellation);
             return (await connection.QueryAsync(sql, row => MySqlValues.Read(row, 0), cancellation))[0];
         }
         catch (MySqlException error) when (!DatabaseErrors.IsTransient(error))
@@ -127,6 +131,29 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
             // The column is gone or not readable. Its default only describes it, and every row has its own value.
             return Value.Null;
         }
+    }
+
+    private async Task<Value> ReadDeclaredDefaultAsync(
+        TableId table, MySqlColumn column, CancellationToken cancellation)
+    {
+        var ddl = await connection.QueryAsync(
+            $"SHOW CREATE TABLE {table.Quoted('`')}", row => row.GetString(1), cancellation);
+        var tokens = new SqlTokens(ddl[0], table.Schema);
+        tokens.SkipPast("(");
+        while (tokens.Name() != column.Name)
+        {
+            if (!tokens.NextItem())
+                return Value.Null;
+        }
+        tokens.SkipPast("DEFAULT");
+        return tokens.Name() switch
+        {
+            ['\'', ..] and var text => Unquote(text),
+            ['0', 'x', .. var hex] when column.Charset is { } charset =>
+                (await DecoderOfAsync(charset, cancellation))(Convert.FromHexString(hex)),
+            ['0', 'x', .. var hex] => Convert.FromHexString(hex),
+            _ => Value.Null,
+        };
     }
 
     private async Task<bool> MatchesAsync(TableId table, string condition, CancellationToken cancellation)

@@ -24,7 +24,9 @@ internal sealed record MySqlTable(CapturedTable Captured, List<MySqlColumn> Defi
 
     /// <summary>Whether <see cref="Literal"/> supports a column.</summary>
     public static bool IsOrdered(MySqlColumn column) =>
-        IsResumable(column) || column.IsTemporal || column.Type is "year" or "bit" or "enum";
+        IsResumable(column) || column.IsTemporal || column.Type is "year" or "bit"
+        // The catalog has question marks for the characters that utf8mb3 lacks.
+        || (column.Type == "enum" && !column.Labels.Any(label => label.Contains('?')));
 
     /// <summary>Prints a key value so that it compares as its column does.</summary>
     /// <remarks>Users can set offsets, so each value is parsed or printed as hexadecimal.</remarks>

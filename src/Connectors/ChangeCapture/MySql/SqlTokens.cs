@@ -36,6 +36,12 @@ internal sealed partial class SqlTokens(string sql, string defaultDatabase)
         return table;
     }
 
+    public void SkipPast(string word)
+    {
+        while (_next < _tokens.Length && !Accept(word))
+            _next++;
+    }
+
     /// <summary>Moves past the next comma of the current list. Returns false at the end of that list.</summary>
     public bool NextItem()
     {

@@ -7,6 +7,9 @@ namespace Platform.Connectors.Tests.ChangeCapture.Binlog;
 // Corrupt events.
 public abstract partial class BinlogTests
 {
+    private static readonly Dictionary<int, string> Charsets =
+        Enumerable.Range(1, 4000).ToDictionary(id => id, id => id == 63 ? "binary" : "utf8mb4");
+
     [Fact]
     public async Task Mutated_events_are_parsed_or_rejected()
     {
@@ -67,8 +70,6 @@ public abstract partial class BinlogTests
 
     private int CountRows(LoggedTransaction transaction)
     {
-        Dictionary<int, string> charsets =
-            new() { [8] = "latin1", [45] = "utf8mb4", [63] = "binary", [255] = "utf8mb4" };
         List<BinlogColumn>? columns = null;
         var count = 0;
         foreach (var logged in transaction.Events.Read())
@@ -78,7 +79,7 @@ public abstract partial class BinlogTests
             if (logged.Type == EventType.TableMap)
             {
                 var body = new PacketReader(logged.Body);
-                columns = new TableMap(TableMap.ReadName(body), body, this is MariaDbBinlogTests, charsets).Columns;
+                columns = new TableMap(TableMap.ReadName(body), body, this is MariaDbBinlogTests, Charsets).Columns;
                 columns.ForEach(column => column.SetDecoder(column.Charset is null ? null : Encoding.UTF8.GetString));
             }
             if (!logged.HasRows || columns is null)

@@ -37,7 +37,8 @@ public abstract partial class BinlogTests
             create table t (y year, i tinyint, u int unsigned, at timestamp(6) not null, id int not null,
               f float(8, 3), d double(20, 2), z decimal(6, 2) zerofill, b bit(9) default b'101', p point,
               e enum('a', 'b') charset binary, s set('é', 'b') charset latin1, c char(4) charset utf32,
-              hidden int default 3 invisible, twice int as (i * 2) virtual, fixed binary(4) default 'ab',
+              hidden int default 3 invisible, twice int as (i * 2) virtual, q binary(3) not null default 'a''',
+              must varchar(3) charset utf8mb4 not null default '😀', fixed binary(4) default 'ab',
               raw varbinary(4) not null default x'ff0061', smile varchar(3) charset utf8mb4 default '😀',
               unique (id, at));
             insert into t (y, i, u, at, id, f, d, z, p, e, s, c) values
@@ -47,8 +48,8 @@ public abstract partial class BinlogTests
         var fields = (await AssertSnapshotEqualsBinlogAsync(database)).Schema!.Fields[0].Schema.Fields;
 
         Assert.Equal(
-            ["ab\0\0"u8.ToArray(), new byte[] { 0xff, 0, 0x61 }, "😀"],
-            fields.TakeLast(3).Select(f => f.Schema.Default));
+            ["a'\0"u8.ToArray(), "😀", "ab\0\0"u8.ToArray(), new byte[] { 0xff, 0, 0x61 }, "😀"],
+            fields.TakeLast(5).Select(field => field.Schema.Default));
     }
 
     [Theory]
@@ -173,7 +174,7 @@ public abstract partial class BinlogTests
     protected static IEnumerable<string> Created(int first, int last) =>
         Enumerable.Range(first, last - first + 1).Select(id => $"c {id}");
 
-    protected static async Task<string[]> ReadWithKillsAsync(SourceTaskDriver driver, params int[] counts) =>
+    protected static async Task<List<string>> ReadWithKillsAsync(SourceTaskDriver driver, params int[] counts) =>
         [.. (await driver.ReadWithKillsAsync(counts)).Select(record => record.Describe())];
 
     protected static Task<SourceTaskDriver> StartAsync(TestDatabase database, params (string, string)[] configs) =>

@@ -37,10 +37,10 @@ public sealed class MySqlBinlogTests(DatabaseServers servers) : BinlogTests
         var database = await CreateAsync(Items);
         await using var driver = await StartAsync(database);
 
-        var status = (await database.RunAsync($"""
+        var status = string.Concat(await database.RunAsync($"""
             set gtid_next = '{assignment}', original_commit_timestamp = 1700000000123456; {Insert(2, 2)}
             flush binary logs; show binary log status
-            """))[0].Split('|');
+            """)).Split('|');
 
         var source = (await driver.ReadAsync(2))[1].Value.Value["source"];
         Assert.Equal(1700000000123456, source["ts_us"].AsInt64());
@@ -52,7 +52,26 @@ public sealed class MySqlBinlogTests(DatabaseServers servers) : BinlogTests
         await using var adopted = await StartAtAsync(database, offset);
         await database.RunAsync(Insert(3, 3));
         var gtids = (await adopted.ReadAsync(1))[0].SourceOffset!["gtids"];
-        Assert.Equal([status[4]], await database.RunAsync($"select gtid_subtract('{gtids}', '')"));
+        Assert.Equal(status[4], string.Concat(await database.RunAsync($"select gtid_subtract('{gtids}', '')")));
+    }
+
+    [Fact]
+    public async Task Delivered_transactions_are_skipped_where_another_server_has_them_in_another_order()
+    {
+        const string Source = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
+        var database = await CreateAsync(Items);
+        var earlier = string.Concat(await database.RunAsync("select @@gtid_executed"));
+        await database.RunAsync($"""
+            set gtid_next = '{Source}:3'; {Insert(6, 7)} set gtid_next = '{Source}:1'; {Insert(2, 2)}
+            set gtid_next = '{Source}:2'; {Insert(3, 5)}
+            """);
+        var offset = new OffsetMap(("file", "other.000001"), ("pos", 4), ("binlog_server_id", 9),
+            ("gtids", $"{earlier},{Source}:1"), ("event_gtid", $"{Source}:2"),
+            ("event_table", $"{database.Name}.items"), ("event_table_row", 1), ("event_step", 1));
+
+        await using var driver = await StartAtAsync(database, offset);
+
+        Assert.Equal(["c 6", "c 7", "c 4", "c 5"], await ReadWithKillsAsync(driver, 1, 1, 1, 1));
     }
 
     [Fact]
