@@ -7,8 +7,8 @@ namespace Platform.Connectors.ChangeCapture.MySql;
 /// <summary>Takes a snapshot if one is needed, and then reads the binlog as a replica does.</summary>
 internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings settings) : ChangeCaptureTask(context)
 {
-    // The server closes a connection that is idle for wait_timeout, and the SQL connection is needed only after DDL.
-    private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(30);
+    // The check of the binlog's end also keeps the SQL connection from reaching wait_timeout.
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(3);
 
     private readonly MySqlEndpoint _endpoint = new(context.Plugin);
 
@@ -49,7 +49,7 @@ internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings setti
             new MySqlChunkReader(connection, server, catalog, Time) { Streaming = (stream, position, tables) });
         try
         {
-            await StreamAsync(connection, stream, signals, events, server.IsMariaDb, cancellation);
+            await StreamAsync(connection, stream, signals, events, server, cancellation);
         }
         catch (UnreadableBinlogException error)
         {
@@ -81,13 +81,13 @@ internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings setti
     }
 
     private async Task StreamAsync(MySqlConnection connection, BinlogStream stream, SignalProcessor signals,
-        EventWriter events, bool isMariaDb, CancellationToken cancellation)
+        EventWriter events, BinlogServer server, CancellationToken cancellation)
     {
         var heartbeats = new Heartbeats(settings, events, connection);
         await using var binlog = new BinlogConnection(_endpoint, Time);
         var replicaId = Context.Config.Get(MySqlKeys.ServerId);
-        await binlog.OpenAsync(replicaId, stream.End, heartbeats.CheckInterval, isMariaDb, cancellation);
-        var pingedAt = Time.GetTimestamp();
+        await binlog.OpenAsync(replicaId, stream.End, heartbeats.CheckInterval, server.IsMariaDb, cancellation);
+        var checkedAt = Time.GetTimestamp();
         while (await binlog.ReadEventAsync() is { } bytes)
         {
             await stream.AddAsync(bytes, cancellation);
@@ -99,10 +99,12 @@ internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings setti
                 await heartbeats.BeatIfDueAsync(cancellation);
             }
             while (await signals.StepAsync(cancellation));
-            if (Time.GetElapsedTime(pingedAt) < PingInterval)
+            if (Time.GetElapsedTime(checkedAt) < CheckInterval)
                 continue;
-            await connection.ExecuteAsync("DO 0", cancellation);
-            pingedAt = Time.GetTimestamp();
+            // After a reset, the server keeps sending heartbeats until the new binlog has outgrown the old one.
+            if ((await server.ReadStatusAsync(cancellation)).End.Order < stream.End.Order)
+                throw new UnreadableBinlogException($"The binlog was reset at {stream.End}. Restart the task.");
+            checkedAt = Time.GetTimestamp();
         }
     }
 }

@@ -45,6 +45,20 @@ public sealed class MariaDbBinlogTests(DatabaseServers servers) : BinlogTests
         """));
 
     [Fact]
+    public async Task A_reset_of_the_binlog_fails_a_running_task()
+    {
+        var database = await CreateAsync(Items);
+        await using var driver = await StartAsync(database);
+        await database.RunAsync(Insert(2, 2));
+        await driver.ReadAsync(2);
+
+        await database.RunAsync(ResetBinlog);
+
+        var error = await Assert.ThrowsAsync<ConnectException>(() => driver.ReadAsync(1));
+        Assert.Contains("purged or reset", error.Message);
+    }
+
+    [Fact]
     public async Task An_encrypted_binlog_is_read_from_the_start_of_a_file_and_from_within_it()
     {
         var keys = Path.GetTempFileName();
