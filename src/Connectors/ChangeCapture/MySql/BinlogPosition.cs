@@ -59,7 +59,7 @@ internal sealed class BinlogPosition : ILogPosition
     /// <summary>The offset that has only the start of the current transaction.</summary>
     public OffsetMap Offset => new(_shared, [(MySqlOffset.Seconds, Micros / SqlTime.MicrosPerSecond)]);
 
-    /// <summary>Whether the offset lies within the next transaction.</summary>
+    /// <summary>Whether the offset is within the next transaction.</summary>
     public bool IsResuming => _delivered is not null;
 
     /// <summary>Whether the next transaction was delivered from another server.</summary>

@@ -13,7 +13,7 @@ internal sealed class BinlogPrefix
         Gtids = purged;
     }
 
-    /// <summary>The position, or the start of the transaction that it lies in.</summary>
+    /// <summary>The position, or the start of the transaction that contains it.</summary>
     public BinlogCoordinates Start { get; private set; }
 
     /// <summary>The transactions before <see cref="Start"/>.</summary>
@@ -22,7 +22,7 @@ internal sealed class BinlogPrefix
     /// <summary>The transaction at <see cref="Start"/>, if the server has written one.</summary>
     public Gtid? Next { get; private set; }
 
-    /// <summary>Whether the position lies between two events.</summary>
+    /// <summary>Whether the position is between two events.</summary>
     public bool IsBoundary { get; private set; }
 
     public static async Task<BinlogPrefix> ReadAsync(
