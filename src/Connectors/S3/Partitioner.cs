@@ -70,6 +70,13 @@ internal sealed class Partitioner
 
     public bool UsesWallclock { get; }
 
+    public static IEnumerable<string> Warnings(Config config) =>
+    [
+        .. S3Keys.WarnUnless(config, config.Get(Class) == "Field", "FieldPartitioner", FieldNames),
+        .. S3Keys.WarnUnless(config, config.Get(Class) == "TimeBased", "TimeBasedPartitioner", PathFormat, DurationMs),
+        .. S3Keys.WarnUnless(config, config.Get(Extractor) == "RecordField", "RecordField", TimeField),
+    ];
+
     public string DirectoryOf(SinkRecord record, long wallclockMs)
     {
         if (_fields.Count > 0)
@@ -86,7 +93,11 @@ internal sealed class Partitioner
     public bool HasMoved(long fromMs, long toMs) =>
         UsesWallclock && _path is not null && ObjectPaths.PeriodOf(fromMs, _durationMs, _zone) != ObjectPaths.PeriodOf(toMs, _durationMs, _zone);
 
-    public long TimeOf(SinkRecord record)
+    /// <summary>Returns null for a tombstone if the time is a field of the value.</summary>
+    public long? RotationTimeOf(SinkRecord record) =>
+        _timePath is not null && record.Value.Value.IsNull ? null : TimeOf(record);
+
+    private long TimeOf(SinkRecord record)
     {
         if (_timePath is null)
             return ObjectPaths.TimestampOf(record);
