@@ -196,7 +196,7 @@ internal sealed class IncrementalSnapshot(CaptureSettings settings, EventWriter 
         EndTable();
         if (scan.Repeats)
             Add(scan.HasMutableOrder ? request with { SurrogateKey = null } : request);
-        else
+        else if (settings.Plugin.Logger.IsEnabled(LogLevel.Information))
             settings.Plugin.Logger.LogInformation("The incremental snapshot of {Table} is complete", request.Table);
         Publish();
         events.Checkpoint(events.Position);

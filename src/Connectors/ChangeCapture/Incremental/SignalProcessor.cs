@@ -100,8 +100,9 @@ internal sealed class SignalProcessor : IAsyncDisposable
                 break;
             case Signal.Log:
                 var message = signal.Message ?? throw new FormatException("A log signal needs a message");
-                _settings.Plugin.Logger.LogInformation("{Message}",
-                    message.Replace("{}", _events.Position.ToString(), StringComparison.Ordinal));
+                message = message.Replace("{}", _events.Position.ToString(), StringComparison.Ordinal);
+                if (_settings.Plugin.Logger.IsEnabled(LogLevel.Information))
+                    _settings.Plugin.Logger.LogInformation("{Message}", message);
                 break;
         }
     }
