@@ -1,3 +1,6 @@
+using MySqlConnector;
+using Platform.Connectors.ChangeCapture.Incremental;
+
 namespace Platform.Connectors.ChangeCapture.MySql;
 
 /// <summary>Captures the changes of a MySQL or MariaDB server from its binlog. The two classes differ only in the names in their records.</summary>
@@ -13,7 +16,35 @@ public abstract class BinlogConnector : ChangeCaptureConnector
 
     public override SourceTask CreateTask(SourceTaskContext context) => new MySqlTask(context, ReadSettings(context.Plugin));
 
-    private protected override void CheckOffset(OffsetMap offset) => _ = new MySqlOffset(offset).Start;
+    internal override IEnumerable<string> Warnings(Config config)
+    {
+        foreach (var warning in base.Warnings(config))
+            yield return warning;
+        if (config.Get(MySqlKeys.Locking) == "minimal_percona")
+            yield return $"{MySqlKeys.Locking.Name}=minimal_percona takes the locks of minimal, not a backup lock.";
+        var verifies = config.Get(MySqlKeys.SslMode) is MySqlSslMode.VerifyCA or MySqlSslMode.VerifyFull;
+        if (config.IsSet(MySqlKeys.TrustStore) && !verifies)
+            yield return $"{MySqlKeys.TrustStore.Name} has no effect. Set {MySqlKeys.SslMode.Name}=verify_identity.";
+    }
+
+    private protected override void CheckOffset(OffsetMap offset)
+    {
+        var parsed = new MySqlOffset(offset);
+        _ = parsed.Start;
+        parsed.ReadGtids();
+    }
+
+    private protected override async Task<string> CheckSnapshotAsync(
+        PluginContext context, Signal signal, CancellationToken cancellation)
+    {
+        var endpoint = new MySqlEndpoint(context);
+        await using var connection = await endpoint.ConnectAsync(cancellation);
+        var catalog = new MySqlCatalog(connection, ReadSettings(context));
+        var variables = await catalog.ReadVariablesAsync(cancellation);
+        var server = new BinlogServer(connection, endpoint, variables, context.Time);
+        var reader = new MySqlChunkReader(connection, server, catalog, context.Time);
+        return await SignalCheck.RunAsync(signal, reader, cancellation);
+    }
 
     private protected override async Task CheckAsync(PluginContext context, CancellationToken cancellation)
     {
