@@ -22,6 +22,7 @@ REQUIREMENTS = {
     "namespace": (shutil.which("unshare") and shutil.which("ip"), "the packages util-linux and iproute2"),
     "librdkafka": (importlib.util.find_spec("confluent_kafka"), "the package python3-confluent-kafka"),
     "kcat": (shutil.which("kcat"), "the package kcat"),
+    "jq": (shutil.which("jq"), "the package jq"),
     "wrk": (shutil.which("wrk"), "the package wrk"),
     "gcc": (shutil.which("gcc"), "the package gcc"),
     "postgres": (POSTGRES, "the package postgresql"),

@@ -1,5 +1,6 @@
 using Platform.Cluster.Configuration;
 using Platform.Sql.Engine;
+using Platform.Sql.Planning.Bounded;
 using Platform.Sql.Server;
 
 namespace Platform.Hosting;
@@ -23,9 +24,13 @@ internal static partial class HttpConfigs
         public ConfigKey<int> MaxPushQueries { get; } = group.Int("ksql.max.push.queries", SqlEngineOptions.DefaultMaxClientQueries,
             "Maximum number of push queries, pull queries over streams and PRINT statements that run at the same time.", min: 0);
 
+        public ConfigKey<long> TotalQueryMemory { get; } = group.Long(QueryMemory.ServerConfig, 0,
+            "Memory of all bounded queries together. 0 means a quarter of the heap limit.", min: 0);
+
         public ConfigKey<bool> LogsRecords { get; } = group.Boolean("ksql.logging.processing.rows.include", false,
             "Include the first 4 KB of each undecodable record in the processing log.");
 
-        public IReadOnlyList<ConfigKey> All => [Port, ServiceId, StateDirectory, Properties, MaxPushQueries, LogsRecords];
+        public IReadOnlyList<ConfigKey> All =>
+            [Port, ServiceId, StateDirectory, Properties, MaxPushQueries, TotalQueryMemory, LogsRecords];
     }
 }

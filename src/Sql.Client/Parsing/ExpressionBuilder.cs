@@ -194,7 +194,10 @@ internal sealed class ExpressionBuilder(TypeBuilder types)
         var name = context.word().Name().ToUpperInvariant();
         if (context.STAR() is not null && name != "COUNT")
             throw new SqlException($"Only COUNT accepts *. Pass a column or an expression to {name}.", context.STAR().Symbol.Position());
-        return new FunctionCall(name, Array.ConvertAll(context.argument(), Of));
+        return new FunctionCall(name, Array.ConvertAll(context.argument(), Of))
+        {
+            IsDistinct = context.DISTINCT() is not null,
+        };
     }
 
     private Expression Of(ArgumentContext context)

@@ -14,6 +14,7 @@ internal sealed class QueryBuilder(ExpressionBuilder expressions)
         GroupBy = expressions.BuildKeys(context.groupBy),
         PartitionBy = expressions.BuildKeys(context.partitionBy),
         Having = context.having is null ? null : expressions.Build(context.having),
+        OrderBy = Array.ConvertAll(context.sortKey(), SortKeyOf),
         Emit = EmitOf(context),
         Limit = context.INTEGER()?.Symbol.Int32(),
         Position = context.Position(),
@@ -28,7 +29,15 @@ internal sealed class QueryBuilder(ExpressionBuilder expressions)
 
     private static string? AliasOf(AliasContext? context) => context?.name()?.Name() ?? context?.word().Name();
 
-    private static SourceReference SourceOf(SourceContext context) => new(context.name().Name(), AliasOf(context.alias()), context.Position());
+    private static SourceReference SourceOf(SourceContext context)
+    {
+        var written = context.Start.Type is STRING or QUOTED_IDENTIFIER ? context.Start.Unquoted() : context.Start.Text;
+        return new(context.name()?.Name() ?? written, AliasOf(context.alias()), context.Position())
+        {
+            Topic = written,
+            IsTopic = context.STRING() is not null,
+        };
+    }
 
     private static WindowClause WindowOf(WindowContext context)
     {
@@ -50,6 +59,9 @@ internal sealed class QueryBuilder(ExpressionBuilder expressions)
         var bounds = context.duration();
         return new WithinClause(Durations.Of(bounds[0]), Durations.Of(bounds[^1]), GraceOf(context.grace()));
     }
+
+    private OrderItem SortKeyOf(SortKeyContext context) =>
+        new(expressions.Build(context.expression()), context.DESC() is not null, context.FIRST() is not null);
 
     private SelectItem ItemOf(SelectItemContext context)
     {

@@ -16,6 +16,16 @@ internal static class Script
     public static bool IsComplete(string text) =>
         Tokens.Of(text, Tokens.Start).LastOrDefault(static token => token.Type != TokenConstants.EOF) is null or { Type: SqlLexer.SEMICOLON };
 
+    /// <summary>The path in <c>RUN SCRIPT 'path';</c>, which a client runs itself. Null for other text.</summary>
+    public static string? FileToRun(ScriptPart part, IReadOnlyDictionary<string, string> variables)
+    {
+        var tokens = Tokens.Of(Variables.Replace(part, variables), part.Position).ToList();
+        if (tokens is not [var verb, var noun, { Type: SqlLexer.STRING } path, { Type: SqlLexer.SEMICOLON }, _])
+            return null;
+        var isRunScript = $"{verb.Text} {noun.Text}".Equals("RUN SCRIPT", StringComparison.OrdinalIgnoreCase);
+        return isRunScript && path.Unquoted().Length > 0 ? path.Unquoted() : null;
+    }
+
     /// <summary>
     /// Splits a script at the semicolons outside strings, names and comments, and leaves out empty statements.
     /// Text after the last semicolon is a part too, so that parsing it reports what is missing.

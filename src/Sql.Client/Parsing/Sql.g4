@@ -67,21 +67,24 @@ resource: STRING | name (('-' | '.') (name | INTEGER))*;
 
 query
     : SELECT selectItem (',' selectItem)* FROM source join* (WINDOW window)? (WHERE where=expression)?
-      (GROUP BY groupBy=keys)? (PARTITION BY partitionBy=keys)? (HAVING having=expression)? (EMIT (CHANGES | FINAL))? (LIMIT INTEGER)?
+      (GROUP BY groupBy=keys)? (PARTITION BY partitionBy=keys)? (HAVING having=expression)?
+      (ORDER BY sortKey (',' sortKey)*)? (EMIT (CHANGES | FINAL))? (LIMIT INTEGER)?
     ;
 
 selectItem: (name '.')? STAR | expression (ARROW STAR | alias)?;
 
 alias: AS name | word;
 
-source: name alias?;
+sortKey: expression (ASC | DESC)? (NULLS (FIRST | LAST))?;
+// Tokens.JoinTopicNames makes one name of a topic with dots and dashes.
+source: (name | STRING) alias?;
 
 join: (INNER | (LEFT | RIGHT | FULL) OUTER?)? JOIN source within? ON expression;
 
 within: WITHIN (duration | '(' duration ',' duration ')') grace?;
 
 window
-    : IDENTIFIER? (TUMBLING '(' SIZE size=duration | HOPPING '(' SIZE size=duration ',' ADVANCE BY advance=duration | SESSION '(' size=duration)
+    : word? (TUMBLING '(' SIZE size=duration | HOPPING '(' SIZE size=duration ',' ADVANCE BY advance=duration | SESSION '(' size=duration)
       (',' RETENTION retention=duration)? (',' grace)? ')'
     ;
 
@@ -125,7 +128,7 @@ primary
     | ARRAY '[' expressions? ']'                                                # array
     | MAP '(' (expression ':=' expression (',' expression ':=' expression)*)? ')' # map
     | STRUCT '(' (name ':=' expression (',' name ':=' expression)*)? ')'        # struct
-    | word '(' (STAR | argument (',' argument)*)? ')'                           # call
+    | word '(' (STAR | DISTINCT? argument (',' argument)*)? ')'                 # call
     | name ('.' name)?                                                          # reference
     // Only GROUP BY and PARTITION BY accept several expressions in parentheses.
     | '(' expressions ')'                                                       # parenthesized
@@ -146,7 +149,7 @@ word
     | EXPLAIN | EXTENDED | FINAL | FUNCTION | FUNCTIONS | GRACE | HEADER | HEADERS | HOPPING | ID | IF | INTERVAL | KEY | LIST | PAUSE | PERIOD | PLUGINS
     | PRIMARY | PRINT | PROPERTIES | QUERIES | REPLACE | RESUME | RETENTION | SAMPLE | SCHEMA | SESSION | SET | SHOW | SINK | SIZE | SOURCE | STREAM
     | STREAMS | SUBJECT | TABLE | TABLES | TERMINATE | TIMEOUT | TOPIC | TOPICS | TUMBLING | TYPE | TYPES | UNDEFINE | UNSET | VALUES | VARIABLES
-    | REBUILD
+    | ASC | DESC | FIRST | LAST | NULLS | ORDER | REBUILD
     ;
 
 ADD: 'ADD';
@@ -156,6 +159,7 @@ ALTER: 'ALTER';
 AND: 'AND';
 ARRAY: 'ARRAY';
 AS: 'AS';
+ASC: 'ASC';
 ASSERT: 'ASSERT';
 BEGINNING: 'BEGINNING';
 BETWEEN: 'BETWEEN';
@@ -169,6 +173,7 @@ CONNECTORS: 'CONNECTORS';
 CREATE: 'CREATE';
 DEFINE: 'DEFINE';
 DELETE: 'DELETE';
+DESC: 'DESC';
 DESCRIBE: 'DESCRIBE';
 DISTINCT: 'DISTINCT';
 DROP: 'DROP';
@@ -181,6 +186,7 @@ EXPLAIN: 'EXPLAIN';
 EXTENDED: 'EXTENDED';
 FALSE: 'FALSE';
 FINAL: 'FINAL';
+FIRST: 'FIRST';
 FROM: 'FROM';
 FULL: 'FULL';
 FUNCTION: 'FUNCTION';
@@ -201,6 +207,7 @@ INTO: 'INTO';
 IS: 'IS';
 JOIN: 'JOIN';
 KEY: 'KEY';
+LAST: 'LAST';
 LEFT: 'LEFT';
 LIKE: 'LIKE';
 LIMIT: 'LIMIT';
@@ -208,8 +215,10 @@ LIST: 'LIST';
 MAP: 'MAP';
 NOT: 'NOT';
 NULL: 'NULL';
+NULLS: 'NULLS';
 ON: 'ON';
 OR: 'OR';
+ORDER: 'ORDER';
 OUTER: 'OUTER';
 PARTITION: 'PARTITION';
 PAUSE: 'PAUSE';

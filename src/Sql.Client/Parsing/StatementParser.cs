@@ -40,6 +40,7 @@ internal static class StatementParser
         var tokens = Tokens.Of(text, start).ToList();
         if (tokens.Count > ParserLimits.MaxTokens)
             throw new SqlException($"The statement has more than the limit of {ParserLimits.MaxTokens} words and symbols. Split it into several.", start);
+        Tokens.JoinTopicNames(tokens);
         Tokens.MarkArrayNames(tokens);
         try
         {

@@ -93,7 +93,8 @@ internal static class SyntaxErrors
         if (ReservedWords.All.Contains(word) && expected.Any(IsName) && !expected.Any(next => next.TokenType == SqlLexer.SEMICOLON))
             return $" {word} is a reserved word. To use it as a name, write `{word}`.";
         if (found.Type is SqlLexer.WINDOW or SqlLexer.WHERE or SqlLexer.GROUP or SqlLexer.PARTITION or SqlLexer.HAVING or SqlLexer.EMIT)
-            return " The order of the clauses is FROM, JOIN, WINDOW, WHERE, GROUP BY, PARTITION BY, HAVING, EMIT, LIMIT.";
+            return " The order of the clauses is FROM, JOIN, WINDOW, WHERE, GROUP BY, PARTITION BY, HAVING, "
+                + "ORDER BY, EMIT, LIMIT.";
         return "";
     }
 

@@ -38,6 +38,32 @@ internal static class Tokens
         }
     }
 
+    /// <summary>Makes one name of a topic such as <c>orders-in.2</c> after FROM, whatever its parts are.</summary>
+    public static void JoinTopicNames(List<IToken> tokens)
+    {
+        static bool IsPart(IToken token) =>
+            token.Text.All(static character => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-');
+
+        for (var first = 2; first < tokens.Count; first++)
+        {
+            var followsFrom = tokens[first - 1].Type == SqlLexer.FROM && tokens[first - 2].Type != SqlLexer.DISTINCT;
+            if (!followsFrom || !IsPart(tokens[first]))
+                continue;
+            var end = first + 1;
+            while (IsPart(tokens[end]) && tokens[end].StartIndex == tokens[end - 1].StopIndex + 1)
+                end++;
+            if (end == first + 1)
+                continue;
+            tokens[first] = new CommonToken(tokens[first])
+            {
+                Type = SqlLexer.IDENTIFIER,
+                Text = string.Concat(tokens[first..end].Select(static token => token.Text)),
+                StopIndex = tokens[end - 1].StopIndex,
+            };
+            tokens.RemoveRange(first + 1, end - first - 1);
+        }
+    }
+
     public static TextPosition Position(this IToken token) => new(token.Line, token.Column + 1);
 
     public static TextPosition Position(this ParserRuleContext rule) => rule.Start.Position();

@@ -20,10 +20,11 @@ internal static class UnsupportedSyntax
 
     private static string? Explain(string word, IToken next, bool isFirst) => (word, next.Text.ToUpperInvariant()) switch
     {
-        ("ORDER", "BY") => "ORDER BY is not supported, because a stream has no end. Sort the rows in the client, or use TOPK.",
+        ("ORDER", "BY") =>
+            "ORDER BY belongs after WHERE, GROUP BY and HAVING, and before LIMIT, in a query without EMIT.",
         ("(", "SELECT") => "Subqueries are not supported. Create a stream or table from the inner query, and select from that.",
         ("WITH", _) when isFirst => "Common table expressions are not supported. Create a stream or table for each of them.",
-        ("DISTINCT", not "FROM") => "DISTINCT is not supported. Use GROUP BY, COUNT_DISTINCT or COLLECT_SET.",
+        ("DISTINCT", not "FROM") => "DISTINCT is not supported here. Use GROUP BY or COUNT(DISTINCT column).",
         ("UNION", "ALL" or "SELECT") => "UNION is not supported. Use INSERT INTO to write several queries to one stream.",
         ("OVER", "(") => "OVER is not supported. Use WINDOW with GROUP BY.",
         ("OFFSET", _) when next.Type == SqlLexer.INTEGER => "OFFSET is not supported. Use WHERE to select a range of keys.",
@@ -31,7 +32,8 @@ internal static class UnsupportedSyntax
         ("UPDATE", _) when isFirst => "UPDATE is not supported. Use INSERT INTO with the same primary key to replace a row of a table.",
         ("DELETE", _) when isFirst => "DELETE is not supported. Produce a record with the row's key and a null value to delete a row of a table.",
         ("ALTER", "SYSTEM") => "ALTER SYSTEM is not supported. Use SET, or change the server's configuration.",
-        ("RUN", "SCRIPT") => "RUN SCRIPT is not a statement of the server. Send the statements of the file instead.",
+        ("RUN", "SCRIPT") =>
+            "The server reads no files. Use RUN SCRIPT 'file' in platform sql, or run platform sql -f FILE.",
         ("MATERIALIZED", "VIEW") => "Use CREATE TABLE name AS SELECT to create a materialized view.",
         _ => null,
     };

@@ -69,7 +69,9 @@ internal sealed class SqlHttpClient
     public async Task ReadLinesAsync(string text, ClientSession session, Action<string> take, CancellationToken cancellation)
     {
         using var response = await SendAsync(
-            "query-stream?warnings=true", new { Sql = text, session.Properties, SessionVariables = session.Variables }, cancellation);
+            "query-stream?warnings=true&progress=true",
+            new { Sql = text, session.Properties, SessionVariables = session.Variables },
+            cancellation);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellation));
         while (await lines.ReadLineAsync(cancellation) is { } line)
             take(line);
@@ -78,7 +80,7 @@ internal sealed class SqlHttpClient
     /// <summary>Runs a SELECT. Each item has a header, a row, which may be a tombstone, or a finalMessage.</summary>
     public async IAsyncEnumerable<JsonObject> QueryAsync(string text, ClientSession session, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        using var response = await SendAsync("query?warnings=true", text, session, cancellation);
+        using var response = await SendAsync("query?warnings=true&progress=true", text, session, cancellation);
         var body = await response.Content.ReadAsStreamAsync(cancellation);
         await foreach (var item in JsonSerializer.DeserializeAsyncEnumerable<JsonObject>(body, EntityText.Json, cancellation))
             yield return item?["errorMessage"] is JsonObject error ? throw ErrorOf(error) : item ?? [];

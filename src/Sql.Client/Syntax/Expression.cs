@@ -71,6 +71,9 @@ internal sealed record MapConstructor(IReadOnlyList<KeyValuePair<Expression, Exp
 internal sealed record StructConstructor(IReadOnlyList<KeyValuePair<string, Expression>> Fields) : Expression;
 
 /// <summary>A call of a scalar, aggregate or table function. <c>COUNT(*)</c> has no arguments.</summary>
-internal sealed record FunctionCall(string Name, IReadOnlyList<Expression> Arguments) : Expression;
+internal sealed record FunctionCall(string Name, IReadOnlyList<Expression> Arguments) : Expression
+{
+    public bool IsDistinct { get; init; }
+}
 
 internal sealed record LambdaExpression(IReadOnlyList<string> Parameters, Expression Body) : Expression;

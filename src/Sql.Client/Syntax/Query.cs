@@ -24,6 +24,8 @@ internal sealed record Query(IReadOnlyList<SelectItem> Select, SourceReference F
 
     public Expression? Having { get; init; }
 
+    public IReadOnlyList<OrderItem> OrderBy { get; init; } = [];
+
     public EmitMode Emit { get; init; }
 
     public int? Limit { get; init; }
@@ -41,7 +43,16 @@ internal sealed record SelectAll(string? Source, TextPosition Position) : Select
 /// <summary><c>struct-&gt;*</c>.</summary>
 internal sealed record SelectFields(Expression Struct, TextPosition Position) : SelectItem(Position);
 
-internal sealed record SourceReference(string Name, string? Alias, TextPosition Position);
+internal sealed record OrderItem(Expression Expression, bool IsDescending, bool HasNullsFirst);
+
+internal sealed record SourceReference(string Name, string? Alias, TextPosition Position)
+{
+    /// <summary>The name in the case in which it was written. It names a topic if no stream or table has it.</summary>
+    public string Topic { get; init; } = Name;
+
+    /// <summary>Whether the name is in single quotes, so that it always names a topic.</summary>
+    public bool IsTopic { get; init; }
+}
 
 internal enum JoinType
 {

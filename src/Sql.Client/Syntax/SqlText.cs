@@ -126,7 +126,8 @@ internal static class SqlText
             case FunctionCall { Name: "COUNT", Arguments: [] }:
                 return text.Append("COUNT(*)");
             case FunctionCall call:
-                return AppendList(text.Append(Name(call.Name)).Append('('), call.Arguments).Append(')');
+                text.Append(Name(call.Name)).Append(call.IsDistinct ? "(DISTINCT " : "(");
+                return AppendList(text, call.Arguments).Append(')');
             case LambdaExpression lambda:
                 return Append(text.Append('(').AppendJoin(", ", lambda.Parameters.Select(Name)).Append(") => "), lambda.Body, Precedence.Or);
             default:

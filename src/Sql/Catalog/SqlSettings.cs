@@ -59,6 +59,14 @@ internal sealed class SqlSettings
     public static readonly SqlSetting StreamPullEnabled =
         new SqlSetting("ksql.query.pull.stream.enabled", "true", "Whether a pull query may read a stream.").Boolean();
 
+    public static readonly SqlSetting QueryMemoryBytes =
+        new SqlSetting("sql.query.memory.bytes", "268435456", "The memory for the groups and rows of a bounded query.")
+            .Between(1, long.MaxValue);
+
+    public static readonly SqlSetting SampleRecords =
+        new SqlSetting("sql.query.sample.records", "10000", "The records from which a topic's columns are inferred.")
+            .Between(1, int.MaxValue);
+
     public static readonly SqlSetting ScalablePushEnabled =
         new SqlSetting("ksql.query.push.v2.enabled", "false", "Accepted for compatibility. Each push query reads its topics itself.").Boolean();
 
@@ -87,6 +95,7 @@ internal sealed class SqlSettings
         AutoOffsetReset, ProcessingGuarantee, CommitIntervalMs, CacheMaxBytes, StreamThreads, StandbyReplicas, MaxTaskIdleMs, CompressionType, ServiceId,
         OutputTopicPrefix, DefaultKeyFormat, DefaultValueFormat, WrapSingleValues, TableScanEnabled, RangeScanEnabled, StreamPullEnabled,
         ScalablePushEnabled, FailOnInvalidTimestamp, FailOnInvalidRecord, CollectListLimit, CollectSetLimit,
+        QueryMemoryBytes, SampleRecords,
     ];
 
     /// <summary>The values that were set, by canonical name.</summary>

@@ -1,11 +1,25 @@
 using System.Collections.Concurrent;
+using Platform.Client;
+using Platform.Streams.Runtime;
 
 namespace Platform.Sql.Engine;
 
 /// <summary>The push queries and other long reads that run on this server for a client.</summary>
-internal sealed class ClientQueries(int limit, CancellationToken shutdown)
+internal sealed class ClientQueries(SqlEngineOptions options, CancellationToken shutdown)
 {
+    private const int BufferBytes = 48 << 20;
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromMilliseconds(500);
+
     private readonly ConcurrentDictionary<string, Entry> _entries = new();
+
+    /// <summary>The fetched records and the state caches of push queries, stream pull queries and PRINT.</summary>
+    public BufferBudget Buffers { get; } = new(BufferBytes);
+
+    /// <summary>The groups, sorted rows and fetch buffers of bounded queries.</summary>
+    public BufferBudget BoundedMemory { get; } = new(
+        options.TotalQueryMemoryBytes > 0
+            ? options.TotalQueryMemoryBytes
+            : GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4);
 
     public bool IsShuttingDown => shutdown.IsCancellationRequested;
 
@@ -15,12 +29,22 @@ internal sealed class ClientQueries(int limit, CancellationToken shutdown)
     {
         lock (_entries)
         {
+            var limit = options.MaxClientQueries;
             if (_entries.Count >= limit)
                 throw new SqlServiceException(
                     SqlErrorCodes.TooManyQueries, $"This server already runs {limit} queries for clients. Close one, or raise ksql.max.push.queries.");
             var id = $"transient_{name}_{Random.Shared.NextInt64()}";
             return _entries[id] = new Entry(this, id, text, caller.Name, CancellationTokenSource.CreateLinkedTokenSource(aborted, shutdown));
         }
+    }
+
+    /// <summary>Waits for a write. If the client stalls, its query releases its share of the buffers.</summary>
+    public async Task WaitForClientAsync(Task write, Action releaseBuffers)
+    {
+        await Background.WhenEnded(write.WaitAsync(StallTimeout, options.Time));
+        if (!write.IsCompleted)
+            releaseBuffers();
+        await write;
     }
 
     /// <summary>Ends a query of the same caller. Returns false if there is none with this id.</summary>

@@ -1,4 +1,5 @@
 using Platform.Sql.Planning;
+using Platform.Sql.Remote;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Engine;
@@ -14,6 +15,9 @@ internal interface IResultSink
 
     /// <summary>ksqlDB's formats have no place for a warning, so only a client that asks for warnings gets it.</summary>
     Task WarnAsync(string message, CancellationToken cancellation) => Task.CompletedTask;
+
+    /// <summary>Like a warning, progress goes only to a client that asks for it.</summary>
+    Task ReportProgressAsync(QueryProgress progress, CancellationToken cancellation) => Task.CompletedTask;
 
     /// <summary>Ends a result. A pull query over a table has no final message.</summary>
     Task EndAsync(string? finalMessage, CancellationToken cancellation);

@@ -8,7 +8,7 @@ using Platform.Streams.Topologies;
 namespace Platform.Sql.Engine;
 
 /// <summary>Counts the input records of a stateful step that are not in the murmur2 partition of their key. Tasks on several threads share it.</summary>
-internal sealed class MisplacedKeys(QueryDefinition query, Action<string> onFirst)
+internal sealed class MisplacedKeys(IReadOnlyList<SourceDefinition> sources, Action<string> onFirst)
 {
     private long _count;
     private volatile string? _warning;
@@ -20,7 +20,7 @@ internal sealed class MisplacedKeys(QueryDefinition query, Action<string> onFirs
 
     public RecordObserver Watch(TopicPartition partition, int partitions)
     {
-        var windowBytes = KeyedRows.BinaryKeys(query.Sources.First(source => source.Topic == partition.Topic).Window).WindowBytes;
+        var windowBytes = KeyedRows.BinaryKeys(sources.First(source => source.Topic == partition.Topic).Window).WindowBytes;
         return (in RawRecord record) =>
         {
             if (record.Key is not { } key || key.Length < windowBytes)

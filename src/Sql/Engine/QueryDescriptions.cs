@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
+using Platform.Sql.Planning.Bounded;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
 
@@ -77,6 +78,11 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
                 ?? throw new SqlException($"No query has the id {id}. SHOW QUERIES lists the ids.", explain.Position), cancellation);
         }
         var statement = explain.Statement!;
+        if (statement is SelectStatement bounded && BoundedQuery.Handles(bounded.Query, state.Catalog))
+        {
+            await using var planner = new BoundedPlanner(engine, session, bounded.Query);
+            return await planner.ExplainAsync(statement.Text, cancellation);
+        }
         if (statement is SelectStatement select)
         {
             var query = QueryCompiler.Compile(select.Query, state.Catalog, session.Settings, static _ => { });

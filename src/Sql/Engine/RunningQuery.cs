@@ -29,7 +29,7 @@ internal sealed class RunningQuery : IAsyncDisposable
         _services = services;
         Definition = definition;
         Deployment = deployment;
-        _misplacedKeys = new(definition, warning =>
+        _misplacedKeys = new(definition.Sources, warning =>
         {
             services.Logger.KeysMisplaced(definition.Id, warning);
             services.ProcessingLog.Write(definition.Id, new ProcessingError(ProcessingErrorKind.Evaluation, "partitioning", warning));

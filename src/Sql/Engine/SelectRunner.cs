@@ -1,32 +1,24 @@
-using Platform.Client.Consuming;
+using Platform.Client;
 using Platform.Sql.Parsing;
 using Platform.Sql.Planning;
+using Platform.Sql.Planning.Bounded;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
-using Platform.Streams.Runtime;
 
 namespace Platform.Sql.Engine;
 
 /// <summary>Runs one SELECT or PRINT for a client. Topics are read as the caller, so the caller's ACLs apply.</summary>
 internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
 {
-    private const int RowsPerBatch = 500;
-    private const string LimitReached = "Limit Reached";
-    private const string Completed = "Query Completed";
-
-    private string _queryId = $"query_{Random.Shared.NextInt64()}";
+    private readonly QueryNotices _notices = new(engine.Services);
 
     public async Task RunAsync(string sql, IResultSink sink, RemotePull remote, CancellationToken cancellation)
     {
         var statement = await ParseAsync(sql, cancellation);
-        var query = statement is SelectStatement select ? await CompileAsync(select, cancellation) : null;
-        if (query is TablePullQuery pull)
-        {
-            await PullAsync(pull, sink, remote, cancellation);
-            return;
-        }
         // The query ends before its last message is sent, because a client that has stopped reading would keep it counted against the limit.
-        var finalMessage = await RunUntilClosedAsync(statement, query as StreamingQuery, sink, cancellation);
+        var finalMessage = statement is SelectStatement select
+            ? await SelectAsync(select, sink, remote, cancellation)
+            : await PrintAsync((PrintTopic)statement, sink, cancellation);
         await sink.EndAsync(finalMessage, cancellation);
     }
 
@@ -36,27 +28,71 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
             ? new TablePull(engine, pull).ReadLocal(partitions)
             : throw new SqlException("Only a pull query over a table can be limited to partitions.");
 
-    // Returns the final message. A PRINT has no query.
-    private async Task<string?> RunUntilClosedAsync(Statement statement, StreamingQuery? query, IResultSink sink, CancellationToken cancellation)
+    // This and the following methods return the final message.
+    private async Task<string?> SelectAsync(
+        SelectStatement select, IResultSink sink, RemotePull remote, CancellationToken cancellation)
     {
-        using var entry = engine.ClientQueries.Add(query?.Plan.Sources[0].Name ?? "PRINT", statement.Text, session.Caller, cancellation);
-        _queryId = entry.Id;
+        if (BoundedQuery.Handles(select.Query, engine.Commands.State.Catalog))
+            return await ScanAsync(select, sink, cancellation);
+        var query = await CompileAsync(select, cancellation);
+        if (query is TablePullQuery pull)
+        {
+            await PullAsync(pull, sink, remote, cancellation);
+            return null;
+        }
+        var run = new StreamingRun(engine, session, (StreamingQuery)query, _notices);
+        return await RunUntilClosedAsync(
+            select, query.Plan.Topics, mustComplete: false,
+            async closing => await run.RunAsync(sink, closing), cancellation);
+    }
+
+    private async Task<string?> ScanAsync(SelectStatement select, IResultSink sink, CancellationToken cancellation)
+    {
+        await using var planner = new BoundedPlanner(engine, session, select.Query);
+        return await RunUntilClosedAsync(select, [planner.Topic], mustComplete: true, async closing =>
+        {
+            var plan = await planner.PlanAsync(new(_notices.OnError), closing);
+            using var run = new BoundedRun(engine.Services, plan, _notices);
+            return await run.RunAsync(planner.Fetcher, sink, closing);
+        }, cancellation);
+    }
+
+    private Task<string?> PrintAsync(PrintTopic print, IResultSink sink, CancellationToken cancellation) =>
+        RunUntilClosedAsync(print, [print.Topic], mustComplete: false, async closing =>
+        {
+            var printer = new TopicPrinter(engine.Services.Registry, session.Caller, engine.ClientQueries);
+            await printer.RunAsync(print, sink, closing);
+            return null;
+        }, cancellation);
+
+    private async Task<string?> RunUntilClosedAsync(
+        Statement statement, IReadOnlyList<string> topics, bool mustComplete,
+        Func<CancellationToken, Task<string?>> run, CancellationToken cancellation)
+    {
+        var source = (statement as SelectStatement)?.Query.From.Name ?? "PRINT";
+        // TERMINATE takes the id without quotes.
+        var name = source.Replace('.', '_').Replace('-', '_');
+        using var entry = engine.ClientQueries.Add(name, statement.Text, session.Caller, cancellation);
+        _notices.QueryId = entry.Id;
         var closing = entry.Closing.Token;
-        string[] topics = query is null ? [((PrintTopic)statement).Topic] : [.. query.Plan.Topics.Distinct()];
         await using var watch = new DeletedTopicWatch(session.Caller.Admin, topics, engine.Services.Options.Time, entry.Closing);
         try
         {
-            if (query is not null)
-                return await StreamAsync(query, sink, closing);
-            await new TopicPrinter(engine.Services.Registry, session.Caller).RunAsync((PrintTopic)statement, sink, closing);
-            return null;
+            return await run(closing);
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.UnknownTopicOrPartition && topics is [var only])
+        {
+            throw TopicSnapshot.Deleted(only);
         }
         catch (OperationCanceledException) when (closing.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
             if (watch.Deleted is { } topic)
-                throw new SqlException($"The topic '{topic}' was deleted while the query was reading it.");
+                throw TopicSnapshot.Deleted(topic);
             if (engine.ClientQueries.IsShuttingDown)
                 throw new SqlServiceException(SqlErrorCodes.Unavailable, "The SQL server is shutting down. Run the query again later, or on another server.");
+            // In a format without a final message, the rows so far would look like the whole result.
+            if (mustComplete)
+                throw new SqlException("The query was terminated before its result was complete.");
             return "Query Terminated";
         }
     }
@@ -78,63 +114,29 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
 
     private async Task<ClientQuery> CompileAsync(SelectStatement select, CancellationToken cancellation)
     {
-        var query = QueryCompiler.Compile(select.Query, engine.Commands.State.Catalog, session.Settings, error =>
-            engine.Services.ProcessingLog.Write(_queryId, error));
+        var query = QueryCompiler.Compile(
+            select.Query, engine.Commands.State.Catalog, session.Settings, _notices.OnError);
         await session.Caller.RequireAsync(AclOperation.Read, query.Plan.Topics, cancellation);
         return query;
     }
 
     private async Task PullAsync(TablePullQuery query, IResultSink sink, RemotePull remote, CancellationToken cancellation)
     {
-        await using var batches = new TablePull(engine, query).ReadAsync(remote, cancellation).Take(query.Limit ?? int.MaxValue)
-            .Select(static row => new ResultRow(row, IsTombstone: false)).Chunk(RowsPerBatch).GetAsyncEnumerator(cancellation);
-        // The first batch is read before the header is sent, so most failures can still be an HTTP error.
-        var hasBatch = await batches.MoveNextAsync();
-        await sink.BeginAsync(_queryId, query.Columns, cancellation);
-        for (; hasBatch; hasBatch = await batches.MoveNextAsync())
-            await sink.WriteAsync(batches.Current, cancellation);
-        await sink.EndAsync(finalMessage: null, cancellation);
-    }
+        using var results = new ResultQueue(engine.Services.State, query.Limit);
+        await using var rows = new TablePull(engine, query).ReadAsync(remote, cancellation)
+            .GetAsyncEnumerator(cancellation);
 
-    // Returns the final message.
-    private async Task<string> StreamAsync(StreamingQuery query, IResultSink sink, CancellationToken cancellation)
-    {
-        var services = engine.Services;
-        await StatementPlanner.CheckTopicsAsync(query.Plan, new CallerCluster(session.Caller, services.Registry), cancellation);
-        var rows = new List<ResultRow>();
-        var remaining = query.Limit ?? long.MaxValue;
-        var topology = query.BuildTopology($"transient-{Guid.NewGuid()}", services.Registry, row =>
+        async Task<List<ResultRow>?> ReadPageAsync()
         {
-            if (rows.Count < remaining)
-                rows.Add(row);
-        });
-        var skipped = new SkippedRecordNotice(services.Options.ServiceId);
-        var options = services.StreamsOptionsOf(session.Settings) with
-        {
-            Client = session.Caller.Client,
-            OnSkippedRecord = record =>
-            {
-                skipped.Add(record);
-                services.ProcessingLog.Write(_queryId, record);
-            },
-        };
-        await using var run = new TransientRun(topology, query.IsPull ? options with { AutoOffsetReset = AutoOffsetReset.Earliest } : options, services.State)
-        {
-            IsBounded = query.IsPull,
-        };
-        await run.OpenAsync(cancellation);
-        await sink.BeginAsync(_queryId, query.Columns, cancellation);
-        while (remaining > 0)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            if (!await run.StepAsync(cancellation))
-                return skipped.AppendTo(Completed);
-            await skipped.WarnAsync(sink, cancellation);
-            if (rows.Count > 0)
-                await sink.WriteAsync(rows, cancellation);
-            remaining -= rows.Count;
-            rows.Clear();
+            while (!results.IsFull && await rows.MoveNextAsync())
+                results.Add(rows.Current);
+            return results.TakePage();
         }
-        return LimitReached;
+
+        // The first page is read before the header is sent, so most failures can still be an HTTP error.
+        var page = await ReadPageAsync();
+        await sink.BeginAsync(_notices.QueryId, query.Columns, cancellation);
+        for (; page is not null; page = await ReadPageAsync())
+            await sink.WriteAsync(page, cancellation);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class SqlEngine : IAsyncDisposable
         Commands = new CommandLog(options, admin, logger, OnChange);
         Servers = new ServerList(options, admin, logger, OnChange);
         Supervisor = new QuerySupervisor(Services, Servers, () => Commands.State);
-        ClientQueries = new ClientQueries(options.MaxClientQueries, _stop.Token);
+        ClientQueries = new ClientQueries(options, _stop.Token);
         _metrics = new QueryMetrics(() => Supervisor.Running);
     }
 

@@ -7,11 +7,13 @@ using Platform.Serialization.Mapping;
 using Platform.Serialization.Registry;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
+using Platform.Streams.Records;
+using Platform.Streams.Runtime;
 
 namespace Platform.Sql.Engine;
 
 /// <summary>Runs PRINT. It shows data with a registered schema as JSON, text as it is, and anything else in hexadecimal.</summary>
-internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller caller)
+internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller caller, ClientQueries queries)
 {
     // Anyone who can produce can put any schema id into a record, and its JSON would reveal the fields of that schema.
     private readonly SchemaRegistryClient? _restricted = CallerSchemas.Restrict(registry, caller);
@@ -22,24 +24,35 @@ internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller cal
         var topic = await new CallerCluster(caller, registry: null).DescribeTopicAsync(print.Topic, cancellation)
             ?? throw new SqlException($"The topic '{print.Topic}' does not exist. Topic names are case-sensitive, and SHOW TOPICS lists them.", print.Position);
         await caller.RequireAsync(AclOperation.Read, [topic.Name], cancellation);
-        await using var consumer = new KafkaConsumer(ConsumerOptions.From(caller.Client) with
-        {
-            AutoOffsetReset = print.FromBeginning ? AutoOffsetReset.Earliest : AutoOffsetReset.Latest,
-            IsolationLevel = IsolationLevel.ReadCommitted,
-            AllowAutoCreateTopics = false,
-        });
-        consumer.Assign(Enumerable.Range(0, topic.Partitions).Select(index => new TopicPartition(topic.Name, index)));
+        await using var input = new TransientInput(caller.Client, queries.Buffers, needsAllPartitions: false);
+        var snapshot = await TopicSnapshot.TakeAsync(input.Fetcher.Admin, topic.Name, cancellation);
+        foreach (var (partition, range) in snapshot.Ranges)
+            input.Add(partition, print.FromBeginning ? range.Start : range.End);
         await sink.WriteTextAsync("", cancellation);
         var remaining = print.Limit ?? long.MaxValue;
         for (var seen = 0L; remaining > 0; seen++)
         {
-            var record = await consumer.ConsumeAsync(cancellation).FirstAsync(cancellation);
+            var record = await NextAsync(input, cancellation);
             if (seen % Math.Max(1, print.Interval) != 0)
                 continue;
             var time = new Timestamp(Math.Max(0, record.Timestamp) / 1_000, (int)(Math.Max(0, record.Timestamp) % 1_000) * 1_000_000);
-            await sink.WriteTextAsync($"rowtime: {time}, key: {await ShowAsync(record.Key, cancellation)}, "
+            var write = sink.WriteTextAsync($"rowtime: {time}, key: {await ShowAsync(record.Key, cancellation)}, "
                 + $"value: {await ShowAsync(StoredSecrets.Hide(record.Value), cancellation)}, partition: {record.TopicPartition.Partition}\n", cancellation);
+            await queries.WaitForClientAsync(write, input.Release);
             remaining--;
+        }
+    }
+
+    public static bool IsText(ReadOnlySpan<byte> bytes) =>
+        Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
+
+    private static async Task<RawRecord> NextAsync(TransientInput input, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            if (input.Buffers.FirstOrDefault(static buffer => buffer.Records.Count > 0) is { } filled)
+                return input.Take(filled);
+            await input.PollAsync(Timeout.InfiniteTimeSpan, cancellation);
         }
     }
 
@@ -49,8 +62,7 @@ internal sealed class TopicPrinter(SchemaRegistryClient? registry, SqlCaller cal
             return "<null>";
         if (await DecodeAsync(bytes, cancellation) is { } json)
             return json;
-        var isText = Utf8.IsValid(bytes.Span) && !bytes.Span.ContainsAnyInRange((byte)0, (byte)8);
-        return isText ? Encoding.UTF8.GetString(bytes.Span) : $"0x{Convert.ToHexString(bytes.Span)}";
+        return IsText(bytes.Span) ? Encoding.UTF8.GetString(bytes.Span) : $"0x{Convert.ToHexString(bytes.Span)}";
     }
 
     private async Task<string?> DecodeAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellation)

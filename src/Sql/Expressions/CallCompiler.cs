@@ -30,6 +30,11 @@ internal sealed class CallCompiler(ExpressionCompiler compiler, FunctionCall cal
     private (Overload Overload, CallSite Site) Resolve(FunctionKind kind)
     {
         CheckKind(kind);
+        if (call.IsDistinct)
+        {
+            throw new SqlException("DISTINCT applies only to the aggregate functions of a SELECT without EMIT. "
+                + "In a push or persistent query, use COUNT_DISTINCT or COLLECT_SET.", call.Position);
+        }
         var operands = call.Arguments.Select(CompileArgument).ToArray();
         var (overload, bindings) = Choose([.. operands.Select(operand => operand?.Type)]);
         var patterns = overload.Signature.PatternsFor(operands.Length)!;

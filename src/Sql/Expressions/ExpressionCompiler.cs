@@ -176,6 +176,9 @@ internal sealed class ExpressionCompiler(Func<Expression, TypedExpression?> reso
         var operand = CompileOperand(expression);
         if (operand is { IsLiteral: true, Type.Kind: SqlKind.String } && other is ColumnReference { Name: "ROWTIME" or "WINDOWSTART" or "WINDOWEND" })
             return operand.Convert(SqlType.BigInt, text => SqlTimes.ParseTimestamp(text.AsString()));
+        if (operand.Type.Kind is SqlKind.Timestamp or SqlKind.Date && other is ColumnReference { Name: "ROWTIME" }
+            && CompileOperand(other).Type == SqlType.BigInt)
+            return operand.Convert(SqlType.BigInt, time => time.IsNull ? Value.Null : SqlTimes.Milliseconds(time));
         return operand;
     }
 

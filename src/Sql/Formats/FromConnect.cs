@@ -14,6 +14,7 @@ internal static class FromConnect
             (SqlKind.Struct, SchemaType.Struct) => StructOf(schema, type),
             (SqlKind.Array, SchemaType.Array) => ArrayOf(Compile(schema.ValueSchema!, type.Item!)),
             (SqlKind.Map, SchemaType.Map) => MapOf(Compile(schema.KeySchema!, type.Key!), Compile(schema.ValueSchema!, type.Item!)),
+            _ when IsWrapper(schema) => Unwrap(Compile(schema.Fields[0].Schema, type)),
             _ => value => ScalarOf(type, value),
         };
         return value => value.IsNull ? Value.Null : convert(value);
@@ -34,6 +35,16 @@ internal static class FromConnect
             entries[index] = KeyValuePair.Create(convertKey(entries[index].Key), convertItem(entries[index].Value));
         return Value.FromMap(entries);
     };
+
+    /// <summary>Whether this is a Protobuf wrapper type. Its column may be a STRUCT or have the plain type.</summary>
+    public static bool IsWrapper(Schema schema) => schema is
+    {
+        Fields: [{ Name: "value" }],
+        Name: "BoolValue" or "BytesValue" or "DoubleValue" or "FloatValue" or "Int32Value" or "Int64Value"
+            or "StringValue" or "UInt32Value" or "UInt64Value",
+    };
+
+    private static Func<Value, Value> Unwrap(Func<Value, Value> convert) => value => convert(value.AsStruct().Slots[0]);
 
     private static Func<Value, Value> StructOf(Schema schema, SqlType type)
     {

@@ -1,5 +1,6 @@
 using Platform.Connect;
 using Platform.Connect.Mappings;
+using Platform.Serialization.Registry;
 using Platform.Sql.Parsing;
 using Platform.Sql.Types;
 
@@ -12,6 +13,16 @@ internal sealed class InferredColumns
     private int _size;
 
     private InferredColumns(bool keepsCase) => _keepsCase = keepsCase;
+
+    public static async Task<IReadOnlyList<Column>> LoadAsync(
+        RegistrySchema schema, FormatSpec format, bool isKey, SchemaRegistryClient registry,
+        CancellationToken cancellation)
+    {
+        // As in ksqlDB, Protobuf's wrapper types become plain columns, however the source writes nulls.
+        var unwrapping = format with { Nulls = ProtobufNulls.Wrapper };
+        var mapped = await MappedSchema.LoadAsync(schema, unwrapping, registry, cancellation);
+        return Of(mapped.ConnectSchema(), format, isKey);
+    }
 
     public static IReadOnlyList<Column> Of(Schema schema, FormatSpec format, bool isKey)
     {

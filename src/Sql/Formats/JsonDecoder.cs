@@ -12,12 +12,15 @@ internal sealed class JsonDecoder
     private readonly SqlType _type;
     private readonly JsonDecoder? _items;
     private readonly JsonFields? _fields;
+    private readonly JsonShape? _sampled;
 
-    public JsonDecoder(SqlType type)
+    /// <summary>If the type comes from a sample, a value of another type is rejected instead of converted.</summary>
+    public JsonDecoder(SqlType type, JsonShape? sampled = null)
     {
+        _sampled = sampled;
         _type = type;
-        _items = type.Item is null ? null : new JsonDecoder(type.Item);
-        _fields = type.Kind == SqlKind.Struct ? new JsonFields(type.Fields) : null;
+        _items = type.Item is null ? null : new JsonDecoder(type.Item, sampled?.Items);
+        _fields = type.Kind == SqlKind.Struct ? new JsonFields(type.Fields, sampled) : null;
     }
 
     /// <exception cref="DataMismatchException">The text is not JSON, or does not fit the type.</exception>
@@ -47,6 +50,7 @@ internal sealed class JsonDecoder
     public Value Read(ref Utf8JsonReader reader) => reader.TokenType switch
     {
         JsonTokenType.Null => Value.Null,
+        _ when _sampled?.Accepts(ref reader) == false => throw _sampled.Mismatch(),
         JsonTokenType.String when _type.Kind == SqlKind.String => reader.GetString(),
         JsonTokenType.String => Scalars.FromText(_type, reader.GetString()!),
         _ when _type.Kind == SqlKind.String => TextOf(ref reader),

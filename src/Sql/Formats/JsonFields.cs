@@ -12,14 +12,18 @@ internal sealed class JsonFields
     private const int MaxStackChars = 128;
 
     private readonly Slot[] _slots;
+    private readonly Action<string>? _onUnknownField;
     private readonly Dictionary<string, Slot[]>.AlternateLookup<ReadOnlySpan<char>> _slotsByName;
 
     /// <summary>Has the bit of each field's name set. All bits are set if a name is not ASCII.</summary>
     private readonly ulong _nameFilter;
 
-    public JsonFields(IReadOnlyList<SqlField> fields)
+    public JsonFields(IReadOnlyList<SqlField> fields, JsonShape? sampled)
     {
-        _slots = [.. fields.Select((field, index) => new Slot(index, field))];
+        _slots = [.. fields.Select((field, index) => new Slot(index, field, sampled?.Fields[field.Name]))];
+        _onUnknownField = sampled?.OnUnknownField;
+        if (_onUnknownField is not null)
+            _nameFilter = ulong.MaxValue;
         var groups = _slots.GroupBy(slot => slot.Name, StringComparer.OrdinalIgnoreCase)
             .ToDictionary(group => group.Key, group => group.ToArray(), StringComparer.OrdinalIgnoreCase);
         _slotsByName = groups.GetAlternateLookup<ReadOnlySpan<char>>();
@@ -81,6 +85,8 @@ internal sealed class JsonFields
                 index = slot.Index;
             }
         }
+        if (candidates is null)
+            _onUnknownField?.Invoke(name.ToString());
         if (index < 0)
             reader.Skip();
         else
@@ -88,9 +94,9 @@ internal sealed class JsonFields
         return index;
     }
 
-    private sealed class Slot(int index, SqlField declared)
+    private sealed class Slot(int index, SqlField declared, JsonShape? sampled)
     {
-        private readonly JsonDecoder _decoder = new(declared.Type);
+        private readonly JsonDecoder _decoder = new(declared.Type, sampled);
 
         // Empty for a name that JSON may escape, which is found only by the lookup.
         private readonly byte[] _ascii =

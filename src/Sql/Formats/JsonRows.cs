@@ -4,7 +4,7 @@ using Platform.Sql.Types;
 namespace Platform.Sql.Formats;
 
 /// <summary>JSON without a schema.</summary>
-internal sealed class JsonRows(RowShape shape) : LocalRows("JSON")
+internal sealed class JsonRows(RowShape shape, JsonShape? sampled = null) : LocalRows("JSON")
 {
     private const int SchemaIdBytes = 5;
 
@@ -14,7 +14,7 @@ internal sealed class JsonRows(RowShape shape) : LocalRows("JSON")
     [ThreadStatic]
     private static Output? _output;
 
-    private readonly JsonDecoder _decoder = new(shape.Type);
+    private readonly JsonDecoder _decoder = new(shape.Type, sampled);
     private readonly SqlType[] _types = [.. shape.Type.Fields.Select(field => field.Type)];
     private readonly JsonEncodedText[] _names = [.. shape.Type.Fields.Select(field => JsonEncodedText.Encode(field.Name, JsonValues.Compact.Encoder))];
 
@@ -38,7 +38,10 @@ internal sealed class JsonRows(RowShape shape) : LocalRows("JSON")
 
     // JSON never starts with a zero byte, so JSON_SR is readable too.
     public override Value[]? Read(ReadOnlySpan<byte> bytes) =>
-        shape.Unpack(_decoder.Read(bytes.Length > SchemaIdBytes && bytes[0] == 0 ? bytes[SchemaIdBytes..] : bytes));
+        shape.Unpack(_decoder.Read(WithoutSchemaId(bytes)));
+
+    public static ReadOnlySpan<byte> WithoutSchemaId(ReadOnlySpan<byte> bytes) =>
+        bytes.Length > SchemaIdBytes && bytes[0] == 0 ? bytes[SchemaIdBytes..] : bytes;
 
     private void WriteColumns(Utf8JsonWriter writer, Value[] row)
     {

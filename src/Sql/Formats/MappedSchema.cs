@@ -30,9 +30,12 @@ internal sealed class MappedSchema
 
     public static MappedSchema Parse(SchemaDraft draft, FormatSpec format) => Parse(draft.Schema, [], format);
 
+    public static string FormatNameOf(RegistrySchema schema) =>
+        SchemaTypes.OrDefault(schema.SchemaType) is var type && type == SchemaTypes.Json ? "JSON_SR" : type;
+
     public static async Task<MappedSchema> LoadAsync(RegistrySchema schema, FormatSpec format, SchemaRegistryClient registry, CancellationToken cancellation)
     {
-        var actual = SchemaTypes.OrDefault(schema.SchemaType) is var type && type == SchemaTypes.Json ? "JSON_SR" : type;
+        var actual = FormatNameOf(schema);
         if (actual != format.Name)
             throw new DataException($"the schema is for the format {actual}, not {format.Name}. Change KEY_FORMAT or VALUE_FORMAT");
         var references = await new ReferenceResolver(registry).ResolveAsync(schema.References ?? [], schema.Subject, cancellation);

@@ -19,15 +19,17 @@ internal sealed class RegistryRows(FormatSpec format, RowShape shape, bool isKey
     {
         if (value is null || shape.Pack(value).IsNull)
             return null;
+        Writer? writer = null;
         try
         {
-            if (!_writersByTopic.TryGetValue(context.Topic, out var writer))
+            if (!_writersByTopic.TryGetValue(context.Topic, out writer))
                 writer = _writersByTopic[context.Topic] = await LoadWriterAsync(context.Topic, cancellation);
             return SchemaCodec.WithSchemaId(writer.SchemaId, writer.Write(value));
         }
         catch (Exception error) when (error is RegistryException || LocalRows.IsDataError(error))
         {
-            throw LocalRows.Failure("write", format.Name, context, error, IsOutage(error));
+            // Without a usable schema, all rows would fail, so this one must not be skipped as a bad row.
+            throw LocalRows.Failure("write", format.Name, context, error, isRetriable: writer is null);
         }
     }
 
@@ -50,7 +52,7 @@ internal sealed class RegistryRows(FormatSpec format, RowShape shape, bool isKey
     }
 
     // An outage, a wrong URL or wrong credentials must not make valid records look invalid. A registry's own 404 has an error code.
-    private static bool IsOutage(Exception error) => error switch
+    public static bool IsOutage(Exception error) => error switch
     {
         RegistryException { IsNotFound: true } missing => missing.Status != 0 && missing.Code <= missing.Status,
         RegistryException failure => failure.Status is not ((int)HttpStatusCode.Conflict or (int)HttpStatusCode.UnprocessableEntity),

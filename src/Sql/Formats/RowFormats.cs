@@ -60,8 +60,7 @@ internal static class RowFormats
             registered = format.SchemaId is { } id
                 ? await registry.GetSchemaAsync(new SchemaTag(id, null), cancellation: cancellation)
                 : await registry.GetSchemaAsync(subject, cancellation: cancellation);
-            var mapped = await MappedSchema.LoadAsync(registered, format, registry, cancellation);
-            return InferredColumns.Of(mapped.ConnectSchema(), format, isKey);
+            return await InferredColumns.LoadAsync(registered, format, isKey, registry, cancellation);
         }
         catch (RegistryException error) when (error.IsNotFound && registered is null && format.SchemaId is null)
         {

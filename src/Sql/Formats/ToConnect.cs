@@ -13,7 +13,7 @@ internal sealed class ToConnect(bool isProtobuf)
         if (type.Kind is SqlKind.Array or SqlKind.Map)
             return schema.ValueSchema is { } items && HasAllFields(type.Item!, items);
         if (type.Kind != SqlKind.Struct || schema.Type != SchemaType.Struct)
-            return HoldsScalar(type.Kind, schema);
+            return HoldsScalar(type.Kind, FromConnect.IsWrapper(schema) ? schema.Fields[0].Schema : schema);
         var matches = schema.Fields.Zip(SourcesOf(type, schema))
             .Where(match => match.Second >= 0 && HasAllFields(type.Fields[match.Second].Type, match.First.Schema));
         return matches.DistinctBy(match => match.Second).Count() == type.Fields.Count;
@@ -26,6 +26,8 @@ internal sealed class ToConnect(bool isProtobuf)
             (SqlKind.Struct, SchemaType.Struct) => StructOf(type, schema),
             (SqlKind.Array, SchemaType.Array) => FromConnect.ArrayOf(Compile(type.Item!, schema.ValueSchema!)),
             (SqlKind.Map, SchemaType.Map) => FromConnect.MapOf(Compile(type.Key!, schema.KeySchema!), Compile(type.Item!, schema.ValueSchema!)),
+            _ when FromConnect.IsWrapper(schema) =>
+                value => schema.NewStruct([ScalarOf(value, schema.Fields[0].Schema)]),
             _ => value => ScalarOf(value, schema),
         };
         return value => value.IsNull ? NullOf(schema) : convert(value);

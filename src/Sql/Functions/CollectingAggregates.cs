@@ -71,7 +71,14 @@ internal static class CollectingAggregates
         Func<Value, Value[], Value> Apply(int change) => (state, row) =>
         {
             var value = evaluate(row);
-            return value.IsNull && !countsNull ? state : ChangeCount(state, value, change, limit);
+            if (value.IsNull && !countsNull)
+                return state;
+            if (!call.Settings.HasStandardAggregates)
+                return ChangeCount(state, value, change, limit);
+            var counts = ChangeCount(state, value, change, limit + 1);
+            if (counts.AsMap().Length > limit)
+                throw new EvaluationException($"There are more than {limit} distinct values. Use GROUP BY and COUNT.");
+            return counts;
         };
 
         Value Merge(Value left, Value right)

@@ -18,6 +18,23 @@ internal sealed record FunctionSettings
     /// <summary><c>ksql.nested.error.set.null</c>: a failing function argument or constructor item is null, and the expression continues.</summary>
     public bool NestedErrorsAreNull { get; init; } = true;
 
+    /// <summary>Whether JSON_RECORDS keeps the quotes of strings, as the state of an old query may have them.</summary>
+    public bool KeepsJsonRecordsQuotes { get; init; }
+
+    /// <summary>
+    /// The time at which a bounded query started, which is its current time for all rows. Null for other queries.
+    /// </summary>
+    public long? StartTime { get; init; }
+
+    /// <summary>
+    /// Whether aggregates follow standard SQL instead of ksqlDB: they are null without values, and they fail instead
+    /// of wrapping around or ignoring values.
+    /// </summary>
+    public bool HasStandardAggregates { get; init; }
+
+    /// <summary>The place of the current row among all rows, if they do not arrive in that order.</summary>
+    public Func<long>? RowSequence { get; init; }
+
     /// <summary>Receives the failures that become null inside an expression, for the processing log. It must be thread-safe.</summary>
     public Action<EvaluationException>? OnNestedError { get; init; }
 }

@@ -27,8 +27,9 @@ internal static partial class JsonFunctions
             .Strict("first STRING, more STRING... -> STRING", Concatenate),
         new SqlFunction("JSON_ITEMS", "Returns the items of a JSON array, each as JSON.").Strict("json STRING -> ARRAY<STRING>", OnJson(Items)),
         new SqlFunction("JSON_KEYS", "Returns the keys of a JSON object, or null for other JSON.").Strict("json STRING -> ARRAY<STRING>", OnJson(Keys)),
-        new SqlFunction("JSON_RECORDS", "Returns the entries of a JSON object, with each value as JSON.")
-            .Strict("json STRING -> MAP<STRING, STRING>", OnJson(Records)),
+        new SqlFunction("JSON_RECORDS", "Returns the entries of a JSON object, with values other than strings as JSON.")
+            .Bound("json STRING -> MAP<STRING, STRING>", call =>
+                call.Strict(OnJson((json, _) => Records(json, call.Settings.KeepsJsonRecordsQuotes)))),
         new SqlFunction("TO_JSON_STRING", "Converts any value to JSON.")
             .Bound("value ANY -> STRING", call => call.Nullable(x => JsonText.Of(call.Arguments[0].Type, x[0]))),
     ];
@@ -155,12 +156,16 @@ internal static partial class JsonFunctions
         return Value.FromArray([.. JsonText.Distinct(json.EnumerateObject()).Keys]);
     }
 
-    private static Value Records(JsonElement json, ReadOnlySpan<Value> arguments)
+    private static Value Records(JsonElement json, bool keepsQuotes)
     {
         if (json.ValueKind != JsonValueKind.Object)
             return Value.Null;
         var properties = JsonText.Distinct(json.EnumerateObject());
-        return Value.FromMap([.. properties.Select(property => new KeyValuePair<Value, Value>(property.Key, JsonText.Of(property.Value)))]);
+        var entries = properties.Select(one => new KeyValuePair<Value, Value>(one.Key, TextOf(one.Value)));
+        return Value.FromMap([.. entries]);
+
+        Value TextOf(JsonElement value) =>
+            value.ValueKind == JsonValueKind.String && !keepsQuotes ? value.GetString() : JsonText.Of(value);
     }
 
     [GeneratedRegex("""\A\$(?>\.(?<step>[^.\[]+)|\["(?<step>[^"]*)"\]|\['(?<step>[^']*)'\]|\[(?<step>[^\]]+)\])*\z""")]

@@ -15,9 +15,9 @@ internal static class NumericAggregates
     [
         new SqlFunction("COUNT", "Counts the rows, or the values that are not null.").Aggregate("value ANY? -> BIGINT", Count),
         new SqlFunction("SUM", "Returns the sum of the values, in their type.")
-            .ForEach(Numbers, (function, type) => function.Aggregate($"value {type} -> {type}", call => Sum(call, Adder(call.ResultType)))),
+            .ForEach(Numbers, (function, type) => function.Aggregate($"value {type} -> {type}", call => Sum(call, add => add))),
         new SqlFunction("SUM_LIST", "Returns the sum of the items of all arrays.")
-            .ForEach(Numbers, (function, type) => function.Aggregate($"items ARRAY<{type}> -> {type}", call => Sum(call, ItemAdder(call.ResultType)))),
+            .ForEach(Numbers, (function, type) => function.Aggregate($"items ARRAY<{type}> -> {type}", call => Sum(call, ItemAdder))),
         new SqlFunction("AVG", "Returns the mean of the values, or 0 if there are none.")
             .ForEach(Numbers, (function, type) => function.Aggregate($"value {type} -> DOUBLE", Average)),
         new SqlFunction("STDDEV_SAMPLE", "Returns the sample standard deviation.")
@@ -55,11 +55,36 @@ internal static class NumericAggregates
         return Reversible(call.ResultType, evaluate, 0, (count, _, sign) => count.AsInt64() + sign, (left, right) => left.AsInt64() + right.AsInt64());
     }
 
-    private static BoundAggregate Sum(CallSite call, Accumulator accumulate)
+    private static BoundAggregate Sum(CallSite call, Func<Accumulator, Accumulator> adapt)
     {
+        if (call.Settings.HasStandardAggregates)
+            return StandardSum(call, adapt);
         var add = Adder(call.ResultType);
+        var accumulate = adapt(add);
         var zero = Casts.Find(SqlType.Integer, call.ResultType)!(0);
         return Reversible(call.ResultType, call.Arguments[0].Evaluate, zero, accumulate, (left, right) => add(left, right, 1));
+    }
+
+    private static BoundAggregate StandardSum(CallSite call, Func<Accumulator, Accumulator> adapt)
+    {
+        const int RowCountDigits = 19;
+        var type = call.ResultType.Kind == SqlKind.Integer ? SqlType.BigInt : call.ResultType;
+        if (type.Kind == SqlKind.Decimal)
+            type = type with { Precision = Math.Min(type.Precision + RowCountDigits, Decimals.MaxDigits) };
+        var add = type.Kind == SqlKind.BigInt ? AddWithoutOverflow : Adder(type);
+
+        Value Add(Value sum, Value value, int sign) => sum.IsNull ? value : add(sum, value, sign);
+        Value Merge(Value left, Value right) => right.IsNull ? left : Add(left, right, 1);
+
+        return Reversible(type, call.Arguments[0].Evaluate, Value.Null, adapt(Add), Merge) with { Subtract = null };
+    }
+
+    private static Value AddWithoutOverflow(Value sum, Value value, int sign)
+    {
+        var exact = sum.AsInt64() + Math.BigMul(value.AsInt64(), sign);
+        if (exact != (long)exact)
+            throw new EvaluationException("The sum exceeds the range of BIGINT. CAST the values to DECIMAL(19, 0).");
+        return (long)exact;
     }
 
     private static Accumulator Adder(SqlType type) => type.Kind switch
@@ -73,9 +98,8 @@ internal static class NumericAggregates
     private static Value AddExactly(Value sum, Value value, int sign) =>
         Decimals.Add(sum.AsDecimal(), sign > 0 ? value.AsDecimal() : Decimals.Negate(value.AsDecimal()));
 
-    private static Accumulator ItemAdder(SqlType type)
+    private static Accumulator ItemAdder(Accumulator add)
     {
-        var add = Adder(type);
         return (sum, items, sign) =>
         {
             foreach (var item in items.AsArray().Span)
@@ -93,6 +117,8 @@ internal static class NumericAggregates
         Value Merge(Value left, Value right) => Value.FromArray(add(At(left, 0), At(right, 0), 1), At(left, 1).AsInt64() + At(right, 1).AsInt64());
         Value Mean(Value state)
         {
+            if (call.Settings.HasStandardAggregates && At(state, 1).AsInt64() == 0)
+                return Value.Null;
             var sum = isDouble ? At(state, 0).AsDouble() : Decimals.ToDouble(At(state, 0).AsDecimal());
             return At(state, 1).AsInt64() == 0 ? 0.0 : sum / At(state, 1).AsInt64();
         }

@@ -50,7 +50,17 @@ internal static class OffsetAggregates
             return Trim([.. entries.OrderBy(SequenceOf)]);
         }
 
-        return new BoundAggregate(call.ResultType, Value.FromArray(), Add, Merge)
+        Value Insert(Value state, Value[] row)
+        {
+            var value = evaluate(row);
+            if (value.IsNull && ignoresNulls)
+                return state;
+            var entry = Value.FromArray(call.Settings.RowSequence!(), value);
+            return Merge(state, Value.FromArray(entry));
+        }
+
+        Func<Value, Value[], Value> add = call.Settings.RowSequence is null ? Add : Insert;
+        return new BoundAggregate(call.ResultType, Value.FromArray(), add, Merge)
         {
             Result = state => Value.FromArray(Array.ConvertAll(state.AsArray().ToArray(), ValueOf)),
         };

@@ -9,6 +9,12 @@ internal static class TimeFunctions
 {
     public static SqlFunction[] All =>
     [
+        new SqlFunction("NOW", "Returns the current time.")
+            .Bound("-> TIMESTAMP", call => call.Strict(_ => SqlTimes.Timestamp(Now(call)))),
+        new SqlFunction("TODAY", "Returns the time at which the current day began, in UTC or in a time zone.")
+            .Bound("zone STRING? -> TIMESTAMP", call => StartOfDay(call, daysAgo: 0)),
+        new SqlFunction("YESTERDAY", "Returns the time at which the previous day began, in UTC or in a time zone.")
+            .Bound("zone STRING? -> TIMESTAMP", call => StartOfDay(call, daysAgo: 1)),
         new SqlFunction("UNIX_TIMESTAMP", "Returns the milliseconds since the epoch of a timestamp, or of the current time.")
             .Bound("-> BIGINT", call => call.Strict(_ => Now(call)))
             .Strict("timestamp TIMESTAMP -> BIGINT", x => SqlTimes.Milliseconds(x[0])),
@@ -58,7 +64,24 @@ internal static class TimeFunctions
         _ => null,
     };
 
-    private static long Now(CallSite call) => call.Settings.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private static long Now(CallSite call) =>
+        call.Settings.StartTime ?? call.Settings.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private static TypedExpression StartOfDay(CallSite call, int daysAgo)
+    {
+        var zone = call.Arguments.Count == 0 ? DateTimeZone.Utc : TimeZones.Find(call.Literal(0).AsString());
+        if (zone is null)
+            throw new SqlException("The time zone is unknown. Use a name such as 'Europe/Oslo'.", call.Position);
+
+        Value Compute()
+        {
+            var day = SqlTimes.InZone(Now(call), zone).Date.PlusDays(-daysAgo);
+            return SqlTimes.Timestamp(TimeZones.ToMilliseconds(day.AtMidnight(), zone));
+        }
+
+        var atStart = Compute();
+        return new(call.ResultType, call.Settings.StartTime is null ? _ => Compute() : _ => atStart);
+    }
 
     private static JavaDateTimeFormat Format(Value pattern) => JavaDateTimeFormat.Of(pattern.AsString());
 

@@ -1,4 +1,5 @@
 using Platform.Serialization.Registry;
+using Platform.Sql.Catalog;
 using Platform.Sql.Planning.Topologies;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
@@ -21,11 +22,13 @@ internal abstract class ClientQuery(QueryPlan plan)
 }
 
 /// <summary>A push query, or a pull query over a stream.</summary>
-internal sealed class StreamingQuery(QueryPlan plan) : ClientQuery(plan)
+internal sealed class StreamingQuery(QueryPlan plan, SqlSettings settings) : ClientQuery(plan)
 {
     /// <summary>Whether the caller must read from the earliest offsets, and stop at the current end offsets.</summary>
     public bool IsPull => Plan.Syntax.Emit == EmitMode.None;
 
+    public bool UsesStreamTime => Plan.Syntax.Window is not null || Plan.Joins.Any(join => join.Window is not null);
+
     public Topology BuildTopology(string applicationId, SchemaRegistryClient? registry, Action<ResultRow> onRow) =>
-        QueryTopology.ForClient(Plan, applicationId, registry, onRow);
+        QueryTopology.ForClient(Plan, settings, applicationId, registry, onRow);
 }

@@ -1,3 +1,4 @@
+using Platform.Sql.Planning.Bounded;
 using Platform.Sql.Planning.Queries;
 using Platform.Sql.Syntax;
 using Platform.Streams.Records;
@@ -8,6 +9,26 @@ namespace Platform.Sql.Planning;
 internal static class ExecutionPlanText
 {
     public static string Of(QueryPlan plan) => string.Join('\n', StepsOf(plan).Select((step, index) => $"{index + 1}. {step}"));
+
+    public static string Of(BoundedQuery query) =>
+        string.Join('\n', StepsOf(query).Select((step, index) => $"{index + 1}. {step}"));
+
+    private static IEnumerable<string> StepsOf(BoundedQuery bounded)
+    {
+        var query = bounded.Syntax;
+        if (bounded.Times.From > 0)
+            yield return $"Seek to the timestamp {bounded.Times.From} in each partition";
+        yield return Read(bounded.Source);
+        if (query.Where is not null)
+            yield return $"Filter rows by {SqlText.Of(query.Where)}";
+        if (query.GroupBy.Count > 0)
+            yield return $"Group by {string.Join(", ", query.GroupBy.Select(SqlText.Of))} in memory";
+        if (query.Having is not null)
+            yield return $"Filter groups by {SqlText.Of(query.Having)}";
+        yield return $"Select {ColumnText.Of(bounded.Columns)}";
+        if (query.OrderBy.Count > 0)
+            yield return $"Sort by {string.Join(", ", query.OrderBy.Select(key => SqlText.Of(key.Expression)))}";
+    }
 
     private static IEnumerable<string> StepsOf(QueryPlan plan)
     {

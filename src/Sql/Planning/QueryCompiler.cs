@@ -24,14 +24,17 @@ internal static class QueryCompiler
     /// <summary>Returns a <see cref="TablePullQuery"/> for a pull query over a table, and otherwise a <see cref="StreamingQuery"/>.</summary>
     public static ClientQuery Compile(Query query, SqlCatalog catalog, SqlSettings settings, Action<ProcessingError> onError)
     {
+        if (query.From.IsTopic)
+            throw ClauseRules.TopicNeedsStream(query.From.Position);
         var log = new ProcessingLog(onError);
         if (query.Emit == EmitMode.None)
         {
             var source = catalog.GetSource(query.From.Name, query.From.Position);
-            ClauseRules.CheckPull(query, source, settings);
+            ClauseRules.CheckPull(query, source.Kind, settings);
+            ClauseRules.RejectRecordPositions(query);
             if (source.Kind == SourceKind.Table)
                 return TablePullQuery.Of(query, source, catalog, settings, log);
         }
-        return new StreamingQuery(QueryPlan.ForClient(query, catalog.GetSource, settings, log));
+        return new StreamingQuery(QueryPlan.ForClient(query, catalog.GetSource, settings, log), settings);
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using Platform.Api.Http;
 using Platform.Sql.Engine;
 using Platform.Sql.Formats;
@@ -13,6 +14,8 @@ namespace Platform.Sql.Server;
 /// <summary>Sends the result of a SELECT or PRINT over a WebSocket: a message with the columns, and then a message for each row.</summary>
 internal sealed class QuerySocket(WebSocket socket) : IResultSink
 {
+    private const int MaxCloseReasonBytes = 123;
+
     /// <summary>How long the client has to confirm that the socket is closed.</summary>
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
@@ -65,7 +68,10 @@ internal sealed class QuerySocket(WebSocket socket) : IResultSink
 
     public Task EndAsync(string? finalMessage, CancellationToken cancellation)
     {
-        _finalMessage = finalMessage;
+        // A close frame holds only 123 bytes, and the counts of skipped records come first.
+        var reason = new byte[MaxCloseReasonBytes];
+        Utf8.FromUtf16(finalMessage, reason, out _, out var length);
+        _finalMessage = Encoding.UTF8.GetString(reason, 0, length);
         return Task.CompletedTask;
     }
 

@@ -4,6 +4,7 @@ using Platform.Api.Http;
 using Platform.Sql.Engine;
 using Platform.Sql.Formats;
 using Platform.Sql.Planning;
+using Platform.Sql.Remote;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Server;
@@ -100,6 +101,14 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
         if (response.HttpContext.Request.Query["warnings"] != "true")
             return Task.CompletedTask;
         _items.Write(new JsonObject { ["warning"] = message });
+        return FlushAsync(cancellation);
+    }
+
+    public Task ReportProgressAsync(QueryProgress progress, CancellationToken cancellation)
+    {
+        if (response.HttpContext.Request.Query["progress"] != "true")
+            return Task.CompletedTask;
+        _items.Write(progress.ToItem());
         return FlushAsync(cancellation);
     }
 

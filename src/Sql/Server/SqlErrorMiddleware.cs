@@ -43,7 +43,7 @@ internal sealed class SqlErrorMiddleware(RequestDelegate next)
             KafkaException kafka when KafkaProblems.CodeOf(kafka.Code) is < 50_000 and var client =>
                 client is 40_101 or 40_301 ? client : SqlErrorCodes.BadStatement,
             KafkaException or TimeoutException or RegistryException or Client.Serialization.SerializationException => SqlErrorCodes.Unavailable,
-            StreamsException => SqlErrorCodes.ServerError,
+            StreamsException or Protocol.Records.CorruptRecordException => SqlErrorCodes.ServerError,
             _ => null,
         };
         if (code is null)

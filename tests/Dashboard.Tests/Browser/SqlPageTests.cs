@@ -55,6 +55,21 @@ public sealed class SqlPageTests(Chromium chromium) : PlatformPage(chromium)
     }
 
     [Fact]
+    public async Task A_topic_page_opens_a_query_over_the_topic()
+    {
+        await _sql.RunAsync($"{Clicks} INSERT INTO clicks VALUES ('/a'); INSERT INTO clicks VALUES ('/b');");
+        await _sql.RunAsync("DROP STREAM clicks;");
+        await Page.OpenAsync("/c/local/topics/clicks");
+
+        await Page.GetByText("Query with SQL").ClickAsync();
+        await Expect(Page.Locator("#sql")).Not.ToBeEmptyAsync();
+        await Button("Run").ClickAsync();
+
+        await Expect(Rows).ToHaveTextAsync(["null2", "null/a", "null/b"]);
+        await Page.AssertUsableAsync();
+    }
+
+    [Fact]
     public async Task A_push_query_ends_when_the_user_leaves_and_the_draft_stays()
     {
         const string Query = "SELECT * FROM CLICKS EMIT CHANGES;";

@@ -83,7 +83,8 @@ internal sealed class CaseRun : IDisposable
             await ExecuteAsync(statement);
         try
         {
-            await ExecuteAsync(statements[^1]);
+            if (!_sql.TryPlanBounded(statements[^1]))
+                await ExecuteAsync(statements[^1]);
         }
         catch (SqlException)
         {

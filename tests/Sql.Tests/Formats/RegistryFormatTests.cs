@@ -142,14 +142,14 @@ public sealed class RegistryFormatTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_an_outage_of_the_registry_is_retriable()
+    public async Task An_outage_and_a_rejected_schema_are_retriable_but_a_bad_record_is_not()
     {
         var rows = new TestRows("AVRO", "a INT", _registry.Client);
         var bytes = (await rows.WriteAsync("""{"A":1}"""))!;
         _registry.RejectsChanges = true;
         Assert.False(await IsRetriableAsync(() => rows.ReadTextAsync("{}")));
         Assert.False(await IsRetriableAsync(() => rows.ReadAsync([0, 0, 0, 0, 99, 0])));
-        Assert.False(await IsRetriableAsync(() => new TestRows("AVRO", "a STRING", _registry.Client).WriteAsync("{}")));
+        Assert.True(await IsRetriableAsync(() => new TestRows("AVRO", "a STRING", _registry.Client).WriteAsync("{}")));
 
         _registry.IsDown = true;
         Assert.True(await IsRetriableAsync(() => rows.ReadAsync(bytes)));

@@ -57,7 +57,7 @@ public sealed class ScalarFunctionTests : ExpressionTest
     [InlineData("ARRAY[JSON_ARRAY_LENGTH('[1, [2, 3]]'), JSON_ARRAY_LENGTH('{}')]", "[2, null]")]
     [InlineData("ARRAY[JSON_CONCAT('{\"a\": 1}', '{\"a\": 2, \"b\": 3}'), JSON_CONCAT('[1]', '{}')]", "[{\"a\":2,\"b\":3}, [1,{}]]")]
     [InlineData("ARRAY[JSON_ITEMS('[\"\\u00e9\", 1]'), JSON_KEYS('{\"b\": 1, \"a\": 2}')]", "[[\"é\", 1], [b, a]]")]
-    [InlineData("JSON_RECORDS('{\"a\": \"x\"}')", "{a=\"x\"}")]
+    [InlineData("JSON_RECORDS('{\"a\": \"x\", \"b\": [\"y\"]}')", "{a=x, b=[\"y\"]}")]
     [InlineData("TO_JSON_STRING(STRUCT(a := ARRAY[1e0, NULL], b := MAP('\"' := FROM_DAYS(0))))", "{\"A\":[1.0,null],\"B\":{\"\\\"\":\"1970-01-01\"}}")]
     public void Json_functions(string sql, string expected) => Assert.Equal(expected, Evaluate(sql));
 

@@ -3,6 +3,8 @@ using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
 using Platform.Sql.Parsing;
 using Platform.Sql.Planning;
+using Platform.Sql.Planning.Bounded;
+using Platform.Sql.Planning.Queries;
 using Platform.Sql.Planning.Rows;
 using Platform.Sql.Syntax;
 using Platform.Streams;
@@ -59,6 +61,17 @@ internal sealed class LocalSqlService(SchemaRegistryClient? registry = null) : I
             await ApplyAsync(plan);
         }
         return plan;
+    }
+
+    /// <summary>Plans a bounded query over a stream or table. Returns false for another statement.</summary>
+    public bool TryPlanBounded(string text)
+    {
+        if (Parse(text) is not SelectStatement { Query: var query } || !BoundedQuery.Handles(query, Catalog))
+            return false;
+        var source = Catalog.GetSource(query.From.Name, query.From.Position);
+        ClauseRules.CheckPull(query, source.Kind, Settings);
+        using var memory = new QueryMemory(long.MaxValue, new(long.MaxValue));
+        return new BoundedQuery(query, source, Settings, ProcessingLog.None, memory, now: 0).Columns.Count > 0;
     }
 
     public async Task<LocalResult> SelectAsync(string text)

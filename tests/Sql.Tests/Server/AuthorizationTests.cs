@@ -28,6 +28,10 @@ public sealed class AuthorizationTests(SecureDevFixture dev) : IClassFixture<Sec
             await ClientScript.PlatformAsync("sql", "--command-config", dev.PathOf("sql.properties"), "--json", "-e", "SELECT * FROM open;"));
         foreach (var query in (string[])["SELECT * FROM secret;", "SELECT * FROM secret EMIT CHANGES;", "SELECT * FROM sums;", "PRINT 'secret';"])
             Assert.Equal((query, 40301), (query, (await ann.ErrorOfAsync(query, "/query")).Code));
+        Assert.Equal("[1]", await ann.RowsAsync("SELECT SUM(n) FROM 'open';"));
+        foreach (var source in (string[])["secret", "'secret'", "sums", "__consumer_offsets"])
+            Assert.Equal(40301, (await ann.ErrorOfAsync($"SELECT COUNT(*) FROM {source};", "/query")).Code);
+        Assert.Equal(40301, (await ann.ErrorOfAsync("EXPLAIN SELECT * FROM 'secret';")).Code);
         string[] statements =
         [
             "INSERT INTO open VALUES ('b', 2);", "INSERT INTO secret SELECT * FROM open;", "CREATE STREAM copy AS SELECT * FROM secret;",

@@ -4,16 +4,18 @@ using Platform.Sql.Syntax;
 
 namespace Platform.Dashboard.Features.Sql;
 
-/// <summary>Reads a SELECT or PRINT into a result. <paramref name="onStart"/> is called for the columns, a warning and the first row.</summary>
+/// <summary>Reads a SELECT or PRINT into a result. <paramref name="onStart"/> is called for the columns, progress, warnings and the first row.</summary>
 internal sealed class RowReader(SqlHttpClient client, ClientSession session, StatementResult result, Action onStart)
 {
     public async Task SelectAsync(SelectStatement select, string text, CancellationToken cancellation)
     {
         await foreach (var item in client.QueryAsync(text, session, cancellation))
         {
-            if (item["header"] is not null)
+            if (item["header"] is { } header)
             {
-                result.Rows = await DescribeAsync(select, text, cancellation);
+                result.Rows = select.Query.Emit == EmitMode.None
+                    ? ListOf((string)header["schema"]!)
+                    : await DescribeAsync(text, cancellation);
                 onStart();
             }
             else if (item["row"] is JsonObject row && row["columns"] is JsonArray values && result.Rows is { } rows)
@@ -25,12 +27,18 @@ internal sealed class RowReader(SqlHttpClient client, ClientSession session, Sta
             }
             else if (item["warning"] is { } warning)
             {
-                result.Warning = (string?)warning;
+                result.Warning = $"{result.Warning} {(string?)warning}".TrimStart();
+                onStart();
+            }
+            else if (QueryProgress.Of(item) is { } progress)
+            {
+                result.Progress = progress;
                 onStart();
             }
             else
             {
-                result.Message = (string?)item["finalMessage"];
+                // The final message repeats the warnings.
+                result.Message = result.Warning is null ? (string?)item["finalMessage"] : null;
             }
         }
     }
@@ -47,6 +55,13 @@ internal sealed class RowReader(SqlHttpClient client, ClientSession session, Sta
         return client.ReadLinesAsync(text, new ClientSession(), line => Add(rows, [line], isTombstone: false), cancellation);
     }
 
+    // EXPLAIN would sample a topic again, and could find other columns than the query has.
+    private static ResultRows ListOf(string schema)
+    {
+        var columns = HeaderSchema.Split(schema).Select(static one => new ResultColumn(one.Name, one.Type, one.IsKey));
+        return new ResultRows([.. columns], ResultMode.List);
+    }
+
     private void Add(ResultRows rows, IList<JsonNode?> values, bool isTombstone)
     {
         rows.Add(values, isTombstone);
@@ -55,16 +70,14 @@ internal sealed class RowReader(SqlHttpClient client, ClientSession session, Sta
     }
 
     // The header of a result does not tell whether it is a table, or which columns are its key.
-    private async Task<ResultRows> DescribeAsync(SelectStatement select, string text, CancellationToken cancellation)
+    private async Task<ResultRows> DescribeAsync(string text, CancellationToken cancellation)
     {
         var entities = await client.ExecuteAsync($"EXPLAIN {text}", session, cancellation);
         var plan = SqlEntities.Read<Plan>(entities.FirstOrDefault()?["queryDescription"]) ?? new Plan([]);
         var keys = plan.KeyColumns ?? [];
-        var mode = ResultMode.List;
-        if (select.Query.Emit != EmitMode.None && plan.ResultType == "TABLE")
+        var mode = ResultMode.Stream;
+        if (plan.ResultType == "TABLE")
             mode = keys.Count > 0 ? ResultMode.Table : ResultMode.Changelog;
-        else if (select.Query.Emit != EmitMode.None)
-            mode = ResultMode.Stream;
         return new ResultRows([.. plan.Fields.Select(field => new ResultColumn(field.Name, field.DataType, keys.Contains(field.Name)))], mode);
     }
 

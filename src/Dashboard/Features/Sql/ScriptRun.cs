@@ -155,6 +155,11 @@ internal sealed class ScriptRun(SqlCommands commands, SqlAccess access, Action o
                 ? reader.SelectAsync(select, parsed.Part.PaddedText, _stop.Token)
                 : reader.PrintAsync((PrintTopic)parsed.Statement, isFromBeginning, _stop.Token));
         }
+        catch (Exception) when (result.Rows is { Mode: ResultMode.List })
+        {
+            result.Warning = $"The query did not finish, so this result is incomplete. {result.Warning}";
+            throw;
+        }
         finally
         {
             result.IsLive = false;

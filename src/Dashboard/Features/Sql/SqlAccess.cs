@@ -33,7 +33,8 @@ internal sealed class SqlAccess(DashboardOptions options, Viewer viewer)
     };
 
     public static SqlChange ChangeOf(QueryAction action, string? queryId) =>
-        new(action == QueryAction.Terminate ? Change.Query : Change.QueryState, queryId ?? "all queries", $"{WordOf(action)} the SQL query");
+        new(action is QueryAction.Pause or QueryAction.Resume ? Change.QueryState : Change.Query,
+            queryId ?? "all queries", $"{WordOf(action)} the SQL query");
 
     /// <summary>The streams and tables whose records a statement reads.</summary>
     public static IReadOnlyList<SourceReference> SourcesOf(Statement statement)

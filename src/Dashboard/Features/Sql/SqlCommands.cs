@@ -111,17 +111,25 @@ internal sealed class SqlCommands(
     private async Task AuthorizeAsync(ParsedStatement parsed, CancellationToken cancellation)
     {
         ThrowIfDenied(parsed, access.WhyNot(parsed.Statement));
+        if (parsed.Statement is Explain { Statement: SelectStatement { Query.Emit: EmitMode.None } explained }
+            && await DeclaredTopicOfAsync(explained.Query.From, cancellation) is null)
+        {
+            // The columns of a topic come from its records.
+            await AuthorizeAsync(parsed with { Statement = explained }, cancellation);
+        }
         if (!access.HasMaskingRules)
             return;
         if (parsed.Statement is PrintTopic print)
             ThrowIfDenied(parsed, access.WhyMasked(print.Topic));
         foreach (var source in SqlAccess.SourcesOf(parsed.Statement))
         {
-            var topic = await TopicOfAsync(source.Name, cancellation)
-                ?? throw new SqlException($"No stream or table is named {Identifiers.Quote(source.Name)}.", source.Position);
+            var topic = await DeclaredTopicOfAsync(source, cancellation) ?? source.Topic;
             ThrowIfDenied(parsed, access.WhyMasked(topic));
         }
     }
+
+    private async Task<string?> DeclaredTopicOfAsync(SourceReference source, CancellationToken cancellation) =>
+        source.IsTopic ? null : await TopicOfAsync(source.Name, cancellation);
 
     private void ThrowIfDenied(ParsedStatement parsed, string? denial)
     {

@@ -28,6 +28,9 @@ public sealed class StatementResult
     /// <summary>Whether rows can still arrive.</summary>
     internal bool IsLive { get; set; }
 
+    /// <summary>Null unless the query reads a topic up to an end.</summary>
+    internal QueryProgress? Progress { get; set; }
+
     internal bool IsFromBeginning { get; set; }
 
     /// <summary>Why rows may be missing, such as records that could not be decoded.</summary>

@@ -55,7 +55,7 @@ internal static class SqlCommand
             await new SqlPrompt(shell).RunAsync(connection.Url);
     }
 
-    private static async Task<string> ReadAsync(Stream input, CancellationToken cancellation)
+    public static async Task<string> ReadAsync(Stream input, CancellationToken cancellation)
     {
         using var reader = new StreamReader(await InputText.OpenAsync(input, encoding: null, isJson: false, cancellation), new UTF8Encoding(false, true));
         try

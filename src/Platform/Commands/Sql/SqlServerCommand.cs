@@ -38,6 +38,7 @@ internal static class SqlServerCommand
             Settings = SettingsOf(config),
             Registry = HttpConfigs.Callers.RegistryAddress(config) is { } registry ? new SchemaRegistryOptions(registry.AbsoluteUri) : null,
             MaxClientQueries = config[HttpConfigs.Sql.MaxPushQueries],
+            TotalQueryMemoryBytes = config[HttpConfigs.Sql.TotalQueryMemory],
             LogsRecords = config[HttpConfigs.Sql.LogsRecords],
         };
         var options = new SqlServerOptions(

@@ -13,6 +13,7 @@ internal sealed partial class SqlShell
     private readonly SqlHttpClient _server;
     private readonly Output _output;
     private readonly ClientSession _session = new();
+    private readonly HashSet<string> _runningFiles = [];
 
     public SqlShell(ServiceConnection server, Output output, IEnumerable<KeyValuePair<string, string>> variables)
     {
@@ -58,6 +59,9 @@ internal sealed partial class SqlShell
             case "SELECT":
                 await SelectAsync(text, cancellation);
                 return;
+            case "RUN" when Script.FileToRun(part, _session.Variables) is { } path:
+                await RunFileAsync(path, cancellation);
+                return;
             case "PRINT":
                 await PrintAsync(text, cancellation);
                 return;
@@ -71,18 +75,41 @@ internal sealed partial class SqlShell
             SqlAnswers.Print(entity!.AsObject(), _output);
     }
 
+    private async Task RunFileAsync(string path, CancellationToken cancellation)
+    {
+        if (!_runningFiles.Add(path))
+            throw new IOException($"the script {path} runs itself; remove that RUN SCRIPT statement");
+        try
+        {
+            await using var file = File.OpenRead(path);
+            await RunAsync(await SqlCommand.ReadAsync(file, cancellation), cancellation);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CommandException)
+        {
+            throw new IOException($"{path}: {error.Message}", error);
+        }
+        finally
+        {
+            _runningFiles.Remove(path);
+        }
+    }
+
     private Task<JsonArray> ExecuteAsync(string text, CancellationToken cancellation) => _server.ExecuteAsync(text, _session, cancellation);
 
     private async Task SelectAsync(string text, CancellationToken cancellation)
     {
         SqlRowPrinter? printer = null;
+        using var status = new StatusLine();
         await _server.ReadLinesAsync(text, _session, line =>
         {
             var item = JsonNode.Parse(line, documentOptions: SqlAnswers.JsonOptions)!;
+            status.Clear();
             if (printer is null)
                 printer = new SqlRowPrinter([.. item["columnNames"]!.AsArray().Select(static name => (string)name!)], _output);
             else if (item is JsonArray row)
                 printer.Print(row);
+            else if (QueryProgress.Of(item) is { } progress)
+                status.Show(progress.ToString());
             else if (item["warning"] is { } warning)
                 Output.Warning((string)warning!);
             else

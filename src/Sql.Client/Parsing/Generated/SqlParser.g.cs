@@ -36,42 +36,44 @@ internal partial class SqlParser : Parser {
 	public const int
 		T__0=1, T__1=2, T__2=3, T__3=4, T__4=5, T__5=6, T__6=7, T__7=8, T__8=9,
 		T__9=10, T__10=11, T__11=12, T__12=13, T__13=14, T__14=15, ADD=16, ADVANCE=17,
-		ALL=18, ALTER=19, AND=20, ARRAY=21, AS=22, ASSERT=23, BEGINNING=24, BETWEEN=25,
-		BY=26, CASE=27, CAST=28, CHANGES=29, COLUMN=30, CONNECTOR=31, CONNECTORS=32,
-		CREATE=33, DEFINE=34, DELETE=35, DESCRIBE=36, DISTINCT=37, DROP=38, ELSE=39,
-		EMIT=40, END=41, ESCAPE=42, EXISTS=43, EXPLAIN=44, EXTENDED=45, FALSE=46,
-		FINAL=47, FROM=48, FULL=49, FUNCTION=50, FUNCTIONS=51, GRACE=52, GROUP=53,
-		HAVING=54, HEADER=55, HEADERS=56, HOPPING=57, ID=58, IF=59, IN=60, INNER=61,
-		INSERT=62, INTERVAL=63, INTO=64, IS=65, JOIN=66, KEY=67, LEFT=68, LIKE=69,
-		LIMIT=70, LIST=71, MAP=72, NOT=73, NULL=74, ON=75, OR=76, OUTER=77, PARTITION=78,
-		PAUSE=79, PERIOD=80, PLUGINS=81, PRIMARY=82, PRINT=83, PROPERTIES=84,
-		QUERIES=85, REBUILD=86, REPLACE=87, RESUME=88, RETENTION=89, RIGHT=90,
-		SAMPLE=91, SCHEMA=92, SELECT=93, SESSION=94, SET=95, SHOW=96, SINK=97,
-		SIZE=98, SOURCE=99, STREAM=100, STREAMS=101, STRUCT=102, SUBJECT=103,
-		TABLE=104, TABLES=105, TERMINATE=106, THEN=107, TIMEOUT=108, TOPIC=109,
-		TOPICS=110, TRUE=111, TUMBLING=112, TYPE=113, TYPES=114, UNDEFINE=115,
-		UNSET=116, VALUES=117, VARIABLES=118, WHEN=119, WHERE=120, WINDOW=121,
-		WITH=122, WITHIN=123, ARROW=124, DOT=125, LEFT_BRACKET=126, LEFT_PARENTHESIS=127,
-		LESS=128, MINUS=129, SEMICOLON=130, STAR=131, STRING=132, INTEGER=133,
-		DECIMAL=134, DOUBLE=135, IDENTIFIER=136, QUOTED_IDENTIFIER=137, SPACE=138,
-		LINE_COMMENT=139, COMMENT=140, OPEN_STRING=141, OPEN_IDENTIFIER=142, OPEN_COMMENT=143,
-		VARIABLE=144, UNKNOWN=145;
+		ALL=18, ALTER=19, AND=20, ARRAY=21, AS=22, ASC=23, ASSERT=24, BEGINNING=25,
+		BETWEEN=26, BY=27, CASE=28, CAST=29, CHANGES=30, COLUMN=31, CONNECTOR=32,
+		CONNECTORS=33, CREATE=34, DEFINE=35, DELETE=36, DESC=37, DESCRIBE=38,
+		DISTINCT=39, DROP=40, ELSE=41, EMIT=42, END=43, ESCAPE=44, EXISTS=45,
+		EXPLAIN=46, EXTENDED=47, FALSE=48, FINAL=49, FIRST=50, FROM=51, FULL=52,
+		FUNCTION=53, FUNCTIONS=54, GRACE=55, GROUP=56, HAVING=57, HEADER=58, HEADERS=59,
+		HOPPING=60, ID=61, IF=62, IN=63, INNER=64, INSERT=65, INTERVAL=66, INTO=67,
+		IS=68, JOIN=69, KEY=70, LAST=71, LEFT=72, LIKE=73, LIMIT=74, LIST=75,
+		MAP=76, NOT=77, NULL=78, NULLS=79, ON=80, OR=81, ORDER=82, OUTER=83, PARTITION=84,
+		PAUSE=85, PERIOD=86, PLUGINS=87, PRIMARY=88, PRINT=89, PROPERTIES=90,
+		QUERIES=91, REBUILD=92, REPLACE=93, RESUME=94, RETENTION=95, RIGHT=96,
+		SAMPLE=97, SCHEMA=98, SELECT=99, SESSION=100, SET=101, SHOW=102, SINK=103,
+		SIZE=104, SOURCE=105, STREAM=106, STREAMS=107, STRUCT=108, SUBJECT=109,
+		TABLE=110, TABLES=111, TERMINATE=112, THEN=113, TIMEOUT=114, TOPIC=115,
+		TOPICS=116, TRUE=117, TUMBLING=118, TYPE=119, TYPES=120, UNDEFINE=121,
+		UNSET=122, VALUES=123, VARIABLES=124, WHEN=125, WHERE=126, WINDOW=127,
+		WITH=128, WITHIN=129, ARROW=130, DOT=131, LEFT_BRACKET=132, LEFT_PARENTHESIS=133,
+		LESS=134, MINUS=135, SEMICOLON=136, STAR=137, STRING=138, INTEGER=139,
+		DECIMAL=140, DOUBLE=141, IDENTIFIER=142, QUOTED_IDENTIFIER=143, SPACE=144,
+		LINE_COMMENT=145, COMMENT=146, OPEN_STRING=147, OPEN_IDENTIFIER=148, OPEN_COMMENT=149,
+		VARIABLE=150, UNKNOWN=151;
 	public const int
 		RULE_singleStatement = 0, RULE_singleExpression = 1, RULE_statement = 2,
 		RULE_listing = 3, RULE_kind = 4, RULE_ifExists = 5, RULE_ifNotExists = 6,
 		RULE_columns = 7, RULE_column = 8, RULE_field = 9, RULE_type = 10, RULE_properties = 11,
 		RULE_property = 12, RULE_resource = 13, RULE_query = 14, RULE_selectItem = 15,
-		RULE_alias = 16, RULE_source = 17, RULE_join = 18, RULE_within = 19, RULE_window = 20,
-		RULE_grace = 21, RULE_duration = 22, RULE_unit = 23, RULE_keys = 24, RULE_expressions = 25,
-		RULE_expression = 26, RULE_conjunction = 27, RULE_negation = 28, RULE_predicate = 29,
-		RULE_concatenation = 30, RULE_sum = 31, RULE_product = 32, RULE_operand = 33,
-		RULE_suffix = 34, RULE_primary = 35, RULE_whenClause = 36, RULE_argument = 37,
-		RULE_number = 38, RULE_name = 39, RULE_word = 40;
+		RULE_alias = 16, RULE_sortKey = 17, RULE_source = 18, RULE_join = 19,
+		RULE_within = 20, RULE_window = 21, RULE_grace = 22, RULE_duration = 23,
+		RULE_unit = 24, RULE_keys = 25, RULE_expressions = 26, RULE_expression = 27,
+		RULE_conjunction = 28, RULE_negation = 29, RULE_predicate = 30, RULE_concatenation = 31,
+		RULE_sum = 32, RULE_product = 33, RULE_operand = 34, RULE_suffix = 35,
+		RULE_primary = 36, RULE_whenClause = 37, RULE_argument = 38, RULE_number = 39,
+		RULE_name = 40, RULE_word = 41;
 	public static readonly string[] ruleNames = {
 		"singleStatement", "singleExpression", "statement", "listing", "kind",
 		"ifExists", "ifNotExists", "columns", "column", "field", "type", "properties",
-		"property", "resource", "query", "selectItem", "alias", "source", "join",
-		"within", "window", "grace", "duration", "unit", "keys", "expressions",
+		"property", "resource", "query", "selectItem", "alias", "sortKey", "source",
+		"join", "within", "window", "grace", "duration", "unit", "keys", "expressions",
 		"expression", "conjunction", "negation", "predicate", "concatenation",
 		"sum", "product", "operand", "suffix", "primary", "whenClause", "argument",
 		"number", "name", "word"
@@ -80,42 +82,44 @@ internal partial class SqlParser : Parser {
 	private static readonly string[] _LiteralNames = {
 		null, "','", "')'", "'='", "'>'", "'<>'", "'!='", "'<='", "'>='", "'||'",
 		"'+'", "'/'", "'%'", "']'", "':='", "'=>'", "'ADD'", "'ADVANCE'", "'ALL'",
-		"'ALTER'", "'AND'", "'ARRAY'", "'AS'", "'ASSERT'", "'BEGINNING'", "'BETWEEN'",
-		"'BY'", "'CASE'", "'CAST'", "'CHANGES'", "'COLUMN'", "'CONNECTOR'", "'CONNECTORS'",
-		"'CREATE'", "'DEFINE'", "'DELETE'", "'DESCRIBE'", "'DISTINCT'", "'DROP'",
-		"'ELSE'", "'EMIT'", "'END'", "'ESCAPE'", "'EXISTS'", "'EXPLAIN'", "'EXTENDED'",
-		"'FALSE'", "'FINAL'", "'FROM'", "'FULL'", "'FUNCTION'", "'FUNCTIONS'",
-		"'GRACE'", "'GROUP'", "'HAVING'", "'HEADER'", "'HEADERS'", "'HOPPING'",
-		"'ID'", "'IF'", "'IN'", "'INNER'", "'INSERT'", "'INTERVAL'", "'INTO'",
-		"'IS'", "'JOIN'", "'KEY'", "'LEFT'", "'LIKE'", "'LIMIT'", "'LIST'", "'MAP'",
-		"'NOT'", "'NULL'", "'ON'", "'OR'", "'OUTER'", "'PARTITION'", "'PAUSE'",
-		"'PERIOD'", "'PLUGINS'", "'PRIMARY'", "'PRINT'", "'PROPERTIES'", "'QUERIES'",
-		"'REBUILD'", "'REPLACE'", "'RESUME'", "'RETENTION'", "'RIGHT'", "'SAMPLE'",
-		"'SCHEMA'", "'SELECT'", "'SESSION'", "'SET'", "'SHOW'", "'SINK'", "'SIZE'",
-		"'SOURCE'", "'STREAM'", "'STREAMS'", "'STRUCT'", "'SUBJECT'", "'TABLE'",
-		"'TABLES'", "'TERMINATE'", "'THEN'", "'TIMEOUT'", "'TOPIC'", "'TOPICS'",
-		"'TRUE'", "'TUMBLING'", "'TYPE'", "'TYPES'", "'UNDEFINE'", "'UNSET'",
-		"'VALUES'", "'VARIABLES'", "'WHEN'", "'WHERE'", "'WINDOW'", "'WITH'",
-		"'WITHIN'", "'->'", "'.'", "'['", "'('", "'<'", "'-'", "';'", "'*'"
+		"'ALTER'", "'AND'", "'ARRAY'", "'AS'", "'ASC'", "'ASSERT'", "'BEGINNING'",
+		"'BETWEEN'", "'BY'", "'CASE'", "'CAST'", "'CHANGES'", "'COLUMN'", "'CONNECTOR'",
+		"'CONNECTORS'", "'CREATE'", "'DEFINE'", "'DELETE'", "'DESC'", "'DESCRIBE'",
+		"'DISTINCT'", "'DROP'", "'ELSE'", "'EMIT'", "'END'", "'ESCAPE'", "'EXISTS'",
+		"'EXPLAIN'", "'EXTENDED'", "'FALSE'", "'FINAL'", "'FIRST'", "'FROM'",
+		"'FULL'", "'FUNCTION'", "'FUNCTIONS'", "'GRACE'", "'GROUP'", "'HAVING'",
+		"'HEADER'", "'HEADERS'", "'HOPPING'", "'ID'", "'IF'", "'IN'", "'INNER'",
+		"'INSERT'", "'INTERVAL'", "'INTO'", "'IS'", "'JOIN'", "'KEY'", "'LAST'",
+		"'LEFT'", "'LIKE'", "'LIMIT'", "'LIST'", "'MAP'", "'NOT'", "'NULL'", "'NULLS'",
+		"'ON'", "'OR'", "'ORDER'", "'OUTER'", "'PARTITION'", "'PAUSE'", "'PERIOD'",
+		"'PLUGINS'", "'PRIMARY'", "'PRINT'", "'PROPERTIES'", "'QUERIES'", "'REBUILD'",
+		"'REPLACE'", "'RESUME'", "'RETENTION'", "'RIGHT'", "'SAMPLE'", "'SCHEMA'",
+		"'SELECT'", "'SESSION'", "'SET'", "'SHOW'", "'SINK'", "'SIZE'", "'SOURCE'",
+		"'STREAM'", "'STREAMS'", "'STRUCT'", "'SUBJECT'", "'TABLE'", "'TABLES'",
+		"'TERMINATE'", "'THEN'", "'TIMEOUT'", "'TOPIC'", "'TOPICS'", "'TRUE'",
+		"'TUMBLING'", "'TYPE'", "'TYPES'", "'UNDEFINE'", "'UNSET'", "'VALUES'",
+		"'VARIABLES'", "'WHEN'", "'WHERE'", "'WINDOW'", "'WITH'", "'WITHIN'",
+		"'->'", "'.'", "'['", "'('", "'<'", "'-'", "';'", "'*'"
 	};
 	private static readonly string[] _SymbolicNames = {
 		null, null, null, null, null, null, null, null, null, null, null, null,
 		null, null, null, null, "ADD", "ADVANCE", "ALL", "ALTER", "AND", "ARRAY",
-		"AS", "ASSERT", "BEGINNING", "BETWEEN", "BY", "CASE", "CAST", "CHANGES",
-		"COLUMN", "CONNECTOR", "CONNECTORS", "CREATE", "DEFINE", "DELETE", "DESCRIBE",
-		"DISTINCT", "DROP", "ELSE", "EMIT", "END", "ESCAPE", "EXISTS", "EXPLAIN",
-		"EXTENDED", "FALSE", "FINAL", "FROM", "FULL", "FUNCTION", "FUNCTIONS",
-		"GRACE", "GROUP", "HAVING", "HEADER", "HEADERS", "HOPPING", "ID", "IF",
-		"IN", "INNER", "INSERT", "INTERVAL", "INTO", "IS", "JOIN", "KEY", "LEFT",
-		"LIKE", "LIMIT", "LIST", "MAP", "NOT", "NULL", "ON", "OR", "OUTER", "PARTITION",
-		"PAUSE", "PERIOD", "PLUGINS", "PRIMARY", "PRINT", "PROPERTIES", "QUERIES",
-		"REBUILD", "REPLACE", "RESUME", "RETENTION", "RIGHT", "SAMPLE", "SCHEMA",
-		"SELECT", "SESSION", "SET", "SHOW", "SINK", "SIZE", "SOURCE", "STREAM",
-		"STREAMS", "STRUCT", "SUBJECT", "TABLE", "TABLES", "TERMINATE", "THEN",
-		"TIMEOUT", "TOPIC", "TOPICS", "TRUE", "TUMBLING", "TYPE", "TYPES", "UNDEFINE",
-		"UNSET", "VALUES", "VARIABLES", "WHEN", "WHERE", "WINDOW", "WITH", "WITHIN",
-		"ARROW", "DOT", "LEFT_BRACKET", "LEFT_PARENTHESIS", "LESS", "MINUS", "SEMICOLON",
-		"STAR", "STRING", "INTEGER", "DECIMAL", "DOUBLE", "IDENTIFIER", "QUOTED_IDENTIFIER",
+		"AS", "ASC", "ASSERT", "BEGINNING", "BETWEEN", "BY", "CASE", "CAST", "CHANGES",
+		"COLUMN", "CONNECTOR", "CONNECTORS", "CREATE", "DEFINE", "DELETE", "DESC",
+		"DESCRIBE", "DISTINCT", "DROP", "ELSE", "EMIT", "END", "ESCAPE", "EXISTS",
+		"EXPLAIN", "EXTENDED", "FALSE", "FINAL", "FIRST", "FROM", "FULL", "FUNCTION",
+		"FUNCTIONS", "GRACE", "GROUP", "HAVING", "HEADER", "HEADERS", "HOPPING",
+		"ID", "IF", "IN", "INNER", "INSERT", "INTERVAL", "INTO", "IS", "JOIN",
+		"KEY", "LAST", "LEFT", "LIKE", "LIMIT", "LIST", "MAP", "NOT", "NULL",
+		"NULLS", "ON", "OR", "ORDER", "OUTER", "PARTITION", "PAUSE", "PERIOD",
+		"PLUGINS", "PRIMARY", "PRINT", "PROPERTIES", "QUERIES", "REBUILD", "REPLACE",
+		"RESUME", "RETENTION", "RIGHT", "SAMPLE", "SCHEMA", "SELECT", "SESSION",
+		"SET", "SHOW", "SINK", "SIZE", "SOURCE", "STREAM", "STREAMS", "STRUCT",
+		"SUBJECT", "TABLE", "TABLES", "TERMINATE", "THEN", "TIMEOUT", "TOPIC",
+		"TOPICS", "TRUE", "TUMBLING", "TYPE", "TYPES", "UNDEFINE", "UNSET", "VALUES",
+		"VARIABLES", "WHEN", "WHERE", "WINDOW", "WITH", "WITHIN", "ARROW", "DOT",
+		"LEFT_BRACKET", "LEFT_PARENTHESIS", "LESS", "MINUS", "SEMICOLON", "STAR",
+		"STRING", "INTEGER", "DECIMAL", "DOUBLE", "IDENTIFIER", "QUOTED_IDENTIFIER",
 		"SPACE", "LINE_COMMENT", "COMMENT", "OPEN_STRING", "OPEN_IDENTIFIER",
 		"OPEN_COMMENT", "VARIABLE", "UNKNOWN"
 	};
@@ -171,11 +175,11 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 82;
-			statement();
-			State = 83;
-			Match(SEMICOLON);
 			State = 84;
+			statement();
+			State = 85;
+			Match(SEMICOLON);
+			State = 86;
 			Match(Eof);
 			}
 		}
@@ -209,9 +213,9 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 86;
+			State = 88;
 			expression();
-			State = 87;
+			State = 89;
 			Match(Eof);
 			}
 		}
@@ -504,14 +508,14 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 4, RULE_statement);
 		int _la;
 		try {
-			State = 287;
+			State = 289;
 			ErrorHandler.Sync(this);
 			switch ( Interpreter.AdaptivePredict(TokenStream,37,Context) ) {
 			case 1:
 				_localctx = new SelectContext(_localctx);
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 89;
+				State = 91;
 				query();
 				}
 				break;
@@ -519,65 +523,65 @@ internal partial class SqlParser : Parser {
 				_localctx = new CreateContext(_localctx);
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 90;
+				State = 92;
 				Match(CREATE);
-				State = 93;
+				State = 95;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==OR) {
 					{
-					State = 91;
+					State = 93;
 					Match(OR);
-					State = 92;
+					State = 94;
 					Match(REPLACE);
 					}
 				}
 
-				State = 96;
+				State = 98;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==SOURCE) {
 					{
-					State = 95;
+					State = 97;
 					Match(SOURCE);
 					}
 				}
 
-				State = 98;
-				kind();
 				State = 100;
+				kind();
+				State = 102;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,2,Context) ) {
 				case 1:
 					{
-					State = 99;
+					State = 101;
 					ifNotExists();
 					}
 					break;
 				}
-				State = 102;
+				State = 104;
 				name();
-				State = 114;
+				State = 116;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,6,Context) ) {
 				case 1:
 					{
-					State = 104;
+					State = 106;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==LEFT_PARENTHESIS) {
 						{
-						State = 103;
+						State = 105;
 						columns();
 						}
 					}
 
-					State = 107;
+					State = 109;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==WITH) {
 						{
-						State = 106;
+						State = 108;
 						properties();
 						}
 					}
@@ -586,19 +590,19 @@ internal partial class SqlParser : Parser {
 					break;
 				case 2:
 					{
-					State = 110;
+					State = 112;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==WITH) {
 						{
-						State = 109;
+						State = 111;
 						properties();
 						}
 					}
 
-					State = 112;
+					State = 114;
 					Match(AS);
-					State = 113;
+					State = 115;
 					query();
 					}
 					break;
@@ -609,25 +613,25 @@ internal partial class SqlParser : Parser {
 				_localctx = new CreateTypeContext(_localctx);
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 116;
+				State = 118;
 				Match(CREATE);
-				State = 117;
-				Match(TYPE);
 				State = 119;
+				Match(TYPE);
+				State = 121;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,7,Context) ) {
 				case 1:
 					{
-					State = 118;
+					State = 120;
 					ifNotExists();
 					}
 					break;
 				}
-				State = 121;
-				name();
-				State = 122;
-				Match(AS);
 				State = 123;
+				name();
+				State = 124;
+				Match(AS);
+				State = 125;
 				type();
 				}
 				break;
@@ -635,9 +639,9 @@ internal partial class SqlParser : Parser {
 				_localctx = new CreateConnectorContext(_localctx);
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 125;
+				State = 127;
 				Match(CREATE);
-				State = 126;
+				State = 128;
 				_la = TokenStream.LA(1);
 				if ( !(_la==SINK || _la==SOURCE) ) {
 				ErrorHandler.RecoverInline(this);
@@ -646,21 +650,21 @@ internal partial class SqlParser : Parser {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				State = 127;
-				Match(CONNECTOR);
 				State = 129;
+				Match(CONNECTOR);
+				State = 131;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,8,Context) ) {
 				case 1:
 					{
-					State = 128;
+					State = 130;
 					ifNotExists();
 					}
 					break;
 				}
-				State = 131;
+				State = 133;
 				name();
-				State = 132;
+				State = 134;
 				properties();
 				}
 				break;
@@ -668,82 +672,82 @@ internal partial class SqlParser : Parser {
 				_localctx = new InsertContext(_localctx);
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 134;
-				Match(INSERT);
-				State = 135;
-				Match(INTO);
 				State = 136;
+				Match(INSERT);
+				State = 137;
+				Match(INTO);
+				State = 138;
 				((InsertContext)_localctx).target = name();
-				State = 160;
+				State = 162;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case SELECT:
 				case WITH:
 					{
-					State = 138;
+					State = 140;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==WITH) {
 						{
-						State = 137;
+						State = 139;
 						properties();
 						}
 					}
 
-					State = 140;
+					State = 142;
 					query();
 					}
 					break;
 				case VALUES:
 				case LEFT_PARENTHESIS:
 					{
-					State = 152;
+					State = 154;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==LEFT_PARENTHESIS) {
 						{
-						State = 141;
+						State = 143;
 						Match(LEFT_PARENTHESIS);
-						State = 142;
+						State = 144;
 						((InsertContext)_localctx)._name = name();
 						((InsertContext)_localctx)._columnNames.Add(((InsertContext)_localctx)._name);
-						State = 147;
+						State = 149;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 						while (_la==T__0) {
 							{
 							{
-							State = 143;
+							State = 145;
 							Match(T__0);
-							State = 144;
+							State = 146;
 							((InsertContext)_localctx)._name = name();
 							((InsertContext)_localctx)._columnNames.Add(((InsertContext)_localctx)._name);
 							}
 							}
-							State = 149;
+							State = 151;
 							ErrorHandler.Sync(this);
 							_la = TokenStream.LA(1);
 						}
-						State = 150;
+						State = 152;
 						Match(T__1);
 						}
 					}
 
-					State = 154;
+					State = 156;
 					Match(VALUES);
-					State = 155;
-					Match(LEFT_PARENTHESIS);
 					State = 157;
+					Match(LEFT_PARENTHESIS);
+					State = 159;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
-					if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & -243159204096442383L) != 0)) {
+					if ((((_la) & ~0x3f) == 0 && ((1L << _la) & 9000432293041341440L) != 0) || ((((_la - 66)) & ~0x3f) == 0 && ((1L << (_la - 66)) & 576320005151211057L) != 0) || ((((_la - 133)) & ~0x3f) == 0 && ((1L << (_la - 133)) & 2021L) != 0)) {
 						{
-						State = 156;
+						State = 158;
 						expressions();
 						}
 					}
 
-					State = 159;
+					State = 161;
 					Match(T__1);
 					}
 					break;
@@ -756,30 +760,30 @@ internal partial class SqlParser : Parser {
 				_localctx = new DropSourceContext(_localctx);
 				EnterOuterAlt(_localctx, 6);
 				{
-				State = 162;
+				State = 164;
 				Match(DROP);
-				State = 163;
-				kind();
 				State = 165;
+				kind();
+				State = 167;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,14,Context) ) {
 				case 1:
 					{
-					State = 164;
+					State = 166;
 					ifExists();
 					}
 					break;
 				}
-				State = 167;
+				State = 169;
 				name();
-				State = 170;
+				State = 172;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==DELETE) {
 					{
-					State = 168;
+					State = 170;
 					Match(DELETE);
-					State = 169;
+					State = 171;
 					Match(TOPIC);
 					}
 				}
@@ -790,9 +794,9 @@ internal partial class SqlParser : Parser {
 				_localctx = new DropContext(_localctx);
 				EnterOuterAlt(_localctx, 7);
 				{
-				State = 172;
+				State = 174;
 				Match(DROP);
-				State = 173;
+				State = 175;
 				_la = TokenStream.LA(1);
 				if ( !(_la==CONNECTOR || _la==TYPE) ) {
 				ErrorHandler.RecoverInline(this);
@@ -801,17 +805,17 @@ internal partial class SqlParser : Parser {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				State = 175;
+				State = 177;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,16,Context) ) {
 				case 1:
 					{
-					State = 174;
+					State = 176;
 					ifExists();
 					}
 					break;
 				}
-				State = 177;
+				State = 179;
 				name();
 				}
 				break;
@@ -819,51 +823,51 @@ internal partial class SqlParser : Parser {
 				_localctx = new AlterContext(_localctx);
 				EnterOuterAlt(_localctx, 8);
 				{
-				State = 178;
-				Match(ALTER);
-				State = 179;
-				kind();
 				State = 180;
-				name();
+				Match(ALTER);
 				State = 181;
-				Match(ADD);
+				kind();
+				State = 182;
+				name();
 				State = 183;
+				Match(ADD);
+				State = 185;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,17,Context) ) {
 				case 1:
 					{
-					State = 182;
+					State = 184;
 					Match(COLUMN);
 					}
 					break;
 				}
-				State = 185;
+				State = 187;
 				field();
-				State = 194;
+				State = 196;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				while (_la==T__0) {
 					{
 					{
-					State = 186;
+					State = 188;
 					Match(T__0);
-					State = 187;
-					Match(ADD);
 					State = 189;
+					Match(ADD);
+					State = 191;
 					ErrorHandler.Sync(this);
 					switch ( Interpreter.AdaptivePredict(TokenStream,18,Context) ) {
 					case 1:
 						{
-						State = 188;
+						State = 190;
 						Match(COLUMN);
 						}
 						break;
 					}
-					State = 191;
+					State = 193;
 					field();
 					}
 					}
-					State = 196;
+					State = 198;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 				}
@@ -873,7 +877,7 @@ internal partial class SqlParser : Parser {
 				_localctx = new ShowContext(_localctx);
 				EnterOuterAlt(_localctx, 9);
 				{
-				State = 197;
+				State = 199;
 				_la = TokenStream.LA(1);
 				if ( !(_la==LIST || _la==SHOW) ) {
 				ErrorHandler.RecoverInline(this);
@@ -882,7 +886,7 @@ internal partial class SqlParser : Parser {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				State = 198;
+				State = 200;
 				listing();
 				}
 				break;
@@ -890,14 +894,14 @@ internal partial class SqlParser : Parser {
 				_localctx = new DescribeContext(_localctx);
 				EnterOuterAlt(_localctx, 10);
 				{
-				State = 199;
+				State = 201;
 				Match(DESCRIBE);
-				State = 210;
+				State = 212;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,22,Context) ) {
 				case 1:
 					{
-					State = 200;
+					State = 202;
 					_la = TokenStream.LA(1);
 					if ( !(_la==STREAMS || _la==TABLES) ) {
 					ErrorHandler.RecoverInline(this);
@@ -906,12 +910,12 @@ internal partial class SqlParser : Parser {
 						ErrorHandler.ReportMatch(this);
 					    Consume();
 					}
-					State = 202;
+					State = 204;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==EXTENDED) {
 						{
-						State = 201;
+						State = 203;
 						Match(EXTENDED);
 						}
 					}
@@ -920,7 +924,7 @@ internal partial class SqlParser : Parser {
 					break;
 				case 2:
 					{
-					State = 204;
+					State = 206;
 					_la = TokenStream.LA(1);
 					if ( !(_la==CONNECTOR || _la==FUNCTION) ) {
 					ErrorHandler.RecoverInline(this);
@@ -929,20 +933,20 @@ internal partial class SqlParser : Parser {
 						ErrorHandler.ReportMatch(this);
 					    Consume();
 					}
-					State = 205;
+					State = 207;
 					name();
 					}
 					break;
 				case 3:
 					{
-					State = 206;
-					name();
 					State = 208;
+					name();
+					State = 210;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==EXTENDED) {
 						{
-						State = 207;
+						State = 209;
 						Match(EXTENDED);
 						}
 					}
@@ -956,20 +960,20 @@ internal partial class SqlParser : Parser {
 				_localctx = new ExplainContext(_localctx);
 				EnterOuterAlt(_localctx, 11);
 				{
-				State = 212;
+				State = 214;
 				Match(EXPLAIN);
-				State = 215;
+				State = 217;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,23,Context) ) {
 				case 1:
 					{
-					State = 213;
+					State = 215;
 					statement();
 					}
 					break;
 				case 2:
 					{
-					State = 214;
+					State = 216;
 					name();
 					}
 					break;
@@ -980,27 +984,27 @@ internal partial class SqlParser : Parser {
 				_localctx = new ControlContext(_localctx);
 				EnterOuterAlt(_localctx, 12);
 				{
-				State = 217;
+				State = 219;
 				_la = TokenStream.LA(1);
-				if ( !(((((_la - 79)) & ~0x3f) == 0 && ((1L << (_la - 79)) & 134218241L) != 0)) ) {
+				if ( !(((((_la - 85)) & ~0x3f) == 0 && ((1L << (_la - 85)) & 134218241L) != 0)) ) {
 				ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				State = 220;
+				State = 222;
 				ErrorHandler.Sync(this);
 				switch ( Interpreter.AdaptivePredict(TokenStream,24,Context) ) {
 				case 1:
 					{
-					State = 218;
+					State = 220;
 					Match(ALL);
 					}
 					break;
 				case 2:
 					{
-					State = 219;
+					State = 221;
 					name();
 					}
 					break;
@@ -1011,9 +1015,9 @@ internal partial class SqlParser : Parser {
 				_localctx = new RebuildContext(_localctx);
 				EnterOuterAlt(_localctx, 13);
 				{
-				State = 222;
+				State = 224;
 				Match(REBUILD);
-				State = 223;
+				State = 225;
 				name();
 				}
 				break;
@@ -1021,28 +1025,28 @@ internal partial class SqlParser : Parser {
 				_localctx = new PrintContext(_localctx);
 				EnterOuterAlt(_localctx, 14);
 				{
-				State = 224;
+				State = 226;
 				Match(PRINT);
-				State = 225;
+				State = 227;
 				resource();
-				State = 228;
+				State = 230;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==FROM) {
 					{
-					State = 226;
+					State = 228;
 					Match(FROM);
-					State = 227;
+					State = 229;
 					Match(BEGINNING);
 					}
 				}
 
-				State = 232;
+				State = 234;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==INTERVAL || _la==SAMPLE) {
 					{
-					State = 230;
+					State = 232;
 					_la = TokenStream.LA(1);
 					if ( !(_la==INTERVAL || _la==SAMPLE) ) {
 					ErrorHandler.RecoverInline(this);
@@ -1051,19 +1055,19 @@ internal partial class SqlParser : Parser {
 						ErrorHandler.ReportMatch(this);
 					    Consume();
 					}
-					State = 231;
+					State = 233;
 					((PrintContext)_localctx).interval = Match(INTEGER);
 					}
 				}
 
-				State = 236;
+				State = 238;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==LIMIT) {
 					{
-					State = 234;
+					State = 236;
 					Match(LIMIT);
-					State = 235;
+					State = 237;
 					((PrintContext)_localctx).limit = Match(INTEGER);
 					}
 				}
@@ -1074,26 +1078,26 @@ internal partial class SqlParser : Parser {
 				_localctx = new SetContext(_localctx);
 				EnterOuterAlt(_localctx, 15);
 				{
-				State = 244;
+				State = 246;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case SET:
 					{
-					State = 238;
-					Match(SET);
-					State = 239;
-					Match(STRING);
 					State = 240;
-					Match(T__2);
+					Match(SET);
 					State = 241;
+					Match(STRING);
+					State = 242;
+					Match(T__2);
+					State = 243;
 					Match(STRING);
 					}
 					break;
 				case UNSET:
 					{
-					State = 242;
+					State = 244;
 					Match(UNSET);
-					State = 243;
+					State = 245;
 					Match(STRING);
 					}
 					break;
@@ -1106,26 +1110,26 @@ internal partial class SqlParser : Parser {
 				_localctx = new DefineContext(_localctx);
 				EnterOuterAlt(_localctx, 16);
 				{
-				State = 253;
+				State = 255;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case DEFINE:
 					{
-					State = 246;
-					Match(DEFINE);
-					State = 247;
-					name();
 					State = 248;
-					Match(T__2);
+					Match(DEFINE);
 					State = 249;
+					name();
+					State = 250;
+					Match(T__2);
+					State = 251;
 					Match(STRING);
 					}
 					break;
 				case UNDEFINE:
 					{
-					State = 251;
+					State = 253;
 					Match(UNDEFINE);
-					State = 252;
+					State = 254;
 					name();
 					}
 					break;
@@ -1138,42 +1142,42 @@ internal partial class SqlParser : Parser {
 				_localctx = new AssertTopicContext(_localctx);
 				EnterOuterAlt(_localctx, 17);
 				{
-				State = 255;
+				State = 257;
 				Match(ASSERT);
-				State = 258;
+				State = 260;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==NOT) {
 					{
-					State = 256;
+					State = 258;
 					Match(NOT);
-					State = 257;
+					State = 259;
 					Match(EXISTS);
 					}
 				}
 
-				State = 260;
+				State = 262;
 				Match(TOPIC);
-				State = 261;
-				resource();
 				State = 263;
+				resource();
+				State = 265;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==WITH) {
 					{
-					State = 262;
+					State = 264;
 					properties();
 					}
 				}
 
-				State = 267;
+				State = 269;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==TIMEOUT) {
 					{
-					State = 265;
+					State = 267;
 					Match(TIMEOUT);
-					State = 266;
+					State = 268;
 					duration();
 					}
 				}
@@ -1184,54 +1188,54 @@ internal partial class SqlParser : Parser {
 				_localctx = new AssertSchemaContext(_localctx);
 				EnterOuterAlt(_localctx, 18);
 				{
-				State = 269;
+				State = 271;
 				Match(ASSERT);
-				State = 272;
+				State = 274;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==NOT) {
 					{
-					State = 270;
+					State = 272;
 					Match(NOT);
-					State = 271;
+					State = 273;
 					Match(EXISTS);
 					}
 				}
 
-				State = 274;
+				State = 276;
 				Match(SCHEMA);
-				State = 277;
+				State = 279;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==SUBJECT) {
 					{
-					State = 275;
+					State = 277;
 					Match(SUBJECT);
-					State = 276;
+					State = 278;
 					resource();
 					}
 				}
 
-				State = 281;
+				State = 283;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==ID) {
 					{
-					State = 279;
+					State = 281;
 					Match(ID);
-					State = 280;
+					State = 282;
 					Match(INTEGER);
 					}
 				}
 
-				State = 285;
+				State = 287;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==TIMEOUT) {
 					{
-					State = 283;
+					State = 285;
 					Match(TIMEOUT);
-					State = 284;
+					State = 286;
 					duration();
 					}
 				}
@@ -1280,7 +1284,7 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 6, RULE_listing);
 		int _la;
 		try {
-			State = 311;
+			State = 313;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case ALL:
@@ -1290,53 +1294,53 @@ internal partial class SqlParser : Parser {
 			case TOPICS:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 296;
+				State = 298;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case ALL:
 				case TOPICS:
 					{
-					State = 290;
+					State = 292;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					if (_la==ALL) {
 						{
-						State = 289;
+						State = 291;
 						Match(ALL);
 						}
 					}
 
-					State = 292;
+					State = 294;
 					Match(TOPICS);
 					}
 					break;
 				case STREAMS:
 					{
-					State = 293;
+					State = 295;
 					Match(STREAMS);
 					}
 					break;
 				case TABLES:
 					{
-					State = 294;
+					State = 296;
 					Match(TABLES);
 					}
 					break;
 				case QUERIES:
 					{
-					State = 295;
+					State = 297;
 					Match(QUERIES);
 					}
 					break;
 				default:
 					throw new NoViableAltException(this);
 				}
-				State = 299;
+				State = 301;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==EXTENDED) {
 					{
-					State = 298;
+					State = 300;
 					Match(EXTENDED);
 					}
 				}
@@ -1348,12 +1352,12 @@ internal partial class SqlParser : Parser {
 			case SOURCE:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 302;
+				State = 304;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==SINK || _la==SOURCE) {
 					{
-					State = 301;
+					State = 303;
 					_la = TokenStream.LA(1);
 					if ( !(_la==SINK || _la==SOURCE) ) {
 					ErrorHandler.RecoverInline(this);
@@ -1365,44 +1369,44 @@ internal partial class SqlParser : Parser {
 					}
 				}
 
-				State = 304;
+				State = 306;
 				Match(CONNECTORS);
 				}
 				break;
 			case CONNECTOR:
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 305;
+				State = 307;
 				Match(CONNECTOR);
-				State = 306;
+				State = 308;
 				Match(PLUGINS);
 				}
 				break;
 			case PROPERTIES:
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 307;
+				State = 309;
 				Match(PROPERTIES);
 				}
 				break;
 			case FUNCTIONS:
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 308;
+				State = 310;
 				Match(FUNCTIONS);
 				}
 				break;
 			case TYPES:
 				EnterOuterAlt(_localctx, 6);
 				{
-				State = 309;
+				State = 311;
 				Match(TYPES);
 				}
 				break;
 			case VARIABLES:
 				EnterOuterAlt(_localctx, 7);
 				{
-				State = 310;
+				State = 312;
 				Match(VARIABLES);
 				}
 				break;
@@ -1439,7 +1443,7 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 313;
+			State = 315;
 			_la = TokenStream.LA(1);
 			if ( !(_la==STREAM || _la==TABLE) ) {
 			ErrorHandler.RecoverInline(this);
@@ -1478,9 +1482,9 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 315;
+			State = 317;
 			Match(IF);
-			State = 316;
+			State = 318;
 			Match(EXISTS);
 			}
 		}
@@ -1513,11 +1517,11 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 318;
-			Match(IF);
-			State = 319;
-			Match(NOT);
 			State = 320;
+			Match(IF);
+			State = 321;
+			Match(NOT);
+			State = 322;
 			Match(EXISTS);
 			}
 		}
@@ -1555,27 +1559,27 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 322;
+			State = 324;
 			Match(LEFT_PARENTHESIS);
-			State = 323;
+			State = 325;
 			column();
-			State = 328;
+			State = 330;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 324;
+				State = 326;
 				Match(T__0);
-				State = 325;
+				State = 327;
 				column();
 				}
 				}
-				State = 330;
+				State = 332;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 331;
+			State = 333;
 			Match(T__1);
 			}
 		}
@@ -1615,43 +1619,43 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 333;
+			State = 335;
 			field();
-			State = 343;
+			State = 345;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case KEY:
 			case PRIMARY:
 				{
-				State = 335;
+				State = 337;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==PRIMARY) {
 					{
-					State = 334;
+					State = 336;
 					Match(PRIMARY);
 					}
 				}
 
-				State = 337;
+				State = 339;
 				Match(KEY);
 				}
 				break;
 			case HEADERS:
 				{
-				State = 338;
+				State = 340;
 				Match(HEADERS);
 				}
 				break;
 			case HEADER:
 				{
-				State = 339;
-				Match(HEADER);
-				State = 340;
-				Match(LEFT_PARENTHESIS);
 				State = 341;
-				Match(STRING);
+				Match(HEADER);
 				State = 342;
+				Match(LEFT_PARENTHESIS);
+				State = 343;
+				Match(STRING);
+				State = 344;
 				Match(T__1);
 				}
 				break;
@@ -1695,9 +1699,9 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 345;
+			State = 347;
 			name();
-			State = 346;
+			State = 348;
 			type();
 			}
 		}
@@ -1751,112 +1755,112 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 20, RULE_type);
 		int _la;
 		try {
-			State = 388;
+			State = 390;
 			ErrorHandler.Sync(this);
 			switch ( Interpreter.AdaptivePredict(TokenStream,51,Context) ) {
 			case 1:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 348;
-				Match(ARRAY);
-				State = 349;
-				Match(LESS);
 				State = 350;
-				type();
+				Match(ARRAY);
 				State = 351;
+				Match(LESS);
+				State = 352;
+				type();
+				State = 353;
 				Match(T__3);
 				}
 				break;
 			case 2:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 353;
-				Match(MAP);
-				State = 354;
-				Match(LESS);
 				State = 355;
-				type();
+				Match(MAP);
 				State = 356;
-				Match(T__0);
+				Match(LESS);
 				State = 357;
 				type();
 				State = 358;
+				Match(T__0);
+				State = 359;
+				type();
+				State = 360;
 				Match(T__3);
 				}
 				break;
 			case 3:
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 360;
+				State = 362;
 				Match(STRUCT);
-				State = 361;
+				State = 363;
 				Match(LESS);
-				State = 370;
+				State = 372;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329587887103L) != 0)) {
+				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -7438683353106365553L) != 0) || ((((_la - 82)) & ~0x3f) == 0 && ((1L << (_la - 82)) & 3458773273406193661L) != 0)) {
 					{
-					State = 362;
+					State = 364;
 					field();
-					State = 367;
+					State = 369;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 363;
+						State = 365;
 						Match(T__0);
-						State = 364;
+						State = 366;
 						field();
 						}
 						}
-						State = 369;
+						State = 371;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
 					}
 				}
 
-				State = 372;
+				State = 374;
 				Match(T__3);
 				}
 				break;
 			case 4:
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 373;
+				State = 375;
 				Match(STRUCT);
-				State = 374;
+				State = 376;
 				Match(T__4);
 				}
 				break;
 			case 5:
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 375;
+				State = 377;
 				word();
-				State = 386;
+				State = 388;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==LEFT_PARENTHESIS) {
 					{
-					State = 376;
+					State = 378;
 					Match(LEFT_PARENTHESIS);
-					State = 383;
+					State = 385;
 					ErrorHandler.Sync(this);
 					switch (TokenStream.LA(1)) {
 					case INTEGER:
 						{
-						State = 377;
+						State = 379;
 						Match(INTEGER);
-						State = 380;
+						State = 382;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 						if (_la==T__0) {
 							{
-							State = 378;
+							State = 380;
 							Match(T__0);
-							State = 379;
+							State = 381;
 							Match(INTEGER);
 							}
 						}
@@ -1865,14 +1869,14 @@ internal partial class SqlParser : Parser {
 						break;
 					case IDENTIFIER:
 						{
-						State = 382;
+						State = 384;
 						Match(IDENTIFIER);
 						}
 						break;
 					default:
 						throw new NoViableAltException(this);
 					}
-					State = 385;
+					State = 387;
 					Match(T__1);
 					}
 				}
@@ -1916,29 +1920,29 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 390;
-			Match(WITH);
-			State = 391;
-			Match(LEFT_PARENTHESIS);
 			State = 392;
+			Match(WITH);
+			State = 393;
+			Match(LEFT_PARENTHESIS);
+			State = 394;
 			property();
-			State = 397;
+			State = 399;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 393;
+				State = 395;
 				Match(T__0);
-				State = 394;
+				State = 396;
 				property();
 				}
 				}
-				State = 399;
+				State = 401;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 400;
+			State = 402;
 			Match(T__1);
 			}
 		}
@@ -1984,13 +1988,14 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 404;
+			State = 406;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case ADD:
 			case ADVANCE:
 			case ALL:
 			case ALTER:
+			case ASC:
 			case ASSERT:
 			case BEGINNING:
 			case CHANGES:
@@ -1999,6 +2004,7 @@ internal partial class SqlParser : Parser {
 			case CONNECTORS:
 			case DEFINE:
 			case DELETE:
+			case DESC:
 			case DESCRIBE:
 			case DROP:
 			case EMIT:
@@ -2007,6 +2013,7 @@ internal partial class SqlParser : Parser {
 			case EXPLAIN:
 			case EXTENDED:
 			case FINAL:
+			case FIRST:
 			case FUNCTION:
 			case FUNCTIONS:
 			case GRACE:
@@ -2017,8 +2024,11 @@ internal partial class SqlParser : Parser {
 			case IF:
 			case INTERVAL:
 			case KEY:
+			case LAST:
 			case LIST:
 			case MAP:
+			case NULLS:
+			case ORDER:
 			case PARTITION:
 			case PAUSE:
 			case PERIOD:
@@ -2059,27 +2069,27 @@ internal partial class SqlParser : Parser {
 			case IDENTIFIER:
 			case QUOTED_IDENTIFIER:
 				{
-				State = 402;
+				State = 404;
 				name();
 				}
 				break;
 			case STRING:
 				{
-				State = 403;
+				State = 405;
 				_localctx.key = Match(STRING);
 				}
 				break;
 			default:
 				throw new NoViableAltException(this);
 			}
-			State = 406;
+			State = 408;
 			Match(T__2);
-			State = 414;
+			State = 416;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case STRING:
 				{
-				State = 407;
+				State = 409;
 				_localctx.text = Match(STRING);
 				}
 				break;
@@ -2088,29 +2098,29 @@ internal partial class SqlParser : Parser {
 			case DECIMAL:
 			case DOUBLE:
 				{
-				State = 409;
+				State = 411;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==MINUS) {
 					{
-					State = 408;
+					State = 410;
 					Match(MINUS);
 					}
 				}
 
-				State = 411;
+				State = 413;
 				number();
 				}
 				break;
 			case TRUE:
 				{
-				State = 412;
+				State = 414;
 				Match(TRUE);
 				}
 				break;
 			case FALSE:
 				{
-				State = 413;
+				State = 415;
 				Match(FALSE);
 				}
 				break;
@@ -2163,13 +2173,13 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 26, RULE_resource);
 		int _la;
 		try {
-			State = 428;
+			State = 430;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case STRING:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 416;
+				State = 418;
 				Match(STRING);
 				}
 				break;
@@ -2177,6 +2187,7 @@ internal partial class SqlParser : Parser {
 			case ADVANCE:
 			case ALL:
 			case ALTER:
+			case ASC:
 			case ASSERT:
 			case BEGINNING:
 			case CHANGES:
@@ -2185,6 +2196,7 @@ internal partial class SqlParser : Parser {
 			case CONNECTORS:
 			case DEFINE:
 			case DELETE:
+			case DESC:
 			case DESCRIBE:
 			case DROP:
 			case EMIT:
@@ -2193,6 +2205,7 @@ internal partial class SqlParser : Parser {
 			case EXPLAIN:
 			case EXTENDED:
 			case FINAL:
+			case FIRST:
 			case FUNCTION:
 			case FUNCTIONS:
 			case GRACE:
@@ -2203,8 +2216,11 @@ internal partial class SqlParser : Parser {
 			case IF:
 			case INTERVAL:
 			case KEY:
+			case LAST:
 			case LIST:
 			case MAP:
+			case NULLS:
+			case ORDER:
 			case PARTITION:
 			case PAUSE:
 			case PERIOD:
@@ -2246,15 +2262,15 @@ internal partial class SqlParser : Parser {
 			case QUOTED_IDENTIFIER:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 417;
+				State = 419;
 				name();
-				State = 425;
+				State = 427;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				while (_la==DOT || _la==MINUS) {
 					{
 					{
-					State = 418;
+					State = 420;
 					_la = TokenStream.LA(1);
 					if ( !(_la==DOT || _la==MINUS) ) {
 					ErrorHandler.RecoverInline(this);
@@ -2263,13 +2279,14 @@ internal partial class SqlParser : Parser {
 						ErrorHandler.ReportMatch(this);
 					    Consume();
 					}
-					State = 421;
+					State = 423;
 					ErrorHandler.Sync(this);
 					switch (TokenStream.LA(1)) {
 					case ADD:
 					case ADVANCE:
 					case ALL:
 					case ALTER:
+					case ASC:
 					case ASSERT:
 					case BEGINNING:
 					case CHANGES:
@@ -2278,6 +2295,7 @@ internal partial class SqlParser : Parser {
 					case CONNECTORS:
 					case DEFINE:
 					case DELETE:
+					case DESC:
 					case DESCRIBE:
 					case DROP:
 					case EMIT:
@@ -2286,6 +2304,7 @@ internal partial class SqlParser : Parser {
 					case EXPLAIN:
 					case EXTENDED:
 					case FINAL:
+					case FIRST:
 					case FUNCTION:
 					case FUNCTIONS:
 					case GRACE:
@@ -2296,8 +2315,11 @@ internal partial class SqlParser : Parser {
 					case IF:
 					case INTERVAL:
 					case KEY:
+					case LAST:
 					case LIST:
 					case MAP:
+					case NULLS:
+					case ORDER:
 					case PARTITION:
 					case PAUSE:
 					case PERIOD:
@@ -2338,13 +2360,13 @@ internal partial class SqlParser : Parser {
 					case IDENTIFIER:
 					case QUOTED_IDENTIFIER:
 						{
-						State = 419;
+						State = 421;
 						name();
 						}
 						break;
 					case INTEGER:
 						{
-						State = 420;
+						State = 422;
 						Match(INTEGER);
 						}
 						break;
@@ -2353,7 +2375,7 @@ internal partial class SqlParser : Parser {
 					}
 					}
 					}
-					State = 427;
+					State = 429;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 				}
@@ -2408,6 +2430,13 @@ internal partial class SqlParser : Parser {
 		}
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode PARTITION() { return GetToken(SqlParser.PARTITION, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode HAVING() { return GetToken(SqlParser.HAVING, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode ORDER() { return GetToken(SqlParser.ORDER, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public SortKeyContext[] sortKey() {
+			return GetRuleContexts<SortKeyContext>();
+		}
+		[System.Diagnostics.DebuggerNonUserCode] public SortKeyContext sortKey(int i) {
+			return GetRuleContext<SortKeyContext>(i);
+		}
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode EMIT() { return GetToken(SqlParser.EMIT, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode LIMIT() { return GetToken(SqlParser.LIMIT, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode INTEGER() { return GetToken(SqlParser.INTEGER, 0); }
@@ -2440,116 +2469,146 @@ internal partial class SqlParser : Parser {
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 430;
+			State = 432;
 			Match(SELECT);
-			State = 431;
+			State = 433;
 			selectItem();
-			State = 436;
+			State = 438;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 432;
+				State = 434;
 				Match(T__0);
-				State = 433;
+				State = 435;
 				selectItem();
 				}
 				}
-				State = 438;
+				State = 440;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 439;
+			State = 441;
 			Match(FROM);
-			State = 440;
+			State = 442;
 			source();
-			State = 444;
+			State = 446;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
-			while (((((_la - 49)) & ~0x3f) == 0 && ((1L << (_la - 49)) & 2199023915009L) != 0)) {
+			while (((((_la - 52)) & ~0x3f) == 0 && ((1L << (_la - 52)) & 17592187228161L) != 0)) {
 				{
 				{
-				State = 441;
+				State = 443;
 				join();
 				}
 				}
-				State = 446;
+				State = 448;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 449;
+			State = 451;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==WINDOW) {
 				{
-				State = 447;
+				State = 449;
 				Match(WINDOW);
-				State = 448;
+				State = 450;
 				window();
 				}
 			}
 
-			State = 453;
+			State = 455;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==WHERE) {
 				{
-				State = 451;
+				State = 453;
 				Match(WHERE);
-				State = 452;
+				State = 454;
 				_localctx.where = expression();
 				}
 			}
 
-			State = 458;
+			State = 460;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==GROUP) {
 				{
-				State = 455;
-				Match(GROUP);
-				State = 456;
-				Match(BY);
 				State = 457;
+				Match(GROUP);
+				State = 458;
+				Match(BY);
+				State = 459;
 				_localctx.groupBy = keys();
 				}
 			}
 
-			State = 463;
+			State = 465;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==PARTITION) {
 				{
-				State = 460;
-				Match(PARTITION);
-				State = 461;
-				Match(BY);
 				State = 462;
+				Match(PARTITION);
+				State = 463;
+				Match(BY);
+				State = 464;
 				_localctx.partitionBy = keys();
 				}
 			}
 
-			State = 467;
+			State = 469;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==HAVING) {
 				{
-				State = 465;
+				State = 467;
 				Match(HAVING);
-				State = 466;
+				State = 468;
 				_localctx.having = expression();
 				}
 			}
 
-			State = 471;
+			State = 481;
+			ErrorHandler.Sync(this);
+			_la = TokenStream.LA(1);
+			if (_la==ORDER) {
+				{
+				State = 471;
+				Match(ORDER);
+				State = 472;
+				Match(BY);
+				State = 473;
+				sortKey();
+				State = 478;
+				ErrorHandler.Sync(this);
+				_la = TokenStream.LA(1);
+				while (_la==T__0) {
+					{
+					{
+					State = 474;
+					Match(T__0);
+					State = 475;
+					sortKey();
+					}
+					}
+					State = 480;
+					ErrorHandler.Sync(this);
+					_la = TokenStream.LA(1);
+				}
+				}
+			}
+
+			State = 485;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==EMIT) {
 				{
-				State = 469;
+				State = 483;
 				Match(EMIT);
-				State = 470;
+				State = 484;
 				_la = TokenStream.LA(1);
 				if ( !(_la==CHANGES || _la==FINAL) ) {
 				ErrorHandler.RecoverInline(this);
@@ -2561,14 +2620,14 @@ internal partial class SqlParser : Parser {
 				}
 			}
 
-			State = 475;
+			State = 489;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==LIMIT) {
 				{
-				State = 473;
+				State = 487;
 				Match(LIMIT);
-				State = 474;
+				State = 488;
 				Match(INTEGER);
 				}
 			}
@@ -2612,41 +2671,41 @@ internal partial class SqlParser : Parser {
 		EnterRule(_localctx, 30, RULE_selectItem);
 		int _la;
 		try {
-			State = 489;
+			State = 503;
 			ErrorHandler.Sync(this);
-			switch ( Interpreter.AdaptivePredict(TokenStream,70,Context) ) {
+			switch ( Interpreter.AdaptivePredict(TokenStream,72,Context) ) {
 			case 1:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 480;
+				State = 494;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329587887103L) != 0)) {
+				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -7438683353106365553L) != 0) || ((((_la - 82)) & ~0x3f) == 0 && ((1L << (_la - 82)) & 3458773273406193661L) != 0)) {
 					{
-					State = 477;
+					State = 491;
 					name();
-					State = 478;
+					State = 492;
 					Match(DOT);
 					}
 				}
 
-				State = 482;
+				State = 496;
 				Match(STAR);
 				}
 				break;
 			case 2:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 483;
+				State = 497;
 				expression();
-				State = 487;
+				State = 501;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case ARROW:
 					{
-					State = 484;
+					State = 498;
 					Match(ARROW);
-					State = 485;
+					State = 499;
 					Match(STAR);
 					}
 					break;
@@ -2655,6 +2714,7 @@ internal partial class SqlParser : Parser {
 				case ALL:
 				case ALTER:
 				case AS:
+				case ASC:
 				case ASSERT:
 				case BEGINNING:
 				case CHANGES:
@@ -2663,6 +2723,7 @@ internal partial class SqlParser : Parser {
 				case CONNECTORS:
 				case DEFINE:
 				case DELETE:
+				case DESC:
 				case DESCRIBE:
 				case DROP:
 				case ESCAPE:
@@ -2670,6 +2731,7 @@ internal partial class SqlParser : Parser {
 				case EXPLAIN:
 				case EXTENDED:
 				case FINAL:
+				case FIRST:
 				case FUNCTION:
 				case FUNCTIONS:
 				case GRACE:
@@ -2680,7 +2742,10 @@ internal partial class SqlParser : Parser {
 				case IF:
 				case INTERVAL:
 				case KEY:
+				case LAST:
 				case LIST:
+				case NULLS:
+				case ORDER:
 				case PAUSE:
 				case PERIOD:
 				case PLUGINS:
@@ -2719,7 +2784,7 @@ internal partial class SqlParser : Parser {
 				case IDENTIFIER:
 				case QUOTED_IDENTIFIER:
 					{
-					State = 486;
+					State = 500;
 					alias();
 					}
 					break;
@@ -2764,15 +2829,15 @@ internal partial class SqlParser : Parser {
 		AliasContext _localctx = new AliasContext(Context, State);
 		EnterRule(_localctx, 32, RULE_alias);
 		try {
-			State = 494;
+			State = 508;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case AS:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 491;
+				State = 505;
 				Match(AS);
-				State = 492;
+				State = 506;
 				name();
 				}
 				break;
@@ -2780,6 +2845,7 @@ internal partial class SqlParser : Parser {
 			case ADVANCE:
 			case ALL:
 			case ALTER:
+			case ASC:
 			case ASSERT:
 			case BEGINNING:
 			case CHANGES:
@@ -2788,6 +2854,7 @@ internal partial class SqlParser : Parser {
 			case CONNECTORS:
 			case DEFINE:
 			case DELETE:
+			case DESC:
 			case DESCRIBE:
 			case DROP:
 			case ESCAPE:
@@ -2795,6 +2862,7 @@ internal partial class SqlParser : Parser {
 			case EXPLAIN:
 			case EXTENDED:
 			case FINAL:
+			case FIRST:
 			case FUNCTION:
 			case FUNCTIONS:
 			case GRACE:
@@ -2805,7 +2873,10 @@ internal partial class SqlParser : Parser {
 			case IF:
 			case INTERVAL:
 			case KEY:
+			case LAST:
 			case LIST:
+			case NULLS:
+			case ORDER:
 			case PAUSE:
 			case PERIOD:
 			case PLUGINS:
@@ -2845,7 +2916,7 @@ internal partial class SqlParser : Parser {
 			case QUOTED_IDENTIFIER:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 493;
+				State = 507;
 				word();
 				}
 				break;
@@ -2864,10 +2935,86 @@ internal partial class SqlParser : Parser {
 		return _localctx;
 	}
 
+	public partial class SortKeyContext : ParserRuleContext {
+		[System.Diagnostics.DebuggerNonUserCode] public ExpressionContext expression() {
+			return GetRuleContext<ExpressionContext>(0);
+		}
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode NULLS() { return GetToken(SqlParser.NULLS, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode ASC() { return GetToken(SqlParser.ASC, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode DESC() { return GetToken(SqlParser.DESC, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode FIRST() { return GetToken(SqlParser.FIRST, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode LAST() { return GetToken(SqlParser.LAST, 0); }
+		public SortKeyContext(ParserRuleContext parent, int invokingState)
+			: base(parent, invokingState)
+		{
+		}
+		public override int RuleIndex { get { return RULE_sortKey; } }
+	}
+
+	[RuleVersion(0)]
+	public SortKeyContext sortKey() {
+		SortKeyContext _localctx = new SortKeyContext(Context, State);
+		EnterRule(_localctx, 34, RULE_sortKey);
+		int _la;
+		try {
+			EnterOuterAlt(_localctx, 1);
+			{
+			State = 510;
+			expression();
+			State = 512;
+			ErrorHandler.Sync(this);
+			_la = TokenStream.LA(1);
+			if (_la==ASC || _la==DESC) {
+				{
+				State = 511;
+				_la = TokenStream.LA(1);
+				if ( !(_la==ASC || _la==DESC) ) {
+				ErrorHandler.RecoverInline(this);
+				}
+				else {
+					ErrorHandler.ReportMatch(this);
+				    Consume();
+				}
+				}
+			}
+
+			State = 516;
+			ErrorHandler.Sync(this);
+			_la = TokenStream.LA(1);
+			if (_la==NULLS) {
+				{
+				State = 514;
+				Match(NULLS);
+				State = 515;
+				_la = TokenStream.LA(1);
+				if ( !(_la==FIRST || _la==LAST) ) {
+				ErrorHandler.RecoverInline(this);
+				}
+				else {
+					ErrorHandler.ReportMatch(this);
+				    Consume();
+				}
+				}
+			}
+
+			}
+		}
+		catch (RecognitionException re) {
+			_localctx.exception = re;
+			ErrorHandler.ReportError(this, re);
+			ErrorHandler.Recover(this, re);
+		}
+		finally {
+			ExitRule();
+		}
+		return _localctx;
+	}
+
 	public partial class SourceContext : ParserRuleContext {
 		[System.Diagnostics.DebuggerNonUserCode] public NameContext name() {
 			return GetRuleContext<NameContext>(0);
 		}
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode STRING() { return GetToken(SqlParser.STRING, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public AliasContext alias() {
 			return GetRuleContext<AliasContext>(0);
 		}
@@ -2881,23 +3028,114 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public SourceContext source() {
 		SourceContext _localctx = new SourceContext(Context, State);
-		EnterRule(_localctx, 34, RULE_source);
-		int _la;
+		EnterRule(_localctx, 36, RULE_source);
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 496;
-			name();
-			State = 498;
+			State = 520;
 			ErrorHandler.Sync(this);
-			_la = TokenStream.LA(1);
-			if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -9184933536684187185L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329583692799L) != 0)) {
+			switch (TokenStream.LA(1)) {
+			case ADD:
+			case ADVANCE:
+			case ALL:
+			case ALTER:
+			case ASC:
+			case ASSERT:
+			case BEGINNING:
+			case CHANGES:
+			case COLUMN:
+			case CONNECTOR:
+			case CONNECTORS:
+			case DEFINE:
+			case DELETE:
+			case DESC:
+			case DESCRIBE:
+			case DROP:
+			case EMIT:
+			case ESCAPE:
+			case EXISTS:
+			case EXPLAIN:
+			case EXTENDED:
+			case FINAL:
+			case FIRST:
+			case FUNCTION:
+			case FUNCTIONS:
+			case GRACE:
+			case HEADER:
+			case HEADERS:
+			case HOPPING:
+			case ID:
+			case IF:
+			case INTERVAL:
+			case KEY:
+			case LAST:
+			case LIST:
+			case MAP:
+			case NULLS:
+			case ORDER:
+			case PARTITION:
+			case PAUSE:
+			case PERIOD:
+			case PLUGINS:
+			case PRIMARY:
+			case PRINT:
+			case PROPERTIES:
+			case QUERIES:
+			case REBUILD:
+			case REPLACE:
+			case RESUME:
+			case RETENTION:
+			case SAMPLE:
+			case SCHEMA:
+			case SESSION:
+			case SET:
+			case SHOW:
+			case SINK:
+			case SIZE:
+			case SOURCE:
+			case STREAM:
+			case STREAMS:
+			case STRUCT:
+			case SUBJECT:
+			case TABLE:
+			case TABLES:
+			case TERMINATE:
+			case TIMEOUT:
+			case TOPIC:
+			case TOPICS:
+			case TUMBLING:
+			case TYPE:
+			case TYPES:
+			case UNDEFINE:
+			case UNSET:
+			case VALUES:
+			case VARIABLES:
+			case IDENTIFIER:
+			case QUOTED_IDENTIFIER:
 				{
-				State = 497;
+				State = 518;
+				name();
+				}
+				break;
+			case STRING:
+				{
+				State = 519;
+				Match(STRING);
+				}
+				break;
+			default:
+				throw new NoViableAltException(this);
+			}
+			State = 523;
+			ErrorHandler.Sync(this);
+			switch ( Interpreter.AdaptivePredict(TokenStream,77,Context) ) {
+			case 1:
+				{
+				State = 522;
 				alias();
 				}
+				break;
 			}
-
 			}
 		}
 		catch (RecognitionException re) {
@@ -2938,17 +3176,17 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public JoinContext join() {
 		JoinContext _localctx = new JoinContext(Context, State);
-		EnterRule(_localctx, 36, RULE_join);
+		EnterRule(_localctx, 38, RULE_join);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 505;
+			State = 530;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case INNER:
 				{
-				State = 500;
+				State = 525;
 				Match(INNER);
 				}
 				break;
@@ -2956,21 +3194,21 @@ internal partial class SqlParser : Parser {
 			case LEFT:
 			case RIGHT:
 				{
-				State = 501;
+				State = 526;
 				_la = TokenStream.LA(1);
-				if ( !(((((_la - 49)) & ~0x3f) == 0 && ((1L << (_la - 49)) & 2199023779841L) != 0)) ) {
+				if ( !(((((_la - 52)) & ~0x3f) == 0 && ((1L << (_la - 52)) & 17592187092993L) != 0)) ) {
 				ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				State = 503;
+				State = 528;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==OUTER) {
 					{
-					State = 502;
+					State = 527;
 					Match(OUTER);
 					}
 				}
@@ -2982,23 +3220,23 @@ internal partial class SqlParser : Parser {
 			default:
 				break;
 			}
-			State = 507;
+			State = 532;
 			Match(JOIN);
-			State = 508;
+			State = 533;
 			source();
-			State = 510;
+			State = 535;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==WITHIN) {
 				{
-				State = 509;
+				State = 534;
 				within();
 				}
 			}
 
-			State = 512;
+			State = 537;
 			Match(ON);
-			State = 513;
+			State = 538;
 			expression();
 			}
 		}
@@ -3035,45 +3273,45 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public WithinContext within() {
 		WithinContext _localctx = new WithinContext(Context, State);
-		EnterRule(_localctx, 38, RULE_within);
+		EnterRule(_localctx, 40, RULE_within);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 515;
+			State = 540;
 			Match(WITHIN);
-			State = 523;
+			State = 548;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case INTEGER:
 				{
-				State = 516;
+				State = 541;
 				duration();
 				}
 				break;
 			case LEFT_PARENTHESIS:
 				{
-				State = 517;
+				State = 542;
 				Match(LEFT_PARENTHESIS);
-				State = 518;
+				State = 543;
 				duration();
-				State = 519;
+				State = 544;
 				Match(T__0);
-				State = 520;
+				State = 545;
 				duration();
-				State = 521;
+				State = 546;
 				Match(T__1);
 				}
 				break;
 			default:
 				throw new NoViableAltException(this);
 			}
-			State = 526;
+			State = 551;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==GRACE) {
 				{
-				State = 525;
+				State = 550;
 				grace();
 				}
 			}
@@ -3102,7 +3340,9 @@ internal partial class SqlParser : Parser {
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode ADVANCE() { return GetToken(SqlParser.ADVANCE, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode BY() { return GetToken(SqlParser.BY, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode SESSION() { return GetToken(SqlParser.SESSION, 0); }
-		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode IDENTIFIER() { return GetToken(SqlParser.IDENTIFIER, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public WordContext word() {
+			return GetRuleContext<WordContext>(0);
+		}
 		[System.Diagnostics.DebuggerNonUserCode] public DurationContext[] duration() {
 			return GetRuleContexts<DurationContext>();
 		}
@@ -3123,96 +3363,96 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public WindowContext window() {
 		WindowContext _localctx = new WindowContext(Context, State);
-		EnterRule(_localctx, 40, RULE_window);
+		EnterRule(_localctx, 42, RULE_window);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 529;
+			State = 554;
 			ErrorHandler.Sync(this);
-			_la = TokenStream.LA(1);
-			if (_la==IDENTIFIER) {
+			switch ( Interpreter.AdaptivePredict(TokenStream,83,Context) ) {
+			case 1:
 				{
-				State = 528;
-				Match(IDENTIFIER);
+				State = 553;
+				word();
 				}
+				break;
 			}
-
-			State = 547;
+			State = 572;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case TUMBLING:
 				{
-				State = 531;
+				State = 556;
 				Match(TUMBLING);
-				State = 532;
+				State = 557;
 				Match(LEFT_PARENTHESIS);
-				State = 533;
+				State = 558;
 				Match(SIZE);
-				State = 534;
+				State = 559;
 				_localctx.size = duration();
 				}
 				break;
 			case HOPPING:
 				{
-				State = 535;
+				State = 560;
 				Match(HOPPING);
-				State = 536;
+				State = 561;
 				Match(LEFT_PARENTHESIS);
-				State = 537;
+				State = 562;
 				Match(SIZE);
-				State = 538;
+				State = 563;
 				_localctx.size = duration();
-				State = 539;
+				State = 564;
 				Match(T__0);
-				State = 540;
+				State = 565;
 				Match(ADVANCE);
-				State = 541;
+				State = 566;
 				Match(BY);
-				State = 542;
+				State = 567;
 				_localctx.advance = duration();
 				}
 				break;
 			case SESSION:
 				{
-				State = 544;
+				State = 569;
 				Match(SESSION);
-				State = 545;
+				State = 570;
 				Match(LEFT_PARENTHESIS);
-				State = 546;
+				State = 571;
 				_localctx.size = duration();
 				}
 				break;
 			default:
 				throw new NoViableAltException(this);
 			}
-			State = 552;
+			State = 577;
 			ErrorHandler.Sync(this);
-			switch ( Interpreter.AdaptivePredict(TokenStream,80,Context) ) {
+			switch ( Interpreter.AdaptivePredict(TokenStream,85,Context) ) {
 			case 1:
 				{
-				State = 549;
+				State = 574;
 				Match(T__0);
-				State = 550;
+				State = 575;
 				Match(RETENTION);
-				State = 551;
+				State = 576;
 				_localctx.retention = duration();
 				}
 				break;
 			}
-			State = 556;
+			State = 581;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			if (_la==T__0) {
 				{
-				State = 554;
+				State = 579;
 				Match(T__0);
-				State = 555;
+				State = 580;
 				grace();
 				}
 			}
 
-			State = 558;
+			State = 583;
 			Match(T__1);
 			}
 		}
@@ -3243,15 +3483,15 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public GraceContext grace() {
 		GraceContext _localctx = new GraceContext(Context, State);
-		EnterRule(_localctx, 42, RULE_grace);
+		EnterRule(_localctx, 44, RULE_grace);
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 560;
+			State = 585;
 			Match(GRACE);
-			State = 561;
+			State = 586;
 			Match(PERIOD);
-			State = 562;
+			State = 587;
 			duration();
 			}
 		}
@@ -3281,13 +3521,13 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public DurationContext duration() {
 		DurationContext _localctx = new DurationContext(Context, State);
-		EnterRule(_localctx, 44, RULE_duration);
+		EnterRule(_localctx, 46, RULE_duration);
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 564;
+			State = 589;
 			Match(INTEGER);
-			State = 565;
+			State = 590;
 			unit();
 			}
 		}
@@ -3314,11 +3554,11 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public UnitContext unit() {
 		UnitContext _localctx = new UnitContext(Context, State);
-		EnterRule(_localctx, 46, RULE_unit);
+		EnterRule(_localctx, 48, RULE_unit);
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 567;
+			State = 592;
 			Match(IDENTIFIER);
 			}
 		}
@@ -3350,26 +3590,26 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public KeysContext keys() {
 		KeysContext _localctx = new KeysContext(Context, State);
-		EnterRule(_localctx, 48, RULE_keys);
+		EnterRule(_localctx, 50, RULE_keys);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 569;
+			State = 594;
 			concatenation();
-			State = 574;
+			State = 599;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 570;
+				State = 595;
 				Match(T__0);
-				State = 571;
+				State = 596;
 				concatenation();
 				}
 				}
-				State = 576;
+				State = 601;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3403,26 +3643,26 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public ExpressionsContext expressions() {
 		ExpressionsContext _localctx = new ExpressionsContext(Context, State);
-		EnterRule(_localctx, 50, RULE_expressions);
+		EnterRule(_localctx, 52, RULE_expressions);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 577;
+			State = 602;
 			expression();
-			State = 582;
+			State = 607;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__0) {
 				{
 				{
-				State = 578;
+				State = 603;
 				Match(T__0);
-				State = 579;
+				State = 604;
 				expression();
 				}
 				}
-				State = 584;
+				State = 609;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3460,26 +3700,26 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public ExpressionContext expression() {
 		ExpressionContext _localctx = new ExpressionContext(Context, State);
-		EnterRule(_localctx, 52, RULE_expression);
+		EnterRule(_localctx, 54, RULE_expression);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 585;
+			State = 610;
 			conjunction();
-			State = 590;
+			State = 615;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==OR) {
 				{
 				{
-				State = 586;
+				State = 611;
 				Match(OR);
-				State = 587;
+				State = 612;
 				conjunction();
 				}
 				}
-				State = 592;
+				State = 617;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3517,26 +3757,26 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public ConjunctionContext conjunction() {
 		ConjunctionContext _localctx = new ConjunctionContext(Context, State);
-		EnterRule(_localctx, 54, RULE_conjunction);
+		EnterRule(_localctx, 56, RULE_conjunction);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 593;
+			State = 618;
 			negation();
-			State = 598;
+			State = 623;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==AND) {
 				{
 				{
-				State = 594;
+				State = 619;
 				Match(AND);
-				State = 595;
+				State = 620;
 				negation();
 				}
 				}
-				State = 600;
+				State = 625;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3574,33 +3814,33 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public NegationContext negation() {
 		NegationContext _localctx = new NegationContext(Context, State);
-		EnterRule(_localctx, 56, RULE_negation);
+		EnterRule(_localctx, 58, RULE_negation);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 604;
+			State = 629;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==NOT) {
 				{
 				{
-				State = 601;
+				State = 626;
 				Match(NOT);
 				}
 				}
-				State = 606;
+				State = 631;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 607;
+			State = 632;
 			concatenation();
-			State = 609;
+			State = 634;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
-			if ((((_la) & ~0x3f) == 0 && ((1L << _la) & 1152921504640401912L) != 0) || ((((_la - 65)) & ~0x3f) == 0 && ((1L << (_la - 65)) & -9223372036854775535L) != 0)) {
+			if ((((_la) & ~0x3f) == 0 && ((1L << _la) & -9223372036787666440L) != 0) || ((((_la - 68)) & ~0x3f) == 0 && ((1L << (_la - 68)) & 545L) != 0) || _la==LESS) {
 				{
-				State = 608;
+				State = 633;
 				predicate();
 				}
 			}
@@ -3652,10 +3892,10 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public PredicateContext predicate() {
 		PredicateContext _localctx = new PredicateContext(Context, State);
-		EnterRule(_localctx, 58, RULE_predicate);
+		EnterRule(_localctx, 60, RULE_predicate);
 		int _la;
 		try {
-			State = 644;
+			State = 669;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case T__2:
@@ -3667,7 +3907,7 @@ internal partial class SqlParser : Parser {
 			case LESS:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 611;
+				State = 636;
 				_localctx.@operator = TokenStream.LT(1);
 				_la = TokenStream.LA(1);
 				if ( !((((_la) & ~0x3f) == 0 && ((1L << _la) & 504L) != 0) || _la==LESS) ) {
@@ -3677,7 +3917,7 @@ internal partial class SqlParser : Parser {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				State = 612;
+				State = 637;
 				concatenation();
 				}
 				break;
@@ -3687,57 +3927,57 @@ internal partial class SqlParser : Parser {
 			case NOT:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 614;
+				State = 639;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==NOT) {
 					{
-					State = 613;
+					State = 638;
 					Match(NOT);
 					}
 				}
 
-				State = 632;
+				State = 657;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case BETWEEN:
 					{
-					State = 616;
+					State = 641;
 					Match(BETWEEN);
-					State = 617;
+					State = 642;
 					concatenation();
-					State = 618;
+					State = 643;
 					Match(AND);
-					State = 619;
+					State = 644;
 					concatenation();
 					}
 					break;
 				case IN:
 					{
-					State = 621;
+					State = 646;
 					Match(IN);
-					State = 622;
+					State = 647;
 					Match(LEFT_PARENTHESIS);
-					State = 623;
+					State = 648;
 					expressions();
-					State = 624;
+					State = 649;
 					Match(T__1);
 					}
 					break;
 				case LIKE:
 					{
-					State = 626;
+					State = 651;
 					Match(LIKE);
-					State = 627;
+					State = 652;
 					concatenation();
-					State = 630;
+					State = 655;
 					ErrorHandler.Sync(this);
-					switch ( Interpreter.AdaptivePredict(TokenStream,89,Context) ) {
+					switch ( Interpreter.AdaptivePredict(TokenStream,94,Context) ) {
 					case 1:
 						{
-						State = 628;
+						State = 653;
 						Match(ESCAPE);
-						State = 629;
+						State = 654;
 						Match(STRING);
 						}
 						break;
@@ -3752,34 +3992,34 @@ internal partial class SqlParser : Parser {
 			case IS:
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 634;
+				State = 659;
 				Match(IS);
-				State = 636;
+				State = 661;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==NOT) {
 					{
-					State = 635;
+					State = 660;
 					Match(NOT);
 					}
 				}
 
-				State = 642;
+				State = 667;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case NULL:
 					{
-					State = 638;
+					State = 663;
 					Match(NULL);
 					}
 					break;
 				case DISTINCT:
 					{
-					State = 639;
+					State = 664;
 					Match(DISTINCT);
-					State = 640;
+					State = 665;
 					Match(FROM);
-					State = 641;
+					State = 666;
 					concatenation();
 					}
 					break;
@@ -3822,27 +4062,27 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public ConcatenationContext concatenation() {
 		ConcatenationContext _localctx = new ConcatenationContext(Context, State);
-		EnterRule(_localctx, 60, RULE_concatenation);
+		EnterRule(_localctx, 62, RULE_concatenation);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 646;
+			State = 671;
 			sum();
-			State = 651;
+			State = 676;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__8) {
 				{
 				{
-				State = 647;
+				State = 672;
 				_localctx.s9 = Match(T__8);
 				_localctx._operators.Add(_localctx.s9);
-				State = 648;
+				State = 673;
 				sum();
 				}
 				}
-				State = 653;
+				State = 678;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3862,8 +4102,8 @@ internal partial class SqlParser : Parser {
 	public partial class SumContext : ParserRuleContext {
 		public IToken s10;
 		public IList<IToken> _operators = new List<IToken>();
-		public IToken s129;
-		public IToken _tset1318;
+		public IToken s135;
+		public IToken _tset1370;
 		[System.Diagnostics.DebuggerNonUserCode] public ProductContext[] product() {
 			return GetRuleContexts<ProductContext>();
 		}
@@ -3884,35 +4124,35 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public SumContext sum() {
 		SumContext _localctx = new SumContext(Context, State);
-		EnterRule(_localctx, 62, RULE_sum);
+		EnterRule(_localctx, 64, RULE_sum);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 654;
+			State = 679;
 			product();
-			State = 659;
+			State = 684;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__9 || _la==MINUS) {
 				{
 				{
-				State = 655;
-				_localctx._tset1318 = TokenStream.LT(1);
+				State = 680;
+				_localctx._tset1370 = TokenStream.LT(1);
 				_la = TokenStream.LA(1);
 				if ( !(_la==T__9 || _la==MINUS) ) {
-					_localctx._tset1318 = ErrorHandler.RecoverInline(this);
+					_localctx._tset1370 = ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				_localctx._operators.Add(_localctx._tset1318);
-				State = 656;
+				_localctx._operators.Add(_localctx._tset1370);
+				State = 681;
 				product();
 				}
 				}
-				State = 661;
+				State = 686;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -3930,11 +4170,11 @@ internal partial class SqlParser : Parser {
 	}
 
 	public partial class ProductContext : ParserRuleContext {
-		public IToken s131;
+		public IToken s137;
 		public IList<IToken> _operators = new List<IToken>();
 		public IToken s11;
 		public IToken s12;
-		public IToken _tset1339;
+		public IToken _tset1391;
 		[System.Diagnostics.DebuggerNonUserCode] public OperandContext[] operand() {
 			return GetRuleContexts<OperandContext>();
 		}
@@ -3955,35 +4195,35 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public ProductContext product() {
 		ProductContext _localctx = new ProductContext(Context, State);
-		EnterRule(_localctx, 64, RULE_product);
+		EnterRule(_localctx, 66, RULE_product);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 662;
+			State = 687;
 			operand();
-			State = 667;
+			State = 692;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__10 || _la==T__11 || _la==STAR) {
 				{
 				{
-				State = 663;
-				_localctx._tset1339 = TokenStream.LT(1);
+				State = 688;
+				_localctx._tset1391 = TokenStream.LT(1);
 				_la = TokenStream.LA(1);
 				if ( !(_la==T__10 || _la==T__11 || _la==STAR) ) {
-					_localctx._tset1339 = ErrorHandler.RecoverInline(this);
+					_localctx._tset1391 = ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				_localctx._operators.Add(_localctx._tset1339);
-				State = 664;
+				_localctx._operators.Add(_localctx._tset1391);
+				State = 689;
 				operand();
 				}
 				}
-				State = 669;
+				State = 694;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
@@ -4003,8 +4243,8 @@ internal partial class SqlParser : Parser {
 	public partial class OperandContext : ParserRuleContext {
 		public IToken s10;
 		public IList<IToken> _signs = new List<IToken>();
-		public IToken s129;
-		public IToken _tset1361;
+		public IToken s135;
+		public IToken _tset1413;
 		[System.Diagnostics.DebuggerNonUserCode] public PrimaryContext primary() {
 			return GetRuleContext<PrimaryContext>(0);
 		}
@@ -4028,52 +4268,52 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public OperandContext operand() {
 		OperandContext _localctx = new OperandContext(Context, State);
-		EnterRule(_localctx, 66, RULE_operand);
+		EnterRule(_localctx, 68, RULE_operand);
 		int _la;
 		try {
 			int _alt;
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 673;
+			State = 698;
 			ErrorHandler.Sync(this);
 			_la = TokenStream.LA(1);
 			while (_la==T__9 || _la==MINUS) {
 				{
 				{
-				State = 670;
-				_localctx._tset1361 = TokenStream.LT(1);
+				State = 695;
+				_localctx._tset1413 = TokenStream.LT(1);
 				_la = TokenStream.LA(1);
 				if ( !(_la==T__9 || _la==MINUS) ) {
-					_localctx._tset1361 = ErrorHandler.RecoverInline(this);
+					_localctx._tset1413 = ErrorHandler.RecoverInline(this);
 				}
 				else {
 					ErrorHandler.ReportMatch(this);
 				    Consume();
 				}
-				_localctx._signs.Add(_localctx._tset1361);
+				_localctx._signs.Add(_localctx._tset1413);
 				}
 				}
-				State = 675;
+				State = 700;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 			}
-			State = 676;
+			State = 701;
 			primary();
-			State = 680;
+			State = 705;
 			ErrorHandler.Sync(this);
-			_alt = Interpreter.AdaptivePredict(TokenStream,98,Context);
+			_alt = Interpreter.AdaptivePredict(TokenStream,103,Context);
 			while ( _alt!=2 && _alt!=global::Antlr4.Runtime.Atn.ATN.INVALID_ALT_NUMBER ) {
 				if ( _alt==1 ) {
 					{
 					{
-					State = 677;
+					State = 702;
 					suffix();
 					}
 					}
 				}
-				State = 682;
+				State = 707;
 				ErrorHandler.Sync(this);
-				_alt = Interpreter.AdaptivePredict(TokenStream,98,Context);
+				_alt = Interpreter.AdaptivePredict(TokenStream,103,Context);
 			}
 			}
 		}
@@ -4107,28 +4347,28 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public SuffixContext suffix() {
 		SuffixContext _localctx = new SuffixContext(Context, State);
-		EnterRule(_localctx, 68, RULE_suffix);
+		EnterRule(_localctx, 70, RULE_suffix);
 		try {
-			State = 689;
+			State = 714;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case LEFT_BRACKET:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 683;
+				State = 708;
 				Match(LEFT_BRACKET);
-				State = 684;
+				State = 709;
 				expression();
-				State = 685;
+				State = 710;
 				Match(T__12);
 				}
 				break;
 			case ARROW:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 687;
+				State = 712;
 				Match(ARROW);
-				State = 688;
+				State = 713;
 				name();
 				}
 				break;
@@ -4252,6 +4492,7 @@ internal partial class SqlParser : Parser {
 		[System.Diagnostics.DebuggerNonUserCode] public ArgumentContext argument(int i) {
 			return GetRuleContext<ArgumentContext>(i);
 		}
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode DISTINCT() { return GetToken(SqlParser.DISTINCT, 0); }
 		public CallContext(PrimaryContext context) { CopyFrom(context); }
 	}
 	public partial class ReferenceContext : PrimaryContext {
@@ -4275,17 +4516,17 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public PrimaryContext primary() {
 		PrimaryContext _localctx = new PrimaryContext(Context, State);
-		EnterRule(_localctx, 70, RULE_primary);
+		EnterRule(_localctx, 72, RULE_primary);
 		int _la;
 		try {
-			State = 781;
+			State = 809;
 			ErrorHandler.Sync(this);
-			switch ( Interpreter.AdaptivePredict(TokenStream,111,Context) ) {
+			switch ( Interpreter.AdaptivePredict(TokenStream,117,Context) ) {
 			case 1:
 				_localctx = new NumberLiteralContext(_localctx);
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 691;
+				State = 716;
 				number();
 				}
 				break;
@@ -4293,9 +4534,9 @@ internal partial class SqlParser : Parser {
 				_localctx = new OtherLiteralContext(_localctx);
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 692;
+				State = 717;
 				_la = TokenStream.LA(1);
-				if ( !(_la==FALSE || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & 288230513590665217L) != 0)) ) {
+				if ( !(_la==FALSE || ((((_la - 78)) & ~0x3f) == 0 && ((1L << (_la - 78)) & 1152922054362660865L) != 0)) ) {
 				ErrorHandler.RecoverInline(this);
 				}
 				else {
@@ -4308,45 +4549,45 @@ internal partial class SqlParser : Parser {
 				_localctx = new CaseContext(_localctx);
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 693;
+				State = 718;
 				Match(CASE);
-				State = 695;
+				State = 720;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & -243159204096442383L) != 0)) {
+				if ((((_la) & ~0x3f) == 0 && ((1L << _la) & 9000432293041341440L) != 0) || ((((_la - 66)) & ~0x3f) == 0 && ((1L << (_la - 66)) & 576320005151211057L) != 0) || ((((_la - 133)) & ~0x3f) == 0 && ((1L << (_la - 133)) & 2021L) != 0)) {
 					{
-					State = 694;
+					State = 719;
 					((CaseContext)_localctx).subject = expression();
 					}
 				}
 
-				State = 698;
+				State = 723;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				do {
 					{
 					{
-					State = 697;
+					State = 722;
 					whenClause();
 					}
 					}
-					State = 700;
+					State = 725;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 				} while ( _la==WHEN );
-				State = 704;
+				State = 729;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==ELSE) {
 					{
-					State = 702;
+					State = 727;
 					Match(ELSE);
-					State = 703;
+					State = 728;
 					((CaseContext)_localctx).otherwise = expression();
 					}
 				}
 
-				State = 706;
+				State = 731;
 				Match(END);
 				}
 				break;
@@ -4354,17 +4595,17 @@ internal partial class SqlParser : Parser {
 				_localctx = new CastContext(_localctx);
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 708;
+				State = 733;
 				Match(CAST);
-				State = 709;
+				State = 734;
 				Match(LEFT_PARENTHESIS);
-				State = 710;
+				State = 735;
 				expression();
-				State = 711;
+				State = 736;
 				Match(AS);
-				State = 712;
+				State = 737;
 				type();
-				State = 713;
+				State = 738;
 				Match(T__1);
 				}
 				break;
@@ -4372,21 +4613,21 @@ internal partial class SqlParser : Parser {
 				_localctx = new ArrayContext(_localctx);
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 715;
+				State = 740;
 				Match(ARRAY);
-				State = 716;
+				State = 741;
 				Match(LEFT_BRACKET);
-				State = 718;
+				State = 743;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & -243159204096442383L) != 0)) {
+				if ((((_la) & ~0x3f) == 0 && ((1L << _la) & 9000432293041341440L) != 0) || ((((_la - 66)) & ~0x3f) == 0 && ((1L << (_la - 66)) & 576320005151211057L) != 0) || ((((_la - 133)) & ~0x3f) == 0 && ((1L << (_la - 133)) & 2021L) != 0)) {
 					{
-					State = 717;
+					State = 742;
 					expressions();
 					}
 				}
 
-				State = 720;
+				State = 745;
 				Match(T__12);
 				}
 				break;
@@ -4394,45 +4635,45 @@ internal partial class SqlParser : Parser {
 				_localctx = new MapContext(_localctx);
 				EnterOuterAlt(_localctx, 6);
 				{
-				State = 721;
+				State = 746;
 				Match(MAP);
-				State = 722;
+				State = 747;
 				Match(LEFT_PARENTHESIS);
-				State = 736;
+				State = 761;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 10)) & ~0x3f) == 0 && ((1L << (_la - 10)) & -2151621937716106303L) != 0) || ((((_la - 74)) & ~0x3f) == 0 && ((1L << (_la - 74)) & -243159204096442383L) != 0)) {
+				if ((((_la) & ~0x3f) == 0 && ((1L << _la) & 9000432293041341440L) != 0) || ((((_la - 66)) & ~0x3f) == 0 && ((1L << (_la - 66)) & 576320005151211057L) != 0) || ((((_la - 133)) & ~0x3f) == 0 && ((1L << (_la - 133)) & 2021L) != 0)) {
 					{
-					State = 723;
+					State = 748;
 					expression();
-					State = 724;
+					State = 749;
 					Match(T__13);
-					State = 725;
+					State = 750;
 					expression();
-					State = 733;
+					State = 758;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 726;
+						State = 751;
 						Match(T__0);
-						State = 727;
+						State = 752;
 						expression();
-						State = 728;
+						State = 753;
 						Match(T__13);
-						State = 729;
+						State = 754;
 						expression();
 						}
 						}
-						State = 735;
+						State = 760;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
 					}
 				}
 
-				State = 738;
+				State = 763;
 				Match(T__1);
 				}
 				break;
@@ -4440,45 +4681,45 @@ internal partial class SqlParser : Parser {
 				_localctx = new StructContext(_localctx);
 				EnterOuterAlt(_localctx, 7);
 				{
-				State = 739;
+				State = 764;
 				Match(STRUCT);
-				State = 740;
+				State = 765;
 				Match(LEFT_PARENTHESIS);
-				State = 754;
+				State = 779;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
-				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -4501189924202094193L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329587887103L) != 0)) {
+				if (((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -7438683353106365553L) != 0) || ((((_la - 82)) & ~0x3f) == 0 && ((1L << (_la - 82)) & 3458773273406193661L) != 0)) {
 					{
-					State = 741;
+					State = 766;
 					name();
-					State = 742;
+					State = 767;
 					Match(T__13);
-					State = 743;
+					State = 768;
 					expression();
-					State = 751;
+					State = 776;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 744;
+						State = 769;
 						Match(T__0);
-						State = 745;
+						State = 770;
 						name();
-						State = 746;
+						State = 771;
 						Match(T__13);
-						State = 747;
+						State = 772;
 						expression();
 						}
 						}
-						State = 753;
+						State = 778;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
 					}
 				}
 
-				State = 756;
+				State = 781;
 				Match(T__1);
 				}
 				break;
@@ -4486,16 +4727,16 @@ internal partial class SqlParser : Parser {
 				_localctx = new CallContext(_localctx);
 				EnterOuterAlt(_localctx, 8);
 				{
-				State = 757;
+				State = 782;
 				word();
-				State = 758;
+				State = 783;
 				Match(LEFT_PARENTHESIS);
-				State = 768;
+				State = 796;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case STAR:
 					{
-					State = 759;
+					State = 784;
 					Match(STAR);
 					}
 					break;
@@ -4505,6 +4746,7 @@ internal partial class SqlParser : Parser {
 				case ALL:
 				case ALTER:
 				case ARRAY:
+				case ASC:
 				case ASSERT:
 				case BEGINNING:
 				case CASE:
@@ -4515,7 +4757,9 @@ internal partial class SqlParser : Parser {
 				case CONNECTORS:
 				case DEFINE:
 				case DELETE:
+				case DESC:
 				case DESCRIBE:
+				case DISTINCT:
 				case DROP:
 				case EMIT:
 				case ESCAPE:
@@ -4524,6 +4768,7 @@ internal partial class SqlParser : Parser {
 				case EXTENDED:
 				case FALSE:
 				case FINAL:
+				case FIRST:
 				case FUNCTION:
 				case FUNCTIONS:
 				case GRACE:
@@ -4534,10 +4779,13 @@ internal partial class SqlParser : Parser {
 				case IF:
 				case INTERVAL:
 				case KEY:
+				case LAST:
 				case LIST:
 				case MAP:
 				case NOT:
 				case NULL:
+				case NULLS:
+				case ORDER:
 				case PARTITION:
 				case PAUSE:
 				case PERIOD:
@@ -4585,21 +4833,31 @@ internal partial class SqlParser : Parser {
 				case IDENTIFIER:
 				case QUOTED_IDENTIFIER:
 					{
-					State = 760;
+					State = 786;
+					ErrorHandler.Sync(this);
+					_la = TokenStream.LA(1);
+					if (_la==DISTINCT) {
+						{
+						State = 785;
+						Match(DISTINCT);
+						}
+					}
+
+					State = 788;
 					argument();
-					State = 765;
+					State = 793;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 761;
+						State = 789;
 						Match(T__0);
-						State = 762;
+						State = 790;
 						argument();
 						}
 						}
-						State = 767;
+						State = 795;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
@@ -4610,7 +4868,7 @@ internal partial class SqlParser : Parser {
 				default:
 					break;
 				}
-				State = 770;
+				State = 798;
 				Match(T__1);
 				}
 				break;
@@ -4618,16 +4876,16 @@ internal partial class SqlParser : Parser {
 				_localctx = new ReferenceContext(_localctx);
 				EnterOuterAlt(_localctx, 9);
 				{
-				State = 772;
+				State = 800;
 				name();
-				State = 775;
+				State = 803;
 				ErrorHandler.Sync(this);
 				_la = TokenStream.LA(1);
 				if (_la==DOT) {
 					{
-					State = 773;
+					State = 801;
 					Match(DOT);
-					State = 774;
+					State = 802;
 					name();
 					}
 				}
@@ -4638,11 +4896,11 @@ internal partial class SqlParser : Parser {
 				_localctx = new ParenthesizedContext(_localctx);
 				EnterOuterAlt(_localctx, 10);
 				{
-				State = 777;
+				State = 805;
 				Match(LEFT_PARENTHESIS);
-				State = 778;
+				State = 806;
 				expressions();
-				State = 779;
+				State = 807;
 				Match(T__1);
 				}
 				break;
@@ -4678,17 +4936,17 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public WhenClauseContext whenClause() {
 		WhenClauseContext _localctx = new WhenClauseContext(Context, State);
-		EnterRule(_localctx, 72, RULE_whenClause);
+		EnterRule(_localctx, 74, RULE_whenClause);
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 783;
+			State = 811;
 			Match(WHEN);
-			State = 784;
+			State = 812;
 			expression();
-			State = 785;
+			State = 813;
 			Match(THEN);
-			State = 786;
+			State = 814;
 			expression();
 			}
 		}
@@ -4724,23 +4982,24 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public ArgumentContext argument() {
 		ArgumentContext _localctx = new ArgumentContext(Context, State);
-		EnterRule(_localctx, 74, RULE_argument);
+		EnterRule(_localctx, 76, RULE_argument);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 804;
+			State = 832;
 			ErrorHandler.Sync(this);
-			switch ( Interpreter.AdaptivePredict(TokenStream,114,Context) ) {
+			switch ( Interpreter.AdaptivePredict(TokenStream,120,Context) ) {
 			case 1:
 				{
-				State = 800;
+				State = 828;
 				ErrorHandler.Sync(this);
 				switch (TokenStream.LA(1)) {
 				case ADD:
 				case ADVANCE:
 				case ALL:
 				case ALTER:
+				case ASC:
 				case ASSERT:
 				case BEGINNING:
 				case CHANGES:
@@ -4749,6 +5008,7 @@ internal partial class SqlParser : Parser {
 				case CONNECTORS:
 				case DEFINE:
 				case DELETE:
+				case DESC:
 				case DESCRIBE:
 				case DROP:
 				case EMIT:
@@ -4757,6 +5017,7 @@ internal partial class SqlParser : Parser {
 				case EXPLAIN:
 				case EXTENDED:
 				case FINAL:
+				case FIRST:
 				case FUNCTION:
 				case FUNCTIONS:
 				case GRACE:
@@ -4767,8 +5028,11 @@ internal partial class SqlParser : Parser {
 				case IF:
 				case INTERVAL:
 				case KEY:
+				case LAST:
 				case LIST:
 				case MAP:
+				case NULLS:
+				case ORDER:
 				case PARTITION:
 				case PAUSE:
 				case PERIOD:
@@ -4809,45 +5073,45 @@ internal partial class SqlParser : Parser {
 				case IDENTIFIER:
 				case QUOTED_IDENTIFIER:
 					{
-					State = 788;
+					State = 816;
 					name();
 					}
 					break;
 				case LEFT_PARENTHESIS:
 					{
-					State = 789;
+					State = 817;
 					Match(LEFT_PARENTHESIS);
-					State = 790;
+					State = 818;
 					name();
-					State = 795;
+					State = 823;
 					ErrorHandler.Sync(this);
 					_la = TokenStream.LA(1);
 					while (_la==T__0) {
 						{
 						{
-						State = 791;
+						State = 819;
 						Match(T__0);
-						State = 792;
+						State = 820;
 						name();
 						}
 						}
-						State = 797;
+						State = 825;
 						ErrorHandler.Sync(this);
 						_la = TokenStream.LA(1);
 					}
-					State = 798;
+					State = 826;
 					Match(T__1);
 					}
 					break;
 				default:
 					throw new NoViableAltException(this);
 				}
-				State = 802;
+				State = 830;
 				Match(T__14);
 				}
 				break;
 			}
-			State = 806;
+			State = 834;
 			expression();
 			}
 		}
@@ -4876,14 +5140,14 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public NumberContext number() {
 		NumberContext _localctx = new NumberContext(Context, State);
-		EnterRule(_localctx, 76, RULE_number);
+		EnterRule(_localctx, 78, RULE_number);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 808;
+			State = 836;
 			_la = TokenStream.LA(1);
-			if ( !(((((_la - 133)) & ~0x3f) == 0 && ((1L << (_la - 133)) & 7L) != 0)) ) {
+			if ( !(((((_la - 139)) & ~0x3f) == 0 && ((1L << (_la - 139)) & 7L) != 0)) ) {
 			ErrorHandler.RecoverInline(this);
 			}
 			else {
@@ -4921,15 +5185,16 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public NameContext name() {
 		NameContext _localctx = new NameContext(Context, State);
-		EnterRule(_localctx, 78, RULE_name);
+		EnterRule(_localctx, 80, RULE_name);
 		try {
-			State = 815;
+			State = 843;
 			ErrorHandler.Sync(this);
 			switch (TokenStream.LA(1)) {
 			case ADD:
 			case ADVANCE:
 			case ALL:
 			case ALTER:
+			case ASC:
 			case ASSERT:
 			case BEGINNING:
 			case CHANGES:
@@ -4938,6 +5203,7 @@ internal partial class SqlParser : Parser {
 			case CONNECTORS:
 			case DEFINE:
 			case DELETE:
+			case DESC:
 			case DESCRIBE:
 			case DROP:
 			case ESCAPE:
@@ -4945,6 +5211,7 @@ internal partial class SqlParser : Parser {
 			case EXPLAIN:
 			case EXTENDED:
 			case FINAL:
+			case FIRST:
 			case FUNCTION:
 			case FUNCTIONS:
 			case GRACE:
@@ -4955,7 +5222,10 @@ internal partial class SqlParser : Parser {
 			case IF:
 			case INTERVAL:
 			case KEY:
+			case LAST:
 			case LIST:
+			case NULLS:
+			case ORDER:
 			case PAUSE:
 			case PERIOD:
 			case PLUGINS:
@@ -4995,35 +5265,35 @@ internal partial class SqlParser : Parser {
 			case QUOTED_IDENTIFIER:
 				EnterOuterAlt(_localctx, 1);
 				{
-				State = 810;
+				State = 838;
 				word();
 				}
 				break;
 			case EMIT:
 				EnterOuterAlt(_localctx, 2);
 				{
-				State = 811;
+				State = 839;
 				Match(EMIT);
 				}
 				break;
 			case MAP:
 				EnterOuterAlt(_localctx, 3);
 				{
-				State = 812;
+				State = 840;
 				Match(MAP);
 				}
 				break;
 			case PARTITION:
 				EnterOuterAlt(_localctx, 4);
 				{
-				State = 813;
+				State = 841;
 				Match(PARTITION);
 				}
 				break;
 			case STRUCT:
 				EnterOuterAlt(_localctx, 5);
 				{
-				State = 814;
+				State = 842;
 				Match(STRUCT);
 				}
 				break;
@@ -5109,6 +5379,12 @@ internal partial class SqlParser : Parser {
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode UNSET() { return GetToken(SqlParser.UNSET, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode VALUES() { return GetToken(SqlParser.VALUES, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode VARIABLES() { return GetToken(SqlParser.VARIABLES, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode ASC() { return GetToken(SqlParser.ASC, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode DESC() { return GetToken(SqlParser.DESC, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode FIRST() { return GetToken(SqlParser.FIRST, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode LAST() { return GetToken(SqlParser.LAST, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode NULLS() { return GetToken(SqlParser.NULLS, 0); }
+		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode ORDER() { return GetToken(SqlParser.ORDER, 0); }
 		[System.Diagnostics.DebuggerNonUserCode] public ITerminalNode REBUILD() { return GetToken(SqlParser.REBUILD, 0); }
 		public WordContext(ParserRuleContext parent, int invokingState)
 			: base(parent, invokingState)
@@ -5120,14 +5396,14 @@ internal partial class SqlParser : Parser {
 	[RuleVersion(0)]
 	public WordContext word() {
 		WordContext _localctx = new WordContext(Context, State);
-		EnterRule(_localctx, 80, RULE_word);
+		EnterRule(_localctx, 82, RULE_word);
 		int _la;
 		try {
 			EnterOuterAlt(_localctx, 1);
 			{
-			State = 817;
+			State = 845;
 			_la = TokenStream.LA(1);
-			if ( !(((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -9184933536684187249L) != 0) || ((((_la - 80)) & ~0x3f) == 0 && ((1L << (_la - 80)) & 216173329583692799L) != 0)) ) {
+			if ( !(((((_la - 16)) & ~0x3f) == 0 && ((1L << (_la - 16)) & -8591604857780321393L) != 0) || ((((_la - 82)) & ~0x3f) == 0 && ((1L << (_la - 82)) & 3458773273339084793L) != 0)) ) {
 			ErrorHandler.RecoverInline(this);
 			}
 			else {
@@ -5148,302 +5424,313 @@ internal partial class SqlParser : Parser {
 	}
 
 	private static int[] _serializedATN = {
-		4,1,145,820,2,0,7,0,2,1,7,1,2,2,7,2,2,3,7,3,2,4,7,4,2,5,7,5,2,6,7,6,2,
+		4,1,151,848,2,0,7,0,2,1,7,1,2,2,7,2,2,3,7,3,2,4,7,4,2,5,7,5,2,6,7,6,2,
 		7,7,7,2,8,7,8,2,9,7,9,2,10,7,10,2,11,7,11,2,12,7,12,2,13,7,13,2,14,7,14,
 		2,15,7,15,2,16,7,16,2,17,7,17,2,18,7,18,2,19,7,19,2,20,7,20,2,21,7,21,
 		2,22,7,22,2,23,7,23,2,24,7,24,2,25,7,25,2,26,7,26,2,27,7,27,2,28,7,28,
 		2,29,7,29,2,30,7,30,2,31,7,31,2,32,7,32,2,33,7,33,2,34,7,34,2,35,7,35,
-		2,36,7,36,2,37,7,37,2,38,7,38,2,39,7,39,2,40,7,40,1,0,1,0,1,0,1,0,1,1,
-		1,1,1,1,1,2,1,2,1,2,1,2,3,2,94,8,2,1,2,3,2,97,8,2,1,2,1,2,3,2,101,8,2,
-		1,2,1,2,3,2,105,8,2,1,2,3,2,108,8,2,1,2,3,2,111,8,2,1,2,1,2,3,2,115,8,
-		2,1,2,1,2,1,2,3,2,120,8,2,1,2,1,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,130,8,2,
-		1,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,139,8,2,1,2,1,2,1,2,1,2,1,2,5,2,146,8,
-		2,10,2,12,2,149,9,2,1,2,1,2,3,2,153,8,2,1,2,1,2,1,2,3,2,158,8,2,1,2,3,
-		2,161,8,2,1,2,1,2,1,2,3,2,166,8,2,1,2,1,2,1,2,3,2,171,8,2,1,2,1,2,1,2,
-		3,2,176,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,184,8,2,1,2,1,2,1,2,1,2,3,2,190,
-		8,2,1,2,5,2,193,8,2,10,2,12,2,196,9,2,1,2,1,2,1,2,1,2,1,2,3,2,203,8,2,
-		1,2,1,2,1,2,1,2,3,2,209,8,2,3,2,211,8,2,1,2,1,2,1,2,3,2,216,8,2,1,2,1,
-		2,1,2,3,2,221,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,229,8,2,1,2,1,2,3,2,233,
-		8,2,1,2,1,2,3,2,237,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,245,8,2,1,2,1,2,1,
-		2,1,2,1,2,1,2,1,2,3,2,254,8,2,1,2,1,2,1,2,3,2,259,8,2,1,2,1,2,1,2,3,2,
-		264,8,2,1,2,1,2,3,2,268,8,2,1,2,1,2,1,2,3,2,273,8,2,1,2,1,2,1,2,3,2,278,
-		8,2,1,2,1,2,3,2,282,8,2,1,2,1,2,3,2,286,8,2,3,2,288,8,2,1,3,3,3,291,8,
-		3,1,3,1,3,1,3,1,3,3,3,297,8,3,1,3,3,3,300,8,3,1,3,3,3,303,8,3,1,3,1,3,
-		1,3,1,3,1,3,1,3,1,3,3,3,312,8,3,1,4,1,4,1,5,1,5,1,5,1,6,1,6,1,6,1,6,1,
-		7,1,7,1,7,1,7,5,7,327,8,7,10,7,12,7,330,9,7,1,7,1,7,1,8,1,8,3,8,336,8,
-		8,1,8,1,8,1,8,1,8,1,8,1,8,3,8,344,8,8,1,9,1,9,1,9,1,10,1,10,1,10,1,10,
-		1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,5,10,
-		366,8,10,10,10,12,10,369,9,10,3,10,371,8,10,1,10,1,10,1,10,1,10,1,10,1,
-		10,1,10,1,10,3,10,381,8,10,1,10,3,10,384,8,10,1,10,3,10,387,8,10,3,10,
-		389,8,10,1,11,1,11,1,11,1,11,1,11,5,11,396,8,11,10,11,12,11,399,9,11,1,
-		11,1,11,1,12,1,12,3,12,405,8,12,1,12,1,12,1,12,3,12,410,8,12,1,12,1,12,
-		1,12,3,12,415,8,12,1,13,1,13,1,13,1,13,1,13,3,13,422,8,13,5,13,424,8,13,
-		10,13,12,13,427,9,13,3,13,429,8,13,1,14,1,14,1,14,1,14,5,14,435,8,14,10,
-		14,12,14,438,9,14,1,14,1,14,1,14,5,14,443,8,14,10,14,12,14,446,9,14,1,
-		14,1,14,3,14,450,8,14,1,14,1,14,3,14,454,8,14,1,14,1,14,1,14,3,14,459,
-		8,14,1,14,1,14,1,14,3,14,464,8,14,1,14,1,14,3,14,468,8,14,1,14,1,14,3,
-		14,472,8,14,1,14,1,14,3,14,476,8,14,1,15,1,15,1,15,3,15,481,8,15,1,15,
-		1,15,1,15,1,15,1,15,3,15,488,8,15,3,15,490,8,15,1,16,1,16,1,16,3,16,495,
-		8,16,1,17,1,17,3,17,499,8,17,1,18,1,18,1,18,3,18,504,8,18,3,18,506,8,18,
-		1,18,1,18,1,18,3,18,511,8,18,1,18,1,18,1,18,1,19,1,19,1,19,1,19,1,19,1,
-		19,1,19,1,19,3,19,524,8,19,1,19,3,19,527,8,19,1,20,3,20,530,8,20,1,20,
-		1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,1,20,
-		1,20,3,20,548,8,20,1,20,1,20,1,20,3,20,553,8,20,1,20,1,20,3,20,557,8,20,
-		1,20,1,20,1,21,1,21,1,21,1,21,1,22,1,22,1,22,1,23,1,23,1,24,1,24,1,24,
-		5,24,573,8,24,10,24,12,24,576,9,24,1,25,1,25,1,25,5,25,581,8,25,10,25,
-		12,25,584,9,25,1,26,1,26,1,26,5,26,589,8,26,10,26,12,26,592,9,26,1,27,
-		1,27,1,27,5,27,597,8,27,10,27,12,27,600,9,27,1,28,5,28,603,8,28,10,28,
-		12,28,606,9,28,1,28,1,28,3,28,610,8,28,1,29,1,29,1,29,3,29,615,8,29,1,
-		29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,1,29,3,
-		29,631,8,29,3,29,633,8,29,1,29,1,29,3,29,637,8,29,1,29,1,29,1,29,1,29,
-		3,29,643,8,29,3,29,645,8,29,1,30,1,30,1,30,5,30,650,8,30,10,30,12,30,653,
-		9,30,1,31,1,31,1,31,5,31,658,8,31,10,31,12,31,661,9,31,1,32,1,32,1,32,
-		5,32,666,8,32,10,32,12,32,669,9,32,1,33,5,33,672,8,33,10,33,12,33,675,
-		9,33,1,33,1,33,5,33,679,8,33,10,33,12,33,682,9,33,1,34,1,34,1,34,1,34,
-		1,34,1,34,3,34,690,8,34,1,35,1,35,1,35,1,35,3,35,696,8,35,1,35,4,35,699,
-		8,35,11,35,12,35,700,1,35,1,35,3,35,705,8,35,1,35,1,35,1,35,1,35,1,35,
-		1,35,1,35,1,35,1,35,1,35,1,35,1,35,3,35,719,8,35,1,35,1,35,1,35,1,35,1,
-		35,1,35,1,35,1,35,1,35,1,35,1,35,5,35,732,8,35,10,35,12,35,735,9,35,3,
-		35,737,8,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,1,35,5,35,
-		750,8,35,10,35,12,35,753,9,35,3,35,755,8,35,1,35,1,35,1,35,1,35,1,35,1,
-		35,1,35,5,35,764,8,35,10,35,12,35,767,9,35,3,35,769,8,35,1,35,1,35,1,35,
-		1,35,1,35,3,35,776,8,35,1,35,1,35,1,35,1,35,3,35,782,8,35,1,36,1,36,1,
-		36,1,36,1,36,1,37,1,37,1,37,1,37,1,37,5,37,794,8,37,10,37,12,37,797,9,
-		37,1,37,1,37,3,37,801,8,37,1,37,1,37,3,37,805,8,37,1,37,1,37,1,38,1,38,
-		1,39,1,39,1,39,1,39,1,39,3,39,816,8,39,1,40,1,40,1,40,0,0,41,0,2,4,6,8,
-		10,12,14,16,18,20,22,24,26,28,30,32,34,36,38,40,42,44,46,48,50,52,54,56,
-		58,60,62,64,66,68,70,72,74,76,78,80,0,17,2,0,97,97,99,99,2,0,31,31,113,
-		113,2,0,71,71,96,96,2,0,101,101,105,105,2,0,31,31,50,50,3,0,79,79,88,88,
-		106,106,2,0,63,63,91,91,2,0,100,100,104,104,2,0,125,125,129,129,2,0,29,
-		29,47,47,3,0,49,49,68,68,90,90,2,0,3,8,128,128,2,0,10,10,129,129,2,0,11,
-		12,131,131,4,0,46,46,74,74,111,111,132,132,1,0,133,135,19,0,16,19,23,24,
-		29,32,34,36,38,38,42,45,47,47,50,52,55,59,63,63,67,67,71,71,79,89,91,92,
-		94,101,103,106,108,110,112,118,136,137,942,0,82,1,0,0,0,2,86,1,0,0,0,4,
-		287,1,0,0,0,6,311,1,0,0,0,8,313,1,0,0,0,10,315,1,0,0,0,12,318,1,0,0,0,
-		14,322,1,0,0,0,16,333,1,0,0,0,18,345,1,0,0,0,20,388,1,0,0,0,22,390,1,0,
-		0,0,24,404,1,0,0,0,26,428,1,0,0,0,28,430,1,0,0,0,30,489,1,0,0,0,32,494,
-		1,0,0,0,34,496,1,0,0,0,36,505,1,0,0,0,38,515,1,0,0,0,40,529,1,0,0,0,42,
-		560,1,0,0,0,44,564,1,0,0,0,46,567,1,0,0,0,48,569,1,0,0,0,50,577,1,0,0,
-		0,52,585,1,0,0,0,54,593,1,0,0,0,56,604,1,0,0,0,58,644,1,0,0,0,60,646,1,
-		0,0,0,62,654,1,0,0,0,64,662,1,0,0,0,66,673,1,0,0,0,68,689,1,0,0,0,70,781,
-		1,0,0,0,72,783,1,0,0,0,74,804,1,0,0,0,76,808,1,0,0,0,78,815,1,0,0,0,80,
-		817,1,0,0,0,82,83,3,4,2,0,83,84,5,130,0,0,84,85,5,0,0,1,85,1,1,0,0,0,86,
-		87,3,52,26,0,87,88,5,0,0,1,88,3,1,0,0,0,89,288,3,28,14,0,90,93,5,33,0,
-		0,91,92,5,76,0,0,92,94,5,87,0,0,93,91,1,0,0,0,93,94,1,0,0,0,94,96,1,0,
-		0,0,95,97,5,99,0,0,96,95,1,0,0,0,96,97,1,0,0,0,97,98,1,0,0,0,98,100,3,
-		8,4,0,99,101,3,12,6,0,100,99,1,0,0,0,100,101,1,0,0,0,101,102,1,0,0,0,102,
-		114,3,78,39,0,103,105,3,14,7,0,104,103,1,0,0,0,104,105,1,0,0,0,105,107,
-		1,0,0,0,106,108,3,22,11,0,107,106,1,0,0,0,107,108,1,0,0,0,108,115,1,0,
-		0,0,109,111,3,22,11,0,110,109,1,0,0,0,110,111,1,0,0,0,111,112,1,0,0,0,
-		112,113,5,22,0,0,113,115,3,28,14,0,114,104,1,0,0,0,114,110,1,0,0,0,115,
-		288,1,0,0,0,116,117,5,33,0,0,117,119,5,113,0,0,118,120,3,12,6,0,119,118,
-		1,0,0,0,119,120,1,0,0,0,120,121,1,0,0,0,121,122,3,78,39,0,122,123,5,22,
-		0,0,123,124,3,20,10,0,124,288,1,0,0,0,125,126,5,33,0,0,126,127,7,0,0,0,
-		127,129,5,31,0,0,128,130,3,12,6,0,129,128,1,0,0,0,129,130,1,0,0,0,130,
-		131,1,0,0,0,131,132,3,78,39,0,132,133,3,22,11,0,133,288,1,0,0,0,134,135,
-		5,62,0,0,135,136,5,64,0,0,136,160,3,78,39,0,137,139,3,22,11,0,138,137,
-		1,0,0,0,138,139,1,0,0,0,139,140,1,0,0,0,140,161,3,28,14,0,141,142,5,127,
-		0,0,142,147,3,78,39,0,143,144,5,1,0,0,144,146,3,78,39,0,145,143,1,0,0,
-		0,146,149,1,0,0,0,147,145,1,0,0,0,147,148,1,0,0,0,148,150,1,0,0,0,149,
-		147,1,0,0,0,150,151,5,2,0,0,151,153,1,0,0,0,152,141,1,0,0,0,152,153,1,
-		0,0,0,153,154,1,0,0,0,154,155,5,117,0,0,155,157,5,127,0,0,156,158,3,50,
-		25,0,157,156,1,0,0,0,157,158,1,0,0,0,158,159,1,0,0,0,159,161,5,2,0,0,160,
-		138,1,0,0,0,160,152,1,0,0,0,161,288,1,0,0,0,162,163,5,38,0,0,163,165,3,
-		8,4,0,164,166,3,10,5,0,165,164,1,0,0,0,165,166,1,0,0,0,166,167,1,0,0,0,
-		167,170,3,78,39,0,168,169,5,35,0,0,169,171,5,109,0,0,170,168,1,0,0,0,170,
-		171,1,0,0,0,171,288,1,0,0,0,172,173,5,38,0,0,173,175,7,1,0,0,174,176,3,
-		10,5,0,175,174,1,0,0,0,175,176,1,0,0,0,176,177,1,0,0,0,177,288,3,78,39,
-		0,178,179,5,19,0,0,179,180,3,8,4,0,180,181,3,78,39,0,181,183,5,16,0,0,
-		182,184,5,30,0,0,183,182,1,0,0,0,183,184,1,0,0,0,184,185,1,0,0,0,185,194,
-		3,18,9,0,186,187,5,1,0,0,187,189,5,16,0,0,188,190,5,30,0,0,189,188,1,0,
-		0,0,189,190,1,0,0,0,190,191,1,0,0,0,191,193,3,18,9,0,192,186,1,0,0,0,193,
-		196,1,0,0,0,194,192,1,0,0,0,194,195,1,0,0,0,195,288,1,0,0,0,196,194,1,
-		0,0,0,197,198,7,2,0,0,198,288,3,6,3,0,199,210,5,36,0,0,200,202,7,3,0,0,
-		201,203,5,45,0,0,202,201,1,0,0,0,202,203,1,0,0,0,203,211,1,0,0,0,204,205,
-		7,4,0,0,205,211,3,78,39,0,206,208,3,78,39,0,207,209,5,45,0,0,208,207,1,
-		0,0,0,208,209,1,0,0,0,209,211,1,0,0,0,210,200,1,0,0,0,210,204,1,0,0,0,
-		210,206,1,0,0,0,211,288,1,0,0,0,212,215,5,44,0,0,213,216,3,4,2,0,214,216,
-		3,78,39,0,215,213,1,0,0,0,215,214,1,0,0,0,216,288,1,0,0,0,217,220,7,5,
-		0,0,218,221,5,18,0,0,219,221,3,78,39,0,220,218,1,0,0,0,220,219,1,0,0,0,
-		221,288,1,0,0,0,222,223,5,86,0,0,223,288,3,78,39,0,224,225,5,83,0,0,225,
-		228,3,26,13,0,226,227,5,48,0,0,227,229,5,24,0,0,228,226,1,0,0,0,228,229,
-		1,0,0,0,229,232,1,0,0,0,230,231,7,6,0,0,231,233,5,133,0,0,232,230,1,0,
-		0,0,232,233,1,0,0,0,233,236,1,0,0,0,234,235,5,70,0,0,235,237,5,133,0,0,
-		236,234,1,0,0,0,236,237,1,0,0,0,237,288,1,0,0,0,238,239,5,95,0,0,239,240,
-		5,132,0,0,240,241,5,3,0,0,241,245,5,132,0,0,242,243,5,116,0,0,243,245,
-		5,132,0,0,244,238,1,0,0,0,244,242,1,0,0,0,245,288,1,0,0,0,246,247,5,34,
-		0,0,247,248,3,78,39,0,248,249,5,3,0,0,249,250,5,132,0,0,250,254,1,0,0,
-		0,251,252,5,115,0,0,252,254,3,78,39,0,253,246,1,0,0,0,253,251,1,0,0,0,
-		254,288,1,0,0,0,255,258,5,23,0,0,256,257,5,73,0,0,257,259,5,43,0,0,258,
-		256,1,0,0,0,258,259,1,0,0,0,259,260,1,0,0,0,260,261,5,109,0,0,261,263,
-		3,26,13,0,262,264,3,22,11,0,263,262,1,0,0,0,263,264,1,0,0,0,264,267,1,
-		0,0,0,265,266,5,108,0,0,266,268,3,44,22,0,267,265,1,0,0,0,267,268,1,0,
-		0,0,268,288,1,0,0,0,269,272,5,23,0,0,270,271,5,73,0,0,271,273,5,43,0,0,
-		272,270,1,0,0,0,272,273,1,0,0,0,273,274,1,0,0,0,274,277,5,92,0,0,275,276,
-		5,103,0,0,276,278,3,26,13,0,277,275,1,0,0,0,277,278,1,0,0,0,278,281,1,
-		0,0,0,279,280,5,58,0,0,280,282,5,133,0,0,281,279,1,0,0,0,281,282,1,0,0,
-		0,282,285,1,0,0,0,283,284,5,108,0,0,284,286,3,44,22,0,285,283,1,0,0,0,
-		285,286,1,0,0,0,286,288,1,0,0,0,287,89,1,0,0,0,287,90,1,0,0,0,287,116,
-		1,0,0,0,287,125,1,0,0,0,287,134,1,0,0,0,287,162,1,0,0,0,287,172,1,0,0,
-		0,287,178,1,0,0,0,287,197,1,0,0,0,287,199,1,0,0,0,287,212,1,0,0,0,287,
-		217,1,0,0,0,287,222,1,0,0,0,287,224,1,0,0,0,287,244,1,0,0,0,287,253,1,
-		0,0,0,287,255,1,0,0,0,287,269,1,0,0,0,288,5,1,0,0,0,289,291,5,18,0,0,290,
-		289,1,0,0,0,290,291,1,0,0,0,291,292,1,0,0,0,292,297,5,110,0,0,293,297,
-		5,101,0,0,294,297,5,105,0,0,295,297,5,85,0,0,296,290,1,0,0,0,296,293,1,
-		0,0,0,296,294,1,0,0,0,296,295,1,0,0,0,297,299,1,0,0,0,298,300,5,45,0,0,
-		299,298,1,0,0,0,299,300,1,0,0,0,300,312,1,0,0,0,301,303,7,0,0,0,302,301,
-		1,0,0,0,302,303,1,0,0,0,303,304,1,0,0,0,304,312,5,32,0,0,305,306,5,31,
-		0,0,306,312,5,81,0,0,307,312,5,84,0,0,308,312,5,51,0,0,309,312,5,114,0,
-		0,310,312,5,118,0,0,311,296,1,0,0,0,311,302,1,0,0,0,311,305,1,0,0,0,311,
-		307,1,0,0,0,311,308,1,0,0,0,311,309,1,0,0,0,311,310,1,0,0,0,312,7,1,0,
-		0,0,313,314,7,7,0,0,314,9,1,0,0,0,315,316,5,59,0,0,316,317,5,43,0,0,317,
-		11,1,0,0,0,318,319,5,59,0,0,319,320,5,73,0,0,320,321,5,43,0,0,321,13,1,
-		0,0,0,322,323,5,127,0,0,323,328,3,16,8,0,324,325,5,1,0,0,325,327,3,16,
-		8,0,326,324,1,0,0,0,327,330,1,0,0,0,328,326,1,0,0,0,328,329,1,0,0,0,329,
-		331,1,0,0,0,330,328,1,0,0,0,331,332,5,2,0,0,332,15,1,0,0,0,333,343,3,18,
-		9,0,334,336,5,82,0,0,335,334,1,0,0,0,335,336,1,0,0,0,336,337,1,0,0,0,337,
-		344,5,67,0,0,338,344,5,56,0,0,339,340,5,55,0,0,340,341,5,127,0,0,341,342,
-		5,132,0,0,342,344,5,2,0,0,343,335,1,0,0,0,343,338,1,0,0,0,343,339,1,0,
-		0,0,343,344,1,0,0,0,344,17,1,0,0,0,345,346,3,78,39,0,346,347,3,20,10,0,
-		347,19,1,0,0,0,348,349,5,21,0,0,349,350,5,128,0,0,350,351,3,20,10,0,351,
-		352,5,4,0,0,352,389,1,0,0,0,353,354,5,72,0,0,354,355,5,128,0,0,355,356,
-		3,20,10,0,356,357,5,1,0,0,357,358,3,20,10,0,358,359,5,4,0,0,359,389,1,
-		0,0,0,360,361,5,102,0,0,361,370,5,128,0,0,362,367,3,18,9,0,363,364,5,1,
-		0,0,364,366,3,18,9,0,365,363,1,0,0,0,366,369,1,0,0,0,367,365,1,0,0,0,367,
-		368,1,0,0,0,368,371,1,0,0,0,369,367,1,0,0,0,370,362,1,0,0,0,370,371,1,
-		0,0,0,371,372,1,0,0,0,372,389,5,4,0,0,373,374,5,102,0,0,374,389,5,5,0,
-		0,375,386,3,80,40,0,376,383,5,127,0,0,377,380,5,133,0,0,378,379,5,1,0,
-		0,379,381,5,133,0,0,380,378,1,0,0,0,380,381,1,0,0,0,381,384,1,0,0,0,382,
-		384,5,136,0,0,383,377,1,0,0,0,383,382,1,0,0,0,384,385,1,0,0,0,385,387,
-		5,2,0,0,386,376,1,0,0,0,386,387,1,0,0,0,387,389,1,0,0,0,388,348,1,0,0,
-		0,388,353,1,0,0,0,388,360,1,0,0,0,388,373,1,0,0,0,388,375,1,0,0,0,389,
-		21,1,0,0,0,390,391,5,122,0,0,391,392,5,127,0,0,392,397,3,24,12,0,393,394,
-		5,1,0,0,394,396,3,24,12,0,395,393,1,0,0,0,396,399,1,0,0,0,397,395,1,0,
-		0,0,397,398,1,0,0,0,398,400,1,0,0,0,399,397,1,0,0,0,400,401,5,2,0,0,401,
-		23,1,0,0,0,402,405,3,78,39,0,403,405,5,132,0,0,404,402,1,0,0,0,404,403,
-		1,0,0,0,405,406,1,0,0,0,406,414,5,3,0,0,407,415,5,132,0,0,408,410,5,129,
-		0,0,409,408,1,0,0,0,409,410,1,0,0,0,410,411,1,0,0,0,411,415,3,76,38,0,
-		412,415,5,111,0,0,413,415,5,46,0,0,414,407,1,0,0,0,414,409,1,0,0,0,414,
-		412,1,0,0,0,414,413,1,0,0,0,415,25,1,0,0,0,416,429,5,132,0,0,417,425,3,
-		78,39,0,418,421,7,8,0,0,419,422,3,78,39,0,420,422,5,133,0,0,421,419,1,
-		0,0,0,421,420,1,0,0,0,422,424,1,0,0,0,423,418,1,0,0,0,424,427,1,0,0,0,
-		425,423,1,0,0,0,425,426,1,0,0,0,426,429,1,0,0,0,427,425,1,0,0,0,428,416,
-		1,0,0,0,428,417,1,0,0,0,429,27,1,0,0,0,430,431,5,93,0,0,431,436,3,30,15,
-		0,432,433,5,1,0,0,433,435,3,30,15,0,434,432,1,0,0,0,435,438,1,0,0,0,436,
-		434,1,0,0,0,436,437,1,0,0,0,437,439,1,0,0,0,438,436,1,0,0,0,439,440,5,
-		48,0,0,440,444,3,34,17,0,441,443,3,36,18,0,442,441,1,0,0,0,443,446,1,0,
-		0,0,444,442,1,0,0,0,444,445,1,0,0,0,445,449,1,0,0,0,446,444,1,0,0,0,447,
-		448,5,121,0,0,448,450,3,40,20,0,449,447,1,0,0,0,449,450,1,0,0,0,450,453,
-		1,0,0,0,451,452,5,120,0,0,452,454,3,52,26,0,453,451,1,0,0,0,453,454,1,
-		0,0,0,454,458,1,0,0,0,455,456,5,53,0,0,456,457,5,26,0,0,457,459,3,48,24,
-		0,458,455,1,0,0,0,458,459,1,0,0,0,459,463,1,0,0,0,460,461,5,78,0,0,461,
-		462,5,26,0,0,462,464,3,48,24,0,463,460,1,0,0,0,463,464,1,0,0,0,464,467,
-		1,0,0,0,465,466,5,54,0,0,466,468,3,52,26,0,467,465,1,0,0,0,467,468,1,0,
-		0,0,468,471,1,0,0,0,469,470,5,40,0,0,470,472,7,9,0,0,471,469,1,0,0,0,471,
-		472,1,0,0,0,472,475,1,0,0,0,473,474,5,70,0,0,474,476,5,133,0,0,475,473,
-		1,0,0,0,475,476,1,0,0,0,476,29,1,0,0,0,477,478,3,78,39,0,478,479,5,125,
-		0,0,479,481,1,0,0,0,480,477,1,0,0,0,480,481,1,0,0,0,481,482,1,0,0,0,482,
-		490,5,131,0,0,483,487,3,52,26,0,484,485,5,124,0,0,485,488,5,131,0,0,486,
-		488,3,32,16,0,487,484,1,0,0,0,487,486,1,0,0,0,487,488,1,0,0,0,488,490,
-		1,0,0,0,489,480,1,0,0,0,489,483,1,0,0,0,490,31,1,0,0,0,491,492,5,22,0,
-		0,492,495,3,78,39,0,493,495,3,80,40,0,494,491,1,0,0,0,494,493,1,0,0,0,
-		495,33,1,0,0,0,496,498,3,78,39,0,497,499,3,32,16,0,498,497,1,0,0,0,498,
-		499,1,0,0,0,499,35,1,0,0,0,500,506,5,61,0,0,501,503,7,10,0,0,502,504,5,
-		77,0,0,503,502,1,0,0,0,503,504,1,0,0,0,504,506,1,0,0,0,505,500,1,0,0,0,
-		505,501,1,0,0,0,505,506,1,0,0,0,506,507,1,0,0,0,507,508,5,66,0,0,508,510,
-		3,34,17,0,509,511,3,38,19,0,510,509,1,0,0,0,510,511,1,0,0,0,511,512,1,
-		0,0,0,512,513,5,75,0,0,513,514,3,52,26,0,514,37,1,0,0,0,515,523,5,123,
-		0,0,516,524,3,44,22,0,517,518,5,127,0,0,518,519,3,44,22,0,519,520,5,1,
-		0,0,520,521,3,44,22,0,521,522,5,2,0,0,522,524,1,0,0,0,523,516,1,0,0,0,
-		523,517,1,0,0,0,524,526,1,0,0,0,525,527,3,42,21,0,526,525,1,0,0,0,526,
-		527,1,0,0,0,527,39,1,0,0,0,528,530,5,136,0,0,529,528,1,0,0,0,529,530,1,
-		0,0,0,530,547,1,0,0,0,531,532,5,112,0,0,532,533,5,127,0,0,533,534,5,98,
-		0,0,534,548,3,44,22,0,535,536,5,57,0,0,536,537,5,127,0,0,537,538,5,98,
-		0,0,538,539,3,44,22,0,539,540,5,1,0,0,540,541,5,17,0,0,541,542,5,26,0,
-		0,542,543,3,44,22,0,543,548,1,0,0,0,544,545,5,94,0,0,545,546,5,127,0,0,
-		546,548,3,44,22,0,547,531,1,0,0,0,547,535,1,0,0,0,547,544,1,0,0,0,548,
-		552,1,0,0,0,549,550,5,1,0,0,550,551,5,89,0,0,551,553,3,44,22,0,552,549,
-		1,0,0,0,552,553,1,0,0,0,553,556,1,0,0,0,554,555,5,1,0,0,555,557,3,42,21,
-		0,556,554,1,0,0,0,556,557,1,0,0,0,557,558,1,0,0,0,558,559,5,2,0,0,559,
-		41,1,0,0,0,560,561,5,52,0,0,561,562,5,80,0,0,562,563,3,44,22,0,563,43,
-		1,0,0,0,564,565,5,133,0,0,565,566,3,46,23,0,566,45,1,0,0,0,567,568,5,136,
-		0,0,568,47,1,0,0,0,569,574,3,60,30,0,570,571,5,1,0,0,571,573,3,60,30,0,
-		572,570,1,0,0,0,573,576,1,0,0,0,574,572,1,0,0,0,574,575,1,0,0,0,575,49,
-		1,0,0,0,576,574,1,0,0,0,577,582,3,52,26,0,578,579,5,1,0,0,579,581,3,52,
-		26,0,580,578,1,0,0,0,581,584,1,0,0,0,582,580,1,0,0,0,582,583,1,0,0,0,583,
-		51,1,0,0,0,584,582,1,0,0,0,585,590,3,54,27,0,586,587,5,76,0,0,587,589,
-		3,54,27,0,588,586,1,0,0,0,589,592,1,0,0,0,590,588,1,0,0,0,590,591,1,0,
-		0,0,591,53,1,0,0,0,592,590,1,0,0,0,593,598,3,56,28,0,594,595,5,20,0,0,
-		595,597,3,56,28,0,596,594,1,0,0,0,597,600,1,0,0,0,598,596,1,0,0,0,598,
-		599,1,0,0,0,599,55,1,0,0,0,600,598,1,0,0,0,601,603,5,73,0,0,602,601,1,
-		0,0,0,603,606,1,0,0,0,604,602,1,0,0,0,604,605,1,0,0,0,605,607,1,0,0,0,
-		606,604,1,0,0,0,607,609,3,60,30,0,608,610,3,58,29,0,609,608,1,0,0,0,609,
-		610,1,0,0,0,610,57,1,0,0,0,611,612,7,11,0,0,612,645,3,60,30,0,613,615,
-		5,73,0,0,614,613,1,0,0,0,614,615,1,0,0,0,615,632,1,0,0,0,616,617,5,25,
-		0,0,617,618,3,60,30,0,618,619,5,20,0,0,619,620,3,60,30,0,620,633,1,0,0,
-		0,621,622,5,60,0,0,622,623,5,127,0,0,623,624,3,50,25,0,624,625,5,2,0,0,
-		625,633,1,0,0,0,626,627,5,69,0,0,627,630,3,60,30,0,628,629,5,42,0,0,629,
-		631,5,132,0,0,630,628,1,0,0,0,630,631,1,0,0,0,631,633,1,0,0,0,632,616,
-		1,0,0,0,632,621,1,0,0,0,632,626,1,0,0,0,633,645,1,0,0,0,634,636,5,65,0,
-		0,635,637,5,73,0,0,636,635,1,0,0,0,636,637,1,0,0,0,637,642,1,0,0,0,638,
-		643,5,74,0,0,639,640,5,37,0,0,640,641,5,48,0,0,641,643,3,60,30,0,642,638,
-		1,0,0,0,642,639,1,0,0,0,643,645,1,0,0,0,644,611,1,0,0,0,644,614,1,0,0,
-		0,644,634,1,0,0,0,645,59,1,0,0,0,646,651,3,62,31,0,647,648,5,9,0,0,648,
-		650,3,62,31,0,649,647,1,0,0,0,650,653,1,0,0,0,651,649,1,0,0,0,651,652,
-		1,0,0,0,652,61,1,0,0,0,653,651,1,0,0,0,654,659,3,64,32,0,655,656,7,12,
-		0,0,656,658,3,64,32,0,657,655,1,0,0,0,658,661,1,0,0,0,659,657,1,0,0,0,
-		659,660,1,0,0,0,660,63,1,0,0,0,661,659,1,0,0,0,662,667,3,66,33,0,663,664,
-		7,13,0,0,664,666,3,66,33,0,665,663,1,0,0,0,666,669,1,0,0,0,667,665,1,0,
-		0,0,667,668,1,0,0,0,668,65,1,0,0,0,669,667,1,0,0,0,670,672,7,12,0,0,671,
-		670,1,0,0,0,672,675,1,0,0,0,673,671,1,0,0,0,673,674,1,0,0,0,674,676,1,
-		0,0,0,675,673,1,0,0,0,676,680,3,70,35,0,677,679,3,68,34,0,678,677,1,0,
-		0,0,679,682,1,0,0,0,680,678,1,0,0,0,680,681,1,0,0,0,681,67,1,0,0,0,682,
-		680,1,0,0,0,683,684,5,126,0,0,684,685,3,52,26,0,685,686,5,13,0,0,686,690,
-		1,0,0,0,687,688,5,124,0,0,688,690,3,78,39,0,689,683,1,0,0,0,689,687,1,
-		0,0,0,690,69,1,0,0,0,691,782,3,76,38,0,692,782,7,14,0,0,693,695,5,27,0,
-		0,694,696,3,52,26,0,695,694,1,0,0,0,695,696,1,0,0,0,696,698,1,0,0,0,697,
-		699,3,72,36,0,698,697,1,0,0,0,699,700,1,0,0,0,700,698,1,0,0,0,700,701,
-		1,0,0,0,701,704,1,0,0,0,702,703,5,39,0,0,703,705,3,52,26,0,704,702,1,0,
-		0,0,704,705,1,0,0,0,705,706,1,0,0,0,706,707,5,41,0,0,707,782,1,0,0,0,708,
-		709,5,28,0,0,709,710,5,127,0,0,710,711,3,52,26,0,711,712,5,22,0,0,712,
-		713,3,20,10,0,713,714,5,2,0,0,714,782,1,0,0,0,715,716,5,21,0,0,716,718,
-		5,126,0,0,717,719,3,50,25,0,718,717,1,0,0,0,718,719,1,0,0,0,719,720,1,
-		0,0,0,720,782,5,13,0,0,721,722,5,72,0,0,722,736,5,127,0,0,723,724,3,52,
-		26,0,724,725,5,14,0,0,725,733,3,52,26,0,726,727,5,1,0,0,727,728,3,52,26,
-		0,728,729,5,14,0,0,729,730,3,52,26,0,730,732,1,0,0,0,731,726,1,0,0,0,732,
-		735,1,0,0,0,733,731,1,0,0,0,733,734,1,0,0,0,734,737,1,0,0,0,735,733,1,
-		0,0,0,736,723,1,0,0,0,736,737,1,0,0,0,737,738,1,0,0,0,738,782,5,2,0,0,
-		739,740,5,102,0,0,740,754,5,127,0,0,741,742,3,78,39,0,742,743,5,14,0,0,
-		743,751,3,52,26,0,744,745,5,1,0,0,745,746,3,78,39,0,746,747,5,14,0,0,747,
-		748,3,52,26,0,748,750,1,0,0,0,749,744,1,0,0,0,750,753,1,0,0,0,751,749,
-		1,0,0,0,751,752,1,0,0,0,752,755,1,0,0,0,753,751,1,0,0,0,754,741,1,0,0,
-		0,754,755,1,0,0,0,755,756,1,0,0,0,756,782,5,2,0,0,757,758,3,80,40,0,758,
-		768,5,127,0,0,759,769,5,131,0,0,760,765,3,74,37,0,761,762,5,1,0,0,762,
-		764,3,74,37,0,763,761,1,0,0,0,764,767,1,0,0,0,765,763,1,0,0,0,765,766,
-		1,0,0,0,766,769,1,0,0,0,767,765,1,0,0,0,768,759,1,0,0,0,768,760,1,0,0,
-		0,768,769,1,0,0,0,769,770,1,0,0,0,770,771,5,2,0,0,771,782,1,0,0,0,772,
-		775,3,78,39,0,773,774,5,125,0,0,774,776,3,78,39,0,775,773,1,0,0,0,775,
-		776,1,0,0,0,776,782,1,0,0,0,777,778,5,127,0,0,778,779,3,50,25,0,779,780,
-		5,2,0,0,780,782,1,0,0,0,781,691,1,0,0,0,781,692,1,0,0,0,781,693,1,0,0,
-		0,781,708,1,0,0,0,781,715,1,0,0,0,781,721,1,0,0,0,781,739,1,0,0,0,781,
-		757,1,0,0,0,781,772,1,0,0,0,781,777,1,0,0,0,782,71,1,0,0,0,783,784,5,119,
-		0,0,784,785,3,52,26,0,785,786,5,107,0,0,786,787,3,52,26,0,787,73,1,0,0,
-		0,788,801,3,78,39,0,789,790,5,127,0,0,790,795,3,78,39,0,791,792,5,1,0,
-		0,792,794,3,78,39,0,793,791,1,0,0,0,794,797,1,0,0,0,795,793,1,0,0,0,795,
-		796,1,0,0,0,796,798,1,0,0,0,797,795,1,0,0,0,798,799,5,2,0,0,799,801,1,
-		0,0,0,800,788,1,0,0,0,800,789,1,0,0,0,801,802,1,0,0,0,802,803,5,15,0,0,
-		803,805,1,0,0,0,804,800,1,0,0,0,804,805,1,0,0,0,805,806,1,0,0,0,806,807,
-		3,52,26,0,807,75,1,0,0,0,808,809,7,15,0,0,809,77,1,0,0,0,810,816,3,80,
-		40,0,811,816,5,40,0,0,812,816,5,72,0,0,813,816,5,78,0,0,814,816,5,102,
-		0,0,815,810,1,0,0,0,815,811,1,0,0,0,815,812,1,0,0,0,815,813,1,0,0,0,815,
-		814,1,0,0,0,816,79,1,0,0,0,817,818,7,16,0,0,818,81,1,0,0,0,116,93,96,100,
-		104,107,110,114,119,129,138,147,152,157,160,165,170,175,183,189,194,202,
-		208,210,215,220,228,232,236,244,253,258,263,267,272,277,281,285,287,290,
-		296,299,302,311,328,335,343,367,370,380,383,386,388,397,404,409,414,421,
-		425,428,436,444,449,453,458,463,467,471,475,480,487,489,494,498,503,505,
-		510,523,526,529,547,552,556,574,582,590,598,604,609,614,630,632,636,642,
-		644,651,659,667,673,680,689,695,700,704,718,733,736,751,754,765,768,775,
-		781,795,800,804,815
+		2,36,7,36,2,37,7,37,2,38,7,38,2,39,7,39,2,40,7,40,2,41,7,41,1,0,1,0,1,
+		0,1,0,1,1,1,1,1,1,1,2,1,2,1,2,1,2,3,2,96,8,2,1,2,3,2,99,8,2,1,2,1,2,3,
+		2,103,8,2,1,2,1,2,3,2,107,8,2,1,2,3,2,110,8,2,1,2,3,2,113,8,2,1,2,1,2,
+		3,2,117,8,2,1,2,1,2,1,2,3,2,122,8,2,1,2,1,2,1,2,1,2,1,2,1,2,1,2,1,2,3,
+		2,132,8,2,1,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,141,8,2,1,2,1,2,1,2,1,2,1,2,
+		5,2,148,8,2,10,2,12,2,151,9,2,1,2,1,2,3,2,155,8,2,1,2,1,2,1,2,3,2,160,
+		8,2,1,2,3,2,163,8,2,1,2,1,2,1,2,3,2,168,8,2,1,2,1,2,1,2,3,2,173,8,2,1,
+		2,1,2,1,2,3,2,178,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,186,8,2,1,2,1,2,1,2,
+		1,2,3,2,192,8,2,1,2,5,2,195,8,2,10,2,12,2,198,9,2,1,2,1,2,1,2,1,2,1,2,
+		3,2,205,8,2,1,2,1,2,1,2,1,2,3,2,211,8,2,3,2,213,8,2,1,2,1,2,1,2,3,2,218,
+		8,2,1,2,1,2,1,2,3,2,223,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,231,8,2,1,2,1,
+		2,3,2,235,8,2,1,2,1,2,3,2,239,8,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,247,8,2,
+		1,2,1,2,1,2,1,2,1,2,1,2,1,2,3,2,256,8,2,1,2,1,2,1,2,3,2,261,8,2,1,2,1,
+		2,1,2,3,2,266,8,2,1,2,1,2,3,2,270,8,2,1,2,1,2,1,2,3,2,275,8,2,1,2,1,2,
+		1,2,3,2,280,8,2,1,2,1,2,3,2,284,8,2,1,2,1,2,3,2,288,8,2,3,2,290,8,2,1,
+		3,3,3,293,8,3,1,3,1,3,1,3,1,3,3,3,299,8,3,1,3,3,3,302,8,3,1,3,3,3,305,
+		8,3,1,3,1,3,1,3,1,3,1,3,1,3,1,3,3,3,314,8,3,1,4,1,4,1,5,1,5,1,5,1,6,1,
+		6,1,6,1,6,1,7,1,7,1,7,1,7,5,7,329,8,7,10,7,12,7,332,9,7,1,7,1,7,1,8,1,
+		8,3,8,338,8,8,1,8,1,8,1,8,1,8,1,8,1,8,3,8,346,8,8,1,9,1,9,1,9,1,10,1,10,
+		1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,1,10,
+		1,10,5,10,368,8,10,10,10,12,10,371,9,10,3,10,373,8,10,1,10,1,10,1,10,1,
+		10,1,10,1,10,1,10,1,10,3,10,383,8,10,1,10,3,10,386,8,10,1,10,3,10,389,
+		8,10,3,10,391,8,10,1,11,1,11,1,11,1,11,1,11,5,11,398,8,11,10,11,12,11,
+		401,9,11,1,11,1,11,1,12,1,12,3,12,407,8,12,1,12,1,12,1,12,3,12,412,8,12,
+		1,12,1,12,1,12,3,12,417,8,12,1,13,1,13,1,13,1,13,1,13,3,13,424,8,13,5,
+		13,426,8,13,10,13,12,13,429,9,13,3,13,431,8,13,1,14,1,14,1,14,1,14,5,14,
+		437,8,14,10,14,12,14,440,9,14,1,14,1,14,1,14,5,14,445,8,14,10,14,12,14,
+		448,9,14,1,14,1,14,3,14,452,8,14,1,14,1,14,3,14,456,8,14,1,14,1,14,1,14,
+		3,14,461,8,14,1,14,1,14,1,14,3,14,466,8,14,1,14,1,14,3,14,470,8,14,1,14,
+		1,14,1,14,1,14,1,14,5,14,477,8,14,10,14,12,14,480,9,14,3,14,482,8,14,1,
+		14,1,14,3,14,486,8,14,1,14,1,14,3,14,490,8,14,1,15,1,15,1,15,3,15,495,
+		8,15,1,15,1,15,1,15,1,15,1,15,3,15,502,8,15,3,15,504,8,15,1,16,1,16,1,
+		16,3,16,509,8,16,1,17,1,17,3,17,513,8,17,1,17,1,17,3,17,517,8,17,1,18,
+		1,18,3,18,521,8,18,1,18,3,18,524,8,18,1,19,1,19,1,19,3,19,529,8,19,3,19,
+		531,8,19,1,19,1,19,1,19,3,19,536,8,19,1,19,1,19,1,19,1,20,1,20,1,20,1,
+		20,1,20,1,20,1,20,1,20,3,20,549,8,20,1,20,3,20,552,8,20,1,21,3,21,555,
+		8,21,1,21,1,21,1,21,1,21,1,21,1,21,1,21,1,21,1,21,1,21,1,21,1,21,1,21,
+		1,21,1,21,1,21,3,21,573,8,21,1,21,1,21,1,21,3,21,578,8,21,1,21,1,21,3,
+		21,582,8,21,1,21,1,21,1,22,1,22,1,22,1,22,1,23,1,23,1,23,1,24,1,24,1,25,
+		1,25,1,25,5,25,598,8,25,10,25,12,25,601,9,25,1,26,1,26,1,26,5,26,606,8,
+		26,10,26,12,26,609,9,26,1,27,1,27,1,27,5,27,614,8,27,10,27,12,27,617,9,
+		27,1,28,1,28,1,28,5,28,622,8,28,10,28,12,28,625,9,28,1,29,5,29,628,8,29,
+		10,29,12,29,631,9,29,1,29,1,29,3,29,635,8,29,1,30,1,30,1,30,3,30,640,8,
+		30,1,30,1,30,1,30,1,30,1,30,1,30,1,30,1,30,1,30,1,30,1,30,1,30,1,30,1,
+		30,3,30,656,8,30,3,30,658,8,30,1,30,1,30,3,30,662,8,30,1,30,1,30,1,30,
+		1,30,3,30,668,8,30,3,30,670,8,30,1,31,1,31,1,31,5,31,675,8,31,10,31,12,
+		31,678,9,31,1,32,1,32,1,32,5,32,683,8,32,10,32,12,32,686,9,32,1,33,1,33,
+		1,33,5,33,691,8,33,10,33,12,33,694,9,33,1,34,5,34,697,8,34,10,34,12,34,
+		700,9,34,1,34,1,34,5,34,704,8,34,10,34,12,34,707,9,34,1,35,1,35,1,35,1,
+		35,1,35,1,35,3,35,715,8,35,1,36,1,36,1,36,1,36,3,36,721,8,36,1,36,4,36,
+		724,8,36,11,36,12,36,725,1,36,1,36,3,36,730,8,36,1,36,1,36,1,36,1,36,1,
+		36,1,36,1,36,1,36,1,36,1,36,1,36,1,36,3,36,744,8,36,1,36,1,36,1,36,1,36,
+		1,36,1,36,1,36,1,36,1,36,1,36,1,36,5,36,757,8,36,10,36,12,36,760,9,36,
+		3,36,762,8,36,1,36,1,36,1,36,1,36,1,36,1,36,1,36,1,36,1,36,1,36,1,36,5,
+		36,775,8,36,10,36,12,36,778,9,36,3,36,780,8,36,1,36,1,36,1,36,1,36,1,36,
+		3,36,787,8,36,1,36,1,36,1,36,5,36,792,8,36,10,36,12,36,795,9,36,3,36,797,
+		8,36,1,36,1,36,1,36,1,36,1,36,3,36,804,8,36,1,36,1,36,1,36,1,36,3,36,810,
+		8,36,1,37,1,37,1,37,1,37,1,37,1,38,1,38,1,38,1,38,1,38,5,38,822,8,38,10,
+		38,12,38,825,9,38,1,38,1,38,3,38,829,8,38,1,38,1,38,3,38,833,8,38,1,38,
+		1,38,1,39,1,39,1,40,1,40,1,40,1,40,1,40,3,40,844,8,40,1,41,1,41,1,41,0,
+		0,42,0,2,4,6,8,10,12,14,16,18,20,22,24,26,28,30,32,34,36,38,40,42,44,46,
+		48,50,52,54,56,58,60,62,64,66,68,70,72,74,76,78,80,82,0,19,2,0,103,103,
+		105,105,2,0,32,32,119,119,2,0,75,75,102,102,2,0,107,107,111,111,2,0,32,
+		32,53,53,3,0,85,85,94,94,112,112,2,0,66,66,97,97,2,0,106,106,110,110,2,
+		0,131,131,135,135,2,0,30,30,49,49,2,0,23,23,37,37,2,0,50,50,71,71,3,0,
+		52,52,72,72,96,96,2,0,3,8,134,134,2,0,10,10,135,135,2,0,11,12,137,137,
+		4,0,48,48,78,78,117,117,138,138,1,0,139,141,21,0,16,19,23,25,30,33,35,
+		38,40,40,44,47,49,50,53,55,58,62,66,66,70,71,75,75,79,79,82,82,85,95,97,
+		98,100,107,109,112,114,116,118,124,142,143,975,0,84,1,0,0,0,2,88,1,0,0,
+		0,4,289,1,0,0,0,6,313,1,0,0,0,8,315,1,0,0,0,10,317,1,0,0,0,12,320,1,0,
+		0,0,14,324,1,0,0,0,16,335,1,0,0,0,18,347,1,0,0,0,20,390,1,0,0,0,22,392,
+		1,0,0,0,24,406,1,0,0,0,26,430,1,0,0,0,28,432,1,0,0,0,30,503,1,0,0,0,32,
+		508,1,0,0,0,34,510,1,0,0,0,36,520,1,0,0,0,38,530,1,0,0,0,40,540,1,0,0,
+		0,42,554,1,0,0,0,44,585,1,0,0,0,46,589,1,0,0,0,48,592,1,0,0,0,50,594,1,
+		0,0,0,52,602,1,0,0,0,54,610,1,0,0,0,56,618,1,0,0,0,58,629,1,0,0,0,60,669,
+		1,0,0,0,62,671,1,0,0,0,64,679,1,0,0,0,66,687,1,0,0,0,68,698,1,0,0,0,70,
+		714,1,0,0,0,72,809,1,0,0,0,74,811,1,0,0,0,76,832,1,0,0,0,78,836,1,0,0,
+		0,80,843,1,0,0,0,82,845,1,0,0,0,84,85,3,4,2,0,85,86,5,136,0,0,86,87,5,
+		0,0,1,87,1,1,0,0,0,88,89,3,54,27,0,89,90,5,0,0,1,90,3,1,0,0,0,91,290,3,
+		28,14,0,92,95,5,34,0,0,93,94,5,81,0,0,94,96,5,93,0,0,95,93,1,0,0,0,95,
+		96,1,0,0,0,96,98,1,0,0,0,97,99,5,105,0,0,98,97,1,0,0,0,98,99,1,0,0,0,99,
+		100,1,0,0,0,100,102,3,8,4,0,101,103,3,12,6,0,102,101,1,0,0,0,102,103,1,
+		0,0,0,103,104,1,0,0,0,104,116,3,80,40,0,105,107,3,14,7,0,106,105,1,0,0,
+		0,106,107,1,0,0,0,107,109,1,0,0,0,108,110,3,22,11,0,109,108,1,0,0,0,109,
+		110,1,0,0,0,110,117,1,0,0,0,111,113,3,22,11,0,112,111,1,0,0,0,112,113,
+		1,0,0,0,113,114,1,0,0,0,114,115,5,22,0,0,115,117,3,28,14,0,116,106,1,0,
+		0,0,116,112,1,0,0,0,117,290,1,0,0,0,118,119,5,34,0,0,119,121,5,119,0,0,
+		120,122,3,12,6,0,121,120,1,0,0,0,121,122,1,0,0,0,122,123,1,0,0,0,123,124,
+		3,80,40,0,124,125,5,22,0,0,125,126,3,20,10,0,126,290,1,0,0,0,127,128,5,
+		34,0,0,128,129,7,0,0,0,129,131,5,32,0,0,130,132,3,12,6,0,131,130,1,0,0,
+		0,131,132,1,0,0,0,132,133,1,0,0,0,133,134,3,80,40,0,134,135,3,22,11,0,
+		135,290,1,0,0,0,136,137,5,65,0,0,137,138,5,67,0,0,138,162,3,80,40,0,139,
+		141,3,22,11,0,140,139,1,0,0,0,140,141,1,0,0,0,141,142,1,0,0,0,142,163,
+		3,28,14,0,143,144,5,133,0,0,144,149,3,80,40,0,145,146,5,1,0,0,146,148,
+		3,80,40,0,147,145,1,0,0,0,148,151,1,0,0,0,149,147,1,0,0,0,149,150,1,0,
+		0,0,150,152,1,0,0,0,151,149,1,0,0,0,152,153,5,2,0,0,153,155,1,0,0,0,154,
+		143,1,0,0,0,154,155,1,0,0,0,155,156,1,0,0,0,156,157,5,123,0,0,157,159,
+		5,133,0,0,158,160,3,52,26,0,159,158,1,0,0,0,159,160,1,0,0,0,160,161,1,
+		0,0,0,161,163,5,2,0,0,162,140,1,0,0,0,162,154,1,0,0,0,163,290,1,0,0,0,
+		164,165,5,40,0,0,165,167,3,8,4,0,166,168,3,10,5,0,167,166,1,0,0,0,167,
+		168,1,0,0,0,168,169,1,0,0,0,169,172,3,80,40,0,170,171,5,36,0,0,171,173,
+		5,115,0,0,172,170,1,0,0,0,172,173,1,0,0,0,173,290,1,0,0,0,174,175,5,40,
+		0,0,175,177,7,1,0,0,176,178,3,10,5,0,177,176,1,0,0,0,177,178,1,0,0,0,178,
+		179,1,0,0,0,179,290,3,80,40,0,180,181,5,19,0,0,181,182,3,8,4,0,182,183,
+		3,80,40,0,183,185,5,16,0,0,184,186,5,31,0,0,185,184,1,0,0,0,185,186,1,
+		0,0,0,186,187,1,0,0,0,187,196,3,18,9,0,188,189,5,1,0,0,189,191,5,16,0,
+		0,190,192,5,31,0,0,191,190,1,0,0,0,191,192,1,0,0,0,192,193,1,0,0,0,193,
+		195,3,18,9,0,194,188,1,0,0,0,195,198,1,0,0,0,196,194,1,0,0,0,196,197,1,
+		0,0,0,197,290,1,0,0,0,198,196,1,0,0,0,199,200,7,2,0,0,200,290,3,6,3,0,
+		201,212,5,38,0,0,202,204,7,3,0,0,203,205,5,47,0,0,204,203,1,0,0,0,204,
+		205,1,0,0,0,205,213,1,0,0,0,206,207,7,4,0,0,207,213,3,80,40,0,208,210,
+		3,80,40,0,209,211,5,47,0,0,210,209,1,0,0,0,210,211,1,0,0,0,211,213,1,0,
+		0,0,212,202,1,0,0,0,212,206,1,0,0,0,212,208,1,0,0,0,213,290,1,0,0,0,214,
+		217,5,46,0,0,215,218,3,4,2,0,216,218,3,80,40,0,217,215,1,0,0,0,217,216,
+		1,0,0,0,218,290,1,0,0,0,219,222,7,5,0,0,220,223,5,18,0,0,221,223,3,80,
+		40,0,222,220,1,0,0,0,222,221,1,0,0,0,223,290,1,0,0,0,224,225,5,92,0,0,
+		225,290,3,80,40,0,226,227,5,89,0,0,227,230,3,26,13,0,228,229,5,51,0,0,
+		229,231,5,25,0,0,230,228,1,0,0,0,230,231,1,0,0,0,231,234,1,0,0,0,232,233,
+		7,6,0,0,233,235,5,139,0,0,234,232,1,0,0,0,234,235,1,0,0,0,235,238,1,0,
+		0,0,236,237,5,74,0,0,237,239,5,139,0,0,238,236,1,0,0,0,238,239,1,0,0,0,
+		239,290,1,0,0,0,240,241,5,101,0,0,241,242,5,138,0,0,242,243,5,3,0,0,243,
+		247,5,138,0,0,244,245,5,122,0,0,245,247,5,138,0,0,246,240,1,0,0,0,246,
+		244,1,0,0,0,247,290,1,0,0,0,248,249,5,35,0,0,249,250,3,80,40,0,250,251,
+		5,3,0,0,251,252,5,138,0,0,252,256,1,0,0,0,253,254,5,121,0,0,254,256,3,
+		80,40,0,255,248,1,0,0,0,255,253,1,0,0,0,256,290,1,0,0,0,257,260,5,24,0,
+		0,258,259,5,77,0,0,259,261,5,45,0,0,260,258,1,0,0,0,260,261,1,0,0,0,261,
+		262,1,0,0,0,262,263,5,115,0,0,263,265,3,26,13,0,264,266,3,22,11,0,265,
+		264,1,0,0,0,265,266,1,0,0,0,266,269,1,0,0,0,267,268,5,114,0,0,268,270,
+		3,46,23,0,269,267,1,0,0,0,269,270,1,0,0,0,270,290,1,0,0,0,271,274,5,24,
+		0,0,272,273,5,77,0,0,273,275,5,45,0,0,274,272,1,0,0,0,274,275,1,0,0,0,
+		275,276,1,0,0,0,276,279,5,98,0,0,277,278,5,109,0,0,278,280,3,26,13,0,279,
+		277,1,0,0,0,279,280,1,0,0,0,280,283,1,0,0,0,281,282,5,61,0,0,282,284,5,
+		139,0,0,283,281,1,0,0,0,283,284,1,0,0,0,284,287,1,0,0,0,285,286,5,114,
+		0,0,286,288,3,46,23,0,287,285,1,0,0,0,287,288,1,0,0,0,288,290,1,0,0,0,
+		289,91,1,0,0,0,289,92,1,0,0,0,289,118,1,0,0,0,289,127,1,0,0,0,289,136,
+		1,0,0,0,289,164,1,0,0,0,289,174,1,0,0,0,289,180,1,0,0,0,289,199,1,0,0,
+		0,289,201,1,0,0,0,289,214,1,0,0,0,289,219,1,0,0,0,289,224,1,0,0,0,289,
+		226,1,0,0,0,289,246,1,0,0,0,289,255,1,0,0,0,289,257,1,0,0,0,289,271,1,
+		0,0,0,290,5,1,0,0,0,291,293,5,18,0,0,292,291,1,0,0,0,292,293,1,0,0,0,293,
+		294,1,0,0,0,294,299,5,116,0,0,295,299,5,107,0,0,296,299,5,111,0,0,297,
+		299,5,91,0,0,298,292,1,0,0,0,298,295,1,0,0,0,298,296,1,0,0,0,298,297,1,
+		0,0,0,299,301,1,0,0,0,300,302,5,47,0,0,301,300,1,0,0,0,301,302,1,0,0,0,
+		302,314,1,0,0,0,303,305,7,0,0,0,304,303,1,0,0,0,304,305,1,0,0,0,305,306,
+		1,0,0,0,306,314,5,33,0,0,307,308,5,32,0,0,308,314,5,87,0,0,309,314,5,90,
+		0,0,310,314,5,54,0,0,311,314,5,120,0,0,312,314,5,124,0,0,313,298,1,0,0,
+		0,313,304,1,0,0,0,313,307,1,0,0,0,313,309,1,0,0,0,313,310,1,0,0,0,313,
+		311,1,0,0,0,313,312,1,0,0,0,314,7,1,0,0,0,315,316,7,7,0,0,316,9,1,0,0,
+		0,317,318,5,62,0,0,318,319,5,45,0,0,319,11,1,0,0,0,320,321,5,62,0,0,321,
+		322,5,77,0,0,322,323,5,45,0,0,323,13,1,0,0,0,324,325,5,133,0,0,325,330,
+		3,16,8,0,326,327,5,1,0,0,327,329,3,16,8,0,328,326,1,0,0,0,329,332,1,0,
+		0,0,330,328,1,0,0,0,330,331,1,0,0,0,331,333,1,0,0,0,332,330,1,0,0,0,333,
+		334,5,2,0,0,334,15,1,0,0,0,335,345,3,18,9,0,336,338,5,88,0,0,337,336,1,
+		0,0,0,337,338,1,0,0,0,338,339,1,0,0,0,339,346,5,70,0,0,340,346,5,59,0,
+		0,341,342,5,58,0,0,342,343,5,133,0,0,343,344,5,138,0,0,344,346,5,2,0,0,
+		345,337,1,0,0,0,345,340,1,0,0,0,345,341,1,0,0,0,345,346,1,0,0,0,346,17,
+		1,0,0,0,347,348,3,80,40,0,348,349,3,20,10,0,349,19,1,0,0,0,350,351,5,21,
+		0,0,351,352,5,134,0,0,352,353,3,20,10,0,353,354,5,4,0,0,354,391,1,0,0,
+		0,355,356,5,76,0,0,356,357,5,134,0,0,357,358,3,20,10,0,358,359,5,1,0,0,
+		359,360,3,20,10,0,360,361,5,4,0,0,361,391,1,0,0,0,362,363,5,108,0,0,363,
+		372,5,134,0,0,364,369,3,18,9,0,365,366,5,1,0,0,366,368,3,18,9,0,367,365,
+		1,0,0,0,368,371,1,0,0,0,369,367,1,0,0,0,369,370,1,0,0,0,370,373,1,0,0,
+		0,371,369,1,0,0,0,372,364,1,0,0,0,372,373,1,0,0,0,373,374,1,0,0,0,374,
+		391,5,4,0,0,375,376,5,108,0,0,376,391,5,5,0,0,377,388,3,82,41,0,378,385,
+		5,133,0,0,379,382,5,139,0,0,380,381,5,1,0,0,381,383,5,139,0,0,382,380,
+		1,0,0,0,382,383,1,0,0,0,383,386,1,0,0,0,384,386,5,142,0,0,385,379,1,0,
+		0,0,385,384,1,0,0,0,386,387,1,0,0,0,387,389,5,2,0,0,388,378,1,0,0,0,388,
+		389,1,0,0,0,389,391,1,0,0,0,390,350,1,0,0,0,390,355,1,0,0,0,390,362,1,
+		0,0,0,390,375,1,0,0,0,390,377,1,0,0,0,391,21,1,0,0,0,392,393,5,128,0,0,
+		393,394,5,133,0,0,394,399,3,24,12,0,395,396,5,1,0,0,396,398,3,24,12,0,
+		397,395,1,0,0,0,398,401,1,0,0,0,399,397,1,0,0,0,399,400,1,0,0,0,400,402,
+		1,0,0,0,401,399,1,0,0,0,402,403,5,2,0,0,403,23,1,0,0,0,404,407,3,80,40,
+		0,405,407,5,138,0,0,406,404,1,0,0,0,406,405,1,0,0,0,407,408,1,0,0,0,408,
+		416,5,3,0,0,409,417,5,138,0,0,410,412,5,135,0,0,411,410,1,0,0,0,411,412,
+		1,0,0,0,412,413,1,0,0,0,413,417,3,78,39,0,414,417,5,117,0,0,415,417,5,
+		48,0,0,416,409,1,0,0,0,416,411,1,0,0,0,416,414,1,0,0,0,416,415,1,0,0,0,
+		417,25,1,0,0,0,418,431,5,138,0,0,419,427,3,80,40,0,420,423,7,8,0,0,421,
+		424,3,80,40,0,422,424,5,139,0,0,423,421,1,0,0,0,423,422,1,0,0,0,424,426,
+		1,0,0,0,425,420,1,0,0,0,426,429,1,0,0,0,427,425,1,0,0,0,427,428,1,0,0,
+		0,428,431,1,0,0,0,429,427,1,0,0,0,430,418,1,0,0,0,430,419,1,0,0,0,431,
+		27,1,0,0,0,432,433,5,99,0,0,433,438,3,30,15,0,434,435,5,1,0,0,435,437,
+		3,30,15,0,436,434,1,0,0,0,437,440,1,0,0,0,438,436,1,0,0,0,438,439,1,0,
+		0,0,439,441,1,0,0,0,440,438,1,0,0,0,441,442,5,51,0,0,442,446,3,36,18,0,
+		443,445,3,38,19,0,444,443,1,0,0,0,445,448,1,0,0,0,446,444,1,0,0,0,446,
+		447,1,0,0,0,447,451,1,0,0,0,448,446,1,0,0,0,449,450,5,127,0,0,450,452,
+		3,42,21,0,451,449,1,0,0,0,451,452,1,0,0,0,452,455,1,0,0,0,453,454,5,126,
+		0,0,454,456,3,54,27,0,455,453,1,0,0,0,455,456,1,0,0,0,456,460,1,0,0,0,
+		457,458,5,56,0,0,458,459,5,27,0,0,459,461,3,50,25,0,460,457,1,0,0,0,460,
+		461,1,0,0,0,461,465,1,0,0,0,462,463,5,84,0,0,463,464,5,27,0,0,464,466,
+		3,50,25,0,465,462,1,0,0,0,465,466,1,0,0,0,466,469,1,0,0,0,467,468,5,57,
+		0,0,468,470,3,54,27,0,469,467,1,0,0,0,469,470,1,0,0,0,470,481,1,0,0,0,
+		471,472,5,82,0,0,472,473,5,27,0,0,473,478,3,34,17,0,474,475,5,1,0,0,475,
+		477,3,34,17,0,476,474,1,0,0,0,477,480,1,0,0,0,478,476,1,0,0,0,478,479,
+		1,0,0,0,479,482,1,0,0,0,480,478,1,0,0,0,481,471,1,0,0,0,481,482,1,0,0,
+		0,482,485,1,0,0,0,483,484,5,42,0,0,484,486,7,9,0,0,485,483,1,0,0,0,485,
+		486,1,0,0,0,486,489,1,0,0,0,487,488,5,74,0,0,488,490,5,139,0,0,489,487,
+		1,0,0,0,489,490,1,0,0,0,490,29,1,0,0,0,491,492,3,80,40,0,492,493,5,131,
+		0,0,493,495,1,0,0,0,494,491,1,0,0,0,494,495,1,0,0,0,495,496,1,0,0,0,496,
+		504,5,137,0,0,497,501,3,54,27,0,498,499,5,130,0,0,499,502,5,137,0,0,500,
+		502,3,32,16,0,501,498,1,0,0,0,501,500,1,0,0,0,501,502,1,0,0,0,502,504,
+		1,0,0,0,503,494,1,0,0,0,503,497,1,0,0,0,504,31,1,0,0,0,505,506,5,22,0,
+		0,506,509,3,80,40,0,507,509,3,82,41,0,508,505,1,0,0,0,508,507,1,0,0,0,
+		509,33,1,0,0,0,510,512,3,54,27,0,511,513,7,10,0,0,512,511,1,0,0,0,512,
+		513,1,0,0,0,513,516,1,0,0,0,514,515,5,79,0,0,515,517,7,11,0,0,516,514,
+		1,0,0,0,516,517,1,0,0,0,517,35,1,0,0,0,518,521,3,80,40,0,519,521,5,138,
+		0,0,520,518,1,0,0,0,520,519,1,0,0,0,521,523,1,0,0,0,522,524,3,32,16,0,
+		523,522,1,0,0,0,523,524,1,0,0,0,524,37,1,0,0,0,525,531,5,64,0,0,526,528,
+		7,12,0,0,527,529,5,83,0,0,528,527,1,0,0,0,528,529,1,0,0,0,529,531,1,0,
+		0,0,530,525,1,0,0,0,530,526,1,0,0,0,530,531,1,0,0,0,531,532,1,0,0,0,532,
+		533,5,69,0,0,533,535,3,36,18,0,534,536,3,40,20,0,535,534,1,0,0,0,535,536,
+		1,0,0,0,536,537,1,0,0,0,537,538,5,80,0,0,538,539,3,54,27,0,539,39,1,0,
+		0,0,540,548,5,129,0,0,541,549,3,46,23,0,542,543,5,133,0,0,543,544,3,46,
+		23,0,544,545,5,1,0,0,545,546,3,46,23,0,546,547,5,2,0,0,547,549,1,0,0,0,
+		548,541,1,0,0,0,548,542,1,0,0,0,549,551,1,0,0,0,550,552,3,44,22,0,551,
+		550,1,0,0,0,551,552,1,0,0,0,552,41,1,0,0,0,553,555,3,82,41,0,554,553,1,
+		0,0,0,554,555,1,0,0,0,555,572,1,0,0,0,556,557,5,118,0,0,557,558,5,133,
+		0,0,558,559,5,104,0,0,559,573,3,46,23,0,560,561,5,60,0,0,561,562,5,133,
+		0,0,562,563,5,104,0,0,563,564,3,46,23,0,564,565,5,1,0,0,565,566,5,17,0,
+		0,566,567,5,27,0,0,567,568,3,46,23,0,568,573,1,0,0,0,569,570,5,100,0,0,
+		570,571,5,133,0,0,571,573,3,46,23,0,572,556,1,0,0,0,572,560,1,0,0,0,572,
+		569,1,0,0,0,573,577,1,0,0,0,574,575,5,1,0,0,575,576,5,95,0,0,576,578,3,
+		46,23,0,577,574,1,0,0,0,577,578,1,0,0,0,578,581,1,0,0,0,579,580,5,1,0,
+		0,580,582,3,44,22,0,581,579,1,0,0,0,581,582,1,0,0,0,582,583,1,0,0,0,583,
+		584,5,2,0,0,584,43,1,0,0,0,585,586,5,55,0,0,586,587,5,86,0,0,587,588,3,
+		46,23,0,588,45,1,0,0,0,589,590,5,139,0,0,590,591,3,48,24,0,591,47,1,0,
+		0,0,592,593,5,142,0,0,593,49,1,0,0,0,594,599,3,62,31,0,595,596,5,1,0,0,
+		596,598,3,62,31,0,597,595,1,0,0,0,598,601,1,0,0,0,599,597,1,0,0,0,599,
+		600,1,0,0,0,600,51,1,0,0,0,601,599,1,0,0,0,602,607,3,54,27,0,603,604,5,
+		1,0,0,604,606,3,54,27,0,605,603,1,0,0,0,606,609,1,0,0,0,607,605,1,0,0,
+		0,607,608,1,0,0,0,608,53,1,0,0,0,609,607,1,0,0,0,610,615,3,56,28,0,611,
+		612,5,81,0,0,612,614,3,56,28,0,613,611,1,0,0,0,614,617,1,0,0,0,615,613,
+		1,0,0,0,615,616,1,0,0,0,616,55,1,0,0,0,617,615,1,0,0,0,618,623,3,58,29,
+		0,619,620,5,20,0,0,620,622,3,58,29,0,621,619,1,0,0,0,622,625,1,0,0,0,623,
+		621,1,0,0,0,623,624,1,0,0,0,624,57,1,0,0,0,625,623,1,0,0,0,626,628,5,77,
+		0,0,627,626,1,0,0,0,628,631,1,0,0,0,629,627,1,0,0,0,629,630,1,0,0,0,630,
+		632,1,0,0,0,631,629,1,0,0,0,632,634,3,62,31,0,633,635,3,60,30,0,634,633,
+		1,0,0,0,634,635,1,0,0,0,635,59,1,0,0,0,636,637,7,13,0,0,637,670,3,62,31,
+		0,638,640,5,77,0,0,639,638,1,0,0,0,639,640,1,0,0,0,640,657,1,0,0,0,641,
+		642,5,26,0,0,642,643,3,62,31,0,643,644,5,20,0,0,644,645,3,62,31,0,645,
+		658,1,0,0,0,646,647,5,63,0,0,647,648,5,133,0,0,648,649,3,52,26,0,649,650,
+		5,2,0,0,650,658,1,0,0,0,651,652,5,73,0,0,652,655,3,62,31,0,653,654,5,44,
+		0,0,654,656,5,138,0,0,655,653,1,0,0,0,655,656,1,0,0,0,656,658,1,0,0,0,
+		657,641,1,0,0,0,657,646,1,0,0,0,657,651,1,0,0,0,658,670,1,0,0,0,659,661,
+		5,68,0,0,660,662,5,77,0,0,661,660,1,0,0,0,661,662,1,0,0,0,662,667,1,0,
+		0,0,663,668,5,78,0,0,664,665,5,39,0,0,665,666,5,51,0,0,666,668,3,62,31,
+		0,667,663,1,0,0,0,667,664,1,0,0,0,668,670,1,0,0,0,669,636,1,0,0,0,669,
+		639,1,0,0,0,669,659,1,0,0,0,670,61,1,0,0,0,671,676,3,64,32,0,672,673,5,
+		9,0,0,673,675,3,64,32,0,674,672,1,0,0,0,675,678,1,0,0,0,676,674,1,0,0,
+		0,676,677,1,0,0,0,677,63,1,0,0,0,678,676,1,0,0,0,679,684,3,66,33,0,680,
+		681,7,14,0,0,681,683,3,66,33,0,682,680,1,0,0,0,683,686,1,0,0,0,684,682,
+		1,0,0,0,684,685,1,0,0,0,685,65,1,0,0,0,686,684,1,0,0,0,687,692,3,68,34,
+		0,688,689,7,15,0,0,689,691,3,68,34,0,690,688,1,0,0,0,691,694,1,0,0,0,692,
+		690,1,0,0,0,692,693,1,0,0,0,693,67,1,0,0,0,694,692,1,0,0,0,695,697,7,14,
+		0,0,696,695,1,0,0,0,697,700,1,0,0,0,698,696,1,0,0,0,698,699,1,0,0,0,699,
+		701,1,0,0,0,700,698,1,0,0,0,701,705,3,72,36,0,702,704,3,70,35,0,703,702,
+		1,0,0,0,704,707,1,0,0,0,705,703,1,0,0,0,705,706,1,0,0,0,706,69,1,0,0,0,
+		707,705,1,0,0,0,708,709,5,132,0,0,709,710,3,54,27,0,710,711,5,13,0,0,711,
+		715,1,0,0,0,712,713,5,130,0,0,713,715,3,80,40,0,714,708,1,0,0,0,714,712,
+		1,0,0,0,715,71,1,0,0,0,716,810,3,78,39,0,717,810,7,16,0,0,718,720,5,28,
+		0,0,719,721,3,54,27,0,720,719,1,0,0,0,720,721,1,0,0,0,721,723,1,0,0,0,
+		722,724,3,74,37,0,723,722,1,0,0,0,724,725,1,0,0,0,725,723,1,0,0,0,725,
+		726,1,0,0,0,726,729,1,0,0,0,727,728,5,41,0,0,728,730,3,54,27,0,729,727,
+		1,0,0,0,729,730,1,0,0,0,730,731,1,0,0,0,731,732,5,43,0,0,732,810,1,0,0,
+		0,733,734,5,29,0,0,734,735,5,133,0,0,735,736,3,54,27,0,736,737,5,22,0,
+		0,737,738,3,20,10,0,738,739,5,2,0,0,739,810,1,0,0,0,740,741,5,21,0,0,741,
+		743,5,132,0,0,742,744,3,52,26,0,743,742,1,0,0,0,743,744,1,0,0,0,744,745,
+		1,0,0,0,745,810,5,13,0,0,746,747,5,76,0,0,747,761,5,133,0,0,748,749,3,
+		54,27,0,749,750,5,14,0,0,750,758,3,54,27,0,751,752,5,1,0,0,752,753,3,54,
+		27,0,753,754,5,14,0,0,754,755,3,54,27,0,755,757,1,0,0,0,756,751,1,0,0,
+		0,757,760,1,0,0,0,758,756,1,0,0,0,758,759,1,0,0,0,759,762,1,0,0,0,760,
+		758,1,0,0,0,761,748,1,0,0,0,761,762,1,0,0,0,762,763,1,0,0,0,763,810,5,
+		2,0,0,764,765,5,108,0,0,765,779,5,133,0,0,766,767,3,80,40,0,767,768,5,
+		14,0,0,768,776,3,54,27,0,769,770,5,1,0,0,770,771,3,80,40,0,771,772,5,14,
+		0,0,772,773,3,54,27,0,773,775,1,0,0,0,774,769,1,0,0,0,775,778,1,0,0,0,
+		776,774,1,0,0,0,776,777,1,0,0,0,777,780,1,0,0,0,778,776,1,0,0,0,779,766,
+		1,0,0,0,779,780,1,0,0,0,780,781,1,0,0,0,781,810,5,2,0,0,782,783,3,82,41,
+		0,783,796,5,133,0,0,784,797,5,137,0,0,785,787,5,39,0,0,786,785,1,0,0,0,
+		786,787,1,0,0,0,787,788,1,0,0,0,788,793,3,76,38,0,789,790,5,1,0,0,790,
+		792,3,76,38,0,791,789,1,0,0,0,792,795,1,0,0,0,793,791,1,0,0,0,793,794,
+		1,0,0,0,794,797,1,0,0,0,795,793,1,0,0,0,796,784,1,0,0,0,796,786,1,0,0,
+		0,796,797,1,0,0,0,797,798,1,0,0,0,798,799,5,2,0,0,799,810,1,0,0,0,800,
+		803,3,80,40,0,801,802,5,131,0,0,802,804,3,80,40,0,803,801,1,0,0,0,803,
+		804,1,0,0,0,804,810,1,0,0,0,805,806,5,133,0,0,806,807,3,52,26,0,807,808,
+		5,2,0,0,808,810,1,0,0,0,809,716,1,0,0,0,809,717,1,0,0,0,809,718,1,0,0,
+		0,809,733,1,0,0,0,809,740,1,0,0,0,809,746,1,0,0,0,809,764,1,0,0,0,809,
+		782,1,0,0,0,809,800,1,0,0,0,809,805,1,0,0,0,810,73,1,0,0,0,811,812,5,125,
+		0,0,812,813,3,54,27,0,813,814,5,113,0,0,814,815,3,54,27,0,815,75,1,0,0,
+		0,816,829,3,80,40,0,817,818,5,133,0,0,818,823,3,80,40,0,819,820,5,1,0,
+		0,820,822,3,80,40,0,821,819,1,0,0,0,822,825,1,0,0,0,823,821,1,0,0,0,823,
+		824,1,0,0,0,824,826,1,0,0,0,825,823,1,0,0,0,826,827,5,2,0,0,827,829,1,
+		0,0,0,828,816,1,0,0,0,828,817,1,0,0,0,829,830,1,0,0,0,830,831,5,15,0,0,
+		831,833,1,0,0,0,832,828,1,0,0,0,832,833,1,0,0,0,833,834,1,0,0,0,834,835,
+		3,54,27,0,835,77,1,0,0,0,836,837,7,17,0,0,837,79,1,0,0,0,838,844,3,82,
+		41,0,839,844,5,42,0,0,840,844,5,76,0,0,841,844,5,84,0,0,842,844,5,108,
+		0,0,843,838,1,0,0,0,843,839,1,0,0,0,843,840,1,0,0,0,843,841,1,0,0,0,843,
+		842,1,0,0,0,844,81,1,0,0,0,845,846,7,18,0,0,846,83,1,0,0,0,122,95,98,102,
+		106,109,112,116,121,131,140,149,154,159,162,167,172,177,185,191,196,204,
+		210,212,217,222,230,234,238,246,255,260,265,269,274,279,283,287,289,292,
+		298,301,304,313,330,337,345,369,372,382,385,388,390,399,406,411,416,423,
+		427,430,438,446,451,455,460,465,469,478,481,485,489,494,501,503,508,512,
+		516,520,523,528,530,535,548,551,554,572,577,581,599,607,615,623,629,634,
+		639,655,657,661,667,669,676,684,692,698,705,714,720,725,729,743,758,761,
+		776,779,786,793,796,803,809,823,828,832,843
 	};
 
 	public static readonly ATN _ATN =

@@ -17,6 +17,13 @@ internal static class ClauseRules
     public static void Check(Query query, IReadOnlyList<QuerySource> sources)
     {
         CheckSources(sources);
+        if (query.OrderBy is [var first, ..])
+        {
+            throw new SqlException("A push or persistent query has no end, so it cannot have ORDER BY. "
+                + "Use a SELECT without EMIT, or TOPK.", first.Expression.Position);
+        }
+        if (query.From.IsTopic || query.Joins.Any(join => join.Source.IsTopic))
+            throw TopicNeedsStream(query.Position);
         if (query.GroupBy.Count > 0 && !CallsAggregate(query))
             throw new SqlException("GROUP BY needs an aggregate function, such as COUNT(*), in SELECT or HAVING.", query.GroupBy[0].Position);
         if (query.Window is not null && query.GroupBy.Count == 0)
@@ -39,26 +46,34 @@ internal static class ClauseRules
             throw new SqlException($"A persistent query cannot read the windowed {windowed.Definition}. Declare its topic as a stream.", windowed.Position);
     }
 
-    public static void CheckPull(Query query, SourceDefinition source, SqlSettings settings)
+    public static SqlException TopicNeedsStream(TextPosition position) =>
+        new("Only a SELECT without EMIT can name a topic. Declare the topic with CREATE STREAM.", position);
+
+    /// <summary>Checks any SELECT without EMIT.</summary>
+    public static void CheckPull(Query query, SourceKind kind, SqlSettings settings)
     {
         if (PushOnlyClause(query) is { } clause)
             throw new SqlException($"A pull query cannot have {clause}. Add EMIT CHANGES to make it a push query.", query.Position);
+        if (query.Having is not null && !Aggregates(query))
+            throw new SqlException("HAVING filters groups. Add GROUP BY, or use WHERE.", query.Having.Position);
+        if (kind == SourceKind.Stream && !settings.IsEnabled(SqlSettings.StreamPullEnabled))
+            throw new SqlException($"Pull queries over streams are disabled. Add EMIT CHANGES, or set '{SqlSettings.StreamPullEnabled.Name}'.", query.Position);
+    }
+
+    public static void RejectRecordPositions(Query query)
+    {
         var position = ExpressionsOf(query).Append(query.Where).OfType<Expression>().SelectMany(ExpressionTree.Descendants).OfType<ColumnReference>()
             .FirstOrDefault(column => column.Name is PseudoColumns.RowPartition or PseudoColumns.RowOffset);
         if (position is not null)
             throw new SqlException($"A pull query cannot use {position.Name}. Add EMIT CHANGES to make it a push query.", position.Position);
-        if (source.Kind == SourceKind.Stream && !settings.IsEnabled(SqlSettings.StreamPullEnabled))
-            throw new SqlException($"Pull queries over streams are disabled. Add EMIT CHANGES, or set '{SqlSettings.StreamPullEnabled.Name}'.", query.Position);
     }
 
     private static string? PushOnlyClause(Query query) => query switch
     {
         { Joins.Count: > 0 } => "JOIN",
         { Window: not null } => "WINDOW",
-        { GroupBy.Count: > 0 } => "GROUP BY",
         { PartitionBy.Count: > 0 } => "PARTITION BY",
-        { Having: not null } => "HAVING",
-        _ => CallsAggregate(query) ? "aggregate functions" : null,
+        _ => null,
     };
 
     private static void CheckSources(IReadOnlyList<QuerySource> sources)
@@ -79,6 +94,7 @@ internal static class ClauseRules
     private static bool CallsAggregate(Query query) =>
         ExpressionsOf(query).SelectMany(ExpressionTree.Descendants).Any(node => QueryScope.IsCall(node, FunctionKind.Aggregate));
 
-    private static IEnumerable<Expression> ExpressionsOf(Query query) => query.Select
-        .Select(item => (item as SelectExpression)?.Expression ?? (item as SelectFields)?.Struct).Append(query.Having).OfType<Expression>();
+    public static IEnumerable<Expression> ExpressionsOf(Query query) => query.Select
+        .Select(item => (item as SelectExpression)?.Expression ?? (item as SelectFields)?.Struct)
+        .Append(query.Having).Concat(query.OrderBy.Select(key => key.Expression)).OfType<Expression>();
 }

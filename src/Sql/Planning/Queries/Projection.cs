@@ -22,6 +22,9 @@ internal sealed class Projection
     /// <summary>The columns by which a client recognizes the updates of one row. Empty if a part of the key or the window is not selected.</summary>
     public IReadOnlyList<string> IdentifyingColumns { get; private init; } = [];
 
+    /// <summary>The key columns that a persistent query with the SELECT list of a client's query would have.</summary>
+    public IReadOnlyList<Column> SinkKeyColumns { get; private init; } = [];
+
     /// <summary>Computes the columns that do not have the role of a key. The key of the record already holds the others.</summary>
     public Func<Value[], Value[]> Evaluate { get; }
 
@@ -34,6 +37,7 @@ internal sealed class Projection
         {
             _keyReaders = [.. selected.Select(column => KeyReaderOf(column, key))],
             IdentifyingColumns = IdentifyingColumnsOf(selected, key),
+            SinkKeyColumns = [.. key.Parts.Select(part => SinkColumnOf(part, selected))],
         };
     }
 
@@ -60,6 +64,12 @@ internal sealed class Projection
 
     /// <summary>The row that tells a client about a deletion. Only the key columns and window bounds have values.</summary>
     public Value[] TombstoneOf(SqlKey key) => Array.ConvertAll(_keyReaders, read => read is null ? Value.Null : read(key));
+
+    private static Column SinkColumnOf(KeyPart part, List<SelectedColumn> selected)
+    {
+        var text = SqlText.Of(part.Names[0]);
+        return new Column(selected.Find(column => column.Text == text)?.Name ?? text, part.Type, ColumnRole.Key);
+    }
 
     private static List<string> IdentifyingColumnsOf(List<SelectedColumn> selected, QueryKey key)
     {

@@ -26,19 +26,20 @@ internal sealed class QueryTopology
     {
         var builder = new QueryTopology(plan, applicationId, registry);
 
-        // A table that misses its earlier rows is incomplete, so only an explicit 'latest' skips them.
-        var skipsHistory = query.Settings.GetValueOrDefault(SqlSettings.AutoOffsetReset.Name) == "latest";
-        var results = builder.AddSteps(query.Sink, readsWholeTables: !skipsHistory);
+        var results = builder.AddSteps(query.Sink, ReadsWholeTables(query.Settings), groupKeys: query.Sink);
         if (query.Kind != QueryKind.SourceTable)
             builder._topics.Write(results.Stream, query.Sink, plan.Scope.Log);
         return (builder._topology, results.Table);
     }
 
-    public static Topology ForClient(QueryPlan plan, string applicationId, SchemaRegistryClient? registry, Action<ResultRow> onRow)
+    public static Topology ForClient(
+        QueryPlan plan, SqlSettings settings, string applicationId, SchemaRegistryClient? registry,
+        Action<ResultRow> onRow)
     {
         var builder = new QueryTopology(plan, applicationId, registry);
         var isTable = plan.ResultKind == SourceKind.Table;
-        builder.AddSteps(sink: null, readsWholeTables: false).Stream.Transform<Value[]?>("send to client", (in record, _) =>
+        var results = builder.AddSteps(sink: null, ReadsWholeTables(settings.Overrides), DefaultSinkOf(plan, settings));
+        results.Stream.Transform<Value[]?>("send to client", (in record, _) =>
         {
             if (record.Value is not null)
                 onRow(new(record.Value, IsTombstone: false));
@@ -48,13 +49,33 @@ internal sealed class QueryTopology
         return builder._topology;
     }
 
-    private QueryResults AddSteps(SourceDefinition? sink, bool readsWholeTables)
+    /// <summary>A table that misses its earlier rows is incomplete, so only an explicit 'latest' skips them.</summary>
+    private static bool ReadsWholeTables(IReadOnlyDictionary<string, string> settings) =>
+        settings.GetValueOrDefault(SqlSettings.AutoOffsetReset.Name) != "latest";
+
+    /// <summary>
+    /// The keys of the sink that a persistent query would have, or null if their format cannot hold them. The bytes of
+    /// a group's key decide its task, and so the stream time that closes its windows.
+    /// </summary>
+    private static SourceDefinition? DefaultSinkOf(QueryPlan plan, SqlSettings settings)
+    {
+        var source = plan.Sources[0];
+        var format = source.KeyFormat.Name == "NONE" ? settings[SqlSettings.DefaultKeyFormat] : source.KeyFormat.Name;
+        var keys = plan.Projection.SinkKeyColumns;
+        var fitsKafka = keys is
+            [{ Type.Kind: SqlKind.Integer or SqlKind.BigInt or SqlKind.Double or SqlKind.String or SqlKind.Bytes }];
+        if (format == "KAFKA" && !fitsKafka)
+            return null;
+        return source with { Columns = keys, KeyFormat = new(format) { IsWrapped = false } };
+    }
+
+    private QueryResults AddSteps(SourceDefinition? sink, bool readsWholeTables, SourceDefinition? groupKeys)
     {
         var rows = Filter(ReadAndJoin(readsWholeTables));
         if (sink is { IsDerived: true, Kind: SourceKind.Table, Timestamp: null })
             rows = _topics.SkipUnwritableTimes(rows, sink);
         if (_plan.Aggregation is { } aggregation)
-            return new AggregationTopology(_plan, aggregation).Add(rows, GroupSerdeOf(sink));
+            return new AggregationTopology(_plan, aggregation).Add(rows, GroupSerdeOf(groupKeys));
 
         if (_plan.Partitioning is { } partitioning)
             rows = new(rows.Stream.SelectKey(partitioning.KeyOf, KeyedRows.BinaryKeys(null)), Encoding: null);

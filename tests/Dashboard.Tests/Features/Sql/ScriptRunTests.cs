@@ -16,6 +16,7 @@ public sealed class ScriptRunTests(ScriptRunTests.Server server) : IClassFixture
     [Theory]
     [InlineData("SHOW STREAMS; DESCRIBE cards; EXPLAIN CREATE STREAM other AS SELECT * FROM cards;", Role.Viewer)]
     [InlineData("SELECT * FROM cards;", Role.Reader)]
+    [InlineData("EXPLAIN SELECT * FROM 'cards';", Role.Reader)]
     [InlineData("PRINT 'cards' LIMIT 1;", Role.Reader)]
     [InlineData("INSERT INTO cards VALUES ('2');", Role.Operator)]
     [InlineData("PAUSE ALL; RESUME ALL;", Role.Operator)]
@@ -59,6 +60,9 @@ public sealed class ScriptRunTests(ScriptRunTests.Server server) : IClassFixture
 
     [Theory]
     [InlineData("SELECT number FROM cards;")]
+    [InlineData("SELECT MAX(number) FROM 'cards';")]
+    [InlineData("SELECT MAX(number) FROM `cards`;")]
+    [InlineData("EXPLAIN SELECT * FROM 'cards';")]
     [InlineData("PRINT 'cards' LIMIT 1;")]
     [InlineData("CREATE STREAM copied AS SELECT * FROM cards;")]
     [InlineData("CREATE STREAM again (number STRING) WITH (KAFKA_TOPIC='cards', VALUE_FORMAT='JSON'); SELECT * FROM again;")]

@@ -1,0 +1,110 @@
+using System.Text.Json.Nodes;
+using Platform.Sql.Catalog;
+using Platform.Sql.Planning;
+using Platform.Sql.Planning.Bounded;
+using Platform.Sql.Planning.Queries;
+using Platform.Sql.Planning.Rows;
+using Platform.Sql.Syntax;
+using Platform.Sql.Types;
+using Platform.Streams.Runtime;
+
+namespace Platform.Sql.Engine;
+
+/// <summary>A bounded query with the offsets that it reads.</summary>
+internal sealed record BoundedPlan(BoundedQuery Query, ScanSource Source, TopicSnapshot Snapshot);
+
+/// <summary>Plans a bounded query as its caller, and owns the connections and the memory that it runs with.</summary>
+internal sealed class BoundedPlanner(SqlEngine engine, SqlSession session, Query query) : IAsyncDisposable
+{
+    private readonly SqlCatalog _catalog = engine.Commands.State.Catalog;
+    private readonly long _now = engine.Services.Options.Time.GetUtcNow().ToUnixTimeMilliseconds();
+    private readonly QueryMemory _memory =
+        new(session.Settings.NumberOf(SqlSettings.QueryMemoryBytes), engine.ClientQueries.BoundedMemory);
+
+    public BatchFetcher Fetcher { get; } = new(session.Caller.Client);
+
+    public string Topic => Declared?.Topic ?? query.From.Topic;
+
+    private SourceDefinition? Declared =>
+        BoundedQuery.NamesTopic(query, _catalog) ? null : _catalog.Sources[query.From.Name];
+
+    public async Task<BoundedPlan> PlanAsync(ProcessingLog log, CancellationToken cancellation)
+    {
+        if (Declared is null)
+            await RequireTopicAsync(cancellation);
+        var kind = Declared?.Kind ?? SourceKind.Stream;
+        ClauseRules.CheckPull(query, kind, session.Settings);
+        if (kind == SourceKind.Table && !session.Settings.IsEnabled(SqlSettings.TableScanEnabled))
+        {
+            throw new SqlException(
+                $"This query needs a table scan. Set '{SqlSettings.TableScanEnabled.Name}' to true.", query.Position);
+        }
+        await session.Caller.RequireAsync(AclOperation.Read, [Topic], cancellation);
+        _memory.AddBuffers(TopicScan.BufferBytes);
+        var snapshot = await TopicSnapshot.TakeAsync(Fetcher.Admin, Topic, cancellation);
+        var source = Declared is { } declared ? new ScanSource(declared) : await InferAsync(snapshot, cancellation);
+        var bounded = Compile(source, log);
+        return new(bounded, source, await snapshot.SeekAsync(Fetcher.Admin, bounded.Times.From, cancellation));
+    }
+
+    public async Task<JsonObject> ExplainAsync(string text, CancellationToken cancellation)
+    {
+        var plan = await PlanAsync(ProcessingLog.None, cancellation);
+        return new JsonObject
+        {
+            ["statementText"] = text,
+            ["fields"] = Entities.FieldsOf(plan.Query.Columns),
+            ["sources"] = new JsonArray(Declared?.Name ?? Topic),
+            ["sinks"] = new JsonArray(),
+            ["topology"] = "",
+            ["executionPlan"] = ExecutionPlanText.Of(plan.Query),
+            ["queryErrors"] = new JsonArray(),
+            ["tasksMetadata"] = new JsonArray(),
+        };
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _memory.Dispose();
+        return Fetcher.DisposeAsync();
+    }
+
+    private BoundedQuery Compile(ScanSource source, ProcessingLog log)
+    {
+        try
+        {
+            return new BoundedQuery(query, source.Definition, session.Settings, log, _memory, _now);
+        }
+        catch (SqlException error) when (source is { IsInferred: true, Definition.ValueFormat.Name: "JSON" or "KAFKA" })
+        {
+            var origin = $"The columns come from a sample of the topic, which can miss some. {SampledFields.Advice}";
+            throw new SqlException($"{error.Reason} {origin}", error.Position, error);
+        }
+    }
+
+    private async Task<ScanSource> InferAsync(TopicSnapshot snapshot, CancellationToken cancellation)
+    {
+        var sample = new TopicSample(Topic, CallerSchemas.Restrict(engine.Services.Registry, session.Caller));
+        var wanted = await snapshot.SeekAsync(Fetcher.Admin, TimeRange.Of(query.Where, _now).From, cancellation);
+        var records = session.Settings.NumberOf(SqlSettings.SampleRecords);
+        await sample.AddAsync(Fetcher, wanted, records, cancellation);
+        // A time range with few records or none must not make the topic's columns unknown.
+        if (wanted.Offsets < Math.Min(records, snapshot.Offsets))
+            await sample.AddAsync(Fetcher, snapshot, records - wanted.Offsets, cancellation);
+        return await sample.InferAsync(query.From.Name, cancellation);
+    }
+
+    private async Task RequireTopicAsync(CancellationToken cancellation)
+    {
+        var error = (await session.Caller.Admin.DescribeTopicsAsync([Topic], cancellation))[0].Error;
+        if (error is not (ErrorCode.UnknownTopicOrPartition or ErrorCode.InvalidTopicException))
+            return;
+        var from = query.From;
+        var missing = $"The topic '{Topic}' does not exist. Topic names are case-sensitive; SHOW TOPICS lists them.";
+        if (from.IsTopic)
+            throw new SqlException(missing, from.Position);
+        var similar = Spelling.Nearest(from.Name, _catalog.Sources.Keys);
+        var hint = similar is null ? missing : $"Did you mean {Identifiers.Quote(similar)}?";
+        throw new SqlException($"No stream or table is named {Identifiers.Quote(from.Name)}. {hint}", from.Position);
+    }
+}

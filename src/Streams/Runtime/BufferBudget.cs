@@ -1,0 +1,14 @@
+namespace Platform.Streams.Runtime;
+
+/// <summary>Counts the bytes that several queries hold, against one limit. It is thread-safe.</summary>
+internal sealed class BufferBudget(long limit)
+{
+    private long _used;
+
+    public long Limit => limit;
+
+    public bool IsExceeded => Volatile.Read(ref _used) > limit;
+
+    /// <summary>A negative number releases bytes.</summary>
+    public void Add(long bytes) => Interlocked.Add(ref _used, bytes);
+}
