@@ -7,8 +7,9 @@ namespace Platform.Sql.Engine;
 /// <summary>The push queries and other long reads that run on this server for a client.</summary>
 internal sealed class ClientQueries(SqlEngineOptions options, CancellationToken shutdown)
 {
-    private const int BufferBytes = 48 << 20;
+    private const int BufferBytes = 32 << 20;
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan StallTimeoutWhenFull = TimeSpan.FromMilliseconds(50);
 
     private readonly ConcurrentDictionary<string, Entry> _entries = new();
 
@@ -41,7 +42,8 @@ internal sealed class ClientQueries(SqlEngineOptions options, CancellationToken 
     /// <summary>Waits for a write. If the client stalls, its query releases its share of the buffers.</summary>
     public async Task WaitForClientAsync(Task write, Action releaseBuffers)
     {
-        await Background.WhenEnded(write.WaitAsync(StallTimeout, options.Time));
+        var timeout = Buffers.IsExceeded ? StallTimeoutWhenFull : StallTimeout;
+        await Background.WhenEnded(write.WaitAsync(timeout, options.Time));
         if (!write.IsCompleted)
             releaseBuffers();
         await write;

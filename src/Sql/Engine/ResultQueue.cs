@@ -21,7 +21,7 @@ internal sealed class ResultQueue(StateDirectory directory, int? limit) : IDispo
     private List<ResultRow> _open = [];
     private long _openBytes;
 
-    /// <summary>The bytes of the pages that were closed since the queue was last empty.</summary>
+    /// <summary>The bytes of the pages that were closed since the client last had all rows.</summary>
     private long _closedBytes;
 
     private long _remaining = limit ?? long.MaxValue;
@@ -52,11 +52,10 @@ internal sealed class ResultQueue(StateDirectory directory, int? limit) : IDispo
     {
         if (_pages.Count == 0 && _open.Count > 0)
             ClosePage();
-        if (!_pages.TryDequeue(out var page))
-            return null;
-        if (_pages.Count == 0)
-            _closedBytes = 0;
-        return page ?? Load();
+        if (_pages.TryDequeue(out var page))
+            return page ?? Load();
+        _closedBytes = 0;
+        return null;
     }
 
     public async Task SendAsync(IResultSink sink, CancellationToken cancellation)

@@ -24,7 +24,9 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
 
     /// <summary>Runs a pull query on this server's partitions only, for another server.</summary>
     public async Task<PartitionRows> ReadLocalAsync(string sql, IReadOnlyCollection<int> partitions, CancellationToken cancellation) =>
-        await ParseAsync(sql, cancellation) is SelectStatement select && await CompileAsync(select, cancellation) is TablePullQuery pull
+        await ParseAsync(sql, cancellation) is SelectStatement select
+        && !BoundedQuery.Handles(select.Query, engine.Commands.State.Catalog)
+        && await CompileAsync(select, cancellation) is TablePullQuery pull
             ? new TablePull(engine, pull).ReadLocal(partitions)
             : throw new SqlException("Only a pull query over a table can be limited to partitions.");
 
@@ -126,17 +128,18 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
         await using var rows = new TablePull(engine, query).ReadAsync(remote, cancellation)
             .GetAsyncEnumerator(cancellation);
 
-        async Task<List<ResultRow>?> ReadPageAsync()
+        async Task<bool> FillPageAsync()
         {
             while (!results.IsFull && await rows.MoveNextAsync())
                 results.Add(rows.Current);
-            return results.TakePage();
+            return results.IsFull && !results.HasReachedLimit;
         }
 
         // The first page is read before the header is sent, so most failures can still be an HTTP error.
-        var page = await ReadPageAsync();
+        var mayHaveMore = await FillPageAsync();
         await sink.BeginAsync(_notices.QueryId, query.Columns, cancellation);
-        for (; page is not null; page = await ReadPageAsync())
-            await sink.WriteAsync(page, cancellation);
+        for (; mayHaveMore; mayHaveMore = await FillPageAsync())
+            await results.SendAsync(sink, cancellation);
+        await results.SendAsync(sink, cancellation);
     }
 }

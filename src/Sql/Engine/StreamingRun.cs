@@ -23,15 +23,21 @@ internal sealed class StreamingRun(SqlEngine engine, SqlSession session, Streami
         {
             cancellation.ThrowIfCancellationRequested();
             WarnOfLateRecords(run);
-            await notices.SendWarningsAsync(sink, cancellation);
+            await WaitForClientAsync(notices.SendWarningsAsync(sink, cancellation));
             while (results.TakePage() is { } page)
-                await engine.ClientQueries.WaitForClientAsync(sink.WriteAsync(page, cancellation), run.ReleaseMemory);
-            if (snapshot?.Offsets is { } total)
-                await notices.SendProgressAsync(sink, total - run.RemainingOffsets, total, cancellation);
+                await WaitForClientAsync(sink.WriteAsync(page, cancellation));
+            if (snapshot?.Offsets is not { } total)
+                continue;
+            var read = total - run.RemainingOffsets;
+            await WaitForClientAsync(notices.SendProgressAsync(sink, read, total, cancellation));
         }
         if (snapshot is not null)
             await snapshot.VerifyAsync(session.Caller.Admin, cancellation);
-        return await notices.FinishAsync(sink, results.HasReachedLimit, cancellation);
+        var finishing = notices.FinishAsync(sink, results.HasReachedLimit, cancellation);
+        await WaitForClientAsync(finishing);
+        return await finishing;
+
+        Task WaitForClientAsync(Task write) => engine.ClientQueries.WaitForClientAsync(write, run.ReleaseMemory);
     }
 
     private async Task<TopicSnapshot> TakeSnapshotAsync(CancellationToken cancellation)

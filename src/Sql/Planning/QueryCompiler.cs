@@ -1,5 +1,6 @@
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
+using Platform.Sql.Planning.Bounded;
 using Platform.Sql.Planning.Queries;
 using Platform.Sql.Planning.Rows;
 using Platform.Sql.Planning.Topologies;
@@ -31,6 +32,8 @@ internal static class QueryCompiler
         {
             var source = catalog.GetSource(query.From.Name, query.From.Position);
             ClauseRules.CheckPull(query, source.Kind, settings);
+            if (BoundedQuery.Handles(query, catalog))
+                throw new ArgumentException("A bounded query has no topology and reads no store.", nameof(query));
             ClauseRules.RejectRecordPositions(query);
             if (source.Kind == SourceKind.Table)
                 return TablePullQuery.Of(query, source, catalog, settings, log);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Platform.Api.Http;
@@ -71,7 +72,9 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
 
     public Task WriteAsync(IReadOnlyList<ResultRow> rows, CancellationToken cancellation)
     {
-        using var json = new Utf8JsonWriter(response.BodyWriter, JsonValues.Compact);
+        // The writer reserves several times the size of a string, which the response would keep until the client reads.
+        var line = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(line, JsonValues.Compact);
         foreach (var row in rows.Where(row => _hasEnvelopes || !row.IsTombstone))
         {
             // A row that cannot be encoded must fail before its line begins, so that the error is valid JSON.
@@ -83,6 +86,8 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
                 WriteMessage(json, message, row.IsTombstone);
             json.Flush();
             json.Reset();
+            response.BodyWriter.Write(line.WrittenSpan);
+            line.ResetWrittenCount();
             _items.EndItem();
         }
         return FlushAsync(cancellation);

@@ -36,17 +36,18 @@ internal sealed class PartitionBuffer(TopicPartition partition, long start, long
 
 /// <summary>
 /// Buffers the input of a client's query within a budget that all such queries share. Records that do not fit are
-/// fetched again later. With <paramref name="needsAllPartitions"/>, each partition always has room for one record.
+/// fetched again later. With <paramref name="needsAllPartitions"/>, each partition gets a share of the room.
 /// </summary>
 internal sealed class TransientInput(ClientOptions client, BufferBudget budget, bool needsAllPartitions)
     : IAsyncDisposable
 {
-    /// <summary>A query may hold this much even if the budget is exceeded, so that it always makes progress.</summary>
+    /// <summary>A query may hold this much even if the budget is exceeded. More needs an overdraft.</summary>
     public const int GuaranteedBytes = 128 << 10;
 
     private const int MaxBytes = 16 << 20;
     private const int MaxPartitionBytes = 3 << 20;
     private const int PartitionFetchBytes = 256 << 10;
+    private const int OverdraftTurnMs = 1_000;
     private const int HeaderOverheadBytes = 96;
 
     private readonly List<PartitionBuffer> _buffers = [];
@@ -54,10 +55,20 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
     private readonly CancellationTokenSource _closing = new();
     private long _bytes;
     private long _fills;
+    private bool _needsOverdraft;
+
+    /// <summary>When the query must return its overdraft. Null if it has none.</summary>
+    private long? _overdraftEndMs;
 
     public BatchFetcher Fetcher { get; } = new(client);
 
     public IReadOnlyList<PartitionBuffer> Buffers => _buffers;
+
+    /// <summary>Whether the caller should <see cref="Release"/>, so that other queries get their turn.</summary>
+    public bool IsOverdraftDue => client.TimeProvider.SteadyMs() > _overdraftEndMs;
+
+    /// <summary>Whether the caller should release even if it could not process a record in its turn.</summary>
+    public bool IsOverdraftStuck => client.TimeProvider.SteadyMs() > _overdraftEndMs + client.RequestTimeoutMs;
 
     public PartitionBuffer Add(TopicPartition partition, long start, long end = long.MaxValue)
     {
@@ -77,6 +88,13 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
     /// <summary>Fetches for the empty buffers, and returns after the first response or the timeout.</summary>
     public async Task PollAsync(TimeSpan timeout, CancellationToken cancellation)
     {
+        if (_bytes <= GuaranteedBytes && !_needsOverdraft)
+            ReturnOverdraft();
+        if (_needsOverdraft && _overdraftEndMs is null)
+        {
+            await budget.Overdraft.WaitAsync(cancellation);
+            _overdraftEndMs = client.TimeProvider.SteadyMs() + OverdraftTurnMs;
+        }
         SendFetches();
         if (_fetchesByBroker.Count == 0)
             return;
@@ -93,6 +111,7 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
     /// <summary>Drops all buffered records. The next poll fetches them again.</summary>
     public void Release()
     {
+        ReturnOverdraft();
         _fetchesByBroker.Clear();
         foreach (var buffer in _buffers)
         {
@@ -157,6 +176,7 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
 
     private async Task AcceptAsync(Fetch fetch, CancellationToken cancellation)
     {
+        _needsOverdraft = false;
         foreach (var buffer in fetch.Buffers)
             buffer.IsFetching = false;
         try
@@ -196,6 +216,13 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
             buffer.Position = records.Current.Offset;
             if (buffer.Position >= buffer.End || !HasRoom(buffer))
                 return false;
+            var size = (records.Current.Key?.Length ?? 0) + (records.Current.Value?.Length ?? 0);
+            // The last record of a share may exceed it, but only by so much.
+            if (budget.IsExceeded && _overdraftEndMs is null && _bytes + size > 2 * GuaranteedBytes)
+            {
+                _needsOverdraft |= buffer.Records.Count == 0;
+                return false;
+            }
             var record = Copy(buffer.Partition, records.Current);
             buffer.Records.Enqueue(record);
             buffer.Position++;
@@ -209,6 +236,13 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
         if (!budget.IsExceeded)
             return buffer.Bytes < Math.Min(MaxPartitionBytes, MaxBytes / _buffers.Count);
         return needsAllPartitions ? buffer.Bytes <= GuaranteedBytes / _buffers.Count : _bytes < GuaranteedBytes;
+    }
+
+    private void ReturnOverdraft()
+    {
+        if (_overdraftEndMs is not null)
+            budget.Overdraft.Release();
+        _overdraftEndMs = null;
     }
 
     private void Count(PartitionBuffer buffer, long bytes)

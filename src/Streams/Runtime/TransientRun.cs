@@ -82,12 +82,17 @@ internal sealed class TransientRun : IAsyncDisposable
     /// </summary>
     public async Task<bool> StepAsync(Func<bool> hasEnoughResults, CancellationToken cancellation)
     {
+        // A backlog must not keep its thread from other requests.
+        await Task.Yield();
         if (Ranges is null && NowMs >= _nextDiscoveryMs)
             await DiscoverAsync(cancellation);
         if (Earliest() is null)
         {
             if (Ranges is not null && RemainingOffsets == 0)
                 return false;
+            // An unavailable partition must not block the queries of other topics.
+            if (_input.IsOverdraftStuck)
+                ReleaseMemory();
             await _input.PollAsync(_hasUncommittedRecords ? CommitWait : IdleWait, cancellation);
         }
         _environment.MaxTimestamp = AppRuntime.MaxTimestampOf(_options);
@@ -95,6 +100,9 @@ internal sealed class TransientRun : IAsyncDisposable
         for (var count = 1; Earliest() is { } source; count++)
         {
             ProcessNext(source);
+            // Checking after a record guarantees progress in each turn.
+            if (_input.IsOverdraftDue)
+                ReleaseMemory();
             if (count % RecordsPerCacheCheck == 0)
                 CommitIfDue();
             if (hasEnoughResults() || NowMs >= turnEndMs)

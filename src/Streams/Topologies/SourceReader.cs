@@ -35,5 +35,7 @@ internal sealed class SourceReader<TKey, TValue>(RecordDecoder<TKey, TValue> dec
     {
         if (_isLoaded)
             output.Forward(_record);
+        // An idle partition must not keep its last record alive.
+        _record = default;
     }
 }

@@ -9,5 +9,7 @@ internal static class KnownFailures
             "ksqlDB's header lists the columns in another order than its rows have them.",
         ["rest-query-validation-tests/scalable-push-queries.json\tnon-windowed stream with nulls"] =
             "ksqlDB's shared push queries lose records without a key, which its other push queries send.",
+        ["rest-query-validation-tests/pull-queries-against-streams.json\terror on ORDER BY"] =
+            "Intentional difference: a SELECT without EMIT may have ORDER BY.",
     };
 }

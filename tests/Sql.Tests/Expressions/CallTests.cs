@@ -81,7 +81,7 @@ public sealed class CallTests : ExpressionTest
     [Fact]
     public void The_catalog_has_all_functions_with_valid_signatures()
     {
-        Assert.Equal(149, FunctionCatalog.All.Count);
+        Assert.Equal(152, FunctionCatalog.All.Count);
         Assert.All(FunctionCatalog.All.SelectMany(function => function.Overloads), overload => Assert.NotNull(overload.Signature.Result.Resolve([])));
         Assert.Equal(FunctionKind.Aggregate, FunctionCatalog.KindOf("topk"));
         Assert.Equal("(text STRING, position INT, [length INT])", FunctionCatalog.Find("SUBSTRING")!.Overloads[0].Signature.ToString());

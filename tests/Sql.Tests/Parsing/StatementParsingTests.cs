@@ -36,7 +36,7 @@ public class StatementParsingTests
         Assert.Equal("S->F", SqlText.Of(query.Select.OfType<SelectFields>().Single().Struct));
         Assert.Equal(["Y", "EMIT"], query.Select.OfType<SelectExpression>().Select(item => item.Alias));
         Assert.Equal([JoinType.Left, JoinType.Inner], query.Joins.Select(join => join.Type));
-        Assert.Equal(new SourceReference("SOURCE", "B", new(2, 17)), query.Joins[0].Source);
+        Assert.Equal(new SourceReference("SOURCE", "B", new(2, 17)) { Topic = "source" }, query.Joins[0].Source);
         Assert.Equal(new WithinClause(1_000, 120_000, 3_600_000), query.Joins[0].Within);
         Assert.Equal(new WindowClause(WindowType.Hopping, 86_400_000, 5, 172_800_000, 0, new(3, 8)), query.Window);
         Assert.Equal(["X", "Z + 1"], query.GroupBy.Select(SqlText.Of));

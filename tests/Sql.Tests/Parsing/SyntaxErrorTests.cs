@@ -13,7 +13,7 @@ public class SyntaxErrorTests
     [InlineData("SELECT a FROM s WINDOW TUMBLNG (SIZE 1 HOUR);", "Did you mean TUMBLING?")]
     [InlineData("SELECT a FROM s EMIT;", "line 1:21: Expected CHANGES or FINAL, but found ';'.")]
     [InlineData("SELECT a FROM s WHERE a > ;", "line 1:27: Expected an expression, but found ';'.")]
-    [InlineData("SELECT a FROM 5;", "line 1:15: Expected a name, but found '5'.")]
+    [InlineData("SELECT a FROM 5;", "line 1:15: Expected a name or a string, but found '5'.")]
     [InlineData("SELECT f(a b) FROM s;", "Expected ')', ',' or an operator, but found 'b'.")]
     [InlineData("SELECT (a + 1 FROM s;", "Expected ')', ',' or an operator, but found 'FROM'.")]
     [InlineData("SELECT a, FROM s;", "Remove the comma before it.")]

@@ -83,7 +83,7 @@ public sealed class PullQueryTests : PlanningTest
 
     [Theory]
     [InlineData("SELECT * FROM users;", "CREATE SOURCE TABLE")]
-    [InlineData("SELECT COUNT(*) FROM sums;", "EMIT CHANGES")]
+    [InlineData("SELECT * FROM orders PARTITION BY buyer;", "EMIT CHANGES")]
     [InlineData("SELECT ROWOFFSET FROM orders;", "EMIT CHANGES")]
     [InlineData("SELECT * FROM sums WHERE total > 1;", "table scan")]
     public async Task Query_is_rejected(string query, string reason)
