@@ -1,4 +1,5 @@
 using Platform.Client;
+using Platform.Sql.Catalog;
 using Platform.Sql.Planning.Rows;
 using Platform.Sql.Remote;
 using Platform.Streams;
@@ -19,6 +20,8 @@ internal sealed class QueryNotices(EngineServices services)
     /// <summary>Names the query in the processing log.</summary>
     public string QueryId { get; set; } = $"query_{Random.Shared.NextInt64()}";
 
+    public SqlSettings Settings { get; set; } = SqlSettings.Default;
+
     private string LogTopic => ServiceNames.ProcessingLog(services.Options.ServiceId);
 
     public void Warn(string? message)
@@ -31,6 +34,7 @@ internal sealed class QueryNotices(EngineServices services)
     public void OnSkipped(SkippedRecord record)
     {
         services.ProcessingLog.Write(QueryId, record);
+        InvalidRecords.ThrowIfFatal(record, Settings);
         if (_skippedRecords++ > 0)
             return;
         Warn($"Skipped offset {record.Offset} of {record.TopicPartition}: {Shorten(record.Reason)}. "

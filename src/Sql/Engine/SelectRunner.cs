@@ -15,6 +15,7 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
     public async Task RunAsync(string sql, IResultSink sink, RemotePull remote, CancellationToken cancellation)
     {
         var statement = await ParseAsync(sql, cancellation);
+        _notices.Settings = session.Settings;
         // The query ends before its last message is sent, because a client that has stopped reading would keep it counted against the limit.
         var finalMessage = statement is SelectStatement select
             ? await SelectAsync(select, sink, remote, cancellation)

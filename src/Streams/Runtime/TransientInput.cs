@@ -26,6 +26,12 @@ internal sealed class PartitionBuffer(TopicPartition partition, long start, long
     /// <summary>Orders the partitions of a fetch, so that a busy one cannot starve the others.</summary>
     public long LastFill { get; set; }
 
+    /// <summary>Whether the next record was too large for the exceeded budget at the latest fetch.</summary>
+    public bool NeedsOverdraft { get; set; }
+
+    /// <summary>Whether records of other partitions wait for a new record in this one.</summary>
+    public bool IsAwaited { get; set; }
+
     public bool IsFetching { get; set; }
 
     /// <summary>Whether the next record is still at the broker.</summary>
@@ -55,7 +61,6 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
     private readonly CancellationTokenSource _closing = new();
     private long _bytes;
     private long _fills;
-    private bool _needsOverdraft;
 
     /// <summary>When the query must return its overdraft. Null if it has none.</summary>
     private long? _overdraftEndMs;
@@ -88,9 +93,10 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
     /// <summary>Fetches for the empty buffers, and returns after the first response or the timeout.</summary>
     public async Task PollAsync(TimeSpan timeout, CancellationToken cancellation)
     {
-        if (_bytes <= GuaranteedBytes && !_needsOverdraft)
+        var needsOverdraft = _buffers.Exists(static buffer => buffer.NeedsOverdraft);
+        if (_bytes <= GuaranteedBytes && !needsOverdraft)
             ReturnOverdraft();
-        if (_needsOverdraft && _overdraftEndMs is null)
+        if (needsOverdraft && _overdraftEndMs is null)
         {
             await budget.Overdraft.WaitAsync(cancellation);
             _overdraftEndMs = client.TimeProvider.SteadyMs() + OverdraftTurnMs;
@@ -161,7 +167,8 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
         {
             var empty = led.Where(static one => one.Records.Count == 0).OrderBy(static one => one.LastFill).ToList();
             // A fetch that waits for new records would delay the next fetch of the broker's other partitions.
-            var wouldDelayOthers = empty.Count < led.Count() && !empty.Exists(static buffer => buffer.NeedsFetch);
+            var wouldDelayOthers = empty.Count < led.Count()
+                && !empty.Exists(static buffer => buffer.NeedsFetch || buffer.IsAwaited);
             if (wouldDelayOthers || _fetchesByBroker.ContainsKey(led.Key))
                 continue;
             var offsets = new OrderedDictionary<TopicPartition, long>();
@@ -176,9 +183,11 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
 
     private async Task AcceptAsync(Fetch fetch, CancellationToken cancellation)
     {
-        _needsOverdraft = false;
         foreach (var buffer in fetch.Buffers)
+        {
             buffer.IsFetching = false;
+            buffer.NeedsOverdraft = false;
+        }
         try
         {
             using var fetched = await fetch.Response;
@@ -220,7 +229,7 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
             // The last record of a share may exceed it, but only by so much.
             if (budget.IsExceeded && _overdraftEndMs is null && _bytes + size > 2 * GuaranteedBytes)
             {
-                _needsOverdraft |= buffer.Records.Count == 0;
+                buffer.NeedsOverdraft = buffer.Records.Count == 0;
                 return false;
             }
             var record = Copy(buffer.Partition, records.Current);

@@ -14,6 +14,7 @@ internal sealed class TransientRun : IAsyncDisposable
 {
     private const int MaxTurnMs = 20;
     private const int RecordsPerCacheCheck = 100;
+    private const int LargeRecordBytes = 16 << 10;
     private const int DiscoveryIntervalMs = 2_000;
     private static readonly TimeSpan IdleWait = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CommitWait = TimeSpan.FromMilliseconds(20);
@@ -34,6 +35,9 @@ internal sealed class TransientRun : IAsyncDisposable
     private long _nextCommitMs;
     private long _nextDiscoveryMs;
     private bool _hasUncommittedRecords;
+
+    /// <summary>Large input since the last commit. A cache learns the size of its rows only by writing.</summary>
+    private long _largeRecordBytes;
 
     public TransientRun(Topology topology, StreamsOptions options, StateDirectory directory, BufferBudget budget)
     {
@@ -150,12 +154,28 @@ internal sealed class TransientRun : IAsyncDisposable
             if (!head.IsEmpty && (earliest is null || head.HeadTimestamp < earliest.Head.HeadTimestamp))
                 earliest = source;
         }
-        return earliest;
+        if (earliest is null)
+            _sources.ForEach(static source => source.IdleSinceMs = null);
+        var mayWait = earliest is not null && _topics.Count > 1 && _options.MaxTaskIdle > TimeSpan.Zero;
+        return mayWait && WaitsForIdlePartition() ? null : earliest;
+    }
+
+    /// <summary>Applies <c>max.task.idle.ms</c> to the partitions of a join that are read to their end.</summary>
+    private bool WaitsForIdlePartition()
+    {
+        var now = NowMs;
+        foreach (var source in _sources)
+        {
+            source.IdleSinceMs = source.Head.IsEmpty ? source.IdleSinceMs ?? now : null;
+            source.Buffer.IsAwaited = now - source.IdleSinceMs < _options.MaxTaskIdle.TotalMilliseconds;
+        }
+        return _sources.Exists(static source => source.Buffer.IsAwaited);
     }
 
     private void ProcessNext(Source source)
     {
-        _input.Take(source.Buffer);
+        if (_input.Take(source.Buffer).Size is > LargeRecordBytes and var size)
+            _largeRecordBytes += size;
         source.Head.ProcessNext();
         _tasks!.Settle();
         _hasUncommittedRecords = _hasState;
@@ -223,12 +243,12 @@ internal sealed class TransientRun : IAsyncDisposable
     {
         if (!_hasState)
             return;
-        CountCache(_tasks!.CachedBytes);
+        CountCache(_tasks!.CachedBytes + (sizeof(char) * _largeRecordBytes));
         var limit = _budget.IsExceeded
             ? TransientInput.GuaranteedBytes
             : Math.Max(AppRuntime.MinCacheBytes, _options.CacheBytes);
         if (NowMs >= _nextCommitMs || _countedCacheBytes > limit)
-            Commit(limit);
+            Commit(_largeRecordBytes > 0 ? 0 : limit);
     }
 
     private void Commit(long cacheBytes)
@@ -236,6 +256,7 @@ internal sealed class TransientRun : IAsyncDisposable
         _tasks!.Commit(cacheBytes);
         CountCache(_tasks.CachedBytes);
         _hasUncommittedRecords = false;
+        _largeRecordBytes = 0;
         _nextCommitMs = NowMs + _options.CommitIntervalMs;
     }
 
@@ -249,5 +270,8 @@ internal sealed class TransientRun : IAsyncDisposable
     {
         /// <summary>Is empty, or has the first record of the buffer in decoded form.</summary>
         public required InputPartition Head { get; set; }
+
+        /// <summary>Since when records of other partitions have waited for this one.</summary>
+        public long? IdleSinceMs { get; set; }
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Platform.Client.Admin;
 using Platform.Protocol.Records;
+using Platform.Streams.Runtime;
 
 namespace Platform.Sql.Tests.Server;
 
@@ -66,6 +67,48 @@ public sealed class PushQueryTests(DevFixture dev) : ClientQueryTest(dev)
         var (_, rows) = await Api.SubscribeAsync(Query);
         await Api.RunAsync("INSERT INTO users VALUES ('b', 2);");
         Assert.Equal("[2]\n", await rows.ReadToEndAsync());
+    }
+
+    [Fact]
+    public async Task A_join_waits_for_an_idle_table_if_max_task_idle_ms_is_set()
+    {
+        await CreateTopicAsync("visits", 1);
+        await CreateTopicAsync("pages", 1);
+        await Api.RunAsync(Declare("STREAM", "visits", "visits") + Declare("TABLE", "pages", "pages"));
+        await ProduceAsync(RecordOf("visits", "{}", "a") with { Timestamp = 2 });
+        Api.Properties["max.task.idle.ms"] = "600000";
+        var (_, rows) = await Api.SubscribeAsync(
+            "SELECT p.n FROM visits v LEFT JOIN pages p ON v.k = p.k EMIT CHANGES LIMIT 1;");
+
+        await ProduceAsync(RecordOf("pages", "{'n':1}", "a") with { Timestamp = 1 });
+        await ProduceAsync(RecordOf("pages", "{'n':3}", "a") with { Timestamp = 3 });
+
+        Assert.Equal("[1]\n", await rows.ReadToEndAsync());
+    }
+
+    [Fact]
+    public async Task Queries_take_turns_with_large_records_while_the_budget_is_exceeded()
+    {
+        await CreateTopicAsync("large", 3, Enumerable.Repeat(new string('x', 300_000), 6));
+        var budget = new BufferBudget(limit: 0);
+        budget.Add(1);
+
+        async Task ReadAllAsync()
+        {
+            await using var input = new TransientInput(Admin.Cluster.Options, budget, needsAllPartitions: true);
+            var buffers = Enumerable.Range(0, 3).Select(index => input.Add(new("large", index), 0, 2)).ToList();
+            for (var offset = 0; offset < 2; offset++)
+            {
+                while (buffers.Exists(static buffer => buffer.NeedsFetch))
+                    await input.PollAsync(Eventually.Timeout, default);
+                Assert.InRange(budget.Overdraft.CurrentCount, 0, 1);
+                Assert.All(buffers, buffer => Assert.Equal(offset, input.Take(buffer).Offset));
+            }
+        }
+
+        await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => ReadAllAsync())).WaitAsync(Eventually.Timeout);
+        budget.Add(-1);
+        Assert.Equal((false, 2), (budget.IsExceeded, budget.Overdraft.CurrentCount));
     }
 
     [Fact]
