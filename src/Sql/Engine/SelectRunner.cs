@@ -83,6 +83,11 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
         {
             return await run(closing);
         }
+        catch (OutOfMemoryException)
+        {
+            throw new SqlServiceException(SqlErrorCodes.Unavailable, "The SQL server ran out of memory during the "
+                + "query. Retry later, lower ksql.max.push.queries, or give the server more memory.");
+        }
         catch (KafkaException error) when (error.Code == ErrorCode.UnknownTopicOrPartition && topics is [var only])
         {
             throw TopicSnapshot.Deleted(only);

@@ -4,7 +4,10 @@ using Platform.Sql.Syntax;
 
 namespace Platform.Dashboard.Features.Sql;
 
-/// <summary>Reads a SELECT or PRINT into a result. <paramref name="onStart"/> is called for the columns, progress, warnings and the first row.</summary>
+/// <summary>
+/// Reads a SELECT or PRINT into a result. <paramref name="onStart"/> is called for the columns, progress, warnings and
+/// the first row.
+/// </summary>
 internal sealed class RowReader(SqlHttpClient client, ClientSession session, StatementResult result, Action onStart)
 {
     public async Task SelectAsync(SelectStatement select, string text, CancellationToken cancellation)
