@@ -1,5 +1,6 @@
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
+using Platform.Sql.Planning.Bounded;
 using Platform.Sql.Planning.Queries;
 using Platform.Sql.Planning.Rows;
 using Platform.Sql.Planning.Topologies;
@@ -24,14 +25,19 @@ internal static class QueryCompiler
     /// <summary>Returns a <see cref="TablePullQuery"/> for a pull query over a table, and otherwise a <see cref="StreamingQuery"/>.</summary>
     public static ClientQuery Compile(Query query, SqlCatalog catalog, SqlSettings settings, Action<ProcessingError> onError)
     {
+        if (query.From.IsTopic)
+            throw ClauseRules.TopicNeedsStream(query.From.Position);
         var log = new ProcessingLog(onError);
         if (query.Emit == EmitMode.None)
         {
             var source = catalog.GetSource(query.From.Name, query.From.Position);
-            ClauseRules.CheckPull(query, source, settings);
+            ClauseRules.CheckPull(query, source.Kind, settings);
+            if (BoundedQuery.Handles(query, catalog))
+                throw new ArgumentException("A bounded query has no topology and reads no store.", nameof(query));
+            ClauseRules.RejectRecordPositions(query);
             if (source.Kind == SourceKind.Table)
                 return TablePullQuery.Of(query, source, catalog, settings, log);
         }
-        return new StreamingQuery(QueryPlan.ForClient(query, catalog.GetSource, settings, log));
+        return new StreamingQuery(QueryPlan.ForClient(query, catalog.GetSource, settings, log), settings);
     }
 }

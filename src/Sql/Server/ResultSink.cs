@@ -1,9 +1,11 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Platform.Api.Http;
 using Platform.Sql.Engine;
 using Platform.Sql.Formats;
 using Platform.Sql.Planning;
+using Platform.Sql.Remote;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Server;
@@ -70,7 +72,9 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
 
     public Task WriteAsync(IReadOnlyList<ResultRow> rows, CancellationToken cancellation)
     {
-        using var json = new Utf8JsonWriter(response.BodyWriter, JsonValues.Compact);
+        // The writer reserves several times the size of a string, which the response would keep until the client reads.
+        var line = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(line, JsonValues.Compact);
         foreach (var row in rows.Where(row => _hasEnvelopes || !row.IsTombstone))
         {
             // A row that cannot be encoded must fail before its line begins, so that the error is valid JSON.
@@ -82,6 +86,8 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
                 WriteMessage(json, message, row.IsTombstone);
             json.Flush();
             json.Reset();
+            response.BodyWriter.Write(line.WrittenSpan);
+            line.ResetWrittenCount();
             _items.EndItem();
         }
         return FlushAsync(cancellation);
@@ -100,6 +106,14 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
         if (response.HttpContext.Request.Query["warnings"] != "true")
             return Task.CompletedTask;
         _items.Write(new JsonObject { ["warning"] = message });
+        return FlushAsync(cancellation);
+    }
+
+    public Task ReportProgressAsync(QueryProgress progress, CancellationToken cancellation)
+    {
+        if (response.HttpContext.Request.Query["progress"] != "true")
+            return Task.CompletedTask;
+        _items.Write(progress.ToItem());
         return FlushAsync(cancellation);
     }
 
