@@ -125,10 +125,16 @@ internal sealed class SqlSettings
         All.Where(setting => setting.HasNoEffect && _overrides.ContainsKey(setting.Name))
             .Select(static setting => $"The property '{setting.Name}' is set. {setting.Description}");
 
+    private int PlanVersion { get; init; } = QueryDefinition.CurrentPlanVersion;
+
     public string this[SqlSetting setting] => _overrides.GetValueOrDefault(setting.Name, setting.Default);
 
     /// <summary>Restores the <see cref="Overrides"/> of a stored query. They were validated when the query was created.</summary>
     public static SqlSettings Restore(IReadOnlyDictionary<string, string> overrides) => new(Default._overrides.SetItems(overrides));
+
+    /// <summary>The settings with which a stored query is planned.</summary>
+    public static SqlSettings Of(QueryDefinition query) =>
+        new(Restore(query.Settings)._overrides) { PlanVersion = query.PlanVersion };
 
     /// <summary>Finds a property by its name, with or without the prefix <c>ksql.streams.</c>.</summary>
     public static SqlSetting Find(string name, TextPosition position = default)
@@ -175,5 +181,10 @@ internal sealed class SqlSettings
 
     public long NumberOf(SqlSetting setting) => long.Parse(this[setting], CultureInfo.InvariantCulture);
 
-    public FunctionSettings ForFunctions() => new() { CollectListLimit = (int)NumberOf(CollectListLimit), CollectSetLimit = (int)NumberOf(CollectSetLimit) };
+    public FunctionSettings ForFunctions() => new()
+    {
+        CollectListLimit = (int)NumberOf(CollectListLimit),
+        CollectSetLimit = (int)NumberOf(CollectSetLimit),
+        KeepsJsonRecordsQuotes = PlanVersion == 0,
+    };
 }

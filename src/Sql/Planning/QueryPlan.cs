@@ -92,7 +92,7 @@ internal sealed class QueryPlan
     /// <summary>Plans a stored query again, from its own snapshot of the catalog.</summary>
     public static QueryPlan Of(QueryDefinition definition, ProcessingLog? log = null)
     {
-        var settings = SqlSettings.Restore(definition.Settings);
+        var settings = SqlSettings.Of(definition);
         SourceLookup lookup = (name, _) => definition.Sources.First(source => source.Name == name);
         if (definition.Kind == QueryKind.SourceTable)
         {

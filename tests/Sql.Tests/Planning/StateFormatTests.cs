@@ -1,7 +1,9 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Platform.Client.Producing;
 using Platform.Protocol;
 using Platform.Sql.Planning;
+using Platform.Streams;
 using Platform.Streams.State;
 using Platform.Streams.Topologies;
 
@@ -58,6 +60,22 @@ public sealed class StateFormatTests : PlanningTest
 
         var file = Repository.PathOf("tests/Sql.Tests/Planning/state-format.txt");
         Assert.Equal(await File.ReadAllLinesAsync(file), lines);
+    }
+
+    [Theory]
+    [InlineData(0, """{"V":3}""")]
+    [InlineData(1, """{"V":1}""")]
+    public async Task An_older_query_keeps_the_quotes_of_JSON_RECORDS(int version, string expected)
+    {
+        var plan = await Sql.ExecuteAsync("""
+            CREATE STREAM q AS SELECT id, LEN(JSON_RECORDS('{"a":"b"}')['a']) AS v FROM orders;
+            """);
+        var definition = plan!.Change!.Query! with { PlanVersion = version };
+        var driver = new TopologyTestDriver(QueryCompiler.Compile(definition, "app", null, Sql.Errors.Add).Topology);
+
+        driver.Write(new ProducerRecord("orders", Json("{}"), Json("1")) { Timestamp = 0 });
+
+        Assert.Equal(Json(expected), Assert.Single(driver.ReadSerialized("Q")).Value!.Value.ToArray());
     }
 
     [Fact]
