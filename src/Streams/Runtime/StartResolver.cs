@@ -95,7 +95,13 @@ internal sealed class StartResolver
         if (reached is not { } offset)
             return WithoutPosition(input, reset);
         if (offset > log.End)
-            return reset ?? AfterLoss(input, $"{input} ends at offset {log.End}, but offset {offset} was reached.");
+        {
+            var cause = $"{input} ends at offset {log.End}, but offset {offset} was reached.";
+            // The state has all the remaining records already, so no earlier offset is consistent.
+            if (_feedsState && reset != log.End)
+                throw Failure(cause);
+            return reset ?? AfterLoss(input, cause);
+        }
         if (reset > offset || (reset < offset && !_feedsState))
         {
             _warn($"The group's offset of {input} was reset from {offset} to {reset}, so processing continues there.");
