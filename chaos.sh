@@ -5,6 +5,8 @@
 set -euo pipefail
 cd "$(dirname "$0")"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# Campaigns belong to the long tier, which may start other programs than the SDK.
+export TEST_TIERS=long
 configuration=${CHAOS_CONFIGURATION:-Release}
 [ -n "${CHAOS_NO_BUILD:-}" ] || dotnet build tests/Chaos -c "$configuration" --nologo -v q
 program=artifacts/bin/Chaos/${configuration,,}/Platform.Chaos.dll

@@ -1,4 +1,3 @@
-using Platform.Client.Consuming;
 using Platform.Streams.Runtime;
 
 namespace Platform.Streams.Tests;

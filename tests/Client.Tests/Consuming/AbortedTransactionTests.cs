@@ -39,7 +39,9 @@ public sealed class AbortedTransactionTests
                 new FetchResponse.AbortedTransaction { ProducerId = one.ProducerId, FirstOffset = one.FirstOffset })],
         };
         var results = new List<ConsumeResult>();
-        new FetchedData(state, data, new ConsumerOptions { IsolationLevel = isolation }, []).TakeInto(results, 100);
+        var bytes = long.MaxValue;
+        new FetchedData(state, data, new ConsumerOptions { IsolationLevel = isolation }, [])
+            .TakeInto(results, 100, ref bytes);
         return results.ConvertAll(result => Encoding.UTF8.GetString(result.Value!.Value.Span));
     }
 

@@ -1,4 +1,3 @@
-using Platform.Client.Consuming;
 using Platform.Client.Producing;
 
 namespace Platform.Streams.Tests.Cluster;
