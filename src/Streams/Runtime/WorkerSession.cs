@@ -6,6 +6,7 @@ namespace Platform.Streams.Runtime;
 internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
 {
     private const int MaxIdleWaitMs = 500;
+    private const int AssignmentWaitMs = 10_000;
 
     /// <summary>The wait while something else than the input can make progress: a restoration, a timer, or a join that waits for a fetch.</summary>
     private const int BusyWaitMs = 20;
@@ -24,6 +25,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     private readonly Action _onProgress;
     private readonly CancellationTokenSource _closed = new();
     private readonly long _cacheBytes;
+    private readonly long _startedMs;
     private readonly Dictionary<TaskId, StreamTask> _tasks = [];
     private readonly List<StreamTask> _running = [];
     private long _nextCommitMs;
@@ -34,6 +36,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     {
         _app = app;
         _membership = membership;
+        _startedMs = app.Time.SteadyMs();
         _onProgress = onProgress;
         _environment = app.CreateEnvironment();
         // After an offset that is out of range, the next session decides how the task continues.
@@ -124,6 +127,11 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
         await CommitAsync(abort);
     }
 
+    // A worker that has just joined may only be waiting for the task on which it failed before.
+    private bool HasNothingToProcess() => _running.Count == 0
+        ? _app.Time.SteadyMs() - _startedMs > AssignmentWaitMs
+        : _running.SelectMany(static task => task.Inputs).All(static input => input.IsEmpty && input.IsFetchedToEnd);
+
     private bool IsCommitDue() => _app.Time.SteadyMs() >= _nextCommitMs
         || _running.Sum(static task => task.Graph!.CachedBytes) + _turns.LargeInputBytes > _cacheBytes
         || _running.Sum(static task => task.Graph!.PendingUpdates) >= _committer.MaxPendingUpdates;
@@ -199,8 +207,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
     {
         await _committer.CommitAsync(_running, _membership.Member, cancellation);
         _turns.LargeInputBytes = 0;
-        var inputs = _running.SelectMany(static task => task.Inputs);
-        if (IsRunning && (_hasProcessed || inputs.All(static input => input.IsEmpty && input.IsFetchedToEnd)))
+        if (IsRunning && (_hasProcessed || HasNothingToProcess()))
             _onProgress();
         var now = _app.Time.SteadyMs();
         TaskGraph.Trim(_running.ConvertAll(static task => task.Graph!), now - _lastRecordMs > IdleEvictionMs ? 0 : _cacheBytes);
