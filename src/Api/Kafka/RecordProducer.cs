@@ -15,6 +15,7 @@ internal sealed class RecordProducer : IRecordSender, IAsyncDisposable
     /// <summary>How long a record may take before its sender gets an error.</summary>
     public const int DeliveryTimeoutMs = 30_000;
 
+    private const int InFlightLingerMs = 2;
     private const int LeastBufferMemory = 32 * 1024 * 1024;
     private const long LargestRecordsAtOnce = 3;
 
@@ -42,6 +43,7 @@ internal sealed class RecordProducer : IRecordSender, IAsyncDisposable
             ClientId = "platform-api-producer",
             // Batches form while earlier ones are in flight; waiting longer would only delay a lone request.
             LingerMs = 0,
+            InFlightLingerMs = InFlightLingerMs,
             MaxBlockMs = MaxWaitMs,
             // A record is never larger than the body that brings it. What a topic takes, its brokers decide.
             MaxRequestSize = LargestRecord(options),

@@ -24,6 +24,9 @@ internal sealed class BrokerLane(int nodeId)
 
     public int TakenBytes { get; private set; }
 
+    /// <summary>True if a request is in flight, and the next one has no batch yet.</summary>
+    public bool IsAwaitingResponse => Taken.Count == 0 && Volatile.Read(ref _inFlight) > 0;
+
     public bool HasRoom(int maxInFlight) => Volatile.Read(ref _inFlight) < maxInFlight;
 
     public void Take(PartitionQueue queue, ProducerBatch batch)

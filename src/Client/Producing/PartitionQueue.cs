@@ -37,6 +37,8 @@ internal sealed class PartitionQueue(TopicPartition partition, ProducerOptions o
 
     public bool IsIdle => _batches.Count == 0 && _inFlight.Count == 0;
 
+    public bool HasUnsentBatches => _batches.Count > 0;
+
     /// <summary>Appends to the open batch; false when there is none with room.</summary>
     public bool TryAppend(in ProducerRecord record, int size, long timestamp, object? target, object? state,
         out bool filled)
@@ -51,21 +53,21 @@ internal sealed class PartitionQueue(TopicPartition partition, ProducerOptions o
     }
 
     /// <summary>Adds an open batch behind the others.</summary>
-    public void Add(ProducerBatch batch, int reservedBytes, long nowMs)
+    public void Add(ProducerBatch batch, int reservedBytes, int maxBytes, long nowMs)
     {
-        batch.Open(partition, _nextOrdinal++, reservedBytes, nowMs);
+        batch.Open(partition, _nextOrdinal++, reservedBytes, maxBytes, nowMs);
         _batches.AddLast(batch);
     }
 
     /// <summary>Whether the first batch may leave.</summary>
-    public Readiness Readiness(long nowMs, bool hurry)
+    public Readiness Readiness(long nowMs, bool hurry, int minLingerMs = 0)
     {
         if (_batches.First is not { Value: var first } || MustWaitForOthers(first))
             return new Readiness(false, long.MaxValue);
         if (_retryAtMs > nowMs)
             return new Readiness(false, _retryAtMs);
         var isDue = hurry || first.IsFull || first.Attempts > 0 || _batches.Count > 1;
-        var dueAtMs = first.CreatedMs + options.LingerMs;
+        var dueAtMs = first.CreatedMs + Math.Max(options.LingerMs, minLingerMs);
         return isDue || dueAtMs <= nowMs ? new Readiness(true, nowMs) : new Readiness(false, dueAtMs);
     }
 

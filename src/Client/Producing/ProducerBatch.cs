@@ -19,6 +19,7 @@ internal sealed class ProducerBatch(ProducerOptions options) : IDisposable
         new() { Compression = options.CompressionType, CompressionLevel = options.CompressionLevel };
     private PooledBuffer? _sealed;
     private TaskCompletionSource? _done;
+    private int _maxBytes;
 
     public TopicPartition Partition { get; private set; }
 
@@ -52,11 +53,12 @@ internal sealed class ProducerBatch(ProducerOptions options) : IDisposable
     public int EstimatedSize => _sealed?.Length ?? _builder.EstimatedSize;
 
     /// <summary>Prepares the batch for its first record.</summary>
-    public void Open(TopicPartition partition, long ordinal, int reservedBytes, long nowMs)
+    public void Open(TopicPartition partition, long ordinal, int reservedBytes, int maxBytes, long nowMs)
     {
         Partition = partition;
         Ordinal = ordinal;
         ReservedBytes = reservedBytes;
+        _maxBytes = maxBytes;
         CreatedMs = nowMs;
         Attempts = 0;
         IsFull = false;
@@ -71,7 +73,7 @@ internal sealed class ProducerBatch(ProducerOptions options) : IDisposable
     /// <summary>Adds a record; false when the batch is too full for it.</summary>
     public bool TryAppend(in ProducerRecord record, int size, long timestamp, object? target, object? state)
     {
-        if (Count > 0 && _builder.EstimatedSize + size > options.BatchSize)
+        if (Count > 0 && _builder.EstimatedSize + size > _maxBytes)
         {
             IsFull = true;
             return false;
@@ -79,7 +81,7 @@ internal sealed class ProducerBatch(ProducerOptions options) : IDisposable
         if (target is not null)
             _deliveries.Add(new Delivery(Count, timestamp, target, state));
         _builder.Append(timestamp, record.Key, record.Value, record.Headers.Span);
-        IsFull = _builder.EstimatedSize >= options.BatchSize;
+        IsFull = _builder.EstimatedSize >= _maxBytes;
         return true;
     }
 

@@ -16,6 +16,8 @@ public enum Acks : short
 /// <summary>Settings of a producer, under Kafka's names. Times are in milliseconds, sizes in bytes.</summary>
 public sealed record ProducerOptions : ClientOptions
 {
+    internal const int DefaultBatchSize = 16_384;
+
     private const int UsualTransactionTimeoutMs = 60_000;
 
     /// <summary>Everything as Kafka has it.</summary>
@@ -38,7 +40,7 @@ public sealed record ProducerOptions : ClientOptions
     public int LingerMs { get; init; } = 5;
 
     /// <summary><c>batch.size</c>: size at which a batch is sent without waiting.</summary>
-    public int BatchSize { get; init; } = 16_384;
+    public int BatchSize { get; init; } = DefaultBatchSize;
 
     /// <summary><c>enable.idempotence</c>: no duplicates and no reordering by retries. When null: on with
     /// acks=all.</summary>
@@ -80,6 +82,18 @@ public sealed record ProducerOptions : ClientOptions
 
     /// <summary>Chooses the partition of records that name none. Null is Kafka's default: murmur2 of the key, or a sticky partition.</summary>
     public IPartitioner? Partitioner { get; init; }
+
+    /// <summary>
+    /// Returns a topic's limit for a batch that follows a full one, if it may exceed <see cref="BatchSize"/>. Only busy
+    /// partitions then take more of <see cref="BufferMemory"/>. It runs under a partition's lock, and must not block.
+    /// </summary>
+    internal Func<string, int>? BacklogBatchSize { get; init; }
+
+    /// <summary>
+    /// The linger time while a request to the batch's broker is in flight. The response ends the wait, so concurrent
+    /// callers share requests, and a lone record is not delayed.
+    /// </summary>
+    internal int InFlightLingerMs { get; init; }
 
     internal bool IsIdempotent => EnableIdempotence ?? Acks == Acks.All;
 

@@ -84,7 +84,11 @@ internal sealed class RecordAccumulator(ProducerOptions options, Action wakeSend
     private void AddBatch(PartitionQueue queue, int reserved)
     {
         var batch = _pool.TryDequeue(out var pooled) ? pooled : new ProducerBatch(options);
-        queue.Add(batch, reserved, options.NowMs);
+        var larger = queue.HasUnsentBatches ? options.BacklogBatchSize?.Invoke(queue.Partition.Topic) ?? 0 : 0;
+        if (larger > reserved && Memory.TryReserve(larger - reserved))
+            queue.Add(batch, reservedBytes: larger, maxBytes: larger, options.NowMs);
+        else
+            queue.Add(batch, reserved, options.BatchSize, options.NowMs);
         lock (_incompleteLock)
             _incomplete.Add(batch);
         if (queue.IsListed)

@@ -148,6 +148,8 @@ internal sealed class Sender
             return Connect(lane, now);
         if (!lane.HasRoom(_options.MaxInFlightRequestsPerConnection))
             return long.MaxValue;
+        if (lane.IsAwaitingResponse && queue.Readiness(now, hurry, _options.InFlightLingerMs) is (false, var dueAtMs))
+            return dueAtMs;
         var room = lane.Taken.Count == 0 ? int.MaxValue : _options.MaxRequestSize - lane.TakenBytes;
         if (queue.Take(_transactions is null ? _identities.Current : _transactions.Identity, room) is not { } batch)
             return now;

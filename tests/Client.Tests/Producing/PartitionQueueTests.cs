@@ -63,7 +63,7 @@ public sealed class PartitionQueueTests
     private ProducerBatch Add()
     {
         var batch = new ProducerBatch(Options);
-        _queue.Add(batch, reservedBytes: 0, nowMs: 0);
+        _queue.Add(batch, reservedBytes: 0, ProducerOptions.DefaultBatchSize, nowMs: 0);
         batch.TryAppend(new ProducerRecord("orders", new byte[1]), size: 1, timestamp: 0, target: null, state: null);
         return batch;
     }

@@ -39,6 +39,26 @@ public sealed class RecordAccumulatorTests
         Assert.Single(_busy);
     }
 
+    [Theory]
+    [InlineData(100_000, new[] { 1, 5, 2 })]
+    [InlineData(16_000, new[] { 1, 5, 1, 1 })]
+    public void Batches_after_a_full_one_are_larger_while_buffer_memory_allows_it(int memory, int[] counts)
+    {
+        var options = new ProducerOptions { BatchSize = 2_500, BufferMemory = memory, BacklogBatchSize = _ => 8_000 };
+        var accumulator = new RecordAccumulator(options, wakeSender: static () => { });
+        var record = new ProducerRecord("orders", new byte[1_500]);
+        var size = RecordAccumulator.SizeOf(record);
+        var reserved = 0;
+
+        for (var i = 0; i < 8; i++)
+            Assert.True(accumulator.TryAppend(record, size, Orders, null, null, ref reserved));
+
+        var batches = accumulator.TakeAll();
+        Assert.Equal(counts, batches.Select(batch => batch.Count));
+        batches.ForEach(batch => accumulator.Complete(batch, 0, -1, error: null));
+        Assert.Equal(0, accumulator.Memory.Used);
+    }
+
     private void Append()
     {
         var reserved = 0;
