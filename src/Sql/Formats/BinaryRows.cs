@@ -9,7 +9,7 @@ namespace Platform.Sql.Formats;
 /// The format of state stores and repartition topics. Each value is a tag and its content, so reading needs no schema, and equal rows have equal bytes.
 /// Changelog topics outlive upgrades: tags may be added, but never changed.
 /// </summary>
-internal sealed class BinaryRows() : LocalRows("an internal row"), Streams.State.IImmutableValues
+internal sealed class BinaryRows() : LocalRows("an internal row")
 {
     private const int MaxVarintBytes = 10;
     private const int MaxKeptBufferBytes = 1024 * 1024;

@@ -64,7 +64,8 @@ internal sealed class JsonFields
     }
 
     /// <summary>A hash that ignores case, so most undeclared properties are skipped without decoding their names.</summary>
-    private static ulong FilterBitOf(ReadOnlySpan<byte> name) => name.IsEmpty ? 1 : 1UL << (((name[0] | ' ') + (7 * name.Length)) % 64);
+    private static ulong FilterBitOf(ReadOnlySpan<byte> name) =>
+        name.IsEmpty ? 1 : 1UL << (((name[0] | ' ') + (3 * (name[^1] | ' ')) + (7 * name.Length)) % 64);
 
     /// <summary>Returns the index of the field that took the property, or -1.</summary>
     private int ReadByName(ref Utf8JsonReader reader, Value[] values)
@@ -102,6 +103,8 @@ internal sealed class JsonFields
         private readonly byte[] _ascii =
             declared.Name.All(character => character is >= ' ' and <= '~' and not '\\') ? Encoding.ASCII.GetBytes(declared.Name) : [];
 
+        private readonly byte[] _lowerCase = Encoding.ASCII.GetBytes(declared.Name.ToLowerInvariant());
+
         public int Index => index;
 
         public string Name => declared.Name;
@@ -111,7 +114,15 @@ internal sealed class JsonFields
         /// <summary>Whether no other field has this name in another case.</summary>
         public bool IsUnique { get; set; }
 
-        public bool Takes(ReadOnlySpan<byte> name) => !name.IsEmpty && (IsUpperCase ? Ascii.EqualsIgnoreCase(name, _ascii) : name.SequenceEqual(_ascii));
+        public bool Takes(ReadOnlySpan<byte> name)
+        {
+            if (name.IsEmpty || name.Length != _ascii.Length)
+                return false;
+            if (!IsUpperCase)
+                return name.SequenceEqual(_ascii);
+            // Most names are in lower case, and an exact comparison is several times faster.
+            return name.SequenceEqual(_lowerCase) || Ascii.EqualsIgnoreCase(name, _ascii);
+        }
 
         public Value Read(ref Utf8JsonReader reader)
         {

@@ -11,11 +11,13 @@ internal sealed class Codec<T>(Func<T, byte[]?> write, Func<ReadOnlyMemory<byte>
     public static Codec<T> Of(ISerde<T> serde, string topic, bool isKey)
     {
         var context = new SerializationContext(topic, isKey);
+        if (serde is ICodecSource<T> source)
+            return source.CreateCodec(context);
         return new(
             value => Wait(serde.SerializeAsync(value, context, default)),
             data => Wait(serde.DeserializeAsync(data, context, default)))
         {
-            IsMutable = serde is not IImmutableValues && !Immutability.IsImmutable(typeof(T)),
+            IsMutable = !Immutability.IsImmutable(typeof(T)),
         };
     }
 
@@ -33,6 +35,12 @@ internal sealed class Codec<T>(Func<T, byte[]?> write, Func<ReadOnlyMemory<byte>
 
     private static TResult Wait<TResult>(ValueTask<TResult> result) =>
         result.IsCompletedSuccessfully ? result.Result : result.AsTask().GetAwaiter().GetResult();
+}
+
+/// <summary>A serde with its own codec, which saves a task for each record. Its values are never changed.</summary>
+internal interface ICodecSource<T>
+{
+    Codec<T> CreateCodec(SerializationContext context);
 }
 
 internal static class Codecs

@@ -5,9 +5,6 @@ using System.Text.Json;
 
 namespace Platform.Streams.State;
 
-/// <summary>Marks a serde whose values are never changed, although their type would allow it.</summary>
-internal interface IImmutableValues;
-
 /// <summary>Finds the types whose values a cache can share with the application's functions without a copy.</summary>
 internal static class Immutability
 {

@@ -3,37 +3,46 @@ using Platform.Client.Serialization;
 using Platform.Sql.Catalog;
 using Platform.Sql.Syntax;
 using Platform.Streams.Dsl;
+using Platform.Streams.State;
 
 namespace Platform.Sql.Planning.Rows;
 
 /// <summary>Writes the key columns in a format, followed by the window as Kafka Streams writes it: a session's end, and then the start.</summary>
-internal sealed class KeySerde(ISerde<Value[]?> columns, SourceWindow? window) : ISerde<SqlKey?>, IWindowedSerde
+internal sealed class KeySerde(ISerde<Value[]?> columns, SourceWindow? window)
+    : ISerde<SqlKey?>, IWindowedSerde, ICodecSource<SqlKey?>
 {
     private readonly bool _isSession = window?.Type == WindowType.Session;
 
     /// <summary>The number of bytes after the columns. The partition of a key does not depend on them.</summary>
     public int WindowBytes => window is null ? 0 : sizeof(long) * (_isSession ? 2 : 1);
 
-    public ValueTask<byte[]?> SerializeAsync(SqlKey? value, SerializationContext context, CancellationToken cancellation)
+    public Codec<SqlKey?> CreateCodec(SerializationContext context)
     {
-        if (value is null)
-            return default;
-        var bytes = columns.SerializeAsync(value.Columns, context, cancellation);
-        return window is null ? bytes : AppendWindowAsync(bytes, value.Window!);
+        var codec = Codec<Value[]?>.Of(columns, context.Topic, context.IsKey);
+        return new(
+            key => key is null ? null : AppendWindow(codec.WriteOrNull(key.Columns), key),
+            data => data is { } bytes ? KeyOf(codec.Read(WithoutWindow(bytes)), bytes) : null);
     }
 
-    public ValueTask<SqlKey?> DeserializeAsync(ReadOnlyMemory<byte>? data, SerializationContext context, CancellationToken cancellation)
+    public async ValueTask<byte[]?> SerializeAsync(
+        SqlKey? value, SerializationContext context, CancellationToken cancellation) =>
+        value is null ? null : AppendWindow(await columns.SerializeAsync(value.Columns, context, cancellation), value);
+
+    public async ValueTask<SqlKey?> DeserializeAsync(
+        ReadOnlyMemory<byte>? data, SerializationContext context, CancellationToken cancellation)
     {
         if (data is not { } bytes)
-            return default;
-        if (bytes.Length < WindowBytes)
-            throw new SerializationException($"The key has {bytes.Length} bytes, too few to end with a window. Check WINDOW_TYPE.");
-        var values = columns.DeserializeAsync(bytes[..^WindowBytes], context, cancellation);
-        // This runs for each record, and an async method costs a state machine even if it never waits.
-        return values.IsCompletedSuccessfully ? new(KeyOf(values.Result, bytes)) : KeyOfAsync(values, bytes);
+            return null;
+        return KeyOf(await columns.DeserializeAsync(WithoutWindow(bytes), context, cancellation), bytes);
     }
 
-    private async ValueTask<SqlKey?> KeyOfAsync(ValueTask<Value[]?> values, ReadOnlyMemory<byte> bytes) => KeyOf(await values, bytes);
+    private ReadOnlyMemory<byte> WithoutWindow(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.Length >= WindowBytes)
+            return bytes[..^WindowBytes];
+        throw new SerializationException(
+            $"The key has {bytes.Length} bytes, too few to end with a window. Check WINDOW_TYPE.");
+    }
 
     private SqlKey? KeyOf(Value[]? values, ReadOnlyMemory<byte> bytes)
     {
@@ -45,9 +54,12 @@ internal sealed class KeySerde(ISerde<Value[]?> columns, SourceWindow? window) :
         return key with { Window = new(start, end, _isSession) };
     }
 
-    private async ValueTask<byte[]?> AppendWindowAsync(ValueTask<byte[]?> columnBytes, KeyWindow bounds)
+    private byte[]? AppendWindow(byte[]? columnBytes, SqlKey key)
     {
-        var prefix = await columnBytes ?? [];
+        if (window is null)
+            return columnBytes;
+        var bounds = key.Window!;
+        var prefix = columnBytes ?? [];
         var bytes = new byte[prefix.Length + WindowBytes];
         prefix.CopyTo(bytes, 0);
         if (_isSession)
