@@ -10,6 +10,7 @@ internal enum ClusterPart
     Acls,
     Quotas,
     Users,
+    ClusterConfigs,
 }
 
 /// <summary>What a backup or a restore includes. Topic patterns can contain * and ?.</summary>

@@ -6,25 +6,28 @@ namespace Platform.Backup.Creating;
 /// <summary>Deletes backups and files that are no longer needed. It touches only files with names of <see cref="BackupLayout"/>.</summary>
 internal static class BackupCleanup
 {
-    /// <summary>Cleans up after <paramref name="created"/> is complete. <paramref name="keep"/> applies to backups with its selection.</summary>
-    public static async Task RunAsync(IBackupStore store, Manifest created, int? keep, CancellationToken cancellation)
+    /// <summary>Cleans up after <paramref name="created"/> is stored. <paramref name="keep"/> applies to backups with its selection.</summary>
+    public static async Task RunAsync(
+        IBackupStore store, Manifest created, int? keep, IBackupProgress progress, CancellationToken cancellation)
     {
         await store.DeleteAsync(BackupLayout.Checkpoint, cancellation);
         if (keep is not null)
         {
-            await PruneAsync(store, keep.Value, created.Selection ?? "", cancellation);
+            await PruneAsync(store, keep.Value, created, progress, cancellation);
             return;
         }
         // Only the leftovers of interrupted runs are candidates, so the other manifests need not be read.
         await DeleteRecordFilesAsync(store, created.Number, created.Number, [.. created.Files().Select(file => file.Name)], cancellation);
     }
 
-    /// <summary>Keeps the latest backups of each selection, or prunes only the given one. Returns the numbers of the deleted backups.</summary>
-    public static async Task<List<int>> PruneAsync(IBackupStore store, int keep, string? selection, CancellationToken cancellation)
+    /// <summary>Prunes all series, or that of <paramref name="created"/>. Returns the deleted numbers.</summary>
+    public static async Task<List<int>> PruneAsync(
+        IBackupStore store, int keep, Manifest? created, IBackupProgress progress, CancellationToken cancellation)
     {
         var catalog = new BackupCatalog(store);
         var numbers = await catalog.NumbersAsync(cancellation);
-        var counts = new Dictionary<string, int>();
+        var counter = new RetentionCounter(keep, onlyFirstSeries: created is not null);
+        var lastUnreadable = 0;
         var needed = new HashSet<string>();
         var outdated = new List<int>();
         foreach (var number in numbers.OrderDescending())
@@ -32,18 +35,18 @@ internal static class BackupCleanup
             Manifest manifest;
             try
             {
-                manifest = await catalog.ReadAsync(number, cancellation);
+                manifest = number == created?.Number ? created : await catalog.ReadAsync(number, cancellation);
             }
-            catch (BackupException) when (counts.Count > 0 && counts.All(count => count.Value >= keep))
+            catch (BackupException)
             {
-                // An old corrupt manifest must not block every later cleanup.
-                outdated.Add(number);
+                // It may be of a newer release, and can refer to the files of any earlier backup.
+                progress.Warn($"{BackupLayout.Manifest(number)} cannot be read, so it and the record files up to "
+                    + $"backup {number} are kept. Delete that manifest to free them");
+                lastUnreadable = Math.Max(lastUnreadable, number);
                 continue;
             }
-            var own = manifest.Selection ?? "";
-            if (selection is null || own == selection)
-                counts[own] = counts.GetValueOrDefault(own) + 1;
-            if (counts.GetValueOrDefault(own) > keep)
+            var isProtected = created?.Missing is not null && manifest.Missing is null;
+            if (counter.IsOutdated(manifest) && !isProtected)
                 outdated.Add(number);
             else
                 needed.UnionWith(manifest.Files().Select(file => file.Name));
@@ -51,7 +54,7 @@ internal static class BackupCleanup
         // Manifests are deleted before their files, so that an interruption leaves no backup that lacks a file.
         foreach (var number in outdated)
             await store.DeleteAsync(BackupLayout.Manifest(number), cancellation);
-        await DeleteRecordFilesAsync(store, 0, numbers.LastOrDefault(), needed, cancellation);
+        await DeleteRecordFilesAsync(store, lastUnreadable + 1, numbers.LastOrDefault(), needed, cancellation);
         return [.. outdated.Order()];
     }
 

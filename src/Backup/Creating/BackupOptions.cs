@@ -12,6 +12,9 @@ internal sealed record BackupOptions(BackupScope Scope, string SchemasTopic)
     /// <summary>True if the user has named <see cref="SchemasTopic"/>. A cluster without a registry lacks the default one.</summary>
     public bool RequiresSchemasTopic { get; init; }
 
+    /// <summary>Accepts a cluster that has the id of the earlier backups, but not their topics.</summary>
+    public bool IsNewCluster { get; init; }
+
     /// <summary>The number of backups to keep, including the new one; null keeps all.</summary>
     public int? Keep { get; init; }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Platform.Backup.Format;
 using Platform.Backup.Stores;
 
@@ -7,21 +6,17 @@ namespace Platform.Backup.Creating;
 /// <summary>One run of <c>platform backup create</c>.</summary>
 internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOptions options, IBackupProgress progress)
 {
-    private const int ConcurrentPartitions = 4;
-    private static readonly TimeSpan CheckpointInterval = TimeSpan.FromSeconds(5);
+    /// <summary>Each round copies only what was written during the previous one, so two usually suffice.</summary>
+    public const int MaxRounds = 10;
 
     private readonly BackupCatalog _catalog = new(store);
-    private readonly List<PartitionCopy> _copies = [];
-    private readonly ConcurrentDictionary<string, bool> _deletedTopics = new();
 
     public async Task<Manifest> RunAsync(CancellationToken cancellation)
     {
         Manifest manifest;
         try
         {
-            manifest = await PrepareAsync(cancellation);
-            await CopyAsync(manifest, cancellation);
-            manifest = WithTopics(manifest);
+            manifest = await CopyAsync(cancellation);
             await CommitAsync(manifest, cancellation);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -32,81 +27,49 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
         }
         try
         {
-            await BackupCleanup.RunAsync(store, manifest, options.Keep, cancellation);
+            await BackupCleanup.RunAsync(store, manifest, options.Keep, progress, cancellation);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or BackupException)
         {
-            progress.Warn($"the backup is complete, but old files were not deleted: {error.Message}");
+            progress.Warn($"old files were not deleted: {error.Message}");
+        }
+        if (manifest.Missing is not null)
+        {
+            throw new BackupException(
+                $"{manifest.DescribeMissing()}. No complete backup was deleted. Fix the cause, and repeat the command");
         }
         return manifest;
     }
 
-    private async Task<Manifest> PrepareAsync(CancellationToken cancellation)
+    private async Task<Manifest> CopyAsync(CancellationToken cancellation)
     {
         var clusterId = (await admin.DescribeClusterAsync(cancellation)).ClusterId;
         store.BeginWriting();
         var earlier = await EarlierRuns.ReadAsync(store, clusterId, options.IsFull, progress, cancellation);
-        var snapshot = new ClusterSnapshot(admin, options, progress);
-        var topics = await snapshot.ReadTopicsAsync(cancellation);
-        var manifest = await snapshot.ReadManifestAsync(earlier.NextNumber, clusterId, topics, cancellation);
-        var ranges = await snapshot.ReadRangesAsync(topics, cancellation);
-        var context = new CopyContext(admin, store, progress, manifest.Number, manifest.Time.ToUnixTimeMilliseconds());
-        foreach (var topic in topics)
+        var identity = await ClusterIdentity.ReadAsync(admin, cancellation);
+        if (earlier.Latest is { } latest && latest.Files().Any() && !identity.IsSourceOf(latest))
+            await CheckReplacementAsync(latest, cancellation);
+        var startedMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
+        var context = new CopyContext(admin, store, progress, earlier.NextNumber, startedMs);
+        for (var count = 1; ; count++)
         {
-            foreach (var partition in topic.Partitions)
-                _copies.Add(new PartitionCopy(context, topic, partition, ranges[partition], earlier.Find(topic, partition.Partition)));
-        }
-        return manifest;
-    }
-
-    private async Task CopyAsync(Manifest manifest, CancellationToken cancellation)
-    {
-        progress.Begin("copying", _copies.Sum(copy => copy.RemainingOffsets));
-        var concurrency = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentPartitions, CancellationToken = cancellation };
-        // Compacted topics first: the longer they wait, the more likely a record after the end offset replaces one before it.
-        var copying = Parallel.ForEachAsync(_copies.OrderBy(copy => copy.Topic.DeleteRetentionMs is null), concurrency, CopyPartitionAsync);
-        while (true)
-        {
-            await copying.WaitAsync(CheckpointInterval, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (copying.IsCompletedSuccessfully)
-                return;
-            var hasFailed = copying.IsCompleted;
-            await WriteCheckpointAsync(manifest);
-            if (hasFailed)
-                await copying;
+            var round = new CopyRound(context, options, earlier);
+            var manifest = await round.RunAsync(clusterId, cancellation);
+            if (!round.NeedsLaterCut || count == MaxRounds)
+                return manifest with { ClusterTopicIds = identity.Sample };
         }
     }
 
-    private async ValueTask CopyPartitionAsync(PartitionCopy copy, CancellationToken cancellation)
+    // The backup of an empty replacement would become the one that a restore takes by default.
+    private async Task CheckReplacementAsync(Manifest latest, CancellationToken cancellation)
     {
-        try
+        var finding = $"this cluster has the cluster id of backup {latest.Number}, but none of its topic ids";
+        if (!options.IsNewCluster && await ClusterIdentity.FindShorterAsync(admin, latest, cancellation) is { } shorter)
         {
-            if (!_deletedTopics.ContainsKey(copy.Topic.Name))
-                await copy.RunAsync(cancellation);
+            throw new BackupException($"{finding}, and it lacks records of {shorter}. If it replaces a lost cluster, "
+                + "run 'platform backup restore' first. To back it up as it is, pass --new-cluster once");
         }
-        catch (TopicDeletedException)
-        {
-            if (_deletedTopics.TryAdd(copy.Topic.Name, true))
-                progress.Warn($"topic {copy.Topic.Name} is left out, because it was deleted during the backup");
-        }
-        catch (KafkaException error) when (error.IsRetriable)
-        {
-            var isRemote = copy.Topic.IsTiered && error.Code == ErrorCode.KafkaStorageError;
-            throw new PartitionUnavailableException(copy.Partition, isRemote ? "its leader cannot read it from remote storage or its disk" : error.Message);
-        }
-    }
-
-    // Also written after Ctrl-C. Its failure only costs time at the next run, and must not hide the error that stopped this one.
-    private async Task WriteCheckpointAsync(Manifest manifest)
-    {
-        try
-        {
-            await _catalog.WriteFileAsync(BackupLayout.Checkpoint, WithTopics(manifest), CancellationToken.None);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            progress.Warn($"cannot save the progress: {error.Message}");
-        }
+        progress.Warn($"{finding}. --keep does not delete the backups of the earlier cluster");
     }
 
     // A store without locks can have had another writer meanwhile.
@@ -118,16 +81,5 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
         if ((await _catalog.NumbersAsync(cancellation)).Contains(manifest.Number))
             throw new BackupException($"another run has created backup {manifest.Number} in {store}. Run only one backup to a destination at a time");
         await _catalog.WriteFileAsync(BackupLayout.Manifest(manifest.Number), manifest, cancellation);
-    }
-
-    private Manifest WithTopics(Manifest manifest)
-    {
-        var topics = new List<TopicEntry>();
-        foreach (var copies in _copies.GroupBy(copy => copy.Topic.Name).Where(copies => !_deletedTopics.ContainsKey(copies.Key)))
-        {
-            var topic = copies.First().Topic;
-            topics.Add(new TopicEntry(topic.Name, topic.Id.ToString(), topic.ReplicationFactor, topic.OwnConfigs(), [.. copies.Select(copy => copy.Entry)]));
-        }
-        return manifest with { Topics = topics };
     }
 }

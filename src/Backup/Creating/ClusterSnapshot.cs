@@ -1,20 +1,23 @@
-using System.Collections.Concurrent;
 using Platform.Backup.Format;
-using Platform.Client.Network;
-using Platform.Protocol.Messages;
 
 namespace Platform.Backup.Creating;
 
-/// <summary>Reads everything of a cluster except its records.</summary>
+/// <summary>Reads one cut of a cluster: everything except its records.</summary>
 internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, IBackupProgress progress)
 {
-    private const int ConcurrentGroups = 8;
+    private const int CommitReadings = 3;
 
     // These describe the remote segments, the live consumers, and the producer and topic ids of one cluster, so they would be wrong in another one.
     private static readonly string[] ClusterBoundTopics =
         ["__remote_log_metadata", "_rest_consumer_instances", "_rest_idempotency_keys", OffsetHistoryTopic.Name];
     private static readonly TimeSpan CommitWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CommitPollInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The parts of the cut that could not be read.</summary>
+    public List<string> Missing { get; } = [];
+
+    /// <summary>The selected topics, including those that a broker then reported as unknown.</summary>
+    public List<(string Name, Uuid Id)> Selected { get; } = [];
 
     public async Task<List<SourceTopic>> ReadTopicsAsync(CancellationToken cancellation)
     {
@@ -34,7 +37,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
             KafkaException.ThrowIfError(topic.Error, $"topic {topic.Name}");
             if (!configs.TryGetValue(topic.Name, out var own))
             {
-                WarnOfDeletion(topic.Name);
+                Selected.Add((topic.Name, topic.Id));
                 continue;
             }
             if (own.ValueOf(ClusterQueries.RestoreIdConfig).Length > 0)
@@ -42,6 +45,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
                 progress.Warn($"topic {topic.Name} is left out, because its restore has not finished");
                 continue;
             }
+            Selected.Add((topic.Name, topic.Id));
             // A partition has additional replicas during a reassignment.
             var replicationFactor = topic.Partitions.Min(partition => partition.Replicas.Count);
             topics.Add(new SourceTopic(topic.Name, topic.Id, topic.Partitions.Count, replicationFactor, own));
@@ -49,31 +53,57 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         return topics;
     }
 
-    /// <summary>Returns the manifest without its topics. Call it before <see cref="ReadRangesAsync"/>, so that no group is ahead of the records.</summary>
-    public async Task<Manifest> ReadManifestAsync(int number, string clusterId, List<SourceTopic> topics, CancellationToken cancellation)
+    /// <summary>
+    /// Returns the manifest without its topics, and the offsets to copy. Topics that no longer exist are removed from
+    /// <paramref name="topics"/>.
+    /// </summary>
+    public async Task<(Manifest Manifest, Dictionary<TopicPartition, PartitionRange> Ranges)> ReadCutAsync(
+        int number, string clusterId, List<SourceTopic> topics, CancellationToken cancellation)
+    {
+        // In this order, no group is before the records that it has purged, or beyond the end of the backup.
+        var starts = await ReadOffsetsAsync(topics, OffsetSpec.Earliest, cancellation);
+        var manifest = await ReadManifestAsync(number, clusterId, topics, cancellation);
+        await AwaitCommitsAsync(cancellation);
+        // A transaction with a marker below the commit offsets has written all its records before the ends are read.
+        var commits = await ReadCommitOffsetsAsync(topics, cancellation);
+        var ends = await ReadOffsetsAsync(topics, OffsetSpec.Latest, cancellation);
+        var ranges = topics.SelectMany(topic => topic.Partitions)
+            .ToDictionary(one => one, one => new PartitionRange(starts[one], commits[one], ends[one]));
+        return (manifest, ranges);
+    }
+
+    private async Task<Manifest> ReadManifestAsync(int number, string clusterId, List<SourceTopic> topics, CancellationToken cancellation)
     {
         var acls = await ReadPartAsync(ClusterPart.Acls, "acls", async () => await admin.AclsAsync(cancellation) ?? []);
         var quotas = await ReadPartAsync(ClusterPart.Quotas, "quotas", () => admin.DescribeClientQuotasAsync(cancellation: cancellation));
         var users = await ReadPartAsync(ClusterPart.Users, "users", () => admin.DescribeScramUsersAsync(cancellation));
+        var configs = options.Scope.Includes(ClusterPart.ClusterConfigs) && !options.Scope.HasChosenTopics
+            ? await new ClusterConfigs(admin, progress).ReadAsync(cancellation)
+            : null;
         var time = admin.Cluster.Options.TimeProvider.GetUtcNow();
-        var groups = await ReadPartAsync(ClusterPart.GroupOffsets, "group-offsets", () => ReadGroupsAsync(topics, cancellation));
+        var groups = await ReadPartAsync(ClusterPart.GroupOffsets, "group-offsets",
+            () => new GroupSnapshot(admin, options.Scope, progress, Missing).ReadAsync(topics, cancellation));
         return new Manifest(number, clusterId, time, options.SchemasTopic, Topics: [], groups, acls,
             [.. quotas.Select(quota => new QuotaEntry(quota.Entity, quota.Values))], [.. users.Select(user => user.Name)])
         {
             Selection = options.Selection,
+            ClusterConfigs = configs,
         };
     }
 
-    /// <summary>The end offsets are read twice: a transaction that is committed in any partition at the first reading has written all its
-    /// records before the second one starts. Topics that no longer exist are removed from <paramref name="topics"/>.</summary>
-    public async Task<Dictionary<TopicPartition, PartitionRange>> ReadRangesAsync(List<SourceTopic> topics, CancellationToken cancellation)
+    // A reading that waits for a new leader could include a transaction, but not the one that wrote its input.
+    private async Task<Dictionary<TopicPartition, long>> ReadCommitOffsetsAsync(
+        List<SourceTopic> topics, CancellationToken cancellation)
     {
-        await AwaitCommitsAsync(cancellation);
-        var starts = await ReadOffsetsAsync(topics, OffsetSpec.Earliest, cancellation);
-        var commits = await ReadOffsetsAsync(topics, OffsetSpec.Latest, cancellation);
-        var ends = await ReadOffsetsAsync(topics, OffsetSpec.Latest, cancellation);
-        return topics.SelectMany(topic => topic.Partitions)
-            .ToDictionary(partition => partition, partition => new PartitionRange(starts[partition], commits[partition], ends[partition]));
+        var time = admin.Cluster.Options.TimeProvider;
+        var readings = new List<(Dictionary<TopicPartition, long> Offsets, TimeSpan Duration)>();
+        while (readings.Count < CommitReadings)
+        {
+            var started = time.GetTimestamp();
+            var offsets = await ReadOffsetsAsync(topics, OffsetSpec.Latest, cancellation);
+            readings.Add((offsets, time.GetElapsedTime(started)));
+        }
+        return readings.MinBy(reading => reading.Duration).Offsets;
     }
 
     private async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(List<SourceTopic> topics, OffsetSpec spec, CancellationToken cancellation)
@@ -85,13 +115,11 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
                 throw new PartitionUnavailableException(partition, result.Error.Describe());
             if (result.Error != ErrorCode.UnknownTopicOrPartition)
                 KafkaException.ThrowIfError(result.Error, $"offsets of {partition}");
-            else if (topics.RemoveAll(topic => topic.Name == partition.Topic) > 0)
-                WarnOfDeletion(partition.Topic);
+            else
+                topics.RemoveAll(topic => topic.Name == partition.Topic);
         }
         return results.ToDictionary(result => result.Key, result => result.Value.Offset);
     }
-
-    private void WarnOfDeletion(string topic) => progress.Warn($"topic {topic} is left out, because it was deleted while the backup started");
 
     // A transaction's group offsets can become visible before its other markers are written. Its records must not be missing from the backup.
     private async Task AwaitCommitsAsync(CancellationToken cancellation)
@@ -103,7 +131,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         {
             if (time.GetElapsedTime(started) > CommitWait)
             {
-                progress.Warn($"transactional id {committing.First()} has not completed its commit; the backup can contain only a part of its transaction");
+                Missing.Add($"a part of the transaction of {committing.First()}, whose commit does not complete");
                 return;
             }
             await Task.Delay(CommitPollInterval, time, cancellation);
@@ -113,11 +141,15 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
 
     private async Task<HashSet<string>> CommittingAsync(CancellationToken cancellation)
     {
-        var connection = await admin.Cluster.ConnectAsync(Destination.Any, cancellation: cancellation);
-        if (!connection.Versions.Supports(ApiKey.ListTransactions))
+        try
+        {
+            return await new Coordinators(admin, progress).ListCommittingAsync(cancellation);
+        }
+        catch (KafkaException error) when (error.IsRetriable)
+        {
+            Missing.Add($"the last transactions of an unavailable coordinator ({error.Message.TrimEnd('.')})");
             return [];
-        var listed = await admin.ListTransactionsAsync(new TransactionFilter(States: ["PrepareCommit"]), cancellation);
-        return [.. listed.Select(transaction => transaction.TransactionalId)];
+        }
     }
 
     private async Task<IReadOnlyList<T>> ReadPartAsync<T>(ClusterPart part, string name, Func<Task<IReadOnlyList<T>>> read)
@@ -130,56 +162,5 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         {
             throw new BackupException($"{error.Message}. Grant the permission, or leave this part out with --without {name}", error);
         }
-    }
-
-    private async Task<IReadOnlyList<GroupEntry>> ReadGroupsAsync(List<SourceTopic> topics, CancellationToken cancellation)
-    {
-        var partitions = topics.SelectMany(topic => topic.Partitions).ToHashSet();
-        var groups = new ConcurrentBag<GroupEntry>();
-        var concurrency = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentGroups, CancellationToken = cancellation };
-        await Parallel.ForEachAsync(await admin.ListGroupsAsync(cancellation), concurrency, async (group, token) =>
-        {
-            var isShareGroup = group.ProtocolType == GroupDescription.Share;
-            var offsets = (await ReadGroupOffsetsAsync(group.GroupId, isShareGroup, token))
-                .Where(offset => offset.Offset >= 0 && partitions.Contains(new TopicPartition(offset.Topic, offset.Partition))).ToList();
-            if (offsets.Count == 0)
-                return;
-            var configs = isShareGroup
-                ? await new ShareGroupConfigs(admin, progress).ReadAsync(group.GroupId, token)
-                : null;
-            groups.Add(new GroupEntry(group.GroupId, isShareGroup, offsets, configs));
-        });
-        return [.. groups.OrderBy(group => group.Id, StringComparer.Ordinal)];
-    }
-
-    private async Task<IEnumerable<OffsetEntry>> ReadGroupOffsetsAsync(string groupId, bool isShareGroup, CancellationToken cancellation)
-    {
-        try
-        {
-            if (isShareGroup)
-                return await ReadShareOffsetsAsync(groupId, cancellation);
-            var offsets = await admin.ListGroupOffsetsAsync(groupId, requireStable: false, cancellation);
-            return offsets.Select(offset => new OffsetEntry(offset.Key.Topic, offset.Key.Partition, offset.Value.Offset, offset.Value.Metadata));
-        }
-        catch (KafkaException error) when (error.Code == ErrorCode.GroupIdNotFound)
-        {
-            return [];
-        }
-    }
-
-    // The admin client derives a position from the lag. Only the start offset guarantees that no unacknowledged record is skipped.
-    private Task<IEnumerable<OffsetEntry>> ReadShareOffsetsAsync(string groupId, CancellationToken cancellation)
-    {
-        var coordinator = Destination.GroupCoordinator(groupId);
-        var request = new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = groupId, Topics = null }] };
-        return admin.Cluster.RetryAsync(async token =>
-        {
-            var group = (await admin.Cluster.SendAsync(request, coordinator, default, token)).Groups[0];
-            KafkaException.ThrowIfError(group.ErrorCode, $"share group {groupId}");
-            foreach (var partition in group.Topics.SelectMany(topic => topic.Partitions))
-                KafkaException.ThrowIfError(partition.ErrorCode, $"share group {groupId}");
-            return group.Topics.SelectMany(topic =>
-                topic.Partitions.Select(partition => new OffsetEntry(topic.TopicName, partition.PartitionIndex, partition.StartOffset, null)));
-        }, cancellation, _ => admin.Cluster.ForgetCoordinator(coordinator));
     }
 }

@@ -11,6 +11,13 @@ internal sealed class EarlierRuns
     /// <summary>The number of the new backup.</summary>
     public int NextNumber { get; private init; }
 
+    /// <summary>The previous backup, if it can be read.</summary>
+    public Manifest? Latest { get; private set; }
+
+    /// <summary>Lets the next round of this run continue a copy.</summary>
+    public void Remember(PartitionCopy copy) =>
+        _partitions[(copy.Topic.Name, copy.Topic.Id.ToString(), copy.Partition.Partition)] = copy.Entry;
+
     /// <summary>A topic that was deleted and created again has another id, so its old records are not found.</summary>
     public PartitionEntry? Find(SourceTopic topic, int partition) => _partitions.GetValueOrDefault((topic.Name, topic.Id.ToString(), partition));
 
@@ -25,6 +32,7 @@ internal sealed class EarlierRuns
             : await catalog.ReadFileAsync(BackupLayout.Manifest(latestNumber), cancellation);
         if (latest is not null && latest.ClusterId != clusterId)
             throw new BackupException($"{store} contains backups of cluster {latest.ClusterId}, but this is cluster {clusterId}. Use another destination");
+        runs.Latest = latest;
         var checkpoint = await ReadIfValidAsync(catalog, BackupLayout.Checkpoint, progress, cancellation);
         var stored = await store.ListAsync(BackupLayout.Records, cancellation);
         if (latest is not null && !isFull)

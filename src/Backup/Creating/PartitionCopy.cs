@@ -18,6 +18,13 @@ internal sealed class PartitionCopy
     private readonly TopicPartition _partition;
     private readonly BatchFetcher _fetcher;
     private long _endOffset;
+
+    /// <summary>Whether the current pass has met offsets that compaction has removed.</summary>
+    private bool _hasGaps;
+
+    /// <summary>Whether one of those can have been the tombstone of a record that this run has copied.</summary>
+    private bool _mayLackTombstones;
+
     private volatile PartitionEntry _entry;
 
     public PartitionCopy(CopyContext context, SourceTopic topic, TopicPartition partition, PartitionRange range, PartitionEntry? previous)
@@ -47,20 +54,57 @@ internal sealed class PartitionCopy
 
     public long RemainingOffsets => Math.Max(0, _endOffset - _entry.EndOffset);
 
+    /// <summary>The part of the cut that the brokers removed before it was copied, or null.</summary>
+    public string? Loss { get; private set; }
+
     public async Task RunAsync(CancellationToken cancellation)
     {
-        for (var restarts = 0; await CopyAsync(cancellation) is { } reason; restarts++)
+        long? previousBytes = null;
+        for (var restarts = 0; ; restarts++)
         {
+            var reason = await CopyAsync(cancellation);
+            var bytes = _entry.Files.Sum(file => file.Bytes);
+            // Compaction removes a value before its tombstone, so two equal passes have missed none.
+            if (reason is null && (!_mayLackTombstones || bytes == previousBytes))
+                break;
             if (restarts == MaxRestarts)
-                throw new BackupException($"the records of {_partition} are deleted faster than they can be copied. Increase its retention, or use --exclude");
-            var start = (await _context.Admin.OffsetsAsync([_partition], OffsetSpec.Earliest, cancellation))[_partition];
-            var end = (await _context.Admin.OffsetsAsync([_partition], OffsetSpec.Latest, cancellation))[_partition];
-            if (reason.IsPositionLost && start <= reason.Offset)
-                WarnOfTruncation();
-            _endOffset = Math.Min(_endOffset, end);
-            _entry = Empty(start, _entry.CommitOffset);
+            {
+                throw new BackupException($"the records of {_partition} are deleted faster than they can be copied. "
+                    + "Increase its retention or delete.retention.ms, or use --exclude");
+            }
+            previousBytes = reason is null ? bytes : null;
+            await RestartAsync(reason, cancellation);
         }
         _entry = _entry with { CopiedAtMs = _context.StartedMs };
+        // Only a record that was committed after the cut can have replaced one that the cut needs.
+        if (_hasGaps && await OffsetAsync(OffsetSpec.Latest, cancellation) > _entry.CommitOffset)
+            Loss = $"keys of topic {Topic.Name} that were compacted during the run (raise its min.compaction.lag.ms)";
+    }
+
+    private async Task RestartAsync(Restart? reason, CancellationToken cancellation)
+    {
+        var start = await OffsetAsync(OffsetSpec.Earliest, cancellation);
+        var end = await OffsetAsync(OffsetSpec.Latest, cancellation);
+        if (reason is { IsPositionLost: true } && start <= reason.Offset)
+            WarnOfTruncation();
+        if (reason is { IsPositionLost: true } || start > _entry.StartOffset)
+            Loss = $"records of topic {Topic.Name} that were deleted during the run (raise its retention)";
+        _endOffset = Math.Min(_endOffset, end);
+        _entry = Empty(start, _entry.CommitOffset);
+        _hasGaps = false;
+        _mayLackTombstones = false;
+    }
+
+    private async Task<long> OffsetAsync(OffsetSpec spec, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await _context.Admin.OffsetsAsync([_partition], spec, cancellation))[_partition];
+        }
+        catch (KafkaException error) when (error.Code == ErrorCode.UnknownTopicOrPartition)
+        {
+            throw new TopicDeletedException(Topic.Name);
+        }
     }
 
     // Returns null at the end offset, or the reason why the copied records cannot be continued.
@@ -76,7 +120,7 @@ internal sealed class PartitionCopy
             while (nextFetch is not null)
             {
                 using var fetched = await nextFetch;
-                if (fetched.IsPositionLost || (fetched.IsCompacted && MayHaveMissedTombstones()))
+                if (fetched.IsPositionLost || (fetched.IsCompacted && !TryPassGap(hasOpenFile: file is not null)))
                     return new Restart(position.Offset, fetched.IsPositionLost);
                 // The broker serves the next fetch while this one is written.
                 nextFetch = fetched.Next.Offset < _endOffset ? _fetcher.FetchAsync(fetched.Next, _endOffset, cancellation) : null;
@@ -111,11 +155,15 @@ internal sealed class PartitionCopy
     }
 
     // If compaction has removed a tombstone that no run saw, the value in an older file would return after a restore.
-    private bool MayHaveMissedTombstones()
+    private bool TryPassGap(bool hasOpenFile)
     {
-        var isFromEarlierRun = _entry.CopiedAtMs != _context.StartedMs;
-        var ageMs = _context.Admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds() - _entry.CopiedAtMs;
-        return isFromEarlierRun && ageMs >= Topic.DeleteRetentionMs;
+        _hasGaps = true;
+        if (!hasOpenFile && _entry.Files.Count == 0)
+            return true;
+        var nowMs = _context.Admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
+        _mayLackTombstones |= nowMs - _context.StartedMs >= Topic.DeleteRetentionMs;
+        // Between two runs, delete.retention.ms and cleanup.policy can have had any value.
+        return _entry.CopiedAtMs == _context.StartedMs;
     }
 
     private PartitionEntry Empty(long startOffset, long commitOffset) => new(startOffset, commitOffset, startOffset, -1, _context.StartedMs, []);

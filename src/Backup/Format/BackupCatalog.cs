@@ -5,7 +5,7 @@ namespace Platform.Backup.Format;
 /// <summary>Reads and writes the manifests of a store.</summary>
 internal sealed class BackupCatalog(IBackupStore store)
 {
-    /// <summary>The numbers of the complete backups, in ascending order.</summary>
+    /// <summary>The numbers of the backups, in ascending order.</summary>
     public async Task<List<int>> NumbersAsync(CancellationToken cancellation)
     {
         var files = await store.ListAsync(BackupLayout.Manifests, cancellation);

@@ -2,13 +2,27 @@ namespace Platform.Backup.Format;
 
 // These records are the stored format that docs/operations/backup.md describes. Renaming or removing a property breaks existing backups.
 
-/// <summary>One complete backup. It refers to record files of earlier backups, but never to their manifests.</summary>
+/// <summary>One backup. It refers to record files of earlier backups, but never to their manifests.</summary>
 internal sealed record Manifest(
     int Number, string ClusterId, DateTimeOffset Time, string SchemasTopic, IReadOnlyList<TopicEntry> Topics, IReadOnlyList<GroupEntry> Groups,
     IReadOnlyList<AclBinding> Acls, IReadOnlyList<QuotaEntry> Quotas, IReadOnlyList<string> Users)
 {
     /// <summary>The options that limited the backup; null for a whole cluster. A backup replaces only those with the same selection.</summary>
     public string? Selection { get; init; }
+
+    /// <summary>The data that the run could not copy; null for a complete backup.</summary>
+    public IReadOnlyList<string>? Missing { get; init; }
+
+    /// <summary>The ids of some topics of the cluster, whether or not the backup has them.</summary>
+    public IReadOnlyList<string>? ClusterTopicIds { get; init; }
+
+    /// <summary>The dynamic configs of all brokers.</summary>
+    public IReadOnlyDictionary<string, string>? ClusterConfigs { get; init; }
+
+    public string DescribeMissing() => $"backup {Number} is incomplete. It can lack {string.Join("; ", Missing ?? [])}";
+
+    /// <summary>A reinstalled cluster can have the old cluster id, but it has none of these random ids.</summary>
+    public IEnumerable<string> KnownTopicIds() => Topics.Select(topic => topic.Id).Concat(ClusterTopicIds ?? []);
 
     public IEnumerable<RecordFile> Files() => Topics.SelectMany(topic => topic.Files());
 }
@@ -17,6 +31,9 @@ internal sealed record Manifest(
 internal sealed record TopicEntry(
     string Name, string Id, int ReplicationFactor, IReadOnlyDictionary<string, string> Configs, IReadOnlyList<PartitionEntry> Partitions)
 {
+    /// <summary>The <see cref="InheritedConfigs"/> that the topic got from the configs of its brokers.</summary>
+    public IReadOnlyDictionary<string, string>? Inherited { get; init; }
+
     public IEnumerable<RecordFile> Files() => Partitions.SelectMany(partition => partition.Files);
 }
 

@@ -15,21 +15,24 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
 
     public async Task<RestoreResult> RunAsync(CancellationToken cancellation)
     {
-        var manifest = await new BackupCatalog(store).ReadAsync(options.Number, cancellation);
-        var checks = new TargetChecks(admin);
+        var manifest = await new BackupSelector(new BackupCatalog(store), options, progress).SelectAsync(cancellation);
+        var checks = new TargetChecks(admin, progress);
         var (all, existing) = await PlanAsync(manifest, checks, cancellation);
+        var unused = await checks.FindUnusedAsync(all, existing, cancellation);
+        TargetChecks.CheckNames(all.Except(unused), existing);
         var merged = all.Find(plan => plan.IsSchemas && existing.GetValueOrDefault(plan.Name) == "");
         var plans = all.FindAll(plan => plan != merged);
         var missing = plans.FindAll(plan => !existing.ContainsKey(plan.Name));
-        var retentions = await checks.CheckCreationAsync(missing, cancellation);
+        var defaults = await MissingClusterConfigsAsync(manifest, all, cancellation);
+        var retentions = await checks.CheckCreationAsync(missing, defaults, cancellation);
         var acls = _scope.Includes(ClusterPart.Acls) ? RestoredMetadata.Acls(manifest, plans, _scope.HasChosenTopics) : [];
         await checks.CheckAuthorizerAsync(acls, cancellation);
-        await checks.CheckGroupsAsync(Groups(manifest, plans), cancellation);
+        var activeGroups = await checks.CheckGroupsAsync(Groups(manifest, plans), plans, cancellation);
         var quotas = await MissingQuotasAsync(manifest, cancellation);
         var users = await MissingUsersAsync(manifest, cancellation);
 
         var committed = await VerifyAsync(all, cancellation);
-        var groups = Groups(manifest, plans);
+        var groups = Groups(manifest, plans).ExceptBy(activeGroups, group => group.Id).ToList();
         var schemas = merged is null ? null : new SchemaMerge(admin, merged, _scope, progress);
         if (schemas is not null)
             await schemas.PrepareAsync(store, committed, cancellation);
@@ -45,9 +48,15 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             if (schemas is not null)
                 await schemas.ApplyAsync(cancellation);
             var topics = new TopicRestore(admin, store, plans, progress);
+            foreach (var plan in unused)
+                await topics.ClaimAsync(plan, cancellation);
             await topics.CreateAsync(missing, cancellation);
-            await topics.LoadAsync(committed, cancellation);
+            // A running server must find the whole state of a query or a connector when it reads its definition.
+            var definitions = plans.FindAll(plan => ServiceTopics.StartsWork(plan.Name));
+            await topics.LoadAsync([.. plans.Except(definitions)], committed, cancellation);
             await WriteGroupsAsync(groups, cancellation);
+            await topics.LoadAsync(definitions, committed, cancellation);
+            await new ClusterConfigs(admin, progress).WriteAsync(defaults, cancellation);
             // After the records, because a quota or an ACL can also restrict this client.
             await WriteAccessAsync(quotas, acls, cancellation);
             await topics.FinishAsync(cancellation);
@@ -72,12 +81,22 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             _untilMs = untilMs;
             plans = TopicPlan.For(manifest, options with { UntilMs = untilMs }, brokers);
         }
-        TargetChecks.CheckNames(plans, restoreIds);
         return (plans, restoreIds);
     }
 
     private List<GroupEntry> Groups(Manifest manifest, List<TopicPlan> plans) =>
-        _scope.Includes(ClusterPart.GroupOffsets) ? RestoredMetadata.Groups(manifest, plans) : [];
+        _scope.Includes(ClusterPart.GroupOffsets)
+            ? RestoredMetadata.Groups(manifest, plans, _scope.HasChosenTopics)
+            : [];
+
+    private async Task<Dictionary<string, string>> MissingClusterConfigsAsync(
+        Manifest manifest, List<TopicPlan> plans, CancellationToken cancellation)
+    {
+        if (_scope.HasChosenTopics || !_scope.Includes(ClusterPart.ClusterConfigs))
+            return [];
+        var topics = plans.Select(plan => plan.Name);
+        return await new ClusterConfigs(admin, progress).PlanAsync(manifest.ClusterConfigs, topics, cancellation);
+    }
 
     private async Task<List<QuotaEntry>> MissingQuotasAsync(Manifest manifest, CancellationToken cancellation)
     {
@@ -140,7 +159,9 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         var concurrency = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentGroups, CancellationToken = cancellation };
         return Parallel.ForEachAsync(groups, concurrency, async (group, token) =>
         {
-            await new ShareGroupConfigs(admin, progress).RestoreAsync(group.Id, group.Configs, token);
+            await new GroupConfigs(admin, progress).RestoreAsync(group.Id, group.Configs, token);
+            if (group.Offsets.Count == 0)
+                return;
             // Leader epochs start again in this cluster. A consumer would take an old one as a sign of truncation.
             var offsets = group.Offsets.ToDictionary(
                 offset => new TopicPartition(offset.Topic, offset.Partition), offset => new OffsetAndMetadata(offset.Offset, -1, offset.Metadata));

@@ -6,7 +6,7 @@ namespace Platform.Backup.Restoring;
 internal static class RestoredMetadata
 {
     /// <summary>An offset never exceeds the end of its restored partition.</summary>
-    public static List<GroupEntry> Groups(Manifest manifest, IEnumerable<TopicPlan> plans)
+    public static List<GroupEntry> Groups(Manifest manifest, IEnumerable<TopicPlan> plans, bool hasChosenTopics)
     {
         var bySource = plans.ToDictionary(plan => plan.Source.Name);
         var groups = new List<GroupEntry>();
@@ -18,7 +18,8 @@ internal static class RestoredMetadata
                 if (bySource.TryGetValue(offset.Topic, out var plan))
                     offsets.Add(offset with { Topic = plan.Name, Offset = Math.Min(offset.Offset, plan.Scans[offset.Partition].EndOffset) });
             }
-            if (offsets.Count > 0)
+            // A group without offsets is in the backup for its configs.
+            if (offsets.Count > 0 || (group.Offsets.Count == 0 && !hasChosenTopics))
                 groups.Add(group with { Offsets = offsets });
         }
         return groups;

@@ -5,7 +5,7 @@ using Platform.Protocol.Messages;
 namespace Platform.Backup.Restoring;
 
 /// <summary>Finds the reasons why a restore into a cluster would fail, before anything is written.</summary>
-internal sealed class TargetChecks(AdminClient admin)
+internal sealed class TargetChecks(AdminClient admin, IBackupProgress progress)
 {
     private const int NamesInMessage = 10;
 
@@ -33,7 +33,28 @@ internal sealed class TargetChecks(AdminClient admin)
         return configs.ToDictionary(topic => topic.Key, topic => topic.Value.ValueOf(ClusterQueries.RestoreIdConfig));
     }
 
-    public static void CheckNames(List<TopicPlan> plans, Dictionary<string, string> existing)
+    /// <summary>Finds the topics that a running Connect worker or SQL server has created, but never used.</summary>
+    public async Task<List<TopicPlan>> FindUnusedAsync(
+        List<TopicPlan> plans, Dictionary<string, string> restoreIds, CancellationToken cancellation)
+    {
+        var unused = new List<TopicPlan>();
+        foreach (var plan in plans.Where(plan => ServiceTopics.MayBeFilled(plan.Name)))
+        {
+            if (restoreIds.GetValueOrDefault(plan.Name) == "" && await IsUnusedAsync(plan, cancellation))
+                unused.Add(plan);
+        }
+        return unused;
+    }
+
+    public async Task<bool> IsUnusedAsync(TopicPlan plan, CancellationToken cancellation)
+    {
+        var topic = await admin.DescribeTopicAsync(plan.Name, cancellation);
+        var partitions = topic.Partitions.Select(partition => new TopicPartition(plan.Name, partition.Index)).ToList();
+        var ends = await admin.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
+        return partitions.Count == plan.Scans.Count && ends.Values.All(end => end == 0);
+    }
+
+    public static void CheckNames(IEnumerable<TopicPlan> plans, Dictionary<string, string> existing)
     {
         var taken = new List<string>();
         foreach (var plan in plans)
@@ -53,7 +74,8 @@ internal sealed class TargetChecks(AdminClient admin)
 
     /// <summary>Lets the controller validate the new topics.</summary>
     /// <returns>The retention in ms of each topic that will delete records by age. It can come from this cluster's defaults.</returns>
-    public async Task<Dictionary<string, long>> CheckCreationAsync(IEnumerable<TopicPlan> plans, CancellationToken cancellation)
+    public async Task<Dictionary<string, long>> CheckCreationAsync(
+        IEnumerable<TopicPlan> plans, Dictionary<string, string> newDefaults, CancellationToken cancellation)
     {
         var cluster = admin.Cluster;
         var retentions = new Dictionary<string, long>();
@@ -68,6 +90,11 @@ internal sealed class TargetChecks(AdminClient admin)
                     throw new BackupException($"cannot create topic {topic.Name}: "
                         + WithHint((topic.ErrorMessage ?? topic.ErrorCode.Describe()).TrimEnd('.'), topic.ErrorCode));
                 var configs = (topic.Configs ?? []).ToDictionary(config => config.Name, config => config.Value);
+                var plan = chunk.Single(one => one.Name == topic.Name);
+                foreach (var kept in plan.KeepInherited(configs))
+                    progress.Warn($"{kept} was a default of the old cluster, and is set on each topic that had it");
+                if (!plan.Configs.ContainsKey("retention.ms") && newDefaults.TryGetValue("log.retention.ms", out var ms))
+                    configs["retention.ms"] = ms;
                 var deletes = configs.GetValueOrDefault("cleanup.policy")?.Contains("delete", StringComparison.Ordinal) == true;
                 if (deletes && long.TryParse(configs.GetValueOrDefault("retention.ms"), CultureInfo.InvariantCulture, out var retentionMs) && retentionMs >= 0)
                     retentions[topic.Name] = retentionMs;
@@ -76,15 +103,25 @@ internal sealed class TargetChecks(AdminClient admin)
         return retentions;
     }
 
-    public async Task CheckGroupsAsync(List<GroupEntry> groups, CancellationToken cancellation)
+    /// <summary>Returns the active groups to leave alone, because all their topics get other names.</summary>
+    public async Task<List<string>> CheckGroupsAsync(
+        List<GroupEntry> groups, List<TopicPlan> plans, CancellationToken cancellation)
     {
         if (groups.Count == 0)
-            return;
-        var active = (await admin.ListGroupsAsync(cancellation)).Where(group => group.State is not ("Empty" or "Dead")).Select(group => group.GroupId);
-        var affected = active.Intersect(groups.Select(group => group.Id)).ToList();
+            return [];
+        var active = (await admin.ListGroupsAsync(cancellation)).Where(group => group.State is not ("Empty" or "Dead"));
+        var copies = plans.Where(plan => plan.Name != plan.Source.Name).Select(plan => plan.Name).ToHashSet();
+        var byOnlyCopies = groups.Where(group => group.Offsets.Count > 0)
+            .IntersectBy(active.Select(group => group.GroupId), group => group.Id)
+            .ToLookup(group => group.Offsets.All(offset => copies.Contains(offset.Topic)), group => group.Id);
+        List<string> affected = [.. byOnlyCopies[false]];
         if (affected.Count > 0)
             throw new BackupException($"the offsets of a group cannot be set while it has members: {Join(affected)}. "
                 + "Stop them, or use --without group-offsets");
+        List<string> skipped = [.. byOnlyCopies[true]];
+        if (skipped.Count > 0)
+            progress.Warn($"these groups have members, so they get no offsets for renamed topics: {Join(skipped)}");
+        return skipped;
     }
 
     public async Task CheckAuthorizerAsync(List<AclBinding> acls, CancellationToken cancellation)

@@ -15,6 +15,7 @@ internal sealed class TopicPlan
     private static readonly string[] BrokerBoundConfigs = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
 
     private readonly string _idBeforeTime;
+    private readonly Dictionary<string, string> _inherited;
 
     private TopicPlan(Manifest manifest, TopicEntry source, RestoreOptions options, int brokers)
     {
@@ -30,8 +31,10 @@ internal sealed class TopicPlan
         _idBeforeTime = $"backup-{manifest.Number}-{ManifestCodec.Checksum(Encoding.UTF8.GetBytes(identity))}";
         RestoreId = untilMs is null ? _idBeforeTime : $"{_idBeforeTime}{UntilPrefix}{untilMs}";
         Configs = source.Configs.Where(config => !BrokerBoundConfigs.Contains(config.Key)).ToDictionary(config => config.Key, string? (config) => config.Value);
+        _inherited = source.Inherited?.ToDictionary() ?? [];
         foreach (var (name, value) in options.Configs.Where(_ => !IsSchemas))
         {
+            _inherited.Remove(name);
             if (value.Length == 0)
                 Configs.Remove(name);
             else
@@ -77,6 +80,24 @@ internal sealed class TopicPlan
         if (!restoreId.StartsWith(prefix, StringComparison.Ordinal))
             return null;
         return long.TryParse(restoreId.AsSpan(prefix.Length), CultureInfo.InvariantCulture, out var untilMs) ? untilMs : null;
+    }
+
+    /// <summary>
+    /// Sets the inherited configs that this cluster's defaults would weaken, here and in <paramref name="effective"/>.
+    /// Returns them as name=value.
+    /// </summary>
+    public List<string> KeepInherited(Dictionary<string, string?> effective)
+    {
+        var kept = new List<string>();
+        foreach (var (name, value) in _inherited)
+        {
+            if (effective.GetValueOrDefault(name) is not { } current || !InheritedConfigs.MustKeep(value, current))
+                continue;
+            Configs[name] = value;
+            effective[name] = value;
+            kept.Add($"{name}={value}");
+        }
+        return kept;
     }
 
     public NewTopic ToNewTopic() => new(Name, Scans.Count, (short)ReplicationFactor) { Configs = Configs };

@@ -13,10 +13,22 @@ internal sealed class TopicRestore(AdminClient admin, IBackupStore store, List<T
             await admin.CreateTopicsAsync(chunk.Select(plan => plan.ToNewTopic()), cancellation: cancellation).ThrowIfAnyFailed();
     }
 
-    public async Task LoadAsync(CommittedRecords committed, CancellationToken cancellation)
+    /// <summary>Marks an existing, unused topic as part of this restore.</summary>
+    public async Task ClaimAsync(TopicPlan plan, CancellationToken cancellation)
     {
+        await AlterAsync([plan], AlterConfig.Set(ClusterQueries.RestoreIdConfig, plan.RestoreId), cancellation);
+        if (await new TargetChecks(admin, progress).IsUnusedAsync(plan, cancellation))
+            return;
+        await AlterAsync([plan], AlterConfig.Delete(ClusterQueries.RestoreIdConfig), cancellation);
+        throw new BackupException($"topic {plan.Name} has just received a record. Use --exclude, or an empty cluster");
+    }
+
+    public async Task LoadAsync(List<TopicPlan> part, CommittedRecords committed, CancellationToken cancellation)
+    {
+        if (part.Count == 0)
+            return;
         var scans = new Dictionary<TopicPartition, PartitionScan>();
-        foreach (var plan in plans)
+        foreach (var plan in part)
         {
             foreach (var (index, scan) in plan.Scans.Index())
                 scans[new TopicPartition(plan.Name, index)] = scan;
@@ -37,10 +49,13 @@ internal sealed class TopicRestore(AdminClient admin, IBackupStore store, List<T
     }
 
     /// <summary>One request for all topics, so that an interruption does not leave some finished and others not.</summary>
-    public async Task FinishAsync(CancellationToken cancellation)
+    public Task FinishAsync(CancellationToken cancellation) =>
+        AlterAsync(plans, AlterConfig.Delete(ClusterQueries.RestoreIdConfig), cancellation);
+
+    private async Task AlterAsync(List<TopicPlan> topics, AlterConfig config, CancellationToken cancellation)
     {
-        IReadOnlyList<AlterConfig> change = [AlterConfig.Delete(ClusterQueries.RestoreIdConfig)];
-        var changes = plans.ToDictionary(plan => ConfigResource.Topic(plan.Name), _ => change);
+        IReadOnlyList<AlterConfig> change = [config];
+        var changes = topics.ToDictionary(plan => ConfigResource.Topic(plan.Name), _ => change);
         await admin.IncrementalAlterConfigsAsync(changes, cancellation: cancellation).ThrowIfAnyFailed();
     }
 

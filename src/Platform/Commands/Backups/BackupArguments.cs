@@ -14,6 +14,7 @@ internal static class BackupArguments
         ["acls"] = ClusterPart.Acls,
         ["quotas"] = ClusterPart.Quotas,
         ["users"] = ClusterPart.Users,
+        ["cluster-configs"] = ClusterPart.ClusterConfigs,
     };
 
     public static Argument<string> Destination { get; } = new("destination") { Description = "Directory, or s3://BUCKET/PREFIX." };

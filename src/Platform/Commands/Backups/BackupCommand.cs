@@ -16,6 +16,11 @@ internal static class BackupCommand
 
     private static readonly Option<bool> Full = new("--full") { Description = "Copy all records again instead of only the new ones." };
 
+    private static readonly Option<bool> NewCluster = new("--new-cluster")
+    {
+        Description = "Back up a reinstalled cluster that lacks the records of the previous backup.",
+    };
+
     private static readonly Option<int?> Keep = new("--keep")
     {
         Description = "Afterwards, delete all but this many backups with the same --topic, --exclude and --without. Default: keep all.",
@@ -40,7 +45,8 @@ internal static class BackupCommand
     public static Command Create() => new(Name, "Back up a cluster to a directory or S3, and restore it.")
     {
         ClientCommand.For("create", "Back up a running cluster. Later runs copy only new records.", CreateAsync,
-            BackupArguments.Destination, Topics, Excluded, Without, Full, Keep, SchemasTopic, S3Endpoint, S3Region),
+            BackupArguments.Destination, Topics, Excluded, Without, Full, Keep, NewCluster, SchemasTopic,
+            S3Endpoint, S3Region),
         ClientCommand.Local("list", "List the backups at a location.", ListAsync, Source, Containing, S3Endpoint, S3Region),
         ClientCommand.Local("verify", "Check the checksums of all files of a backup.", VerifyAsync, Source, Number, S3Endpoint, S3Region),
         ClientCommand.Local("prune", "Delete old backups, and the files that only they need.", PruneAsync, Source, Remaining, S3Endpoint, S3Region),
@@ -53,6 +59,7 @@ internal static class BackupCommand
         {
             Selection = Selection(parsed),
             IsFull = parsed.GetValue(Full),
+            IsNewCluster = parsed.GetValue(NewCluster),
             Keep = Positive(parsed, Keep),
             RequiresSchemasTopic = parsed.Has(SchemasTopic),
         };
@@ -83,6 +90,8 @@ internal static class BackupCommand
             try
             {
                 var manifest = await catalog.ReadAsync(number, cancellation);
+                if (manifest.Missing is not null)
+                    progress.Warn(manifest.DescribeMissing());
                 if (topic is null || manifest.Topics.Any(entry => BackupScope.Matches(topic, entry.Name)))
                     rows.Add(BackupRow.Of(manifest));
             }
@@ -97,12 +106,12 @@ internal static class BackupCommand
     private static async Task PruneAsync(ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var keep = Positive(parsed, Remaining)!.Value;
-        var deleted = await RunAsync(parsed, Source, async (store, _) =>
+        var deleted = await RunAsync(parsed, Source, async (store, progress) =>
         {
             // Fails for a location without backups, before the lock would create it.
             await new BackupCatalog(store).ReadAsync(number: null, cancellation);
             store.BeginWriting();
-            return await BackupCleanup.PruneAsync(store, keep, selection: null, cancellation);
+            return await BackupCleanup.PruneAsync(store, keep, created: null, progress, cancellation);
         });
         output.Done($"deleted {Output.Count(deleted.Count, "backup")}", new { Deleted = deleted });
     }
@@ -115,16 +124,20 @@ internal static class BackupCommand
             var problems = await BackupVerifier.VerifyAsync(store, manifest, progress, cancellation);
             if (problems.Count > 0)
                 throw new BackupException($"backup {manifest.Number} has {Output.Count(problems.Count, "invalid file")}:\n{string.Join('\n', problems)}");
+            if (manifest.Missing is not null)
+                throw new BackupException(manifest.DescribeMissing());
             return BackupRow.Of(manifest);
         });
         output.Done($"backup {row.Backup} is valid: {Output.Count(row.Topics, "topic")}, {Sizes.InWords(row.Bytes)}", row);
     }
 
-    private sealed record BackupRow(int Backup, DateTimeOffset Time, string ClusterId, int Topics, int Groups, long Bytes, long NewBytes, string? Selection)
+    private sealed record BackupRow(
+        int Backup, DateTimeOffset Time, string ClusterId, int Topics, int Groups, long Bytes, long NewBytes,
+        string? Selection, IReadOnlyList<string> Missing)
     {
         public static BackupRow Of(Manifest manifest) => new(
             manifest.Number, manifest.Time, manifest.ClusterId, manifest.Topics.Count, manifest.Groups.Count, manifest.Files().Sum(file => file.Bytes),
             manifest.Files().Where(file => BackupLayout.BackupOfRecordFile(file.Name) == manifest.Number).Sum(file => file.Bytes),
-            manifest.Selection);
+            manifest.Selection, manifest.Missing ?? []);
     }
 }

@@ -13,6 +13,7 @@ internal sealed class BackupProgress : IBackupProgress, IDisposable
     private readonly Lock _lock = new();
     private readonly Stopwatch _elapsed = new();
     private readonly Timer _timer;
+    private readonly HashSet<string> _warnings = [];
     private string? _phase;
     private long _totalWork;
     private long _work;
@@ -49,6 +50,8 @@ internal sealed class BackupProgress : IBackupProgress, IDisposable
     {
         lock (_lock)
         {
+            if (!_warnings.Add(message))
+                return;
             Clear();
             Output.Warning(message);
         }

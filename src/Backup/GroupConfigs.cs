@@ -1,11 +1,32 @@
+using Platform.Client.Network;
+using Platform.Protocol.Messages;
+
 namespace Platform.Backup;
 
 /// <summary>
-/// Saves and restores the configs of share groups. Without them, a restored queue would deliver aborted records. A
+/// Saves and restores the configs of groups. Without them, a restored queue would deliver aborted records. A
 /// missing ACL is only a warning, because the principals of existing backup jobs do not have it.
 /// </summary>
-internal sealed class ShareGroupConfigs(AdminClient admin, IBackupProgress progress)
+internal sealed class GroupConfigs(AdminClient admin, IBackupProgress progress)
 {
+    private const short FirstVersionWithGroups = 1;
+
+    /// <summary>The groups that have configs, also those without offsets. Kafka lists them from 4.1 on.</summary>
+    public Task<HashSet<string>> ListAsync(CancellationToken cancellation) =>
+        admin.Cluster.RetryAsync<HashSet<string>>(async token =>
+        {
+            var connection = await admin.Cluster.ConnectAsync(Destination.Any, cancellation: token);
+            if (!connection.Versions.SupportsFrom(ApiKey.ListConfigResources, FirstVersionWithGroups))
+                return [];
+            var request = new ListConfigResourcesRequest { ResourceTypes = [(sbyte)ConfigResourceType.Group] };
+            var response = await connection.SendAsync(request, default, token);
+            if (response.ErrorCode == ErrorCode.ClusterAuthorizationFailed)
+                progress.Warn("the configs of consumer groups are left out; allow DescribeConfigs on the cluster");
+            else
+                KafkaException.ThrowIfError(response.ErrorCode, "listing the groups with configs");
+            return [.. response.ConfigResources.Select(resource => resource.ResourceName)];
+        }, cancellation);
+
     /// <summary>The configs that are set on a group, or null if the principal may not read them.</summary>
     public async Task<Dictionary<string, string>?> ReadAsync(string group, CancellationToken cancellation)
     {
@@ -37,10 +58,10 @@ internal sealed class ShareGroupConfigs(AdminClient admin, IBackupProgress progr
     {
         if (error == ErrorCode.GroupAuthorizationFailed)
         {
-            progress.Warn($"the configs of share group {group} are left out; allow {operation} on the group");
+            progress.Warn($"the configs of group {group} are left out; allow {operation} on the group");
             return false;
         }
-        KafkaException.ThrowIfError(error, $"configs of share group {group}", message);
+        KafkaException.ThrowIfError(error, $"configs of group {group}", message);
         return true;
     }
 }

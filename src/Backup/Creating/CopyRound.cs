@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using Platform.Backup.Format;
+
+namespace Platform.Backup.Creating;
+
+/// <summary>Takes one cut of the cluster, and copies the records up to it.</summary>
+internal sealed class CopyRound(CopyContext context, BackupOptions options, EarlierRuns earlier)
+{
+    private const int ConcurrentPartitions = 4;
+    private static readonly TimeSpan CheckpointInterval = TimeSpan.FromSeconds(5);
+
+    private readonly BackupCatalog _catalog = new(context.Store);
+    private readonly List<PartitionCopy> _copies = [];
+    private readonly ConcurrentDictionary<string, bool> _deletedTopics = new();
+
+    /// <summary>Whether the brokers removed a part of the cut too early. A later cut does not need that part.</summary>
+    public bool NeedsLaterCut { get; private set; }
+
+    public async Task<Manifest> RunAsync(string clusterId, CancellationToken cancellation)
+    {
+        var snapshot = new ClusterSnapshot(context.Admin, options, context.Progress);
+        var topics = await snapshot.ReadTopicsAsync(cancellation);
+        var (manifest, ranges) = await snapshot.ReadCutAsync(context.Number, clusterId, topics, cancellation);
+        foreach (var topic in topics)
+        {
+            _copies.AddRange(topic.Partitions.Select(one =>
+                new PartitionCopy(context, topic, one, ranges[one], earlier.Find(topic, one.Partition))));
+        }
+        await CopyAsync(manifest, cancellation);
+        _copies.ForEach(earlier.Remember);
+        manifest = WithTopics(manifest);
+
+        var lost = _copies.Where(copy => copy.Loss is not null && !_deletedTopics.ContainsKey(copy.Topic.Name))
+            .Select(copy => copy.Loss!).Distinct().ToList();
+        var omitted = snapshot.Selected.ExceptBy(manifest.Topics.Select(topic => topic.Name), topic => topic.Name);
+        foreach (var (name, id) in omitted)
+        {
+            // A broker that has just started can report an existing topic as unknown.
+            var current = (await context.Admin.DescribeTopicsAsync([name], cancellation))[0];
+            if (current.Error == ErrorCode.None && current.Id == id)
+                lost.Add($"topic {name}, which a broker reported as unknown");
+            else
+                context.Progress.Warn($"topic {name} is left out, because it was deleted during the backup");
+        }
+        NeedsLaterCut = lost.Count > 0;
+        List<string> missing = [.. snapshot.Missing, .. lost];
+        return manifest with { Missing = missing.Count == 0 ? null : missing };
+    }
+
+    private async Task CopyAsync(Manifest manifest, CancellationToken cancellation)
+    {
+        context.Progress.Begin("copying", _copies.Sum(copy => copy.RemainingOffsets));
+        var concurrency = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentPartitions, CancellationToken = cancellation };
+        // Compacted topics first: the longer they wait, the more likely a record after the end offset replaces one before it.
+        var copying = Parallel.ForEachAsync(_copies.OrderBy(copy => copy.Topic.DeleteRetentionMs is null), concurrency, CopyPartitionAsync);
+        while (true)
+        {
+            await copying.WaitAsync(CheckpointInterval, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (copying.IsCompletedSuccessfully)
+                return;
+            var hasFailed = copying.IsCompleted;
+            await WriteCheckpointAsync(manifest);
+            if (hasFailed)
+                await copying;
+        }
+    }
+
+    private async ValueTask CopyPartitionAsync(PartitionCopy copy, CancellationToken cancellation)
+    {
+        try
+        {
+            if (!_deletedTopics.ContainsKey(copy.Topic.Name))
+                await copy.RunAsync(cancellation);
+        }
+        catch (TopicDeletedException)
+        {
+            _deletedTopics[copy.Topic.Name] = true;
+        }
+        catch (KafkaException error) when (error.IsRetriable)
+        {
+            var isRemote = copy.Topic.IsTiered && error.Code == ErrorCode.KafkaStorageError;
+            throw new PartitionUnavailableException(copy.Partition, isRemote ? "its leader cannot read it from remote storage or its disk" : error.Message);
+        }
+    }
+
+    // Also written after Ctrl-C. Its failure only costs time at the next run, and must not hide the error that stopped this one.
+    private async Task WriteCheckpointAsync(Manifest manifest)
+    {
+        try
+        {
+            await _catalog.WriteFileAsync(BackupLayout.Checkpoint, WithTopics(manifest), CancellationToken.None);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            context.Progress.Warn($"cannot save the progress: {error.Message}");
+        }
+    }
+
+    private Manifest WithTopics(Manifest manifest)
+    {
+        var topics = new List<TopicEntry>();
+        foreach (var copies in _copies.GroupBy(copy => copy.Topic.Name).Where(copies => !_deletedTopics.ContainsKey(copies.Key)))
+        {
+            var topic = copies.First().Topic;
+            List<PartitionEntry> entries = [.. copies.Select(copy => copy.Entry)];
+            topics.Add(new TopicEntry(topic.Name, $"{topic.Id}", topic.ReplicationFactor, topic.OwnConfigs(), entries)
+            {
+                Inherited = InheritedConfigs.Of(topic.Configs),
+            });
+        }
+        return manifest with { Topics = topics };
+    }
+}

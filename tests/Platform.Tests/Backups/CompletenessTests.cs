@@ -1,0 +1,146 @@
+using Platform.Backup;
+using Platform.Backup.Creating;
+using Platform.Client.Admin;
+using Platform.Protocol;
+using Platform.Tests.Cli;
+using static Platform.Tests.Backups.BackupCluster;
+using static Platform.Tests.Cli.CliCluster;
+
+namespace Platform.Tests.Backups;
+
+/// <summary>A backup is one cut of the cluster, whatever the brokers remove meanwhile, or it fails.</summary>
+[Collection(nameof(CliCluster))]
+[Trait("Suite", "Slow")]
+public sealed class CompletenessTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+{
+    private static readonly string[] Compacted =
+        ["cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0"];
+
+    [Fact]
+    public async Task A_key_whose_value_is_compacted_during_the_run_is_restored_with_its_new_value()
+    {
+        await Source.CreateTopicAsync(Topic, 1, Compacted);
+        await Source.SendAsync(Record(Topic, 0, "old", "balance"));
+
+        await BackUpAsync(disturbedCuts: 1, async () =>
+        {
+            await Source.SendAsync(Record(Topic, 0, "new", "balance"));
+            await CompactAsync(record => record.Value == "old");
+        });
+        await RestoreAsync();
+
+        Assert.Equal("new", Assert.Single(await Target.ReadAsync(Topic), record => record.Key == "balance").Value);
+    }
+
+    [Fact]
+    public async Task A_group_that_purges_its_input_during_the_run_is_restored_at_the_remaining_records()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("a");
+
+        await BackUpAsync(disturbedCuts: 1, ConsumeAndPurgeAsync);
+        await RestoreAsync();
+
+        Assert.Equal("1:unread", await Target.ValuesAsync(Topic));
+        Assert.Equal(1, Assert.Single(await Target.Admin.ListGroupOffsetsAsync(Topic)).Value.Offset);
+    }
+
+    [Fact]
+    public async Task An_incomplete_backup_fails_and_does_not_replace_a_complete_one()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("a");
+        await CreateAsync();
+        await SendAsync("b");
+
+        var failure = await Assert.ThrowsAsync<BackupException>(
+            () => BackUpAsync(BackupRun.MaxRounds, ConsumeAndPurgeAsync));
+        await SucceedAsync($"backup prune {Folder} --keep 1");
+
+        var problem = $"backup 2 is incomplete. It can lack records of topic {Topic} that were deleted during the run";
+        Assert.StartsWith(problem, failure.Message);
+        Assert.StartsWith($"error: {problem}", (await RunAsync($"backup verify {Folder}")).Errors);
+        Assert.Contains(problem, (await RestoreAsync()).Errors);
+        Assert.Equal("0:a", await Target.ValuesAsync(Topic));
+        Assert.Contains("restored backup 2", (await RestoreAsync($"--backup 2 --rename {Topic}={Topic}-2")).Output);
+    }
+
+    [Theory]
+    [InlineData("delete.retention.ms=86400000")]
+    [InlineData("cleanup.policy=delete")]
+    public async Task An_erased_key_stays_erased_whatever_the_configs_are_at_the_next_run(string config)
+    {
+        await Source.CreateTopicAsync(Topic, 1, [.. Compacted, "delete.retention.ms=0"]);
+        await Source.SendAsync(Record(Topic, 0, "1", "kept"), Record(Topic, 0, "address", "erased"));
+        await CreateAsync();
+        await Source.SendAsync(Record(Topic, 0, null, "erased"));
+        await CompactAsync(record => record.Key == "erased");
+        await SucceedAsync($"configs alter --topic {Topic} --set {config} -b {Source.Servers}");
+
+        await CreateAsync();
+        await RestoreAsync();
+
+        Assert.Equal(["kept", "other"], (await Target.ReadAsync(Topic)).Select(record => record.Key).Distinct());
+    }
+
+    [Fact]
+    public async Task An_unavailable_group_coordinator_makes_the_backup_incomplete()
+    {
+        await using var cluster =
+            await StartAsync(2, "offsets.topic.replication.factor=1", "offsets.topic.num.partitions=4");
+        await cluster.CreateTopicAsync(Topic);
+        await CommitAsync(cluster, 0);
+        await cluster.StopNodeAsync();
+        await Eventually.EqualAsync(1, async () => (await cluster.Admin.DescribeClusterAsync()).Brokers.Count);
+
+        var result = await RunAsync(
+            $"backup create {Folder} -b {cluster.Servers} --command-config", Cli.Write("default.api.timeout.ms=10000"));
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("It can lack the groups of an unavailable coordinator", result.Errors);
+        Assert.Contains("To restore the incomplete one, pass --backup 1", (await TryRestoreAsync()).Errors);
+    }
+
+    private Task CompactAsync(Predicate<StoredRecord> untilGone) => Eventually.TrueAsync(async () =>
+    {
+        await Source.SendAsync(Record(Topic, 0, "x", "other"));
+        return !(await Source.ReadAsync(Topic)).Exists(untilGone);
+    });
+
+    // A stream application does this with its repartition topic.
+    private async Task ConsumeAndPurgeAsync()
+    {
+        var end = (await Source.OffsetsAsync(Topic, OffsetSpec.Latest))[0];
+        await SendAsync("unread");
+        await CommitAsync(Source, end);
+        await Source.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(Topic, 0)] = end });
+    }
+
+    private async Task CommitAsync(BackupCluster cluster, long offset)
+    {
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [new(Topic, 0)] = new(offset) };
+        await cluster.Admin.AlterGroupOffsetsAsync(Topic, offsets).ThrowIfAnyFailed();
+    }
+
+    private async Task BackUpAsync(int disturbedCuts, Func<Task> afterCut)
+    {
+        using var store = new Backup.Stores.DirectoryStore(Folder);
+        var options = new BackupOptions(new([Topic], [], []), "_schemas") { Keep = 1, Selection = $"--topic {Topic}" };
+        var run = new BackupRun(Source.Admin, store, options, new Disturbance(disturbedCuts, afterCut));
+        await Task.Run(() => run.RunAsync(default));
+    }
+
+    /// <summary>Acts between a cut and the first fetch.</summary>
+    private sealed class Disturbance(int times, Func<Task> action) : IBackupProgress
+    {
+        public void Begin(string phase, long totalWork)
+        {
+            if (times-- > 0)
+                Task.Run(action).Wait();
+        }
+
+        public void Advance(long work, long bytes) => Assert.True(work >= 0);
+
+        public void Warn(string message) => Assert.Fail(message);
+    }
+}

@@ -1,0 +1,82 @@
+using Platform.Protocol;
+using Platform.Tests.Cli;
+using static Platform.Tests.Backups.BackupCluster;
+using static Platform.Tests.Cli.CliCluster;
+
+namespace Platform.Tests.Backups;
+
+/// <summary>The backups of a destination that are pruned, and the one that a restore selects.</summary>
+[Collection(nameof(CliCluster))]
+[Trait("Suite", "Slow")]
+public sealed class HistoryTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+{
+    [Theory]
+    [InlineData("restore {0}")]
+    [InlineData("create {0} --new-cluster")]
+    public async Task A_reinstalled_cluster_never_replaces_the_backups_of_the_lost_one(string decision)
+    {
+        await using var lost = await StartAsync();
+        await lost.CreateTopicAsync(Topic);
+        await lost.SendAsync(Record(Topic, 0, "saved"));
+        await SucceedAsync($"backup create {Folder} -b {lost.Servers}");
+        await using var reinstalled = await StartAsync();
+        await SetClusterIdAsync((await reinstalled.Admin.DescribeClusterAsync()).ClusterId);
+        var scheduled = $"backup create {Folder} --keep 1 -b {reinstalled.Servers}";
+
+        Assert.Contains($"it lacks records of {Topic}-0", (await RunAsync(scheduled)).Errors);
+        var decided = await RunAsync($"backup {decision.Replace("{0}", Folder)} -b {reinstalled.Servers}");
+        int[] exitCodes = [decided.ExitCode, (await RunAsync(scheduled)).ExitCode, (await RunAsync(scheduled)).ExitCode];
+        await SucceedAsync($"backup prune {Folder} --keep 1");
+        await RestoreAsync("--backup 1");
+
+        Assert.Equal([0, 0, 0], exitCodes);
+        Assert.Equal(2, Directory.GetFiles(Path.Combine(Folder, "manifests")).Length);
+        Assert.Equal("0:saved", await Target.ValuesAsync(Topic));
+    }
+
+    [Fact]
+    public async Task An_unreadable_manifest_is_kept_with_the_files_that_it_may_need()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("a");
+        await CreateAsync();
+        await CreateAsync("--full");
+        var path = Path.Combine(Folder, "manifests", "000001.json");
+        var text = await File.ReadAllTextAsync(path);
+        await File.WriteAllTextAsync(path, text[..^10]);
+
+        Assert.Contains("manifests/000001.json cannot be read", (await CreateAsync("--full --keep 1")).Errors);
+
+        Assert.True(File.Exists(path));
+        Assert.Equal(2, RecordFiles.Length);
+        await File.WriteAllTextAsync(path, text);
+        await SucceedAsync($"backup verify {Folder} --backup 1");
+    }
+
+    [Fact]
+    public async Task Until_selects_the_first_backup_after_the_time_and_asks_if_that_lacks_the_records()
+    {
+        var written = DateTimeOffset.UtcNow.AddMinutes(-1).ToUnixTimeMilliseconds();
+        await Source.CreateTopicAsync(Topic);
+        await Source.SendAsync(Record(Topic, 0, "a", timestamp: written));
+        await CreateAsync();
+        await Source.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(Topic, 0)] = 1 });
+        var between = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        await CreateAsync();
+
+        var ambiguous = await TryRestoreAsync($"--topic {Topic} --until {between}");
+        await RestoreAsync($"--topic {Topic} --until {written}");
+
+        Assert.Equal(1, ambiguous.ExitCode);
+        Assert.Contains($"it lacks deleted records of {Topic}. --backup 1 has them", ambiguous.Errors);
+        Assert.Equal("0:a", await Target.ValuesAsync(Topic));
+    }
+
+    private async Task SetClusterIdAsync(string clusterId)
+    {
+        using var store = new Backup.Stores.DirectoryStore(Folder);
+        var catalog = new Backup.Format.BackupCatalog(store);
+        var manifest = await catalog.ReadAsync(1, default);
+        await catalog.WriteFileAsync("manifests/000001.json", manifest with { ClusterId = clusterId }, default);
+    }
+}

@@ -1,0 +1,79 @@
+using Platform.Client.Admin;
+using Platform.Client.Consuming;
+using Platform.Protocol;
+using Platform.Tests.Cli;
+using static Platform.Tests.Backups.BackupCluster;
+using static Platform.Tests.Cli.CliCluster;
+
+namespace Platform.Tests.Backups;
+
+/// <summary>Restores into clusters with other defaults, running servers and running consumers.</summary>
+[Collection(nameof(CliCluster))]
+[Trait("Suite", "Slow")]
+public sealed class RestoreTargetTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+{
+    [Theory]
+    [InlineData(false, "1048576")]
+    [InlineData(true, null)]
+    public async Task Configs_are_restored_without_affecting_other_topics(bool hasOtherTopics, string? expectedDefault)
+    {
+        await using var source = await StartAsync(1, "log.cleanup.policy=compact", "log.retention.ms=-1");
+        await using var target = await StartAsync();
+        await source.CreateTopicAsync(Topic);
+        if (hasOtherTopics)
+            await target.CreateTopicAsync("other");
+        var group = new ConfigResource(ConfigResourceType.Group, "billing");
+        await source.Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+        {
+            [group] = [AlterConfig.Set("consumer.session.timeout.ms", "50000")],
+            [ConfigResource.BrokerDefaults] = [AlterConfig.Set("log.retention.bytes", "1048576")],
+        }).ThrowIfAnyFailed();
+        await SucceedAsync($"backup create {Folder} -b {source.Servers}");
+
+        var result = await RunAsync($"backup restore {Folder} -b {target.Servers}");
+
+        Assert.Equal(hasOtherTopics, result.Errors.Contains("log.retention.bytes=1048576 is not restored"));
+        await Eventually.EqualAsync("cleanup.policy=compact retention.ms=-1", () => target.OwnConfigsAsync(Topic));
+        Assert.Equal("50000", await ValueAsync(group, "consumer.session.timeout.ms"));
+        Assert.Equal(expectedDefault, await ValueAsync(ConfigResource.BrokerDefaults, "log.retention.bytes"));
+
+        async Task<string?> ValueAsync(ConfigResource owner, string name) =>
+            (await target.Admin.DescribeConfigsAsync([owner]))[0].Entries.FirstOrDefault(one => one.Name == name)?.Value;
+    }
+
+    [Fact]
+    public async Task The_command_topic_of_a_running_sql_server_is_filled_only_while_it_is_empty()
+    {
+        const string Commands = "_confluent-ksql-default__platform_commands";
+        await Source.CreateTopicAsync(Commands);
+        await Target.CreateTopicAsync(Commands);
+        await Source.SendAsync(Record(Commands, 0, "statement"));
+        await SucceedAsync($"backup create {Folder} --topic {Commands} -b {Source.Servers}");
+
+        await RestoreAsync();
+
+        Assert.Equal("0:statement", await Target.ValuesAsync(Commands));
+        await Eventually.EqualAsync("", () => Target.OwnConfigsAsync(Commands));
+        Assert.Contains($"these already exist: {Commands}", (await TryRestoreAsync()).Errors);
+    }
+
+    [Fact]
+    public async Task A_copy_is_restored_beside_a_topic_with_a_running_consumer()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("a", "b");
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [new(Topic, 0)] = new(1) };
+        await Source.Admin.AlterGroupOffsetsAsync(Topic, offsets).ThrowIfAnyFailed();
+        await CreateAsync();
+        await using var consumer =
+            new KafkaConsumer(ConsumerOptions.From(Source.Client) with { GroupId = Topic, EnableAutoCommit = false });
+        consumer.Subscribe([Topic]);
+        await Eventually.TrueAsync(async () => (await consumer.PollAsync(TimeSpan.FromSeconds(1))).Count > 0);
+
+        var result = await RunAsync($"backup restore {Folder} --rename {Topic}={Topic}-copy -b {Source.Servers}");
+
+        Assert.Contains($"they get no offsets for renamed topics: {Topic}", result.Errors);
+        Assert.Equal("0:a 1:b", await Source.ValuesAsync($"{Topic}-copy"));
+        Assert.Equal(1, Assert.Single(await Source.Admin.ListGroupOffsetsAsync(Topic)).Value.Offset);
+    }
+}
