@@ -15,7 +15,7 @@ public sealed class BatchSizeTests(KafkaFixture kafka) : IClassFixture<KafkaFixt
         var topic = kafka.NewName("orders");
         var configs = new Dictionary<string, string?> { ["max.message.bytes"] = $"{maxMessageBytes}" };
         await kafka.Admin.CreateTopicsAsync([new NewTopic(topic, 1, 1) { Configs = configs }]).ThrowIfAnyFailed();
-        var options = ProducerOptions.From(kafka.Client) with { MaxRequestSize = maxRequestSize };
+        var options = ProducerOptions.From(kafka.Admin.Cluster.Options) with { MaxRequestSize = maxRequestSize };
         await using var sizes = new BatchSizes(options);
 
         Assert.Equal(0, sizes.Of(topic));

@@ -6,7 +6,7 @@ namespace Platform.Backup.Creating;
 /// <summary>Deletes backups and files that are no longer needed. It touches only files with names of <see cref="BackupLayout"/>.</summary>
 internal static class BackupCleanup
 {
-    /// <summary>Cleans up after <paramref name="created"/> is stored. <paramref name="keep"/> applies to backups with its selection.</summary>
+    /// <summary>Cleans up after <paramref name="created"/> is stored.</summary>
     public static async Task RunAsync(
         IBackupStore store, Manifest created, int? keep, IBackupProgress progress, CancellationToken cancellation)
     {

@@ -31,12 +31,14 @@ internal sealed class ClusterIdentity(IReadOnlyList<string> topicIds)
         AdminClient admin, Manifest backup, CancellationToken cancellation)
     {
         var saved = backup.Topics
-            .Where(topic => topic.Name != backup.SchemasTopic && topic.Files().Any())
+            .Where(topic => topic.Files().Any())
             .SelectMany(topic => topic.Partitions.Select((one, index) => (new TopicPartition(topic.Name, index), one)))
             .ToDictionary();
         foreach (var (partition, end) in await admin.ListOffsetsAsync(saved.Keys, OffsetSpec.Latest, cancellation))
         {
-            if (end.Error != ErrorCode.None || end.Offset < saved[partition].EndOffset)
+            // A running registry gets the restored schemas at new offsets.
+            var expected = partition.Topic == backup.SchemasTopic ? 1 : saved[partition].EndOffset;
+            if (end.Error != ErrorCode.None || end.Offset < expected)
                 return partition;
         }
         return null;

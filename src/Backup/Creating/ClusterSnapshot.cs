@@ -72,7 +72,8 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         return (manifest, ranges);
     }
 
-    private async Task<Manifest> ReadManifestAsync(int number, string clusterId, List<SourceTopic> topics, CancellationToken cancellation)
+    private async Task<Manifest> ReadManifestAsync(
+        int number, string clusterId, List<SourceTopic> topics, CancellationToken cancellation)
     {
         var acls = await ReadPartAsync(ClusterPart.Acls, "acls", async () => await admin.AclsAsync(cancellation) ?? []);
         var quotas = await ReadPartAsync(ClusterPart.Quotas, "quotas", () => admin.DescribeClientQuotasAsync(cancellation: cancellation));

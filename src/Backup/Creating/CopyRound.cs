@@ -16,6 +16,9 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
     /// <summary>Whether the brokers removed a part of the cut too early. A later cut does not need that part.</summary>
     public bool NeedsLaterCut { get; private set; }
 
+    private IEnumerable<PartitionCopy> RemainingCopies =>
+        _copies.Where(copy => !_deletedTopics.ContainsKey(copy.Topic.Name));
+
     public async Task<Manifest> RunAsync(string clusterId, CancellationToken cancellation)
     {
         var snapshot = new ClusterSnapshot(context.Admin, options, context.Progress);
@@ -30,8 +33,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
         _copies.ForEach(earlier.Remember);
         manifest = WithTopics(manifest);
 
-        var lost = _copies.Where(copy => copy.Loss is not null && !_deletedTopics.ContainsKey(copy.Topic.Name))
-            .Select(copy => copy.Loss!).Distinct().ToList();
+        var lost = RemainingCopies.Select(copy => copy.Loss).OfType<string>().Distinct().ToList();
         var omitted = snapshot.Selected.ExceptBy(manifest.Topics.Select(topic => topic.Name), topic => topic.Name);
         foreach (var (name, id) in omitted)
         {
@@ -50,12 +52,18 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
     private async Task CopyAsync(Manifest manifest, CancellationToken cancellation)
     {
         context.Progress.Begin("copying", _copies.Sum(copy => copy.RemainingOffsets));
-        var concurrency = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentPartitions, CancellationToken = cancellation };
-        // Compacted topics first: the longer they wait, the more likely a record after the end offset replaces one before it.
-        var copying = Parallel.ForEachAsync(_copies.OrderBy(copy => copy.Topic.DeleteRetentionMs is null), concurrency, CopyPartitionAsync);
+        var concurrency = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = ConcurrentPartitions,
+            CancellationToken = cancellation,
+        };
+        // Compacted topics first: the longer they wait, the more likely a later record replaces one of the cut.
+        var ordered = _copies.OrderBy(copy => copy.Topic.DeleteRetentionMs is null);
+        var copying = Parallel.ForEachAsync(ordered, concurrency, CopyPartitionAsync);
         while (true)
         {
-            await copying.WaitAsync(CheckpointInterval, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await copying.WaitAsync(CheckpointInterval, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (copying.IsCompletedSuccessfully)
                 return;
             var hasFailed = copying.IsCompleted;
@@ -79,11 +87,12 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
         catch (KafkaException error) when (error.IsRetriable)
         {
             var isRemote = copy.Topic.IsTiered && error.Code == ErrorCode.KafkaStorageError;
-            throw new PartitionUnavailableException(copy.Partition, isRemote ? "its leader cannot read it from remote storage or its disk" : error.Message);
+            throw new PartitionUnavailableException(
+                copy.Partition, isRemote ? "its leader cannot read it from remote storage or its disk" : error.Message);
         }
     }
 
-    // Also written after Ctrl-C. Its failure only costs time at the next run, and must not hide the error that stopped this one.
+    // Also written after Ctrl-C. Its failure only costs time, and must not hide the error that stopped the run.
     private async Task WriteCheckpointAsync(Manifest manifest)
     {
         try
@@ -99,7 +108,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
     private Manifest WithTopics(Manifest manifest)
     {
         var topics = new List<TopicEntry>();
-        foreach (var copies in _copies.GroupBy(copy => copy.Topic.Name).Where(copies => !_deletedTopics.ContainsKey(copies.Key)))
+        foreach (var copies in RemainingCopies.GroupBy(copy => copy.Topic.Name))
         {
             var topic = copies.First().Topic;
             List<PartitionEntry> entries = [.. copies.Select(copy => copy.Entry)];

@@ -52,14 +52,16 @@ internal sealed class GroupSnapshot(
         }
     }
 
-    private async Task<IEnumerable<OffsetEntry>> ReadGroupOffsetsAsync(string groupId, bool isShareGroup, CancellationToken cancellation)
+    private async Task<IEnumerable<OffsetEntry>> ReadGroupOffsetsAsync(
+        string groupId, bool isShareGroup, CancellationToken cancellation)
     {
         try
         {
             if (isShareGroup)
                 return await ReadShareOffsetsAsync(groupId, cancellation);
             var offsets = await admin.ListGroupOffsetsAsync(groupId, requireStable: false, cancellation);
-            return offsets.Select(offset => new OffsetEntry(offset.Key.Topic, offset.Key.Partition, offset.Value.Offset, offset.Value.Metadata));
+            return offsets.Select(offset =>
+                new OffsetEntry(offset.Key.Topic, offset.Key.Partition, offset.Value.Offset, offset.Value.Metadata));
         }
         catch (KafkaException error) when (error.Code == ErrorCode.GroupIdNotFound)
         {
@@ -67,7 +69,7 @@ internal sealed class GroupSnapshot(
         }
     }
 
-    // The admin client derives a position from the lag. Only the start offset guarantees that no unacknowledged record is skipped.
+    // The admin client derives a position from the lag. Only the start offset skips no unacknowledged record.
     private Task<IEnumerable<OffsetEntry>> ReadShareOffsetsAsync(string groupId, CancellationToken cancellation)
     {
         var coordinator = Destination.GroupCoordinator(groupId);
@@ -78,8 +80,8 @@ internal sealed class GroupSnapshot(
             KafkaException.ThrowIfError(group.ErrorCode, $"share group {groupId}");
             foreach (var partition in group.Topics.SelectMany(topic => topic.Partitions))
                 KafkaException.ThrowIfError(partition.ErrorCode, $"share group {groupId}");
-            return group.Topics.SelectMany(topic =>
-                topic.Partitions.Select(partition => new OffsetEntry(topic.TopicName, partition.PartitionIndex, partition.StartOffset, null)));
+            return group.Topics.SelectMany(topic => topic.Partitions.Select(partition =>
+                new OffsetEntry(topic.TopicName, partition.PartitionIndex, partition.StartOffset, null)));
         }, cancellation, _ => admin.Cluster.ForgetCoordinator(coordinator));
     }
 }

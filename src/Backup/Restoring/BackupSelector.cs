@@ -63,7 +63,8 @@ internal sealed class BackupSelector(BackupCatalog catalog, RestoreOptions optio
         {
             if (!topic.Files().Any() || !options.Scope.IncludesTopic(topic.Name, before.SchemasTopic))
                 continue;
-            var pairs = topic.Partitions.Zip(later.GetValueOrDefault((topic.Name, topic.Id))?.Partitions ?? []).ToList();
+            var successor = later.GetValueOrDefault((topic.Name, topic.Id));
+            var pairs = topic.Partitions.Zip(successor?.Partitions ?? []).ToList();
             var hasLostAll = pairs.TrueForAll(pair => pair.Second.StartOffset >= pair.First.EndOffset);
             if (hasLostAll || pairs.Exists(pair => pair.Second.StartOffset > pair.First.StartOffset))
                 affected.Add(topic.Name);

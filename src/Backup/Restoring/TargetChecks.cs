@@ -93,7 +93,8 @@ internal sealed class TargetChecks(AdminClient admin, IBackupProgress progress)
                 var plan = chunk.Single(one => one.Name == topic.Name);
                 foreach (var kept in plan.KeepInherited(configs))
                     progress.Warn($"{kept} was a default of the old cluster, and is set on each topic that had it");
-                if (!plan.Configs.ContainsKey("retention.ms") && newDefaults.TryGetValue("log.retention.ms", out var ms))
+                if (!plan.Configs.ContainsKey("retention.ms")
+                    && newDefaults.TryGetValue("log.retention.ms", out var ms))
                     configs["retention.ms"] = ms;
                 var deletes = configs.GetValueOrDefault("cleanup.policy")?.Contains("delete", StringComparison.Ordinal) == true;
                 if (deletes && long.TryParse(configs.GetValueOrDefault("retention.ms"), CultureInfo.InvariantCulture, out var retentionMs) && retentionMs >= 0)

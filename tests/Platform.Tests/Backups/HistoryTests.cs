@@ -25,11 +25,11 @@ public sealed class HistoryTests(CliCluster cli, ClusterPair clusters) : BackupT
 
         Assert.Contains($"it lacks records of {Topic}-0", (await RunAsync(scheduled)).Errors);
         var decided = await RunAsync($"backup {decision.Replace("{0}", Folder)} -b {reinstalled.Servers}");
-        int[] exitCodes = [decided.ExitCode, (await RunAsync(scheduled)).ExitCode, (await RunAsync(scheduled)).ExitCode];
+        int[] codes = [decided.ExitCode, (await RunAsync(scheduled)).ExitCode, (await RunAsync(scheduled)).ExitCode];
         await SucceedAsync($"backup prune {Folder} --keep 1");
         await RestoreAsync("--backup 1");
 
-        Assert.Equal([0, 0, 0], exitCodes);
+        Assert.Equal([0, 0, 0], codes);
         Assert.Equal(2, Directory.GetFiles(Path.Combine(Folder, "manifests")).Length);
         Assert.Equal("0:saved", await Target.ValuesAsync(Topic));
     }

@@ -38,7 +38,8 @@ public sealed class RestoreTargetTests(CliCluster cli, ClusterPair clusters) : B
         Assert.Equal(expectedDefault, await ValueAsync(ConfigResource.BrokerDefaults, "log.retention.bytes"));
 
         async Task<string?> ValueAsync(ConfigResource owner, string name) =>
-            (await target.Admin.DescribeConfigsAsync([owner]))[0].Entries.FirstOrDefault(one => one.Name == name)?.Value;
+            (await target.Admin.DescribeConfigsAsync([owner]))[0].Entries
+                .FirstOrDefault(one => one.Name == name)?.Value;
     }
 
     [Fact]
