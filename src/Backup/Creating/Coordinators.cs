@@ -58,6 +58,9 @@ internal sealed class Coordinators(AdminClient admin, IBackupProgress progress)
         if (described.Error is ErrorCode.TopicAuthorizationFailed or ErrorCode.UnknownTopicOrPartition)
             return [.. (await admin.DescribeClusterAsync(cancellation)).Brokers.Select(one => (one.Id, -1)).Order()];
         KafkaException.ThrowIfError(described.Error, $"topic {topic}");
+        // The lookup below would add its own timeout to that of the caller's retries.
+        if (described.Partitions.FirstOrDefault(one => one.LeaderId < 0) is { } offline)
+            throw KafkaException.For(ErrorCode.LeaderNotAvailable, $"{topic}-{offline.Index}");
         // Metadata can be outdated, but only a leader responds with an offset.
         var partitions = described.Partitions.Select(one => new TopicPartition(topic, one.Index)).Order().ToList();
         await admin.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
