@@ -1,3 +1,4 @@
+using Platform.Streams.Records;
 using Platform.Streams.Runtime;
 
 namespace Platform.Streams.Tests;
@@ -6,30 +7,87 @@ namespace Platform.Streams.Tests;
 public sealed class StartResolverTests
 {
     private static readonly TopicPartition Input = new("in", 0);
+    private static readonly RecordFingerprint LastRecord = new(Offset: 9, Hash: 1);
+
+    private LogRange _log = new("input", 0, 20);
+    private PositionTopic _positions = new("positions", new Uuid(1, 1));
+    private RecordFingerprint? _found;
+    private bool _hasPosition = true;
 
     [Fact]
-    public void After_a_truncation_only_a_reset_to_the_log_end_is_accepted()
+    public void After_a_truncation_a_reset_to_the_log_start_is_rejected()
     {
-        Assert.Contains("ends at offset 7", Assert.Throws<StreamsException>(() => Resolve(end: 7, reset: 0)).Message);
-        Assert.Equal(7, Resolve(end: 7, reset: 7));
+        _log = _log with { End = 7 };
+
+        Assert.Contains("ends at offset 7", FailureOf(reset: 0));
+        Assert.Equal(7, Resolve(reset: 7));
     }
 
-    private static long Resolve(long end, long reset)
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Another_record_at_the_position_stops_the_count_until_a_reset(bool isRestored)
+    {
+        _found = LastRecord with { Hash = 2 };
+        if (isRestored)
+        {
+            _log = _log with { TopicId = "restored" };
+            _positions = _positions with { Id = new Uuid(2, 2) };
+        }
+
+        Assert.Contains("another record at offset 9", FailureOf(reset: null));
+        Assert.Contains("another record at offset 9", FailureOf(reset: 0));
+        Assert.Equal(7, Resolve(reset: 7));
+    }
+
+    [Fact]
+    public void An_input_with_a_new_id_is_continued_only_if_it_has_the_same_record()
+    {
+        _log = _log with { TopicId = "restored" };
+        Assert.Contains("created again", FailureOf(reset: null));
+
+        _found = LastRecord;
+        Assert.Equal(10, Resolve(reset: null));
+    }
+
+    [Fact]
+    public void Offsets_that_expired_before_an_upgrade_are_needed_only_if_the_input_has_records()
+    {
+        _hasPosition = false;
+        Assert.Contains("reset-offsets app --topic in --to latest", FailureOf(reset: null));
+        Assert.Equal(20, Resolve(reset: 20));
+
+        _log = _log with { Start = 20 };
+        Assert.Equal(20, Resolve(reset: null));
+    }
+
+    private string FailureOf(long? reset) => Assert.Throws<StreamsException>(() => Resolve(reset)).Message;
+
+    private long Resolve(long? reset)
     {
         var topology = new Topology("app");
         topology.Stream<string, string>(Input.Topic).GroupByKey().Count();
         var part = topology.Plan.Subtopologies[0];
         var position = new TaskPosition(sequence: 1, isTransactional: true);
         position.SetInputOffset(Input.Topic, 10);
+        position.SetFingerprint(Input.Topic, LastRecord);
+        position.SetId(Input.Topic, "input");
+        position.SetId(_positions.Name, new Uuid(1, 1).ToString());
         var logs = new Dictionary<TopicPartition, LogRange>
         {
-            [Input] = new("input", 0, end),
+            [Input] = _log,
             [new(topology.Plan.ChangelogOf(part.StateNames[0]), 0)] = new("changelog", 0, 1),
         };
-        var history = new CommitHistory(
-            new Dictionary<TopicPartition, OffsetAndMetadata> { [Input] = new(reset) },
-            new Dictionary<string, string> { [PositionTopic.KeyOf(part, 0)] = position.ToString() });
-        var facts = new TaskFacts(part, 0, new() { [Input] = part.Sources[0] }, logs, history, PositionTopic: null);
-        return new StartResolver(topology.Plan, new(), facts, static _ => { }).Resolve().Inputs[Input];
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata>();
+        if (reset is { } offset)
+            offsets[Input] = new(offset);
+        var texts = new Dictionary<string, string>();
+        if (_hasPosition)
+            texts[PositionTopic.KeyOf(part, 0)] = position.ToString();
+        var facts = new TaskFacts(part, 0, new() { [Input] = part.Sources[0] }, logs, new(offsets, texts), _positions);
+        var resolver = new StartResolver(topology.Plan, new(), facts, static _ => { });
+        if (_found is { } found)
+            resolver.Compare(Input, new(found, LeaderEpoch: 0, IsMarker: false));
+        return resolver.Resolve().Inputs[Input];
     }
 }

@@ -17,6 +17,10 @@ public sealed partial class KafkaConsumer
         await WaitForRecordAsync((long)timeout.TotalMilliseconds, cancellation);
     }
 
+    /// <summary>Seeks to an offset that each new leader must have in this leader epoch (KIP-320).</summary>
+    internal void SeekInEpoch(TopicPartition partition, long offset, int epoch) =>
+        _states[partition].Seek(offset, epoch);
+
     /// <summary>Fetches the partitions that hold no batches and are not paused.</summary>
     internal void RequestBatches() => _fetcher.SendFetches();
 

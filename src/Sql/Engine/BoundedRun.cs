@@ -8,6 +8,8 @@ namespace Platform.Sql.Engine;
 /// <summary>Runs a bounded query. It sends totals and sorted rows only after it has read all of its input.</summary>
 internal sealed class BoundedRun : IDisposable
 {
+    private const int MaxCatchUps = 10;
+
     private readonly BoundedQuery _query;
     private readonly TopicSnapshot _snapshot;
     private readonly QueryNotices _notices;
@@ -54,7 +56,10 @@ internal sealed class BoundedRun : IDisposable
         }
         await _results.SendAsync(sink, cancellation);
         // The message of a top ten must have the skipped records too.
-        return await _notices.FinishAsync(sink, hasReachedLimit: false, cancellation);
+        var message = await _notices.FinishAsync(sink, hasReachedLimit: false, cancellation);
+        if (_notices.HasOmittedData)
+            await sink.ReportOmissionsAsync(message, cancellation);
+        return message;
     }
 
     public void Dispose()
@@ -67,7 +72,8 @@ internal sealed class BoundedRun : IDisposable
     {
         var total = _snapshot.Offsets;
         await _notices.SendProgressAsync(sink, 0, total, cancellation);
-        await foreach (var read in new TopicScan(fetcher, _snapshot, Add).RunAsync(cancellation))
+        var scan = new TopicScan(fetcher, _snapshot, Add);
+        await foreach (var read in scan.RunAsync(cancellation))
         {
             await _notices.SendWarningsAsync(sink, cancellation);
             await _results.SendAsync(sink, cancellation);
@@ -76,7 +82,26 @@ internal sealed class BoundedRun : IDisposable
             if (read < total)
                 await _notices.SendProgressAsync(sink, read, total, cancellation);
         }
+        if (_table is not null && scan.HasGaps)
+            await CatchUpAsync(fetcher, cancellation);
         await _notices.SendProgressAsync(sink, total, total, cancellation);
+    }
+
+    // Compaction can remove a row during the scan because of a record after the snapshot. The rows are complete again
+    // once the query has read all newer records without a gap.
+    private async Task CatchUpAsync(BatchFetcher fetcher, CancellationToken cancellation)
+    {
+        var snapshot = _snapshot;
+        for (var round = 0; round < MaxCatchUps; round++)
+        {
+            snapshot = await snapshot.NextAsync(fetcher.Admin, cancellation);
+            var scan = new TopicScan(fetcher, snapshot, Add);
+            await scan.RunAsync(cancellation).LastOrDefaultAsync(cancellation);
+            if (!scan.HasGaps)
+                return;
+        }
+        throw new SqlServiceException(SqlErrorCodes.Unavailable, $"The topic '{snapshot.Topic}' is compacted faster "
+            + "than the query reads it, so rows could be missing. Raise its min.compaction.lag.ms.");
     }
 
     private void Add(TopicPartition partition, in Record record)

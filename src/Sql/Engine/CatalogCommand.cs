@@ -15,6 +15,9 @@ internal sealed record QueryDeployment(string ApplicationId, Dictionary<string, 
 
     public StateLayout? Layout { get; init; }
 
+    /// <summary>Whether the rebuilt query starts paused, until the rows of its table are deleted.</summary>
+    public bool ClearsSink { get; init; }
+
     public Dictionary<TopicPartition, long> StartOffsetsByPartition() => StartOffsets
         .SelectMany(static topic =>
             topic.Value.Select((offset, index) => (new TopicPartition(topic.Key, index), offset)))

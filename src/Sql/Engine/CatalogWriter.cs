@@ -5,6 +5,7 @@ using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
+using Platform.Streams;
 
 namespace Platform.Sql.Engine;
 
@@ -27,7 +28,7 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             if (plan.Change is not { } change)
                 return (plan, sequence - 1);
             await AuthorizeAsync(plan, state.Catalog, cancellation);
-            var deployer = change.Query is null ? null : new QueryDeployer(engine.Services, change.Query);
+            var deployer = change.Query is { } query ? new QueryDeployer(engine.Services, query, state.Catalog) : null;
             deployer?.CheckSettings();
             await CreateTopicsAsync(plan, cancellation);
             await caller.RequireAsync(AclOperation.Write, TopicsToWrite(plan), cancellation);
@@ -37,11 +38,9 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             var deployment = deployer is not null && (previous is null || change.TerminatedQueries is not null)
                 ? await deployer.DeployAsync(sequence, previous, cancellation)
                 : null;
-            foreach (var topic in deployer?.IncompleteTopics ?? [])
-            {
-                var warning = $"The topic '{topic}' was replaced or has lost its oldest records, so totals can change.";
-                plan = plan with { Message = $"{plan.Message} {warning}" };
-            }
+            plan = plan with { Message = string.Join(' ', (deployer?.Notes ?? []).Prepend(plan.Message)) };
+            if (deployment is { ClearsSink: true })
+                change = change with { Query = change.Query! with { IsPaused = true } };
             var command = CatalogCommand.Of(sequence, change, deployment) with { Status = CommandStatus.Of(statement, plan) };
             // From here on, a client that disconnects must not leave the statement half done.
             if (!await engine.Commands.TryAppendAsync(command, CancellationToken.None))
@@ -53,6 +52,8 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
             await engine.Supervisor.DeleteRemainsAsync(
                 [.. (change.TerminatedQueries ?? []).Select(id => state.Deployments[id].ApplicationId)], CancellationToken.None);
             await DeleteAsync(plan);
+            if (deployment is { ClearsSink: true })
+                sequence = await ClearAndResumeAsync(change.Query!, settings);
             return (plan, sequence);
         }
         throw new SqlServiceException(SqlErrorCodes.Unavailable, "Other statements kept changing the catalog. Retry.");
@@ -66,6 +67,9 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
         var change = plan.Change!;
         var sources = ((string?[])[change.DroppedSource, change.Source?.Name]).OfType<string>().Where(catalog.Sources.ContainsKey);
         await caller.RequireAsync(AclOperation.Read, plan.TopicsRead.Concat(sources.Select(name => catalog.Sources[name].Topic)), cancellation);
+        // REBUILD reads the keys of a table to delete them.
+        if (change is { TerminatedQueries: not null, Query.Sink: { Kind: SourceKind.Table } rebuilt })
+            await caller.RequireAsync(AclOperation.Read, [rebuilt.Topic], cancellation);
         // Stopping a query changes what its topic receives, so it needs the same permission as writing there.
         var stopped = ((IReadOnlyList<string>?[])[change.TerminatedQueries, change.PausedQueries, change.ResumedQueries]).SelectMany(static ids => ids ?? [])
             .Select(id => catalog.Queries[id]).Where(static query => query.Kind != QueryKind.SourceTable);
@@ -106,6 +110,23 @@ internal sealed class CatalogWriter(SqlEngine engine, SqlCaller caller)
                 throw new SqlException($"The schema of the subject '{subject}' cannot be registered: {error.Message}", inner: error);
             }
         }
+    }
+
+    // Returns the sequence number of the command that resumes the query.
+    private async Task<long> ClearAndResumeAsync(QueryDefinition query, SqlSettings settings)
+    {
+        try
+        {
+            await new TableClearer(caller.Client, query.Sink.Topic).RunAsync(CancellationToken.None);
+        }
+        catch (Exception error)
+            when (error is KafkaException or SqlException or SqlServiceException or StreamsException)
+        {
+            throw new SqlException($"The query {query.Id} is paused, because its earlier rows could not be deleted: "
+                + $"{error.Message.TrimEnd('.')}. Correct that, and run REBUILD again.", inner: error);
+        }
+        var resume = new ControlQuery(QueryAction.Resume, query.Id);
+        return (await RunAsync(resume, settings, CancellationToken.None)).Sequence;
     }
 
     // The command that came first can be the same statement on another server, with the same application id.

@@ -16,6 +16,9 @@ internal interface IResultSink
     /// <summary>ksqlDB's formats have no place for a warning, so only a client that asks for warnings gets it.</summary>
     Task WarnAsync(string message, CancellationToken cancellation) => Task.CompletedTask;
 
+    /// <summary>Reports that a total lacks records, if the client gets no warnings and no final message.</summary>
+    Task ReportOmissionsAsync(string message, CancellationToken cancellation) => Task.CompletedTask;
+
     /// <summary>Like a warning, progress goes only to a client that asks for it.</summary>
     Task ReportProgressAsync(QueryProgress progress, CancellationToken cancellation) => Task.CompletedTask;
 

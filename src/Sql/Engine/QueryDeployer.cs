@@ -2,18 +2,22 @@ using Platform.Client;
 using Platform.Client.Producing;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
+using Platform.Sql.Syntax;
 using Platform.Sql.Types;
 using Platform.Streams.Runtime;
 
 namespace Platform.Sql.Engine;
 
 /// <summary>Fixes where a new or rebuilt query starts, so that it misses no record after the statement.</summary>
-internal sealed class QueryDeployer(EngineServices services, QueryDefinition query)
+internal sealed class QueryDeployer(EngineServices services, QueryDefinition query, SqlCatalog catalog)
 {
     private readonly SqlSettings _settings = SqlSettings.Restore(query.Settings);
 
     /// <summary>The topics that no longer have all the records that a rebuilt query had read.</summary>
-    public List<string> IncompleteTopics { get; } = [];
+    private readonly SortedSet<string> _incompleteTopics = new(StringComparer.Ordinal);
+
+    /// <summary>The sentences that the response adds.</summary>
+    public List<string> Notes { get; } = [];
 
     /// <summary>Rejects producer configs that contradict each other, before the statement has any effect.</summary>
     public void CheckSettings()
@@ -42,14 +46,55 @@ internal sealed class QueryDeployer(EngineServices services, QueryDefinition que
             offsets[topic] = previous is null
                 ? Array.ConvertAll(logs, log => startsAtEnd ? log.End : log.Start)
                 : OriginalOffsets(topic, logs, previous);
+            if (previous is not null && await IsTruncatedAsync(topic, logs, previous, cancellation))
+                _incompleteTopics.Add(topic);
         }
+        foreach (var topic in _incompleteTopics)
+            Notes.Add($"The topic '{topic}' was replaced or has lost records, so totals can change.");
         var application = ServiceNames.ApplicationId(services.Options.ServiceId, query.Id, sequence);
         return new(application, offsets)
         {
             TopicIds = ids,
+            ClearsSink = previous is not null && MustClearSink(previous),
             Layout = StateLayout.Of(QueryCompiler.Compile(query, application, services.Registry, static _ => { })),
             PositionTopicId = (await CreatePositionTopicAsync(application, cancellation))?.Id.ToString(),
         };
+    }
+
+    // Not every consumer accepts tombstones, so a table keeps its rows if the query writes each key again anyway.
+    private bool MustClearSink(QueryDeployment previous)
+    {
+        // A windowed table keeps the results of windows whose input and state have expired.
+        if (query is not { Kind: QueryKind.CreateAsSelect, Sink: { Kind: SourceKind.Table, Window: null } })
+            return false;
+        var deletesRows = query.Sources[0].Kind == SourceKind.Table || QueryPlan.Of(query).Having is not null;
+        var wasInterrupted = previous.ClearsSink && catalog.Queries[query.Id].IsPaused;
+        if (_incompleteTopics.Count == 0 && !deletesRows && !wasInterrupted)
+            return false;
+        var topic = query.Sink.Topic;
+        var isShared = catalog.Queries.Values
+            .Any(other => other.Id != query.Id && other.Kind != QueryKind.SourceTable && other.Sink.Topic == topic);
+        Notes.Add(isShared
+            ? $"Another query also writes to '{topic}', so keys that no longer occur keep their last rows there."
+            : $"The earlier rows in '{topic}' are deleted with tombstones.");
+        return !isShared;
+    }
+
+    private async Task<bool> IsTruncatedAsync(
+        string topic, LogRange[] logs, QueryDeployment previous, CancellationToken cancellation)
+    {
+        var records = new RecordLookup(services.Admin.Cluster);
+        var group = await services.Admin.ListGroupOffsetsAsync(previous.ApplicationId, cancellation: cancellation);
+        foreach (var (partition, committed) in group.Where(offset => offset.Key.Topic == topic))
+        {
+            if (logs.ElementAtOrDefault(partition.Partition) is not { } log || committed.Offset > log.End)
+                return true;
+            if (TaskPosition.Parse(committed.Metadata)?.FingerprintOf(topic) is { } expected
+                && await records.FindAsync(partition, log, expected.Offset, cancellation) is { } found
+                && found.Fingerprint != expected)
+                return true;
+        }
+        return false;
     }
 
     private async Task<LogRange[]> ReadLogsAsync(string topic, CancellationToken cancellation)
@@ -69,7 +114,7 @@ internal sealed class QueryDeployer(EngineServices services, QueryDefinition que
         if (!isReplaced)
             original.CopyTo(offsets, 0);
         if (isReplaced || offsets.Where((offset, index) => offset < logs[index].Start).Any())
-            IncompleteTopics.Add(topic);
+            _incompleteTopics.Add(topic);
         return offsets;
     }
 

@@ -22,6 +22,8 @@ internal sealed class QueryNotices(EngineServices services)
 
     public SqlSettings Settings { get; set; } = SqlSettings.Default;
 
+    public bool HasOmittedData => _skippedRecords > 0 || _failedExpressions > 0;
+
     private string LogTopic => ServiceNames.ProcessingLog(services.Options.ServiceId);
 
     public void Warn(string? message)

@@ -47,21 +47,24 @@ internal sealed class ResultQueue(StateDirectory directory, int? limit) : IDispo
             ClosePage();
     }
 
-    /// <summary>Removes the oldest rows. Returns null if there are none.</summary>
-    public List<ResultRow>? TakePage()
+    /// <summary>
+    /// Starts to send the oldest rows, or returns null if there are none. An asynchronous caller would keep the rows
+    /// alive for as long as the client does not read.
+    /// </summary>
+    public Task? SendPage(IResultSink sink, CancellationToken cancellation)
     {
         if (_pages.Count == 0 && _open.Count > 0)
             ClosePage();
         if (_pages.TryDequeue(out var page))
-            return page ?? Load();
+            return sink.WriteAsync(page ?? Load(), cancellation);
         _closedBytes = 0;
         return null;
     }
 
     public async Task SendAsync(IResultSink sink, CancellationToken cancellation)
     {
-        while (TakePage() is { } page)
-            await sink.WriteAsync(page, cancellation);
+        while (SendPage(sink, cancellation) is { } write)
+            await write;
     }
 
     public void Dispose() => _disk?.Clear();

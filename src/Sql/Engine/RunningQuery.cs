@@ -88,7 +88,11 @@ internal sealed class RunningQuery : IAsyncDisposable
         var policy = query.Sink.Kind == Syntax.SourceKind.Table ? " and cleanup.policy" : "";
         return new(
             $"To rebuild the state from the records that the input still has, run REBUILD {query.Id};",
-            $"To continue without the earlier results, create the topic with its former partition count{policy}. To start over, {restart}.");
+            $"To continue without the earlier results, create the topic with its former partition count{policy}. To start over, {restart}.")
+        {
+            Stop = $"run PAUSE {query.Id}",
+            Start = $"run RESUME {query.Id}",
+        };
     }
 
     private async Task RunAsync()

@@ -24,8 +24,8 @@ internal sealed class StreamingRun(SqlEngine engine, SqlSession session, Streami
             cancellation.ThrowIfCancellationRequested();
             WarnOfLateRecords(run);
             await WaitForClientAsync(notices.SendWarningsAsync(sink, cancellation));
-            while (results.TakePage() is { } page)
-                await WaitForClientAsync(sink.WriteAsync(page, cancellation));
+            while (results.SendPage(sink, cancellation) is { } write)
+                await WaitForClientAsync(write);
             if (snapshot?.Offsets is not { } total)
                 continue;
             var read = total - run.RemainingOffsets;

@@ -24,6 +24,9 @@ internal sealed class TopicScan(BatchFetcher fetcher, TopicSnapshot snapshot, Re
     private readonly Queue<KeyValuePair<TopicPartition, LogRange>> _remaining =
         new(snapshot.Ranges.Where(static range => range.Value.Start < range.Value.End));
 
+    /// <summary>Whether compaction had removed any of the records.</summary>
+    public bool HasGaps { get; private set; }
+
     /// <summary>Visits the records. After each batch, it returns the number of offsets read so far.</summary>
     public async IAsyncEnumerable<long> RunAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -44,6 +47,7 @@ internal sealed class TopicScan(BatchFetcher fetcher, TopicSnapshot snapshot, Re
                     throw new SqlServiceException(SqlErrorCodes.Unavailable, $"The leader of {partition} does not "
                         + $"return offset {reached}, which existed when the query started. Run the query again.");
                 }
+                HasGaps = HasGaps || fetched.HasGaps(partition, range.Start);
                 if (reached < range.End)
                     _remaining.Enqueue(new(partition, range with { Start = reached }));
                 next = FetchNext(stop.Token);

@@ -50,6 +50,13 @@ internal sealed record TopicSnapshot(string Topic, Dictionary<TopicPartition, Lo
         });
     }
 
+    /// <summary>Returns the offsets that were committed since this snapshot.</summary>
+    public async Task<TopicSnapshot> NextAsync(AdminClient admin, CancellationToken cancellation)
+    {
+        var ends = await ListAsync(admin, Ranges.Keys, OffsetSpec.Latest, cancellation);
+        return Narrow((partition, log) => log with { Start = log.End, End = Math.Max(log.End, ends[partition]) });
+    }
+
     public TopicSnapshot Narrow(Func<TopicPartition, LogRange, LogRange> narrow) =>
         this with { Ranges = Ranges.ToDictionary(static range => range.Key, range => narrow(range.Key, range.Value)) };
 

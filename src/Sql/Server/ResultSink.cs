@@ -109,6 +109,15 @@ internal sealed class ResultSink(HttpResponse response, ResultFormat format) : I
         return FlushAsync(cancellation);
     }
 
+    public Task ReportOmissionsAsync(string message, CancellationToken cancellation)
+    {
+        if (_hasEnvelopes || response.HttpContext.Request.Query["warnings"] is ["true" or "false"])
+            return Task.CompletedTask;
+        // A client that takes any object after the header for an error shows the field "message".
+        _items.Write(new JsonObject { ["warning"] = message, ["message"] = message });
+        return FlushAsync(cancellation);
+    }
+
     public Task ReportProgressAsync(QueryProgress progress, CancellationToken cancellation)
     {
         if (response.HttpContext.Request.Query["progress"] != "true")

@@ -24,6 +24,7 @@ internal sealed class AppRuntime : IAsyncDisposable
         Directory = options.SharedState ?? StateDirectory.Open(Path.Combine(options.StateDirectory, plan.ApplicationId));
         Admin = new AdminClient(options.Client with { ClientId = $"{plan.ApplicationId}-admin" });
         Logger = (options.Client.LoggerFactory ?? NullLoggerFactory.Instance).CreateLogger("Platform.Streams");
+        Records = new RecordLookup(Admin.Cluster);
         Globals = new GlobalTables(this);
         WrittenTopics = new WrittenTopics(this);
     }
@@ -39,6 +40,8 @@ internal sealed class AppRuntime : IAsyncDisposable
     public AdminClient Admin { get; }
 
     public ILogger Logger { get; }
+
+    public RecordLookup Records { get; }
 
     public GlobalTables Globals { get; }
 

@@ -15,13 +15,30 @@ internal sealed class FetchedBatches : IDisposable
 
     public ConcurrentQueue<IDisposable> Buffers { get; } = [];
 
+    /// <summary>The time to wait if a quota made a broker respond without partitions.</summary>
+    public TimeSpan Throttle { get; set; }
+
     /// <summary>The offset after the last complete batch, or 0 if there is none.</summary>
-    public long NextOffsetOf(TopicPartition partition)
+    public long NextOffsetOf(TopicPartition partition) => LastBatchOf(partition)?.NextOffset ?? 0;
+
+    public RecordBatchHeader? LastBatchOf(TopicPartition partition)
     {
-        var next = 0L;
+        RecordBatchHeader? last = null;
         foreach (var batch in RecordBatches.In(Partitions[partition].Records.Memory))
-            next = batch.Header.NextOffset;
-        return next;
+            last = batch.Header;
+        return last;
+    }
+
+    /// <summary>Whether offsets after <paramref name="start"/> have no record, as compaction leaves them.</summary>
+    public bool HasGaps(TopicPartition partition, long start)
+    {
+        foreach (var batch in RecordBatches.In(Partitions[partition].Records.Memory))
+        {
+            if (batch.Header.BaseOffset > start || batch.Header.RecordCount <= batch.Header.LastOffsetDelta)
+                return true;
+            start = batch.Header.NextOffset;
+        }
+        return false;
     }
 
     /// <summary>Lists the batches without transaction markers and aborted transactions.</summary>
@@ -47,7 +64,7 @@ internal sealed class FetchedBatches : IDisposable
 
 /// <summary>
 /// Fetches committed batches by offset. A consumer retains several megabytes of responses and decompressed records
-/// between polls, which is too much for each query of a client. This retains nothing.
+/// between polls, which is too much for each query of a client. This retains no records.
 /// </summary>
 internal sealed class BatchFetcher : IAsyncDisposable
 {
@@ -56,15 +73,32 @@ internal sealed class BatchFetcher : IAsyncDisposable
 
     private const int MaxWaitMs = 500;
     private const short LastVersionWithNames = 12;
+    private const short FirstVersionWithLastEpoch = 12;
 
     private readonly KafkaCluster _cluster;
 
+    /// <summary>With the leader epoch of the last fetched batch, a new leader reports a truncation.</summary>
+    private readonly ConcurrentDictionary<TopicPartition, RecordBatchHeader> _lastBatches = new();
+
     public BatchFetcher(ClientOptions options)
+        : this(new AdminClient(options))
     {
-        _cluster = new KafkaCluster(options);
-        _cluster.MetadataCache.AllowAutoTopicCreation = false;
-        Admin = new AdminClient(_cluster);
     }
+
+    /// <summary>Uses connections that stay open when the fetcher is disposed.</summary>
+    public BatchFetcher(KafkaCluster cluster)
+        : this(new AdminClient(cluster))
+    {
+    }
+
+    private BatchFetcher(AdminClient admin)
+    {
+        Admin = admin;
+        _cluster = admin.Cluster;
+        _cluster.MetadataCache.AllowAutoTopicCreation = false;
+    }
+
+    public IsolationLevel Isolation { get; init; } = IsolationLevel.ReadCommitted;
 
     /// <summary>Shares the connections and the credentials of the fetcher.</summary>
     public AdminClient Admin { get; }
@@ -77,43 +111,74 @@ internal sealed class BatchFetcher : IAsyncDisposable
     public async Task<FetchedBatches> FetchAsync(
         OrderedDictionary<TopicPartition, long> offsets, int partitionBytes, CancellationToken cancellation)
     {
-        var fetched = new FetchedBatches();
+        while (true)
+        {
+            var fetched = new FetchedBatches();
+            var results = await SendAsync(offsets, partitionBytes, fetched, cancellation);
+            if (fetched.Throttle == TimeSpan.Zero)
+            {
+                foreach (var (partition, offset) in offsets)
+                    Accept(fetched, partition, offset, results[partition].Error, results[partition].Data);
+                return fetched;
+            }
+            fetched.Dispose();
+            await Task.Delay(fetched.Throttle, _cluster.Options.TimeProvider, cancellation);
+        }
+    }
+
+    public ValueTask DisposeAsync() => Admin.DisposeAsync();
+
+    private Task<IReadOnlyDictionary<TopicPartition, (ErrorCode Error, FetchResponse.PartitionData Data)>> SendAsync(
+        OrderedDictionary<TopicPartition, long> offsets, int partitionBytes, FetchedBatches fetched,
+        CancellationToken cancellation)
+    {
         var requests = new LeaderRequests<FetchResponse.PartitionData>(_cluster);
-        var results = await requests.RunAsync([.. offsets.Keys], async (node, partitions, token) =>
+        return requests.RunAsync([.. offsets.Keys], async (node, partitions, token) =>
         {
             var connection = await _cluster.ConnectAsync(Destination.Node(node), ConnectionUse.Fetch, token);
-            var request = RequestFor(partitions, offsets, partitionBytes);
+            var sendsEpochs = connection.Versions.SupportsFrom(ApiKey.Fetch, FirstVersionWithLastEpoch);
+            var request = RequestFor(partitions, offsets, partitionBytes, sendsEpochs);
             var pooled = await connection.SendPooledAsync(request, new(MaxVersion: LastVersionWithNames), token);
             fetched.Buffers.Enqueue(pooled);
             KafkaException.ThrowIfError(pooled.Response.ErrorCode, $"fetch from broker {node}");
             var found = FetchExchange.ByPartition(pooled.Response, _cluster.Metadata);
-            // A broker responds to a throttled fetch without partitions.
+            // Throttling is no error, because it can last longer than the timeout of the retries.
+            var isThrottled = found.Count == 0 && pooled.Response.ThrottleTimeMs > 0;
+            if (isThrottled)
+                fetched.Throttle = TimeSpan.FromMilliseconds(pooled.Response.ThrottleTimeMs);
+            var missing = isThrottled ? ErrorCode.None : ErrorCode.OffsetNotAvailable;
             foreach (var partition in partitions)
-                found.TryAdd(partition, new() { ErrorCode = ErrorCode.OffsetNotAvailable });
+                found.TryAdd(partition, new() { ErrorCode = missing });
             return found.ToDictionary(static data => data.Key, static data => (data.Value.ErrorCode, data.Value));
         }, cancellation);
-        foreach (var (partition, offset) in offsets)
-        {
-            var (error, data) = results[partition];
-            if (error == ErrorCode.OffsetOutOfRange)
-            {
-                throw new StreamsException($"The records of {partition} at offset {offset} were deleted before the "
-                    + "query read them, so its result would be incomplete. Run the query again.");
-            }
-            KafkaException.ThrowIfError(error, $"fetch from {partition}");
-            fetched.Partitions.Add(partition, data);
-        }
-        return fetched;
     }
 
-    public async ValueTask DisposeAsync()
+    private void Accept(
+        FetchedBatches fetched, TopicPartition partition, long offset, ErrorCode error,
+        FetchResponse.PartitionData data)
     {
-        await Admin.DisposeAsync();
-        await _cluster.DisposeAsync();
+        if (error == ErrorCode.OffsetOutOfRange)
+        {
+            throw new StreamsException($"The records of {partition} at offset {offset} were deleted before the "
+                + "query read them, so its result would be incomplete. Run the query again.");
+        }
+        KafkaException.ThrowIfError(error, $"fetch from {partition}");
+        if (data.DivergingEpoch is { EndOffset: >= 0 and var end })
+        {
+            throw new StreamsException($"{partition} was truncated to offset {end} or deleted while the query was "
+                + "reading it. Run the query again.");
+        }
+        fetched.Partitions.Add(partition, data);
+        if (fetched.LastBatchOf(partition) is { } last)
+            _lastBatches[partition] = last;
     }
+
+    private int LastEpochOf(TopicPartition partition, long offset) =>
+        _lastBatches.TryGetValue(partition, out var last) && offset <= last.NextOffset ? last.PartitionLeaderEpoch : -1;
 
     private FetchRequest RequestFor(
-        IEnumerable<TopicPartition> partitions, OrderedDictionary<TopicPartition, long> offsets, int partitionBytes)
+        IEnumerable<TopicPartition> partitions, OrderedDictionary<TopicPartition, long> offsets, int partitionBytes,
+        bool sendsEpochs)
     {
         var topics = partitions.OrderBy(offsets.IndexOf).GroupBy(
             static partition => partition.Topic,
@@ -122,6 +187,7 @@ internal sealed class BatchFetcher : IAsyncDisposable
                 Partition = partition.Partition,
                 CurrentLeaderEpoch = _cluster.Metadata.Partition(partition)?.LeaderEpoch ?? -1,
                 FetchOffset = offsets[partition],
+                LastFetchedEpoch = sendsEpochs ? LastEpochOf(partition, offsets[partition]) : -1,
                 PartitionMaxBytes = partitionBytes,
             },
             static (name, wanted) => new FetchRequest.FetchTopic { Topic = name, Partitions = [.. wanted] });
@@ -130,7 +196,7 @@ internal sealed class BatchFetcher : IAsyncDisposable
             MaxWaitMs = MaxWaitMs,
             MinBytes = 1,
             MaxBytes = MaxBytes,
-            IsolationLevel = (sbyte)IsolationLevel.ReadCommitted,
+            IsolationLevel = (sbyte)Isolation,
             Topics = [.. topics],
         };
     }

@@ -26,14 +26,16 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
     /// <summary>The index of the input that gets the next free memory.</summary>
     private int _next;
 
+    private LogTruncation? _checkedTruncation;
+
     public static ConsumerOptions ForMerging(ConsumerOptions options) =>
         options with { FetchMaxWaitMs = Math.Min(options.FetchMaxWaitMs, MergingFetchMaxWaitMs) };
 
-    public void Add(InputPartition input, long offset)
+    public void Add(InputPartition input, long offset, int leaderEpoch = -1)
     {
         _inputs.Add(input);
         _consumer.Assign(_inputs.Select(static assigned => assigned.Partition));
-        _consumer.Seek(input.Partition, offset);
+        _consumer.SeekInEpoch(input.Partition, offset, leaderEpoch);
     }
 
     public void Remove(InputPartition input)
@@ -49,16 +51,18 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
 
     public long LagOf(InputPartition input) => Math.Max(0, (_consumer.ReadableEnd(input.Partition) - NextOffsetOf(input)) ?? 0);
 
-    /// <exception cref="KafkaException">A partition cannot be read, or its topic was replaced.</exception>
+    /// <exception cref="KafkaException">A partition cannot be read, or was replaced or truncated.</exception>
     public async Task PollAsync(TimeSpan timeout, CancellationToken cancellation)
     {
         var hasDecoded = Decode();
         LimitFetches();
         await _consumer.ReceiveBatchesAsync(hasDecoded ? TimeSpan.Zero : timeout, cancellation);
         CheckTopicIds();
+        CheckTruncation();
         Decode();
         LimitFetches();
         _consumer.RequestBatches();
+        CheckTruncation();
         foreach (var input in _inputs)
         {
             if (_consumer.ReadableEnd(input.Partition) is { } end)
@@ -101,6 +105,8 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
             input.Add(new RawRecord(
                 record.TopicPartition, record.Offset, record.Timestamp, record.Key, record.Value, headers));
         }
+        if (records is [.., var last])
+            input.LastFetched = RecordFingerprint.Of(last.Offset, last.Timestamp, last.Key, last.Value);
         return !records.IsEmpty;
     }
 
@@ -127,6 +133,21 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
             var id = metadata.TopicId(input.Partition.Topic);
             if (input.TopicId != Uuid.Zero && id != Uuid.Zero && id != input.TopicId)
                 throw KafkaException.For(ErrorCode.InconsistentTopicId, $"reading {input.Partition}");
+        }
+    }
+
+    // After an unclean leader election, the consumer goes back to the offset at which the logs diverge.
+    private void CheckTruncation()
+    {
+        if (ReferenceEquals(_checkedTruncation, _consumer.LastTruncation))
+            return;
+        _checkedTruncation = _consumer.LastTruncation;
+        foreach (var input in _inputs.Where(input => input.LastFetched?.Offset >= _consumer.Position(input.Partition)))
+        {
+            // The next session finds out whether the lost records were committed.
+            if (input.FeedsState)
+                throw KafkaException.For(ErrorCode.OffsetOutOfRange, $"reading the truncated log {input.Partition}");
+            input.LastFetched = null;
         }
     }
 

@@ -1,4 +1,5 @@
 using Platform.Client.Consuming;
+using Platform.Streams.Records;
 using Platform.Streams.Topologies;
 
 namespace Platform.Streams.Runtime;
@@ -11,6 +12,12 @@ internal sealed record TaskFacts(
 /// <summary>Finds the input offsets that match a task's state, or fails with the cause. It performs no I/O.</summary>
 internal sealed class StartResolver
 {
+    private const string ToEarliest = "--to earliest";
+    private const string ToLatest = "--to latest";
+
+    /// <summary>Moves only the offsets that are outside of their logs, so no other partition is read twice.</summary>
+    private const string IntoRange = "--by 0";
+
     private readonly TopologyPlan _plan;
     private readonly StreamsOptions _options;
     private readonly TaskFacts _task;
@@ -19,7 +26,7 @@ internal sealed class StartResolver
     /// <summary>The positions in the metadata of the group's offsets and in the position topic.</summary>
     private readonly List<TaskPosition> _copies;
 
-    /// <summary>The newest copy that has input offsets.</summary>
+    /// <summary>The newest entries of the copies that have input offsets.</summary>
     private readonly TaskPosition? _last;
 
     /// <summary>Whether the topics come from a backup, which keeps their offsets but not their ids.</summary>
@@ -27,6 +34,12 @@ internal sealed class StartResolver
 
     /// <summary>Whether repeated or missing input would corrupt a store of this task or of a later one.</summary>
     private readonly bool _feedsState;
+
+    /// <summary>The inputs that have the expected record.</summary>
+    private readonly Dictionary<TopicPartition, FoundRecord> _confirmed = [];
+
+    /// <summary>The inputs that have another record in its place.</summary>
+    private readonly HashSet<TopicPartition> _diverged = [];
 
     public StartResolver(TopologyPlan plan, StreamsOptions options, TaskFacts task, Action<string> warn)
     {
@@ -37,7 +50,7 @@ internal sealed class StartResolver
         var key = PositionTopic.KeyOf(task.Subtopology, task.Partition);
         var logged = TaskPosition.Parse(task.History.Positions.GetValueOrDefault(key));
         _copies = [.. task.Inputs.Keys.Select(GroupCopyOf).Append(logged).OfType<TaskPosition>()];
-        _last = _copies.Where(static copy => copy.Version > 0).MaxBy(static copy => copy.Sequence);
+        _last = TaskPosition.Merge(_copies);
         _isRestored = task.PositionTopic is { } topic && logged?.IdOf(topic.Name) is { } id
             && id != topic.Id.ToString() && id == _last?.IdOf(topic.Name);
         _feedsState = plan.FeedsState(task.Subtopology);
@@ -51,6 +64,20 @@ internal sealed class StartResolver
     private bool NeedsAllInput =>
         _feedsState || _options.Origin is not null || _options.AutoOffsetReset == AutoOffsetReset.None;
 
+    public RecordFingerprint? ExpectedRecordOf(TopicPartition input) => _last?.FingerprintOf(input.Topic);
+
+    /// <summary>Takes the record that an input has at the offset of <see cref="ExpectedRecordOf"/>.</summary>
+    public void Compare(TopicPartition input, FoundRecord found)
+    {
+        // A restore puts a marker in the place of a last record that compaction had removed.
+        if (_isRestored && found.IsMarker)
+            return;
+        if (found.Fingerprint == ExpectedRecordOf(input))
+            _confirmed[input] = found;
+        else
+            _diverged.Add(input);
+    }
+
     /// <exception cref="StreamsException">The task's state and its input have no consistent point.</exception>
     public TaskStart Resolve()
     {
@@ -62,6 +89,7 @@ internal sealed class StartResolver
         return new(_task.Logs)
         {
             Inputs = _task.Inputs.Keys.ToDictionary(static input => input, OffsetOf),
+            Confirmed = _confirmed,
             Sequence = _last?.Sequence ?? 0,
             ExactPosition = isExact ? _last : null,
         };
@@ -90,18 +118,13 @@ internal sealed class StartResolver
         var log = _task.Logs[input];
         var reached = ReachedOffsetOf(input);
         var reset = ResetOffsetOf(input);
-        if (IsReplaced(input))
-            return reset ?? AfterLoss(input, $"The topic {input.Topic} was deleted and created again.");
+        // A topic that was restored by itself has a new id, but the same records.
+        if (IsReplaced(input) && !_confirmed.ContainsKey(input))
+            return reset ?? AfterLoss(input, $"The topic {input.Topic} was deleted and created again.", ToEarliest);
         if (reached is not { } offset)
             return WithoutPosition(input, reset);
-        if (offset > log.End)
-        {
-            var cause = $"{input} ends at offset {log.End}, but offset {offset} was reached.";
-            // The state has all the remaining records already, so no earlier offset is consistent.
-            if (_feedsState && reset != log.End)
-                throw Failure(cause);
-            return reset ?? AfterLoss(input, cause);
-        }
+        if (offset > log.End || _diverged.Contains(input))
+            return AfterTruncation(input, offset, reset);
         if (reset > offset || (reset < offset && !_feedsState))
         {
             _warn($"The group's offset of {input} was reset from {offset} to {reset}, so processing continues there.");
@@ -111,7 +134,21 @@ internal sealed class StartResolver
             _warn($"The reset of {input} to offset {reset} is ignored, because the state has reached offset {offset}.");
         if (offset >= log.Start)
             return offset;
-        return AfterLoss(input, $"Offsets {offset} to {log.Start - 1} of {input} were deleted before they were read.");
+        var gap = $"Offsets {offset} to {log.Start - 1} of {input} were deleted before they were read.";
+        return AfterLoss(input, gap, _task.History.GroupOffsets.ContainsKey(input) ? IntoRange : ToEarliest);
+    }
+
+    private long AfterTruncation(TopicPartition input, long offset, long? reset)
+    {
+        var log = _task.Logs[input];
+        // The state has the records before the truncation, so it cannot be at the start of the log.
+        if (reset is { } chosen && (!_feedsState || chosen > log.Start || chosen == log.End))
+            return chosen;
+        var cause = offset > log.End
+            ? $"{input} ends at offset {log.End}, but offset {offset} was reached."
+            : $"{input} was truncated or replaced: it has another record at offset {ExpectedRecordOf(input)?.Offset} "
+                + "than the one that was read.";
+        return AfterLoss(input, cause, ToLatest);
     }
 
     private long? ReachedOffsetOf(TopicPartition input) => GroupCopyOf(input) is { Version: 0 }
@@ -136,16 +173,33 @@ internal sealed class StartResolver
         if (_last is not null)
             return reset ?? FirstOffsetOf(input);
         // An operator may know the position, but a store that has rows cannot be at the start of its input.
-        if (reset > 0 || (reset is not null && !HasState))
+        if (reset > 0 || (reset is not null && (!HasState || log.End == 0)))
             return reset.Value;
         var first = FirstOffsetOf(input);
         var mayHaveRead = IsInternal(input) || log.End > (_options.Origin?.Offsets.GetValueOrDefault(input) ?? 0);
         if ((HasState && (mayHaveRead || _copies.Count == 0)) || (mayHaveRead && HasLostFirstCommit(input)))
-        {
-            throw Failure($"The position in {input} is lost: the group {_plan.ApplicationId} has no valid offset, "
-                + $"and the topic {PositionTopic.NameOf(_plan.ApplicationId)} has no record of it.");
-        }
+            return AfterLostPosition(input);
         return first;
+    }
+
+    private long AfterLostPosition(TopicPartition input)
+    {
+        var cause = $"The position in {input} is lost: the group {_plan.ApplicationId} has no valid offset, "
+            + $"and the topic {PositionTopic.NameOf(_plan.ApplicationId)} has no record of it.";
+        // Offsets were the only copy before an upgrade. If a query has lost its position topic, its stores may be lost
+        // too. In an application, the task before a repartition topic cannot notice the loss, and repeats its input.
+        var mayHaveExpired = _options.Origin is { } origin ? origin.PositionTopicId is null : !IsInternal(input);
+        if (!mayHaveExpired && _feedsState)
+            throw Failure(cause);
+        // The offsets of a quiet topic expire together with its records, and nothing can be repeated then.
+        var log = _task.Logs[input];
+        if (mayHaveExpired && log.Start == log.End && (HasState || (log.End > 0 && !Changelogs.Any())))
+        {
+            _warn($"{cause} The partition is empty, so processing continues at its end.");
+            return log.End;
+        }
+        var topics = _plan.Subtopologies.SelectMany(static part => part.Sources).Select(static source => source.Name);
+        throw Failure($"{cause} {ResetAdvice(topics, ToLatest)}");
     }
 
     // A task commits before its first record. So only the original position topic proves that a task has never run.
@@ -169,18 +223,28 @@ internal sealed class StartResolver
         };
     }
 
-    private long AfterLoss(TopicPartition input, string cause)
+    private long AfterLoss(TopicPartition input, string cause, string target)
     {
         if (IsInternal(input))
             throw Failure(cause);
         if (NeedsAllInput)
-        {
-            var repeats = _feedsState ? "" : ", which also reads its other partitions again";
-            throw Failure($"{cause} To continue with the records that the topic has now, run 'platform groups "
-                + $"reset-offsets {_plan.ApplicationId} --topic {input.Topic} --to earliest'{repeats}.");
-        }
+            throw Failure($"{cause} {ResetAdvice([input.Topic], target)}");
         _warn($"{cause} Processing continues at the log start offset.");
         return _task.Logs[input].Start;
+    }
+
+    private string ResetAdvice(IEnumerable<string> topics, string target)
+    {
+        var goal = target switch
+        {
+            ToLatest => "skip all records that are unread now",
+            ToEarliest when !_feedsState => "read all partitions of the topic from their start",
+            _ => "continue with the records that the topic has now",
+        };
+        var commands = topics.Select(topic =>
+            $"'platform groups reset-offsets {_plan.ApplicationId} --topic {topic} {target}'");
+        return $"To {(_feedsState ? "keep the state and " : "")}{goal}, {_options.Advice.Stop}, "
+            + $"run {string.Join(" and ", commands)}, and {_options.Advice.Start}.";
     }
 
     private TaskPosition? GroupCopyOf(TopicPartition input) =>

@@ -91,6 +91,8 @@ internal sealed class StreamTask
         {
             IsFetchedToEnd = input.Value >= Start.Logs[input.Key].End,
             TopicId = Uuid.Parse(Start.Logs[input.Key].TopicId),
+            FeedsState = _app.Plan.FeedsState(Subtopology),
+            LastFetched = Start.Confirmed.GetValueOrDefault(input.Key)?.Fingerprint,
             Observer = ObserverOf(input.Key),
         })];
         if (Inputs.Length > 0)
@@ -106,7 +108,10 @@ internal sealed class StreamTask
         foreach (var changelog in Changelogs)
             position.SetChangelogOffset(changelog.Partition.Topic, changelog.WrittenUpTo);
         foreach (var input in Inputs)
+        {
             position.SetInputOffset(input.Partition.Topic, offsetOf(input));
+            position.SetFingerprint(input.Partition.Topic, input.Fingerprint);
+        }
         // A changelog has only one writer, so its offset alone exposes a deletion.
         foreach (var partition in Start!.Logs.Keys.Except(Changelogs.Select(static changelog => changelog.Partition)))
             position.SetId(partition.Topic, Start.Logs[partition].TopicId);

@@ -77,11 +77,11 @@ internal sealed class TaskCommitter(AppRuntime app, TaskEnvironment environment,
         var records = new List<ProducerRecord>();
         foreach (var (task, position) in positions)
         {
-            var text = position.ToString();
+            var metadata = position.ToMetadata(task.Inputs.Select(static input => input.Partition.Topic));
             foreach (var input in task.Inputs)
-                offsets[input.Partition] = new(OffsetOf(input), Metadata: text);
+                offsets[input.Partition] = new(OffsetOf(input), Metadata: metadata[input.Partition.Topic]);
             if (app.PositionTopic is { } topic)
-                records.Add(topic.RecordOf(PositionTopic.KeyOf(task.Subtopology, task.Id.Partition), text));
+                records.Add(topic.RecordOf(PositionTopic.KeyOf(task.Subtopology, task.Id.Partition), $"{position}"));
         }
         await writer.CommitAsync(offsets, records, member, cancellation);
         foreach (var (task, position) in positions)

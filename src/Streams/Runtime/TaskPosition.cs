@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
+using Platform.Streams.Records;
 
 namespace Platform.Streams.Runtime;
 
@@ -20,9 +21,13 @@ internal sealed class TaskPosition
     private const string Prefix = "changelogs:";
     private const string OffsetPrefix = "at.";
     private const string IdPrefix = "id.";
+    private const string RecordPrefix = "record.";
     private const string VersionName = "version";
     private const string SequenceName = "sequence";
     private const string TransactionalName = "transactional";
+
+    /// <summary>The default of the broker config <c>offset.metadata.max.bytes</c>.</summary>
+    private const int MaxMetadataBytes = 4_096;
 
     private readonly Dictionary<string, string> _entries = [];
 
@@ -59,6 +64,28 @@ internal sealed class TaskPosition
         return position;
     }
 
+    /// <summary>Takes each entry from the newest copy that has it. Returns null if no copy has input offsets.</summary>
+    public static TaskPosition? Merge(IEnumerable<TaskPosition> copies)
+    {
+        var merged = new TaskPosition();
+        foreach (var copy in copies.Where(static copy => copy.Version > 0).OrderBy(static copy => copy.Sequence))
+        {
+            foreach (var (name, value) in copy._entries)
+                merged._entries[name] = value;
+        }
+        return merged.Version > 0 ? merged : null;
+    }
+
+    /// <summary>A record next to the input offset, if the task has fetched any.</summary>
+    public RecordFingerprint? FingerprintOf(string topic)
+    {
+        if (_entries.GetValueOrDefault(RecordPrefix + HashOf(topic))?.Split('/') is [var first, var second]
+            && long.TryParse(first, CultureInfo.InvariantCulture, out var offset)
+            && uint.TryParse(second, CultureInfo.InvariantCulture, out var hash))
+            return new(offset, hash);
+        return null;
+    }
+
     public long? InputOffsetOf(string topic) => NumberOf(OffsetPrefix + HashOf(topic));
 
     public long ChangelogOffsetOf(string topic) => NumberOf(HashOf(topic)) ?? 0;
@@ -71,10 +98,30 @@ internal sealed class TaskPosition
 
     public void SetId(string topic, string id) => _entries[IdPrefix + HashOf(topic)] = id;
 
-    public override string ToString() =>
-        Prefix + string.Join(',', _entries.Select(static entry => $"{entry.Key}={entry.Value}"));
+    /// <summary>Null is stored too, so that the fingerprint of an older copy does not apply.</summary>
+    public void SetFingerprint(string topic, RecordFingerprint? record) =>
+        _entries[RecordPrefix + HashOf(topic)] = record is (var offset, var hash) ? $"{offset}/{hash}" : "";
+
+    /// <summary>The metadata of each input's offset. It omits the other inputs if a broker would reject it.</summary>
+    public Dictionary<string, string> ToMetadata(IEnumerable<string> inputs)
+    {
+        var text = ToString();
+        if (text.Length <= MaxMetadataBytes)
+            return inputs.ToDictionary(static topic => topic, _ => text);
+        var owned = inputs.ToDictionary(static topic => topic, NamesOf);
+        var shared = _entries.Keys.Except(owned.Values.SelectMany(static names => names)).ToList();
+        return owned.ToDictionary(static input => input.Key, input => TextOf(shared.Concat(input.Value)));
+    }
+
+    public override string ToString() => TextOf(_entries.Keys);
+
+    private static string[] NamesOf(string input) =>
+        [OffsetPrefix + HashOf(input), IdPrefix + HashOf(input), RecordPrefix + HashOf(input)];
 
     private static string HashOf(string topic) => $"{Crc32.HashToUInt32(Encoding.UTF8.GetBytes(topic)):x8}";
+
+    private string TextOf(IEnumerable<string> names) =>
+        Prefix + string.Join(',', names.Select(name => $"{name}={_entries[name]}"));
 
     private long? NumberOf(string name) =>
         long.TryParse(_entries.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number) ? number : null;

@@ -9,6 +9,9 @@ internal sealed record TaskStart(Dictionary<TopicPartition, LogRange> Logs)
     /// <summary>The first offset to process in each input partition. Empty for a standby task.</summary>
     public Dictionary<TopicPartition, long> Inputs { get; init; } = [];
 
+    /// <summary>The records that the last commit names and that the inputs still have.</summary>
+    public Dictionary<TopicPartition, FoundRecord> Confirmed { get; init; } = [];
+
     /// <summary>The sequence number of the last commit.</summary>
     public long Sequence { get; init; }
 
@@ -29,8 +32,21 @@ internal sealed record TaskStart(Dictionary<TopicPartition, LogRange> Logs)
             .Select(static sink => new TopicPartition(sink.Name, 0));
         var logs = await LogRange.ReadAsync(app.Admin, [.. changelogs.Union(inputs.Keys).Union(sinks)], cancellation);
         var facts = new TaskFacts(task.Subtopology, task.Id.Partition, inputs, logs, commits, app.PositionTopic);
-        return new StartResolver(app.Plan, app.Options, facts, app.Warn).Resolve();
+        var resolver = new StartResolver(app.Plan, app.Options, facts, app.Warn);
+        foreach (var input in inputs.Keys)
+        {
+            if (resolver.ExpectedRecordOf(input) is { } expected
+                && await app.Records.FindAsync(input, logs[input], expected.Offset, cancellation) is { } found)
+                resolver.Compare(input, found);
+        }
+        return resolver.Resolve();
     }
+
+    /// <summary>The leader epoch at the first offset, with which a consumer detects a truncation, or -1.</summary>
+    public int LeaderEpochOf(TopicPartition input) =>
+        Confirmed.TryGetValue(input, out var record) && record.Fingerprint.Offset >= Inputs[input] - 1
+            ? record.LeaderEpoch
+            : -1;
 
     // Merged topics may have different partition counts, and a stateless application gets new tasks when a topic grows.
     private static async Task<Dictionary<TopicPartition, TopicUse>> InputsOfAsync(AppRuntime app, StreamTask task, CancellationToken cancellation)

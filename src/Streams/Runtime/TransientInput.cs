@@ -54,7 +54,6 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
     private const int MaxPartitionBytes = 3 << 20;
     private const int PartitionFetchBytes = 256 << 10;
     private const int OverdraftTurnMs = 1_000;
-    private const int HeaderOverheadBytes = 96;
 
     private readonly List<PartitionBuffer> _buffers = [];
     private readonly Dictionary<int, Fetch> _fetchesByBroker = [];
@@ -84,7 +83,7 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
     public RawRecord Take(PartitionBuffer buffer)
     {
         var record = buffer.Records.Dequeue();
-        Count(buffer, -SizeOf(record));
+        Count(buffer, -record.Size);
         if (buffer.Records.Count == 0)
             buffer.Records.TrimExcess();
         return record;
@@ -135,14 +134,6 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
         await _closing.CancelAsync();
         await Fetcher.DisposeAsync();
         _closing.Dispose();
-    }
-
-    private static long SizeOf(in RawRecord record)
-    {
-        long bytes = record.Size;
-        foreach (var header in record.Headers.Span)
-            bytes += HeaderOverheadBytes + header.Key.Length + (header.Value?.Length ?? 0);
-        return bytes;
     }
 
     private static ReadOnlyMemory<byte>? Copy(ReadOnlyMemory<byte>? bytes)
@@ -235,7 +226,7 @@ internal sealed class TransientInput(ClientOptions client, BufferBudget budget, 
             var record = Copy(buffer.Partition, records.Current);
             buffer.Records.Enqueue(record);
             buffer.Position++;
-            Count(buffer, SizeOf(record));
+            Count(buffer, record.Size);
         }
         return true;
     }

@@ -180,7 +180,7 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
                 continue;
             _running.Add(task);
             foreach (var input in task.Inputs)
-                _fetcher.Add(input, task.Start!.Inputs[input.Partition]);
+                _fetcher.Add(input, task.Start!.Inputs[input.Partition], task.Start.LeaderEpochOf(input.Partition));
         }
         IsRunning = _membership.HasJoined && _running.Count == _tasks.Values.Count(static task => task.IsActive);
         return hasApplied;

@@ -8,4 +8,9 @@ internal sealed record ErrorAdvice(string Rebuild, string MissingSink)
     public static ErrorAdvice ForApplications { get; } = new(
         "To rebuild the state from the input, call StreamApp.ResetAsync or use a new application id.",
         "Create it, and start the application again.");
+
+    /// <summary>The step that empties the group, so that its offsets can be reset.</summary>
+    public string Stop { get; init; } = "stop all instances";
+
+    public string Start { get; init; } = "start them again";
 }

@@ -35,6 +35,17 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
     /// <summary>The id of the topic to which the offsets refer, or zero to follow a topic that is replaced.</summary>
     public Uuid TopicId { get; init; }
 
+    /// <summary>Whether the records reach a store, which cannot forget those that the log loses.</summary>
+    public bool FeedsState { get; init; }
+
+    /// <summary>The last record that was fetched, also by an earlier instance of the task.</summary>
+    public RecordFingerprint? LastFetched { get; set; }
+
+    /// <summary>The next record, or else the last one. Neither costs anything for each processed record.</summary>
+    public RecordFingerprint? Fingerprint => _records.TryPeek(out var head)
+        ? RecordFingerprint.Of(head.Offset, head.Timestamp, head.Key, head.Value)
+        : LastFetched;
+
     /// <summary>The timestamp of the first record. It is -1 for a record that will be skipped.</summary>
     public long HeadTimestamp => _headTimestamp ??= Load(_records.Peek());
 

@@ -65,6 +65,7 @@ internal sealed class BankPipeline(PipelineServers servers, Bank bank) : IDispos
         ["insert.mode"] = "upsert",
         ["pk.mode"] = "record_key",
         ["pk.fields"] = "id",
+        ["delete.enabled"] = "true",
         ["errors.tolerance"] = "all",
     });
 

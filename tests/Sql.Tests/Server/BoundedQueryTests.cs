@@ -63,6 +63,8 @@ public sealed class BoundedQueryTests(DevFixture dev) : ClientQueryTest(dev)
         Assert.Equal("[15]", answer.Text);
         Assert.Contains("Skipped records: 2. Failed expressions: 1.", answer.Warnings);
         Assert.Contains("Skipped records: 2.", (string?)answer.All("finalMessage").Single());
+        var (_, lines) = await Api.SubscribeAsync("SELECT SUM(n) FROM dirty;");
+        Assert.StartsWith("[3]\n{\"warning\":\"Query Completed. Skipped records: 2.", await lines.ReadToEndAsync());
 
         Api.Properties["ksql.fail.on.deserialization.error"] = "true";
         await AssertFailsWithoutRowsAsync("offset 1 of dirty-0", "SELECT SUM(n) FROM dirty;");

@@ -52,6 +52,39 @@ public sealed class QueryFailureTests(DevFixture dev) : IClassFixture<DevFixture
     }
 
     [Fact]
+    public async Task A_query_is_in_ERROR_while_the_registry_rejects_its_password_and_skips_nothing()
+    {
+        const string Stream = "CREATE STREAM coded (n INT) WITH (KAFKA_TOPIC='coded', FORMAT='AVRO', PARTITIONS=1);";
+        using var http = new HttpClient { BaseAddress = new Uri(dev.Process.AddressOf("registry")) };
+        using var registry = new RecordingServer { Respond = Forward };
+        await using var server = await TestCommand.Platform(
+            "sql-server", "-b", dev.BootstrapServers, "--sql-port", "0", "--sql-state-dir", dev.PathOf("denied"),
+            "--ksql-service-id", "denied_", "--schema-registry-url", registry.Url).StartServerAsync();
+        using var api = new SqlApi(server.AddressOf("ready"));
+        await api.RunAsync($"{Stream} CREATE STREAM decoded WITH (FORMAT='JSON') AS SELECT * FROM coded;");
+
+        registry.Respond = static _ => (401, """{"error_code":401,"message":"Unauthorized"}""");
+        // The server has not cached this schema.
+        await _api.RunAsync($"{Stream.Replace("n INT", "n INT, m INT")} INSERT INTO coded VALUES (1, 2);");
+
+        await Eventually.EqualAsync("ERROR", StateAsync);
+        registry.Respond = Forward;
+        await Eventually.EqualAsync("RUNNING", StateAsync);
+        await Eventually.EqualAsync("[1]", () => api.RowsAsync("SELECT * FROM decoded;"));
+
+        async Task<string> StateAsync() => (string)(await api.RunAsync("SHOW QUERIES;"))[0]!["queries"]![0]!["state"]!;
+
+        (int, string) Forward(RecordingServer.Request request)
+        {
+            using var message = new HttpRequestMessage(new(request.Method), request.Path);
+            message.Content = new StringContent(request.Body, null, "application/json");
+            using var response = http.Send(message);
+            using var body = new StreamReader(response.Content.ReadAsStream());
+            return ((int)response.StatusCode, body.ReadToEnd());
+        }
+    }
+
+    [Fact]
     public async Task A_deleted_source_topic_is_reported_before_a_query_starts()
     {
         await _api.RunAsync(SqlApi.Stream("vanished"));

@@ -94,6 +94,46 @@ public sealed class PositionTests(StreamsBroker broker) : IClassFixture<StreamsB
         Assert.Contains("newer than the last known input position", await Start().FailureAsync());
     }
 
+    [Fact]
+    public async Task Retention_of_the_marker_after_the_last_record_is_not_a_gap()
+    {
+        await using var producer = new KafkaProducer(
+            ProducerOptions.From(_deployment.Options.Client) with { TransactionalId = _deployment.Id });
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        await producer.SendAsync(new ProducerRecord(_input.Topic, "0"u8.ToArray(), "0"u8.ToArray()));
+        await producer.CommitTransactionAsync();
+        var instance = Start();
+        await _deployment.CountsAsync(_output, keys: 1, count: 3);
+        await instance.StopAsync();
+
+        await _deployment.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [_input] = 4 });
+
+        await AssertCountsUpToAsync(3);
+    }
+
+    [Fact]
+    public async Task The_position_of_a_task_with_many_inputs_fits_into_the_metadata_of_its_offsets()
+    {
+        await using var wide = new Deployment(broker.BootstrapServers);
+        var inputs = await Task.WhenAll(Enumerable.Range(0, 100).Select(n => wide.CreateTopicAsync($"{n}", 1)));
+        var output = await wide.CreateTopicAsync("out", partitions: 1);
+        var topology = new Topology(wide.Id);
+        inputs.Select(input => topology.Stream<string, string>(input)).Aggregate((all, one) => all.Merge(one))
+            .To(output);
+
+        foreach (var key in (string[])["first", "second"])
+        {
+            await wide.ProduceAsync(inputs[50], [(key, "", null)]);
+            var instance = wide.Start(topology);
+            await wide.ReadUntilAsync<string>(output, records => records.Contains((key, "")));
+            await instance.StopAsync();
+            await DeleteTopicAsync($"{wide.Id}-task-positions-changelog");
+        }
+
+        Assert.Equal(2, await wide.RecordsInAsync(output));
+    }
+
     private Deployment.Instance Start() => _deployment.Start(
         _topology, _deployment.Options with { ProcessingGuarantee = ProcessingGuarantee.ExactlyOnce, CacheBytes = 0 });
 

@@ -66,7 +66,7 @@ internal static class CatalogStatements
         {
             QueryAction.Terminate => new($"Terminated {subject}.") { Change = new() { TerminatedQueries = ids } },
             QueryAction.Pause => new($"Paused {subject}.") { Change = new() { PausedQueries = ids } },
-            QueryAction.Rebuild => Rebuild(queries.Single()),
+            QueryAction.Rebuild => Rebuild(queries.Single(), catalog),
             _ => new($"Resumed {subject}.") { Change = new() { ResumedQueries = ids } },
         };
         return plan with
@@ -82,8 +82,22 @@ internal static class CatalogStatements
             throw new SqlException($"The {source} is not a {kind.ToString().ToLowerInvariant()}. Use {verb} {source.Kind.ToString().ToUpperInvariant()}.");
     }
 
-    private static StatementPlan Rebuild(QueryDefinition query) =>
-        new($"The query {query.Id} reads its input again with empty state, and writes its results again.")
+    private static StatementPlan Rebuild(QueryDefinition query, SqlCatalog catalog)
+    {
+        bool IsSinkAsStream(SourceDefinition source) =>
+            source.Kind == SourceKind.Stream && source.Topic == query.Sink.Topic;
+
+        var readers = catalog.Queries.Values.Where(other => other.Sources.Any(IsSinkAsStream)).ToList();
+        if (readers.Count > 0 && query.Kind != QueryKind.SourceTable)
+        {
+            throw new SqlException($"The query {query.Id} cannot be rebuilt, because these queries would process its "
+                + $"results twice: {string.Join(", ", readers.Select(reader => reader.Id))}. To continue with new "
+                + $"records and empty state, terminate {query.Id} and create it again. To compute all results again, "
+                + $"drop those queries and the {query.Sink} with DELETE TOPIC, and create them again.");
+        }
+        var repeats = IsSinkAsStream(query.Sink) ? $" The {query.Sink} then has its earlier records twice." : "";
+        var effect = $"The query {query.Id} reads its input again with empty state, and writes its results again.";
+        return new(effect + repeats)
         {
             Change = new()
             {
@@ -91,6 +105,7 @@ internal static class CatalogStatements
                 Query = query with { IsPaused = false, PlanVersion = QueryDefinition.CurrentPlanVersion },
             },
         };
+    }
 
     private static QueryDefinition FindQuery(string id, SqlCatalog catalog) =>
         catalog.Queries.Values.FirstOrDefault(query => query.Id.Equals(id, StringComparison.OrdinalIgnoreCase))
