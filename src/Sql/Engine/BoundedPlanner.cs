@@ -75,7 +75,7 @@ internal sealed class BoundedPlanner(SqlEngine engine, SqlSession session, Query
         {
             return new BoundedQuery(query, source.Definition, session.Settings, log, _memory, _now);
         }
-        catch (SqlException error) when (source is { IsInferred: true, Definition.ValueFormat.Name: "JSON" or "KAFKA" })
+        catch (SqlException error) when (SampledFields.MayLackField(query, source))
         {
             var origin = $"The columns come from a sample of the topic, which can miss some. {SampledFields.Advice}";
             throw new SqlException($"{error.Reason} {origin}", error.Position, error);

@@ -36,6 +36,8 @@ internal sealed class QueryDeployer(EngineServices services, QueryDefinition que
     public async Task<QueryDeployment> DeployAsync(
         long sequence, QueryDeployment? previous, CancellationToken cancellation)
     {
+        if (previous is not null)
+            await RequireSinkAsync(cancellation);
         var startsAtEnd = _settings[SqlSettings.AutoOffsetReset] == "latest";
         var offsets = new Dictionary<string, long[]>();
         var ids = new Dictionary<string, string>();
@@ -59,6 +61,14 @@ internal sealed class QueryDeployer(EngineServices services, QueryDefinition que
             Layout = StateLayout.Of(QueryCompiler.Compile(query, application, services.Registry, static _ => { })),
             PositionTopicId = (await CreatePositionTopicAsync(application, cancellation))?.Id.ToString(),
         };
+    }
+
+    // A query that cannot write must not give up its state.
+    private async Task RequireSinkAsync(CancellationToken cancellation)
+    {
+        var sink = (await services.Admin.DescribeTopicsAsync([query.Sink.Topic], cancellation))[0];
+        if (sink.Error == ErrorCode.UnknownTopicOrPartition)
+            throw new SqlException($"The query {query.Id} cannot be rebuilt. Create its topic '{sink.Name}' first.");
     }
 
     // Not every consumer accepts tombstones, so a table keeps its rows if the query writes each key again anyway.

@@ -17,6 +17,20 @@ internal sealed class QueryDescriptions(SqlEngine engine, ServiceState state, Sq
     /// <summary>For each server, the statuses of its queries by their ids, or null if it did not respond. The servers are asked once.</summary>
     private Dictionary<string, Dictionary<string, QueryStatus>?>? _statusesByServer;
 
+    /// <summary>Returns a warning if a query that writes to the topic is not running.</summary>
+    public async Task<string?> WhyStaleAsync(string topic, CancellationToken cancellation)
+    {
+        foreach (var query in state.Catalog.Queries.Values)
+        {
+            if (query.Kind == QueryKind.SourceTable || query.Sink.Topic != topic)
+                continue;
+            var states = (await StatusesOfAsync(query, cancellation)).Values.Select(static status => status.State);
+            if (states.FirstOrDefault(static one => one is QueryStatus.Error or QueryStatus.Paused) is { } stopped)
+                return $"The result may be stale, because the query {query.Id} is in the state {stopped}.";
+        }
+        return null;
+    }
+
     public async Task<JsonObject> ListAsync(bool isExtended, CancellationToken cancellation)
     {
         if (isExtended)

@@ -55,6 +55,8 @@ internal sealed class SelectRunner(SqlEngine engine, SqlSession session)
         return await RunUntilClosedAsync(select, [planner.Topic], mustComplete: true, async closing =>
         {
             var plan = await planner.PlanAsync(new(_notices.OnError), closing);
+            var queries = new QueryDescriptions(engine, engine.Commands.State, session);
+            _notices.Warn(await queries.WhyStaleAsync(planner.Topic, closing));
             using var run = new BoundedRun(engine.Services, plan, _notices);
             return await run.RunAsync(planner.Fetcher, sink, closing);
         }, cancellation);

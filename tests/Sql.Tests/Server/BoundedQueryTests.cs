@@ -97,6 +97,7 @@ public sealed class BoundedQueryTests(DevFixture dev) : ClientQueryTest(dev)
         Api.Properties["sql.query.sample.records"] = "20";
 
         Assert.Contains("sample", (await Api.ErrorOfAsync("SELECT SUM(rare) FROM uneven;", "/query")).Message);
+        Assert.DoesNotContain("sample", (await Api.ErrorOfAsync("SELECT v FROM uneven ORDER BY 2;", "/query")).Message);
         Assert.Contains("`rare`", (await AskAsync("SELECT * FROM uneven;")).Warnings);
         Assert.Contains("compared as text", (await AskAsync("SELECT MAX(v) FROM uneven;")).Warnings);
         await AssertRowsAsync("[62,60,120]", "SELECT SUM(CAST(v AS INT)), SUM(`e`), SUM(`E`) FROM uneven;");

@@ -54,14 +54,15 @@ public sealed class QueryFailureTests(DevFixture dev) : IClassFixture<DevFixture
     [Fact]
     public async Task A_query_is_in_ERROR_while_the_registry_rejects_its_password_and_skips_nothing()
     {
-        const string Stream = "CREATE STREAM coded (n INT) WITH (KAFKA_TOPIC='coded', FORMAT='AVRO', PARTITIONS=1);";
+        const string Stream =
+            "CREATE STREAM coded (n INT) WITH (KAFKA_TOPIC='coded', VALUE_FORMAT='AVRO', PARTITIONS=1);";
         using var http = new HttpClient { BaseAddress = new Uri(dev.Process.AddressOf("registry")) };
         using var registry = new RecordingServer { Respond = Forward };
         await using var server = await TestCommand.Platform(
             "sql-server", "-b", dev.BootstrapServers, "--sql-port", "0", "--sql-state-dir", dev.PathOf("denied"),
             "--ksql-service-id", "denied_", "--schema-registry-url", registry.Url).StartServerAsync();
         using var api = new SqlApi(server.AddressOf("ready"));
-        await api.RunAsync($"{Stream} CREATE STREAM decoded WITH (FORMAT='JSON') AS SELECT * FROM coded;");
+        await api.RunAsync($"{Stream} CREATE STREAM decoded WITH (VALUE_FORMAT='JSON') AS SELECT * FROM coded;");
 
         registry.Respond = static _ => (401, """{"error_code":401,"message":"Unauthorized"}""");
         // The server has not cached this schema.

@@ -14,7 +14,7 @@ public sealed class QueryRepairTests(DevFixture dev) : ClientQueryTest(dev)
     {
         await CreateStreamAsync("aging", partitions: 1, 1, 2, 2);
         var id = await StartAsync("CREATE TABLE ages AS SELECT n, COUNT(*) AS c FROM aging GROUP BY n;");
-        await StartAsync("CREATE TABLE age_sum AS SELECT n > 0 AS k, SUM(c) FROM ages GROUP BY n > 0;");
+        await StartAsync("CREATE TABLE age_sum AS SELECT (n > 0) AS k, SUM(c) FROM ages GROUP BY (n > 0);");
         await Eventually.EqualAsync("[true,3]", () => Api.RowsAsync("SELECT * FROM age_sum;"));
         Assert.DoesNotContain("tombstones", (await Api.RunAsync($"REBUILD {id};")).ToJsonString());
         await DeleteRecordsAsync("aging", before: 1);
@@ -49,6 +49,7 @@ public sealed class QueryRepairTests(DevFixture dev) : ClientQueryTest(dev)
         await DeleteRecordsAsync("gapped", before: 2);
         await Api.RunAsync($"RESUME {id};");
         await Eventually.EqualAsync("ERROR", async () => (string)(await ExplainAsync(id))["state"]!);
+        Assert.Contains($"{id} is in the state ERROR", (await AskAsync("SELECT SUM(n) FROM gapped_copy;")).Warnings);
         var failed = await ExplainAsync(id);
         await Eventually.EqualAsync(1, async () => (int)(await ExplainAsync(id))["metrics"]!["lag"]!);
 

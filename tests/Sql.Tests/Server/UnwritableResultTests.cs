@@ -143,6 +143,7 @@ public sealed class UnwritableResultTests(DevFixture dev) : IClassFixture<DevFix
         var failure = await FailureAsync(id);
         Assert.StartsWith("The sink topic SUMS does not exist.", failure);
         Assert.Contains("DROP TABLE `SUMS`", failure);
+        Assert.Contains("Create its topic", (await _api.ErrorOfAsync($"REBUILD {id};")).Message);
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, (await _admin.DescribeTopicsAsync(["SUMS"]))[0].Error);
         await CreateTopicAsync("SUMS", new() { ["cleanup.policy"] = "compact" });
         await _api.RunAsync($"PAUSE {id};");

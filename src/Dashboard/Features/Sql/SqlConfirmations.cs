@@ -20,6 +20,11 @@ internal static class SqlConfirmations
     {
         DropSource drop => await ForDropAsync(drop, commands, cancellation),
         ControlQuery { Action: QueryAction.Terminate } terminate => await ForTerminateAsync(terminate.QueryId, commands, cancellation),
+        ControlQuery { Action: QueryAction.Rebuild, QueryId: { } id } => new Confirmation("Rebuild query", id, Later)
+        {
+            Losses = _ => [LossOf(id)],
+            Warning = "The query writes its results again, from only those records that its input still has.",
+        },
         _ => null,
     };
 

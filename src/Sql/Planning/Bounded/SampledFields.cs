@@ -1,6 +1,7 @@
 using Platform.Sql.Catalog;
 using Platform.Sql.Formats;
 using Platform.Sql.Planning.Queries;
+using Platform.Sql.Planning.Rows;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
 
@@ -37,14 +38,35 @@ internal static class SampledFields
         }
     }
 
+    /// <summary>Whether the query names a column or a field that a larger sample could find.</summary>
+    public static bool MayLackField(Query query, ScanSource source)
+    {
+        if (source is not { IsInferred: true, Definition.ValueFormat.Name: "JSON" or "KAFKA" })
+            return false;
+        HashSet<string?> known =
+        [
+            PseudoColumns.RowTime, PseudoColumns.RowPartition, PseudoColumns.RowOffset,
+            .. source.Definition.Columns.Select(static column => column.Name),
+            .. query.Select.OfType<SelectExpression>().Select(static item => item.Alias),
+        ];
+        return ExpressionsOf(query).SelectMany(ExpressionTree.Descendants).Any(node => node switch
+        {
+            ColumnReference column => !known.Contains(column.Name),
+            FieldAccess => source.Sample is { } sample && ShapeOf(node, sample) is null,
+            _ => false,
+        });
+    }
+
+    private static IEnumerable<Expression> ExpressionsOf(Query query) =>
+        ClauseRules.ExpressionsOf(query).Concat(query.GroupBy).Append(query.Where).OfType<Expression>();
+
     private static string Excerpt(string name) => Identifiers.Quote(DataMismatchException.Excerpt(name));
 
     private static IEnumerable<JsonShape> UsedBy(Query query, JsonShape sample)
     {
         if (query.Select.Any(static item => item is SelectAll))
             return [sample];
-        return ClauseRules.ExpressionsOf(query).Concat(query.GroupBy).Append(query.Where).OfType<Expression>()
-            .SelectMany(expression => UsedBy(expression, sample));
+        return ExpressionsOf(query).SelectMany(expression => UsedBy(expression, sample));
     }
 
     private static IEnumerable<JsonShape> UsedBy(Expression expression, JsonShape sample)

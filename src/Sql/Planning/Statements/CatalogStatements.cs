@@ -92,7 +92,8 @@ internal static class CatalogStatements
         {
             throw new SqlException($"The query {query.Id} cannot be rebuilt, because these queries would process its "
                 + $"results twice: {string.Join(", ", readers.Select(reader => reader.Id))}. To continue with new "
-                + $"records and empty state, terminate {query.Id} and create it again. To compute all results again, "
+                + $"records and empty state, terminate {query.Id} and repeat its statement, with OR REPLACE if it is "
+                + "a CREATE. To compute all results again, "
                 + $"drop those queries and the {query.Sink} with DELETE TOPIC, and create them again.");
         }
         var repeats = IsSinkAsStream(query.Sink) ? $" The {query.Sink} then has its earlier records twice." : "";

@@ -114,7 +114,8 @@ public sealed class ScriptRunTests(ScriptRunTests.Server server) : IClassFixture
         try
         {
             var id = Regex.Match(await server.Sql.RunAsync("SHOW QUERIES;"), @"CTAS_USES_\d+").Value;
-            foreach (var script in (string[])[$"TERMINATE {id};", "TERMINATE ALL;", "DROP TABLE uses;"])
+            string[] scripts = [$"TERMINATE {id};", "TERMINATE ALL;", "DROP TABLE uses;", $"REBUILD {id};"];
+            foreach (var script in scripts)
             {
                 using var run = await RunAsync(script);
 
