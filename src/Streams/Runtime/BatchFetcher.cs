@@ -142,7 +142,7 @@ internal sealed class BatchFetcher : IAsyncDisposable
             fetched.Buffers.Enqueue(pooled);
             KafkaException.ThrowIfError(pooled.Response.ErrorCode, $"fetch from broker {node}");
             var found = FetchExchange.ByPartition(pooled.Response, _cluster.Metadata);
-            // Throttling is no error, because it can last longer than the timeout of the retries.
+            // Throttling is not an error, because it can last longer than the timeout of the retries.
             var isThrottled = found.Count == 0 && pooled.Response.ThrottleTimeMs > 0;
             if (isThrottled)
                 fetched.Throttle = TimeSpan.FromMilliseconds(pooled.Response.ThrottleTimeMs);
