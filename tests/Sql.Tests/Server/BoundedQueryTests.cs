@@ -63,6 +63,8 @@ public sealed class BoundedQueryTests(DevFixture dev) : ClientQueryTest(dev)
         Assert.Equal("[15]", answer.Text);
         Assert.Contains("Skipped records: 2. Failed expressions: 1.", answer.Warnings);
         Assert.Contains("Skipped records: 2.", (string?)answer.All("finalMessage").Single());
+        var (_, lines) = await Api.SubscribeAsync("SELECT SUM(n) FROM dirty;");
+        Assert.StartsWith("[3]\n{\"warning\":\"Query Completed. Skipped records: 2.", await lines.ReadToEndAsync());
 
         Api.Properties["ksql.fail.on.deserialization.error"] = "true";
         await AssertFailsWithoutRowsAsync("offset 1 of dirty-0", "SELECT SUM(n) FROM dirty;");
@@ -95,6 +97,7 @@ public sealed class BoundedQueryTests(DevFixture dev) : ClientQueryTest(dev)
         Api.Properties["sql.query.sample.records"] = "20";
 
         Assert.Contains("sample", (await Api.ErrorOfAsync("SELECT SUM(rare) FROM uneven;", "/query")).Message);
+        Assert.DoesNotContain("sample", (await Api.ErrorOfAsync("SELECT v FROM uneven ORDER BY 2;", "/query")).Message);
         Assert.Contains("`rare`", (await AskAsync("SELECT * FROM uneven;")).Warnings);
         Assert.Contains("compared as text", (await AskAsync("SELECT MAX(v) FROM uneven;")).Warnings);
         await AssertRowsAsync("[62,60,120]", "SELECT SUM(CAST(v AS INT)), SUM(`e`), SUM(`E`) FROM uneven;");
