@@ -6,7 +6,7 @@ namespace Platform.Connect.Tests;
 
 /// <summary>Copies a table from PostgreSQL and one from MariaDB into a second PostgreSQL, while every process is killed in turn.</summary>
 [Trait("Suite", "Long")]
-public sealed class DatabaseCrashTests(KafkaFixture files, ITestOutputHelper output) : IClassFixture<KafkaFixture>
+public sealed partial class DatabaseCrashTests(KafkaFixture files, ITestOutputHelper output) : IClassFixture<KafkaFixture>
 {
     private const string Table = "(id int primary key, amount decimal(36, 18), note varchar(50) default 'new')";
     private const int Ids = 2_000;

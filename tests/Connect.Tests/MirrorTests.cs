@@ -49,6 +49,25 @@ public sealed class MirrorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_mirror_warns_if_its_source_topic_is_recreated()
+    {
+        await _first.ProduceAsync("orders", "one", "two");
+        await using var worker = await TestWorker.StartAsync(_second.NewCluster());
+        await worker.PutAsync("mirror", Mirror("MirrorSourceConnector", _first.BootstrapServers, "a"));
+        await Eventually.EqualAsync(2, async () => (await _second.ReadAllAsync("a.orders")).Count);
+        await worker.SendAsync("PUT", "/connectors/mirror/stop");
+        await worker.TasksAsync("mirror");
+
+        await _first.Admin.DeleteTopicsAsync(["orders"]);
+        await _first.ProduceAsync("orders", "three");
+        await worker.SendAsync("PUT", "/connectors/mirror/resume");
+
+        await Eventually.EqualAsync("three", async () => (await _second.ReadAllAsync("a.orders"))[^1].Value);
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains("recreated", $"{await worker.GetAsync("/connectors/mirror/status")}"));
+    }
+
+    [Fact]
     public async Task A_mirror_that_would_write_into_the_wrong_cluster_fails_before_it_writes()
     {
         await _first.ProduceAsync("orders", "one");

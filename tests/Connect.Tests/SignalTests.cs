@@ -4,7 +4,7 @@ using Platform.Testing.Servers;
 
 namespace Platform.Connect.Tests;
 
-/// <summary>Incremental snapshots through a worker: from the CLI, and from the signal topic.</summary>
+/// <summary>Change capture through a worker: signals from the CLI and the topic, and the task's status.</summary>
 [Trait("Suite", "Slow")]
 public sealed class SignalTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
 {
@@ -19,11 +19,7 @@ public sealed class SignalTests(KafkaFixture kafka) : IClassFixture<KafkaFixture
         await kafka.Admin.CreateTopicsAsync([new NewTopic(Topic, 1), new NewTopic("shop-signal", 2)]);
         await using var worker =
             await TestWorker.StartAsync(kafka.NewCluster(("exactly.once.source.support", "enabled")));
-        var config = new Config(
-            ("connector.class", "PostgresConnector"), ("topic.prefix", "shop"), ("snapshot.mode", "no_data"),
-            ("database.hostname", "127.0.0.1"), ("database.port", $"{postgres.Port}"), ("database.dbname", "postgres"),
-            ("database.user", postgres.User), ("database.password", DatabaseServer.Password),
-            ("key.converter", "StringConverter"), ("value.converter", "JsonConverter"));
+        var config = Capture(postgres);
         await worker.PutAsync("shop", config);
 
         Assert.Contains("column \"typo\" does not exist", await RunAsync(worker, "snapshot shop --where typo=1"));
@@ -50,6 +46,61 @@ public sealed class SignalTests(KafkaFixture kafka) : IClassFixture<KafkaFixture
         await worker.CallAsync("POST", "/connectors/shop/signals", Signal(id: 4));
         await ExpectAsync(1, 2, 3, 4);
     }
+
+    [Fact, Requires(Need.Bash, Need.Databases)]
+    public async Task The_status_shows_the_problems_that_do_not_stop_a_task()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await postgres.RunAsync("", "create table items (id int primary key, price numeric(5, 2))");
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
+        await worker.PutAsync("sale", Capture(postgres, ("topic.prefix", "sale"), ("signal.enabled.channels", "kafka"),
+            ("signal.poll.interval.ms", "100"), ("event.processing.failure.handling.mode", "skip")));
+        async Task<string> StatusAsync(string member) => $"{(await worker.TasksAsync("sale", "RUNNING"))[0]![member]}";
+        await Eventually.AssertAsync(async () => Assert.Contains("sale-signal", await StatusAsync("warning")));
+        await kafka.Admin.CreateTopicsAsync([new NewTopic("sale-signal", 1)]);
+
+        await postgres.RunAsync("", "insert into items values (0, 'NaN')");
+        await RunAsync(worker, "snapshot sale --where 1/id=1");
+
+        await Eventually.EqualAsync("1", () => StatusAsync("skipped_records"));
+        await Eventually.AssertAsync(async () => Assert.Contains("division by zero", await StatusAsync("warning")));
+        Assert.Contains("snapshot of public.items failed", await RunAsync(worker, "describe sale"));
+        Assert.Contains("sale reports a problem", await RunAsync(worker, "list"));
+        await RunAsync(worker, "snapshot sale --stop");
+        await Eventually.EqualAsync("", () => StatusAsync("warning"));
+    }
+
+    [Fact, Requires(Need.Databases)]
+    public async Task A_delete_without_its_key_is_an_error_only_if_no_transformation_drops_it()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await postgres.RunAsync("",
+            "create table outbox (id int primary key, aggregatetype text, aggregateid text not null, payload text)");
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
+        var key = ("message.key.columns", "public.outbox:aggregateid");
+        await worker.PutAsync("plain", Capture(postgres, key));
+        await worker.PutAsync("routed", Capture(postgres, key, ("slot.name", "routed"), ("transforms", "outbox"),
+            ("transforms.outbox.type", "io.debezium.transforms.outbox.EventRouter")));
+        await worker.TasksAsync("plain", "RUNNING");
+        await worker.TasksAsync("routed", "RUNNING");
+
+        await postgres.RunAsync("", """
+            insert into outbox values (1, 'order', 'a', ''); delete from outbox;
+            insert into outbox values (2, 'order', 'b', '')
+            """);
+
+        Assert.Contains("replica identity", $"{await worker.TasksAsync("plain", "FAILED")}");
+        await Eventually.AssertAsync(async () =>
+            Assert.Equal(["a", "b"], (await kafka.ReadAllAsync("outbox.event.order")).Select(record => record.Key)));
+    }
+
+    private static Config Capture(PostgresServer postgres, params (string, string)[] more) => new(
+    [
+        ("connector.class", "PostgresConnector"), ("topic.prefix", "shop"), ("snapshot.mode", "no_data"),
+        ("database.hostname", "127.0.0.1"), ("database.port", $"{postgres.Port}"), ("database.dbname", "postgres"),
+        ("database.user", postgres.User), ("database.password", DatabaseServer.Password),
+        ("key.converter", "StringConverter"), ("value.converter", "JsonConverter"), .. more,
+    ]);
 
     private static string Signal(int id) => $$$"""
         {"type": "execute-snapshot",

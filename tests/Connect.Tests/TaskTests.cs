@@ -197,6 +197,34 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
             record => record.Value!.Contains("correct-horse", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("earliest", "offsets 1 to 2", 3)]
+    [InlineData("latest", "offsets 1 to 3", 2)]
+    public async Task A_sink_warns_about_records_that_were_deleted_unread(string reset, string missed, int lines)
+    {
+        await kafka.ProduceAsync(_name, Good);
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
+        await worker.PutAsync(_name, Lines(_name, Output));
+        await worker.OffsetsAsync(_name, """{"kafka_offset":1}""");
+        await worker.SendAsync("PUT", $"/connectors/{_name}/pause");
+        await worker.TasksAsync(_name, "PAUSED");
+        await kafka.ProduceAsync(_name, Good, Good, Good);
+        await kafka.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(_name, 0)] = 3 });
+
+        await worker.SendAsync("PUT", $"/connectors/{_name}/stop");
+        await worker.PutAsync(_name, Lines(_name, Output, ("consumer.override.auto.offset.reset", reset)));
+        await worker.TasksAsync(_name);
+        await worker.SendAsync("PUT", $"/connectors/{_name}/resume");
+
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains(missed, (string?)(await worker.TasksAsync(_name, "RUNNING"))[0]!["warning"]));
+        Assert.Contains($$"""kafka_connect_connector_task_warning{connector="{{_name}}",task="0"} 1""",
+            await worker.Http.GetStringAsync("/metrics"));
+        await kafka.ProduceAsync(_name, Good);
+        await worker.OffsetsAsync(_name, """{"kafka_offset":5}""");
+        Assert.Equal(lines, (await Eventually.LinesAsync(Output, lines)).Length);
+    }
+
     private Config FileSource(params (string, string)[] more) => new(
     [
         ("connector.class", "FileStreamSource"), ("file", Output), ("topic", _name), ("errors.tolerance", "all"),

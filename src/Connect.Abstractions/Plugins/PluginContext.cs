@@ -25,4 +25,13 @@ public sealed record PluginContext(Config Config)
 
     /// <summary>The worker's files that connectors may use.</summary>
     public FileAccessPolicy Files { get; init; } = FileAccessPolicy.Unrestricted;
+
+    internal TaskNotices Notices { get; init; } = new();
+
+    /// <summary>Logs a problem once, and shows it in the task's status until its subject is set to null.</summary>
+    internal void SetWarning(string subject, string? message)
+    {
+        if (Notices.SetWarning(subject, message) && message is not null)
+            Logger.LogWarning("{Warning}", message);
+    }
 }

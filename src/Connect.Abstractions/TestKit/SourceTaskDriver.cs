@@ -44,6 +44,8 @@ public sealed class SourceTaskDriver : IAsyncDisposable
     /// <summary>The size of the log that the task has last reported.</summary>
     internal long? RetainedBytes { get; private set; }
 
+    internal TaskNotices Notices => _context.Notices;
+
     private SourceTask Running => _task ?? throw new InvalidOperationException($"Call {nameof(StartAsync)} first.");
 
     /// <summary>Validates the configs and starts a task at the stored offsets. A running task is stopped first without a commit, as in a crash.</summary>
@@ -157,7 +159,8 @@ public sealed class SourceTaskDriver : IAsyncDisposable
 
         public override void ReportError(DataException error)
         {
-            TaskDriver.ThrowUnlessTolerated(Config, error);
+            if (!error.IsTolerated)
+                TaskDriver.ThrowUnlessTolerated(Config, error);
             driver._errors.Add(error);
         }
 

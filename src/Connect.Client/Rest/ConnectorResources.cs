@@ -52,13 +52,17 @@ internal sealed record ConnectorState(
 /// <param name="Version">The version of its plugin.</param>
 /// <param name="Trace">The cause of a failure or of a retry.</param>
 /// <param name="SkippedRecords">The bad records that it has skipped since it started. It is omitted if 0.</param>
+/// <param name="Warning">The problems that do not stop it, one on each line.</param>
+/// <param name="Snapshot">The progress of its incremental snapshot.</param>
 internal sealed record TaskState(
     int Id,
     string State,
     string WorkerId,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Version,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Trace,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long SkippedRecords = 0);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long SkippedRecords = 0,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Warning = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Snapshot = null);
 
 /// <summary>The record that a sink task has failed on.</summary>
 /// <param name="Task">The number of the task.</param>

@@ -13,6 +13,8 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
     private const string TopicPrefix = "status-topic-";
     private const string TopicSeparator = ":connector-";
     private const string SkippedMember = "skipped_records";
+    private const string WarningMember = "warning";
+    private const string SnapshotMember = "snapshot";
 
     public static ClusterStatus Empty { get; } = new([], []);
 
@@ -26,7 +28,7 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
         var value = $$"""
             {"state":"{{status.State.ToString().ToUpperInvariant()}}","trace":{{JavaJson.Quote(status.Trace)}},
             "worker_id":{{JavaJson.Quote(status.WorkerId)}},"generation":{{generation}},"version":{{JavaJson.Quote(status.Version)}}
-            {{skipped}}}
+            {{skipped}}{{Optional(WarningMember, status.Warning)}}{{Optional(SnapshotMember, status.Snapshot)}}}
             """;
         return new StateEntry(key, value.ReplaceLineEndings(""), status.FailedRecord is null ? null : JsonSerializer.Serialize(status.FailedRecord));
     }
@@ -54,6 +56,9 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
         return this with { Work = entry.Value is null ? Work.Remove(item) : Work.SetItem(item, Parse(entry)) };
     }
 
+    private static string Optional(string name, string? text) =>
+        text is null ? "" : $",\"{name}\":{JavaJson.Quote(text)}";
+
     private static string KeyOf(UsedTopic used) => TopicPrefix + used.Topic + TopicSeparator + used.Connector;
 
     private static WorkItem? ItemOf(string key)
@@ -74,6 +79,8 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
             {
                 Trace = Text("trace"),
                 Version = Text("version"),
+                Warning = Text(WarningMember),
+                Snapshot = Text(SnapshotMember),
                 SkippedRecords = json.RootElement.TryGetProperty(SkippedMember, out var count) ? count.GetInt64() : 0,
                 FailedRecord = entry.Annotation is null ? null : JsonSerializer.Deserialize<RecordPosition>(entry.Annotation),
             };

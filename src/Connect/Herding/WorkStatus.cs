@@ -30,4 +30,10 @@ internal sealed record WorkStatus(WorkState State, string WorkerId)
 
     /// <summary>The bad records that a task has skipped since it started.</summary>
     public long SkippedRecords { get; init; }
+
+    /// <summary>The problems that do not stop a task, one on each line.</summary>
+    public string? Warning { get; init; }
+
+    /// <summary>The progress of a task's incremental snapshot.</summary>
+    public string? Snapshot { get; init; }
 }

@@ -47,6 +47,8 @@ internal sealed class ConnectorSetup
 
     public ConnectorClients Clients { get; }
 
+    public TaskNotices Notices { get; init; } = new();
+
     /// <summary>The configs whose variables cannot be resolved. They must not be used.</summary>
     public IReadOnlyList<ConfigException> Unresolved => _unresolved;
 
@@ -62,6 +64,7 @@ internal sealed class ConnectorSetup
         Time = Worker.Time,
         Kafka = Clients.Admin(Item),
         Files = Worker.Config.Files,
+        Notices = Notices,
     };
 
     /// <summary>The converters, then the transformations, then the predicates.</summary>

@@ -12,7 +12,8 @@ namespace Platform.Connect.Server;
 internal sealed class ConnectorViews(Worker worker, ConnectorOperations operations, bool masksSecrets)
 {
     public static TaskState TaskStateOf(WorkItem task, WorkStatus status) =>
-        new(task.Task, NameOf(status.State), status.WorkerId, status.Version, status.Trace, status.SkippedRecords);
+        new(task.Task, NameOf(status.State), status.WorkerId, status.Version, status.Trace, status.SkippedRecords,
+            status.Warning, status.Snapshot);
 
     public ConnectorInfo Info(ConnectorEntry connector) =>
         new(connector.Name, Shown(connector.Properties), [.. connector.TaskItems.Select(IdOf)], TypeOf(connector));

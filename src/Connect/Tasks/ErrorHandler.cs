@@ -36,6 +36,7 @@ internal sealed class ErrorHandler(ConnectorSetup setup, TaskCounters counters)
     private readonly bool _isTolerant = setup.Config.Get(ConnectorKeys.Tolerance) == ErrorTolerance.All;
     private readonly bool _logsErrors = setup.Config.Get(ConnectorKeys.LogErrors);
     private readonly bool _logsMessages = setup.Config.Get(ConnectorKeys.LogMessages);
+    private bool _hasLogged;
 
     /// <summary>Whether an exception is about one record, and not about the task or its surroundings.</summary>
     public static bool IsAboutRecord(Exception error) => error switch
@@ -77,7 +78,8 @@ internal sealed class ErrorHandler(ConnectorSetup setup, TaskCounters counters)
         counters.Skipped++;
         if (_logsErrors)
             setup.Logger.LogError("{Failure}, so it is skipped: {Reason}{Content}", failure, error.Message, content);
-        else if (counters.Skipped == 1)
+        else if (!_hasLogged)
             setup.Logger.LogWarning("{Failure}, so it is skipped. Set errors.log.enable=true to log further ones: {Reason}", failure, error.Message);
+        _hasLogged = true;
     }
 }

@@ -15,6 +15,8 @@ internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions option
     /// <summary>A record is skipped only by limits this recent, because an operator may have raised them.</summary>
     private const int MaxAgeToRejectMs = 1_000;
 
+    private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
+
     private readonly AdminClient _admin = new(options);
     private readonly Dictionary<string, (TopicLimits Limits, long ReadAtMs)> _topics = [];
 
@@ -76,10 +78,26 @@ internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions option
             return known.Limits;
         // The producer's lookup creates a missing topic, if the brokers allow that.
         _ = producer.KnownTopic(topic) ?? await producer.TopicAsync(topic, cancellation);
+        while (true)
+        {
+            try
+            {
+                return await ReadLimitsAsync(topic, cancellation);
+            }
+            catch (KafkaException error) when (error.IsRetriable)
+            {
+                // The producer waits for an outage too. A restart would repeat the records since the last commit.
+                await Task.Delay(Backoff, options.TimeProvider, cancellation);
+            }
+        }
+    }
+
+    private async Task<TopicLimits> ReadLimitsAsync(string topic, CancellationToken cancellation)
+    {
         var described = await _admin.DescribeConfigsAsync([ConfigResource.Topic(topic)], cancellation: cancellation);
         var configs = described[0].Entries.ToDictionary(entry => entry.Name, entry => entry.Value);
         var limits = TopicLimits.Of(topic, configs);
-        _topics[topic] = (limits, now);
+        _topics[topic] = (limits, options.TimeProvider.SteadyMs());
         return limits;
     }
 }

@@ -25,6 +25,7 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
 
     // These exist while RunAsync runs, which is the only time that the task or the consumer can call back.
     private KafkaConsumer _consumer = null!;
+    private OffsetResets _resets = null!;
     private SinkOffsets _offsets = null!;
     private RecordPipeline _pipeline = null!;
     private DeadLetterQueue? _deadLetters;
@@ -39,7 +40,8 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         using var pipeline = _pipeline = new RecordPipeline(setup);
         await using var deadLetters = _deadLetters = await DeadLetterQueue.OpenAsync(setup, control.Stopping);
         var options = await SinkConsumer.OptionsAsync(setup, control.Stopping);
-        _consumer = new KafkaConsumer(options);
+        _resets = new OffsetResets(Plugin, options);
+        _consumer = _resets.CreateConsumer();
         _offsets = new SinkOffsets(setup, _consumer, control.Counters);
         try
         {
@@ -167,7 +169,7 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         IReadOnlyList<ConsumeResult> consumed = [];
         try
         {
-            consumed = await _consumer.PollAsync(TimeSpan.FromMilliseconds(timeoutMs), control.Stopping);
+            consumed = await _resets.PollAsync(_consumer, TimeSpan.FromMilliseconds(timeoutMs), control.Stopping);
         }
         catch (OperationCanceledException) when (control.Stopping.IsCancellationRequested)
         {

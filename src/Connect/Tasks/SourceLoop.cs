@@ -18,6 +18,7 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
     /// <summary>The records of this poll that end a transaction, with true for a commit.</summary>
     private readonly Dictionary<SourceRecord, bool> _boundaries = new(ReferenceEqualityComparer.Instance);
     private bool _isCommitRequested;
+    private RecordPipeline? _pipeline;
 
     public override bool IsExactlyOnce => setup.Worker.Config.IsExactlyOnce;
 
@@ -28,7 +29,15 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
 
     public override void RequestCommit() => _isCommitRequested = true;
 
-    public override void ReportError(DataException error) => _errors.OnSourceError(new Stage(Stage.Poll, setup.Plugin.Name), error, record: null);
+    public override void ReportError(DataException error)
+    {
+        if (error.Withheld?.All(IsDropped) == true)
+            return;
+        if (error.IsTolerated)
+            control.Counters.Skipped++;
+        else
+            _errors.OnSourceError(new Stage(Stage.Poll, setup.Plugin.Name), error, record: null);
+    }
 
     public override void CommitTransactionAfter(SourceRecord record) => _boundaries[record] = true;
 
@@ -42,7 +51,7 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
     public async Task RunAsync()
     {
         await using var offsets = _offsets;
-        using var pipeline = new RecordPipeline(setup);
+        using var pipeline = _pipeline = new RecordPipeline(setup);
         await using SourceWriter writer = setup.Worker.Config.IsExactlyOnce
             ? new ExactlyOnceWriter(setup, control, offsets)
             : new AtLeastOnceWriter(setup, control, offsets);
@@ -64,6 +73,19 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
             throw;
         }
         await writer.FlushAsync(isFailed: false);
+    }
+
+    private bool IsDropped(ConnectRecord record)
+    {
+        try
+        {
+            return _pipeline is not null && _pipeline.Transform(record) is null;
+        }
+        catch (Exception error) when (error is RetriableException || ErrorHandler.IsAboutRecord(error))
+        {
+            // The caller reports the record's first error.
+            return false;
+        }
     }
 
     private async Task FlushAfterFailureAsync(SourceWriter writer)

@@ -37,8 +37,8 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
 {
     private const int MaxTraceLength = 32_000;
 
-    /// <summary>Each new count of skipped records is a record in the status topic.</summary>
-    private const int SkipReportIntervalMs = 1_000;
+    /// <summary>Each new notice or count of skipped records is a record in the status topic.</summary>
+    private const int DetailsIntervalMs = 1_000;
 
     private static readonly TimeSpan RestartBackoff = TimeSpan.FromSeconds(1);
 
@@ -50,10 +50,11 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
     private readonly CancellationTokenSource _stopping = new();
     private readonly CancellationTokenSource _aborting = new();
     private readonly Wakeup _changed = new(services.Worker.Time);
+    private readonly TaskNotices _notices = new();
     private volatile ConnectorEntry _connector = config.Connectors[item.Connector];
     private volatile WorkStatus _status = new(isRestart ? WorkState.Restarting : WorkState.Unassigned, workerId);
     private ConnectorSetup? _setup;
-    private long _nextSkipReportMs = long.MinValue;
+    private long _nextDetailsMs = long.MinValue;
     private Task _run = Task.CompletedTask;
 
     public WorkItem Item => item;
@@ -104,11 +105,10 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
     public void Report(WorkState state)
     {
         var status = _status with { State = state };
-        var isDue = state != WorkState.Running || Time.SteadyMs() >= _nextSkipReportMs;
-        if (status.SkippedRecords != Counters.Skipped && isDue)
+        if (state != WorkState.Running || Time.SteadyMs() >= _nextDetailsMs)
         {
-            status = status with { SkippedRecords = Counters.Skipped };
-            _nextSkipReportMs = Time.SteadyMs() + SkipReportIntervalMs;
+            status = WithDetails(status);
+            _nextDetailsMs = Time.SteadyMs() + DetailsIntervalMs;
         }
         SetStatus(status);
     }
@@ -151,19 +151,18 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
         {
             var trace = WithoutSecrets(TraceOf(error));
             services.Worker.Logger.LogError("{Item} has failed, and stays failed until it is restarted: {Trace}", item, trace);
-            SetStatus(_status with
+            SetStatus(WithDetails(_status) with
             {
                 State = WorkState.Failed,
                 Trace = trace,
                 FailedRecord = (error as RecordFailedException)?.Position,
-                SkippedRecords = Counters.Skipped,
             });
         }
     }
 
     private async Task<bool> TryRunAsync()
     {
-        var setup = _setup = new ConnectorSetup(services.Worker, item, _properties);
+        var setup = _setup = new ConnectorSetup(services.Worker, item, _properties) { Notices = _notices };
         _ = setup.Context;
         SetStatus(_status with { Version = setup.Plugin.Version, Trace = null });
         var retrier = new Retrier(setup, Counters, OnRetry);
@@ -191,9 +190,17 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
         SetStatus(_status with { State = state, Trace = cause is null ? null : WithoutSecrets(cause) });
     }
 
+    private WorkStatus WithDetails(WorkStatus status) => status with
+    {
+        SkippedRecords = Counters.Skipped,
+        Warning = _notices.Warning is { } warning ? WithoutSecrets(warning) : null,
+        Snapshot = _notices.Snapshot is { } snapshot ? WithoutSecrets(snapshot) : null,
+    };
+
     private string WithoutSecrets(string text)
     {
         text = _setup?.Secrets.Apply(text) ?? text;
+        text = text.ReplaceLineEndings("\n");
         // The status must fit in a record. A lone surrogate would not survive the topic, and the worker would rewrite the status forever.
         return string.Concat(text.EnumerateRunes().Take(MaxTraceLength));
     }

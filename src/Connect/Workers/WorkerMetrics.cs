@@ -29,6 +29,9 @@ internal sealed class WorkerMetrics : IDisposable
         Gauge("connector_task_status", "1 for the current state of each task.", [ConnectorLabel, StatusLabel, TaskLabel],
             () => Tasks.Select(runner =>
                 Measure(1, (ConnectorLabel, runner.Item.Connector), (StatusLabel, NameOf(runner.Status.State)), (TaskLabel, $"{runner.Item.Task}"))));
+        Gauge("connector_task_warning", "1 while the status of a task has a warning.", [ConnectorLabel, TaskLabel],
+            () => Tasks.Select(runner => Measure(runner.Status.Warning is null ? 0 : 1,
+                (ConnectorLabel, runner.Item.Connector), (TaskLabel, $"{runner.Item.Task}"))));
         AddTaskCount("total", "Tasks of each connector on this worker.", _ => true);
         foreach (var state in (WorkState[])[WorkState.Running, WorkState.Paused, WorkState.Failed, WorkState.Unassigned, WorkState.Restarting])
             AddTaskCount(NameOf(state), $"{state} tasks of each connector on this worker.", runner => runner.Status.State == state);

@@ -64,9 +64,18 @@ internal sealed class CaptureSettings
 
     public SnapshotMode Snapshot { get; }
 
+    public bool HasSignalTable => _signalTables.Count > 0;
+
     public bool CapturesSchema(string schema) => _schemas.Allows(schema);
 
     public bool Captures(TableId table) => _schemas.Allows(table.Schema) && _tables.Allows(table.ToString());
+
+    /// <summary>Whether record values have a column without a mask.</summary>
+    public bool ShowsColumn(TableId table, string column) =>
+        Columns.Allows($"{table}.{column}") && !Masks.Covers($"{table}.{column}");
+
+    public Regex[] KeyPatternsOf(TableId table) =>
+        [.. KeyColumns.Where(entry => entry.Table.IsMatch(table.ToString())).SelectMany(entry => entry.Columns)];
 
     public bool IsSignalTable(TableId table) => _signalTables.Contains(table.ToString());
 
@@ -81,7 +90,7 @@ internal sealed class CaptureSettings
         var problem = $"{cause}. The changes after the stored position {position} are not available";
         if (Snapshot != SnapshotMode.WhenNeeded)
             throw new ConnectException($"{problem}. Reset the connector's offsets, or set snapshot.mode=when_needed to take a new snapshot.");
-        Plugin.Logger.LogWarning("{Problem}. The connector takes a new snapshot", problem);
+        Plugin.SetWarning("gap", $"{problem}. The connector takes a new snapshot, which lacks the deletes among them.");
     }
 
     public string TopicName(params string[] parts) => CaptureKeys.InvalidTopicCharacter().Replace(string.Join(_delimiter, parts), "_");

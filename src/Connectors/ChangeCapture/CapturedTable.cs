@@ -107,9 +107,22 @@ internal sealed class CapturedTable
         }
         catch (Exception error) when (error is FormatException or OverflowException)
         {
-            throw new DataException($"The column {Name}.{_columns[members[position].Index].Name} cannot be converted: {error.Message.TrimEnd('.')}.", error);
+            var column = $"{Name}.{_columns[members[position].Index].Name}";
+            throw new DataException(
+                $"The column {column} cannot be converted: {error.Message.TrimEnd('.')}.{DescribeRow(raw)}", error);
         }
         return values;
+    }
+
+    private string DescribeRow(Value[] raw)
+    {
+        const int MaxLength = 100;
+        string TextOf(int index) => _settings.ShowsColumn(Id, _columns[index].Name)
+            ? string.Concat(SourceTable.KeyText(raw[index]).EnumerateRunes().Take(MaxLength))
+            : "[hidden]";
+
+        var parts = KeyIndexes.Select(index => $"{_columns[index].Name}={TextOf(index)}");
+        return _key.Length == 0 ? "" : $" The row has {string.Join(", ", parts)}.";
     }
 
     private FormatException Unavailable() =>
@@ -117,8 +130,11 @@ internal sealed class CapturedTable
 
     private IEnumerable<int> KeyColumns(IReadOnlyList<string> primaryKey)
     {
-        var custom = _settings.KeyColumns.Where(entry => entry.Table.IsMatch(Name)).SelectMany(entry => entry.Columns)
+        var patterns = _settings.KeyPatternsOf(Id);
+        var custom = patterns
             .SelectMany(pattern => Enumerable.Range(0, _columns.Length).Where(index => pattern.IsMatch(_columns[index].Name))).Distinct().ToList();
+        _settings.Plugin.SetWarning($"key of {Name}", patterns.Length == 0 || custom.Count > 0 ? null
+            : $"{CaptureKeys.KeyColumns.Name} matches no column of {Name}, so its records have the table's own key.");
         return custom.Count > 0 ? custom : primaryKey.Select(name => Array.FindIndex(_columns, column => column.Name == name));
     }
 

@@ -128,10 +128,34 @@ internal sealed class EventWriter
     public void Report(DataException error)
     {
         var mode = _settings.Config.Get(CaptureKeys.FailureHandling);
-        if (mode == "fail")
-            Queue.Report(error);
-        else if (mode == "warn")
+        var tolerated = new DataException(error.Message) { IsTolerated = true, Withheld = error.Withheld };
+        Queue.Report(mode == "fail" ? error : tolerated);
+        if (mode == "warn")
             _settings.Plugin.Logger.LogWarning("A row was skipped: {Reason}", error.Message);
+    }
+
+    /// <summary>Reports a delete that must not reach Kafka. An outbox router, for example, drops it anyway.</summary>
+    public void WithholdDelete(CapturedTable table, Value[] before, ILogPosition position, string problem)
+    {
+        try
+        {
+            var tombstone = new SourceRecord
+            {
+                Topic = table.Topic,
+                Key = table.Key(before),
+                Value = SchemaAndValue.Null,
+                Headers = Headers,
+            };
+            var delete = tombstone with
+            {
+                Value = Envelope(table, "d", before, null, position.Source(table.Id), Value.Null),
+            };
+            Report(new DataException(problem) { Withheld = _hasTombstones ? [delete, tombstone] : [delete] });
+        }
+        catch (DataException error)
+        {
+            Report(error);
+        }
     }
 
     private OffsetMap MoveTo(OffsetMap offset)

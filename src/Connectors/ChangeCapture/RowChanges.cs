@@ -53,7 +53,7 @@ internal sealed class RowChanges(
 
     public void Truncate(CapturedTable table)
     {
-        signals?.Snapshot.Invalidate(table.Id);
+        signals.Snapshot.Invalidate(table.Id);
         if (!overlap.ContainsTruncate(table))
             events.Truncate(table, position);
     }
@@ -65,9 +65,11 @@ internal sealed class RowChanges(
         table.FillRequired(oldRow);
         if (hasKey || events.Skips(table, operation) || position.OffsetAfter(ChangeStep.Event) is null)
             return hasKey;
-        events.Report(new DataException($"A delete event of {table.Name} has no record key, because the table's "
-            + $"replica identity lacks key columns. Set {CaptureKeys.KeyColumns.Name} to the columns of the replica "
-            + $"identity. Another key needs ALTER TABLE {table.Id.Quoted()} REPLICA IDENTITY FULL before the change."));
+        events.WithholdDelete(table, oldRow, position,
+            $"A delete event of {table.Name} has no record key, because the table's replica identity lacks key "
+            + $"columns. Set {CaptureKeys.KeyColumns.Name} to the columns of the replica identity, or add {operation} "
+            + $"to {CaptureKeys.SkippedOperations.Name}. Another key needs ALTER TABLE {table.Id.Quoted()} "
+            + "REPLICA IDENTITY FULL before the change.");
         return false;
     }
 }

@@ -22,7 +22,7 @@ internal sealed class JdbcSourceTask(SourceTaskContext context, int batchSize)
         var time = Context.Plugin.Time;
         var interval = TimeSpan.FromMilliseconds(config.Get(SourceKeys.PollIntervalMs));
         var tables = config.IsSet(SourceKeys.Query) ? [null] : JsonSerializer.Deserialize<List<TableId?>>(config.Values[TablesConfig])!;
-        var pollers = tables.ConvertAll(table => new TablePoller(config, _dialect, table, offsets));
+        var pollers = tables.ConvertAll(table => new TablePoller(Context.Plugin, _dialect, table, offsets));
         await using var connection = await _dialect.OpenAsync(timeoutSeconds: 0, cancellation);
         queue.MarkReady();
         while (true)

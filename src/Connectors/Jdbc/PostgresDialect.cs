@@ -78,7 +78,9 @@ internal sealed class PostgresDialect : SqlDialect
     {
         _settings.CommandTimeout = timeoutSeconds;
         var session = string.Join("; ", PostgresText.Settings.Select(setting => $"SET {setting}"));
-        return await new NpgsqlConnection(_settings.ConnectionString).OpenWithAsync([session], cancellation);
+        var settings = new NpgsqlConnectionStringBuilder(_settings.ConnectionString);
+        using var keyFile = PostgresClientKey.Adapt(settings, JdbcKeys.Url);
+        return await new NpgsqlConnection(settings.ConnectionString).OpenWithAsync([session], cancellation);
     }
 
     public override string Fold(string name) => name.ToLowerInvariant();

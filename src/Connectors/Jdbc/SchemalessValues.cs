@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.Jdbc;
 
@@ -13,6 +14,7 @@ internal sealed class SchemalessValues(Config config)
 {
     private readonly BinaryText _binary = config.Get(SinkKeys.SchemalessBinary);
     private readonly bool _hasDecimalStrings = config.Get(SinkKeys.SchemalessDecimals) == "string";
+    private readonly Value _placeholder = UnavailableValue.For(Schema.String, config.Get(SinkKeys.Placeholder));
 
     /// <exception cref="DataException">The value is ambiguous for its column.</exception>
     public Value Interpret(Value value, SqlColumn column, bool isChangeEvent)
@@ -25,10 +27,10 @@ internal sealed class SchemalessValues(Config config)
             return value;
         var text = value.AsString();
         if (column.Kind == SqlKind.Bytes)
-            return BytesOf(text, column, isChangeEvent);
+            return value == _placeholder ? Encoding.UTF8.GetBytes(text) : BytesOf(text, column, isChangeEvent);
         if (!isChangeEvent)
             return value;
-        if (column.Kind == SqlKind.Bits)
+        if (column.Kind == SqlKind.Bits && (text.Length == 0 || MayBeBase64(text)))
             throw Rejection(column, "base64 text", "exclude the field");
         var isNumeric = column.IsInteger || column.Kind is SqlKind.Decimal or SqlKind.Float32 or SqlKind.Float64;
         if (!isNumeric || _hasDecimalStrings || text == "Infinity" || !MayBeBase64(text))
@@ -39,6 +41,11 @@ internal sealed class SchemalessValues(Config config)
 
     private static bool MayBeBase64(string text) =>
         text.Length > 0 && !text.Contains(' ', StringComparison.Ordinal) && Base64.IsValid(text);
+
+    // A change event can also have the other forms of binary.handling.mode.
+    private static bool MayEncodeBytes(string text, bool isChangeEvent) => isChangeEvent
+        ? MayBeBase64(text.Replace('-', '+').Replace('_', '/')) || text.All(char.IsAsciiHexDigit)
+        : MayBeBase64(text);
 
     private static DataException Rejection(SqlColumn column, string found, string remedy) =>
         new($"The record has no schema, and its value for the column {column.Name} is {found}. "
@@ -57,7 +64,7 @@ internal sealed class SchemalessValues(Config config)
                 BinaryText.Base64 => Convert.FromBase64String(text),
                 BinaryText.Hex => Convert.FromHexString(text),
                 BinaryText.Text => Encoding.UTF8.GetBytes(text),
-                _ when text.Length == 0 || !(isChangeEvent || MayBeBase64(text)) => (Value)text,
+                _ when text.Length == 0 || !MayEncodeBytes(text, isChangeEvent) => (Value)text,
                 _ => throw Rejection(column, "text that may encode bytes", $"set {key} to base64, hex or text"),
             };
         }

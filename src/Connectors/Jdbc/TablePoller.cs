@@ -6,6 +6,7 @@ namespace Platform.Connectors.Jdbc;
 /// <summary>Reads the new rows of one table, or of the connector's query.</summary>
 internal sealed class TablePoller
 {
+    private readonly PluginContext _plugin;
     private readonly Config _config;
     private readonly SqlDialect _dialect;
     private readonly DatabaseZone _zone;
@@ -19,9 +20,11 @@ internal sealed class TablePoller
     private (RowCursor Limit, List<string> Writers)? _pending;
     private (List<SqlColumn> Columns, ResultSchema Schema)? _schema;
 
-    public TablePoller(Config config, SqlDialect dialect, TableId? table, IReadOnlyDictionary<OffsetMap, OffsetMap> offsets)
+    public TablePoller(
+        PluginContext plugin, SqlDialect dialect, TableId? table, IReadOnlyDictionary<OffsetMap, OffsetMap> offsets)
     {
-        _config = config;
+        _plugin = plugin;
+        var config = _config = plugin.Config;
         _dialect = dialect;
         _zone = new DatabaseZone(config.Get(JdbcKeys.TimeZone));
         _table = table;
@@ -78,6 +81,7 @@ internal sealed class TablePoller
             : await TimeLimitAsync(connection, queue, cancellation));
         if (cursor.Timestamp is null)
             _last = _last with { Id = _last.Id ?? _config.Get(SourceKeys.InitialId) };
+        WarnIfAhead(limit.Id);
         if (limit == default || limit.Id <= _last.Id)
             return null;
         var writers = await _dialect.FindWritersAsync(connection, _from, cancellation);
@@ -85,6 +89,15 @@ internal sealed class TablePoller
             writers = [.. writers.Intersect(pending.Writers)];
         _pending = writers.Count == 0 ? null : (limit, writers);
         return IsWaiting ? null : limit;
+    }
+
+    // Deleting the latest rows looks the same as a restore, so the task does not fail.
+    private void WarnIfAhead(long? highestId)
+    {
+        var isAhead = highestId < _last.Id && _last.Id != _config.Get(SourceKeys.InitialId);
+        _plugin.SetWarning($"ids of {_table}", !isAhead ? null
+            : $"All ids of {_table?.ToString() ?? "the query"} are below the offset {_last.Id}. If the table was "
+                + "recreated or restored, the connector skips its new rows until you reset the offsets.");
     }
 
     private async Task<RowCursor> TimeLimitAsync(DbConnection connection, RecordQueue queue, CancellationToken cancellation)
@@ -152,7 +165,7 @@ internal sealed class TablePoller
         }
         catch (DataException error)
         {
-            queue.Report(error);
+            queue.Report(offset is null ? error : new DataException($"{error.Message} The row is at {offset}.", error));
             if (offset is not null)
                 queue.Advance(_partition, offset);
         }

@@ -12,6 +12,7 @@ internal sealed class MirrorSourceTask : SourceTask
 
     private readonly SourceTaskContext _context;
     private readonly KafkaConsumer _consumer;
+    private readonly OffsetResets _resets;
     private readonly OffsetSyncWriter? _syncs;
     private readonly Dictionary<TopicPartition, (OffsetMap SourcePartition, string TargetTopic)> _routes = [];
 
@@ -27,7 +28,8 @@ internal sealed class MirrorSourceTask : SourceTask
                 new OffsetMap(("cluster", context.Config.Get(MirrorConnector.SourceAlias)), ("partition", partition.Partition), ("topic", partition.Topic));
             _routes[partition] = (source, policy.TargetNameOf(partition.Topic));
         }
-        _consumer = new KafkaConsumer(new MirrorClusters(context.Plugin).Consumer(MirrorClusters.Source));
+        _resets = new OffsetResets(context.Plugin, new MirrorClusters(context.Plugin).Consumer(MirrorClusters.Source));
+        _consumer = _resets.CreateConsumer();
         _syncs = context.Config.Get(MirrorSourceConnector.EmitOffsetSyncs) ? new OffsetSyncWriter(context.Plugin) : null;
     }
 
@@ -43,10 +45,7 @@ internal sealed class MirrorSourceTask : SourceTask
                 continue;
             var next = offset[OffsetField].AsInt64() + 1;
             if (next < starts[partition].Offset)
-            {
-                _context.Plugin.Logger.LogWarning("The offsets from {Next} to {Start} of {Partition} were deleted before they were replicated",
-                    next, starts[partition].Offset - 1, partition);
-            }
+                _resets.Report(partition, next, starts[partition].Offset);
             _consumer.Seek(partition, Math.Max(next, starts[partition].Offset));
         }
     }
@@ -55,7 +54,8 @@ internal sealed class MirrorSourceTask : SourceTask
     {
         if (_syncs is not null)
             await _syncs.SendDueAsync(cancellation);
-        var consumed = await MirrorClusters.RetryOutageAsync(() => _consumer.PollAsync(PollTimeout, cancellation).AsTask());
+        var consumed = await MirrorClusters.RetryOutageAsync(
+            () => _resets.PollAsync(_consumer, PollTimeout, cancellation).AsTask());
         return [.. consumed.Select(Convert)];
     }
 

@@ -136,6 +136,7 @@ public sealed class PostgresIncrementalTests(DatabaseServers servers)
         await database.RunAsync("delete from items where id = 4");
         Assert.Equal(["d 4|null"], await driver.ReadChangesAsync(1));
 
+        Assert.StartsWith("Paused at public.items", driver.Notices.Snapshot);
         await database.RunAsync(Insert(signal, ""));
 
         Assert.Equal(expected, Describe(await ReadToEndAsync(driver, database)));
@@ -156,7 +157,7 @@ public sealed class PostgresIncrementalTests(DatabaseServers servers)
     }
 
     [Fact]
-    public async Task The_offset_says_why_a_signal_was_not_served_and_streaming_continues()
+    public async Task The_status_says_why_a_signal_was_not_served_and_streaming_continues()
     {
         var database =
             await servers.PostgresAsync($"{Signals}{Items} create table heap as select 1 a, null b from items");
@@ -171,13 +172,15 @@ public sealed class PostgresIncrementalTests(DatabaseServers servers)
             ("""{"data-collections": ["public.heap"], "surrogate-key": "a"}""", "not unique"),
             ("""{"data-collections": ["public.heap"], "surrogate-key": "b"}""", "is NULL"),
             ("""{"data-collections": ["public.items"], "additional-condition": "true); select (1"}""", "multiple"),
+            ($$"""{"data-collections": [".*"], "additional-condition": "{{new string(' ', 600_000)}}"}""", "exceed"),
         ];
         foreach (var (data, cause) in signals)
         {
             await database.RunAsync(Insert("execute-snapshot", data));
 
             Assert.Empty(await ReadToEndAsync(driver, database));
-            Assert.Contains(cause, driver.Offsets.Single().Value["incremental_snapshot_error"].ToString());
+            Assert.Contains(cause, driver.Notices.Warning);
+            await database.RunAsync(Insert("stop-snapshot", ""));
         }
     }
 
@@ -194,6 +197,55 @@ public sealed class PostgresIncrementalTests(DatabaseServers servers)
         await driver.RestartAsync();
 
         Assert.Equal("r 3|-3,r 4|-4", Describe(await ReadToEndAsync(driver, database)));
+    }
+
+    [Fact]
+    public async Task A_failure_stays_in_the_status_until_its_table_is_requested_again()
+    {
+        const string Heap = """{"data-collections": ["public.heap"]}""";
+        var database = await servers.PostgresAsync($"{Signals}{Items} create table heap as select 9 id");
+        await using var first = await StartAsync(database);
+        await database.RunAsync(Insert("execute-snapshot", Heap) + Insert("execute-snapshot", AllItems));
+        await ReadToEndAsync(first, database);
+        await first.DisposeAsync();
+        await using var second = new SourceTaskDriver(new PostgresConnector(), database.CaptureConfig());
+        second.Offsets.Add(first.Offsets.Single());
+        await second.RestartAsync();
+        Assert.Contains("public.heap failed", second.Notices.Warning);
+
+        await database.RunAsync("alter table heap add primary key (id)");
+        await second.SignalAsync($$"""{"type": "execute-snapshot", "data": {{Heap}}}""");
+
+        Assert.Equal("r 9", Describe(await ReadToEndAsync(second, database)));
+        Assert.Null(second.Notices.Warning);
+        Assert.Null(second.Notices.Snapshot);
+    }
+
+    [Fact]
+    public async Task The_signal_of_the_manual_reads_the_rows_of_its_condition()
+    {
+        var database = await servers.PostgresAsync(
+            "create table orders (id int primary key); insert into orders values (1000), (1001)");
+        await using var driver = await StartAsync(database);
+
+        await database.RunAsync(Assert.Single(Manual.Blocks("connect-databases.md", "sql")));
+
+        Assert.Equal("r 1001", Describe(await ReadToEndAsync(driver, database)));
+    }
+
+    [Fact]
+    public async Task A_log_signal_writes_its_message_with_the_offset()
+    {
+        var database = await servers.PostgresAsync(Signals);
+        using var log = new LogLines();
+        var context = new PluginContext(database.CaptureConfig(("signal.data.collection", "public.signals")));
+        await using var driver = new SourceTaskDriver(new PostgresConnector(), context with { Logger = log });
+        await driver.StartAsync();
+
+        await database.RunAsync(Insert("log", """{"message": "Reached {}"}"""));
+
+        await driver.ReadAsync(1);
+        Assert.Contains("lsn=", Assert.Single(log.Lines, line => line.Contains("Reached {")));
     }
 
     private static string Insert(string type, string data) =>

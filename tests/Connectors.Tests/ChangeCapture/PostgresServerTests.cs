@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Platform.Connectors.ChangeCapture.Postgres;
+using Platform.Connectors.Jdbc;
 using Platform.Connectors.Tests.Databases;
 using Platform.Testing.Servers;
 
@@ -137,8 +138,75 @@ public sealed class PostgresServerTests(DatabaseServers servers)
             await using var driver = await StartAsync(database, offset: null, ("slot.name", $"slot{index}"),
                 ("database.sslcert", pem), ("database.sslkey", file), ("database.sslpassword", "word"));
 
+            var url = $"{server.JdbcUrl(database.Name)}?sslcert={pem}&sslkey={file}&sslpassword=word";
+            await using var jdbc = new SourceTaskDriver(new JdbcSourceConnector(),
+                database.JdbcConfig(("connection.url", url), ("mode", "bulk")));
+            await jdbc.StartAsync();
+
             Assert.Equal(["r 1"], await driver.ReadChangesAsync(1));
+            Assert.Equal(1, (await jdbc.ReadAsync(1))[0].Value.Value["id"].AsInt64());
         }
+    }
+
+    [Fact]
+    public async Task An_invalidated_slot_fails_the_task_unless_a_new_snapshot_is_allowed()
+    {
+        await using var server = await PostgresServer.StartAsync("max_slot_wal_keep_size=0");
+        var database = new TestDatabase(server, await server.CreateDatabaseAsync(Items));
+        await using var first = await StartAsync(database, offset: null);
+        var offset = (await first.ReadAsync(1))[0].SourceOffset;
+        await first.DisposeAsync();
+        await Eventually.EqualAsync("lost", async () => (await database.RunAsync("""
+            update items set id = 2; select pg_switch_wal(); checkpoint; select wal_status from pg_replication_slots
+            """))[^1]);
+
+        var error = await Assert.ThrowsAsync<ConnectException>(() => StartAsync(database, offset));
+        await using var second = await StartAsync(database, offset, ("snapshot.mode", "when_needed"));
+        await database.RunAsync("insert into items values (3)");
+
+        Assert.Contains("was invalidated", error.Message);
+        Assert.Contains("was invalidated", second.Notices.Warning);
+        Assert.Equal(["r 2", "c 3"], await second.ReadChangesAsync(2));
+    }
+
+    [Fact, Requires(Need.RecentPostgres)]
+    public async Task A_replaced_publication_fails_the_task_only_if_changes_were_made_without_it()
+    {
+        const string Drop = "drop publication dbz_publication;";
+        const string Create = "create publication dbz_publication for all tables;";
+        await using var server = await PostgresServer.StartRecentAsync();
+        var database = new TestDatabase(server, await server.CreateDatabaseAsync(Items));
+        await using var driver = await StartAsync(database, offset: null);
+        await driver.ReadAsync(1);
+        Task ExpectAsync(string change) => Eventually.SucceedAsync(
+            async () => Assert.Equal([change], await driver.ReadChangesAsync(1)), error => error is RetriableException);
+
+        await database.RunAsync($"begin; {Drop} {Create} commit; insert into items values (2)");
+        await ExpectAsync("c 2");
+        await driver.CommitAsync();
+        await database.RunAsync(
+            $"begin; {Drop} insert into items values (3); {Create} commit; insert into items values (4)");
+
+        var failure = await Assert.ThrowsAsync<ConnectException>(() => ExpectAsync("c 3"));
+        Assert.Contains("dbz_publication did not exist", failure.Message);
+        await Assert.ThrowsAsync<ConnectException>(driver.RestartAsync);
+        await using var repaired =
+            await StartAsync(database, driver.Offsets.Single().Value, ("snapshot.mode", "when_needed"));
+        Assert.Equal("r 3", (await repaired.ReadWithKillsAsync(2, 2))[2].Describe());
+    }
+
+    [Fact]
+    public async Task The_status_names_a_new_table_that_the_publication_lacks()
+    {
+        var database = await servers.PostgresAsync(Items);
+        await using var driver = await StartAsync(
+            database, null, ("publication.autocreate.mode", "filtered"), ("status.update.interval.ms", "1000"));
+
+        await database.RunAsync("create table later (id int primary key)");
+
+        await Eventually.TrueAsync(() => driver.Notices.Warning?.Contains("no changes of public.later") == true);
+        await driver.RestartAsync();
+        Assert.Null(driver.Notices.Warning);
     }
 
     private static async Task<SourceTaskDriver> StartAsync(

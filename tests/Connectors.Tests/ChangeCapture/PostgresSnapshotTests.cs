@@ -164,6 +164,43 @@ public sealed class PostgresSnapshotTests(DatabaseServers servers)
         Assert.Equal(Enumerable.Range(1, Rows), records.Select(record => (int)record.Key.Value["id"].AsInt64()));
     }
 
+    [Fact]
+    public async Task A_generated_column_in_a_configured_key_fails_the_task()
+    {
+        var database = await servers.PostgresAsync($"{Pairs} alter table t add c int generated always as (b) stored");
+        await using var driver = await StartAsync(database, ("message.key.columns", "public.t:a,c"));
+        await database.RunAsync("insert into t values (3, 4)");
+
+        Assert.Contains("generated column c", (await Record.ExceptionAsync(() => driver.ReadAsync(2)))?.Message);
+    }
+
+    [Fact]
+    public async Task A_unique_index_outside_the_replica_identity_is_not_the_key()
+    {
+        var database = await servers.PostgresAsync(
+            $"{Pairs} create unique index i on t (b); create unique index h on t (a); {ByIndex}");
+        await using var driver = await StartAsync(database, ("column.exclude.list", ".*b"));
+        await database.RunAsync("delete from t");
+
+        Assert.All(await driver.ReadAsync(2), record => Assert.True(record.Key.Value.IsNull));
+    }
+
+    [Fact]
+    public async Task A_skipped_row_is_reported_with_its_key_and_a_misspelled_key_with_a_warning()
+    {
+        var database = await servers.PostgresAsync("""
+            create table t (id int, card text, v numeric, primary key (id, card));
+            insert into t values (7, 'a', 'NaN'), (8, 'b', 1)
+            """);
+        await using var driver = await StartAsync(database, ("column.mask.with.3.chars", ".*card"),
+            ("event.processing.failure.handling.mode", "warn"), ("message.key.columns", "public.t:typo"));
+
+        await driver.ReadAsync(1);
+
+        Assert.EndsWith("The row has id=7, card=[hidden].", Assert.Single(driver.Errors).Message);
+        Assert.Contains("message.key.columns matches no column of public.t", driver.Notices.Warning);
+    }
+
     private static SourceTaskDriver Driver(TestDatabase database, params (string, string)[] configs) =>
         new(new PostgresConnector(), database.CaptureConfig(configs)) { IsExactlyOnce = true };
 

@@ -260,6 +260,10 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
     [InlineData("numeric", "'1234'", "decimal", "unknown", null)]
     [InlineData("numeric", "'12.5'", "decimal", "unknown", "12.5")]
     [InlineData("numeric", "'1234'", "decimal", "string", "1234")]
+    [InlineData("bytea", "'a b'", "binary", "unknown", "\\x612062")]
+    [InlineData("bytea", "'01'", "binary", "unknown", null)]
+    [InlineData("bytea", "'-_8='", "binary", "unknown", null)]
+    [InlineData("bit(3)", "'101'", "binary", "unknown", "101")]
     [InlineData("interval", "1000000", "decimal", "unknown", null)]
     public async Task A_change_event_without_a_schema_is_stored_only_if_its_value_has_one_meaning(
         string type, string value, string config, string mode, string? expected)
@@ -272,6 +276,20 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
 
         Assert.Equal(expected, (await target.RunAsync("select * from items")).SingleOrDefault());
         Assert.Equal(expected is null ? 1 : 0, sink.Errors.Count);
+    }
+
+    [Fact]
+    public async Task A_binary_column_keeps_its_content_if_hexadecimal_text_is_unavailable()
+    {
+        using var target = await JdbcTarget.CreateAsync(
+            servers, "postgres", "create table items (id int primary key, n int, v bytea)");
+        await using var sink = await StartAsync(target.Config(("schemaless.binary.handling.mode", "hex"),
+            ("insert.mode", "upsert"), ("pk.mode", "record_value"), ("pk.fields", "id")));
+
+        await sink.PutAsync("items",
+            Json("""{"id":1,"n":1,"v":"ff"}"""), Json("""{"id":1,"n":2,"v":"__debezium_unavailable_value"}"""));
+
+        Assert.Equal([@"1|2|\xff"], await target.RunAsync("select * from items"));
     }
 
     private static (SchemaAndValue, SchemaAndValue) Row(int id, string? name) => (new(Schema.Int32, id), new(Item, Item.NewStruct(id, name)));

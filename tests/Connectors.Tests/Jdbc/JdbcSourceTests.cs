@@ -143,6 +143,19 @@ public sealed class JdbcSourceTests(DatabaseServers servers)
         Assert.Equal(["""[{"Schema":"","Name":"a"}]""", """[{"Schema":"","Name":"c"}]"""], tasks.Select(task => task.Values["tables"]));
     }
 
+    [Fact]
+    public async Task The_status_warns_if_the_ids_of_a_table_start_again()
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "postgres", Events);
+        await using var source =
+            await StartAsync(target.Config(("mode", "incrementing"), ("incrementing.column.name", "id")));
+        await source.ReadAsync(3);
+
+        await target.RunAsync("truncate events; insert into events values (1, now())");
+
+        await Eventually.TrueAsync(() => source.Notices.Warning?.Contains("below the offset 3") == true);
+    }
+
     private static async Task<string[]> ReadAsync(SourceTaskDriver source, int count) =>
         [.. (await source.ReadAsync(count)).Select(record => DriverExtensions.Columns(record.Value.Value))];
 

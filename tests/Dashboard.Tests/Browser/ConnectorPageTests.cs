@@ -134,6 +134,9 @@ public sealed class ConnectorPageTests(Chromium chromium) : PlatformPage(chromiu
         await InDialog("Start snapshot").ClickAsync();
 
         await Expect(Page.Locator("main")).ToContainTextAsync("shop.public.orders", Eventually);
+
+        await _connect.SignalAsync("shop", SignalRequest.Snapshot([], "1 / (id - 1) = 1"), CancellationToken.None);
+        await Expect(Page.Locator("[data-warning]")).ToContainTextAsync("division by zero", Eventually);
     }
 
     protected override async Task<DashboardOptions> OptionsAsync(DashboardOptions options)

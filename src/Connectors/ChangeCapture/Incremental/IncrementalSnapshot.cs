@@ -10,7 +10,8 @@ internal sealed class IncrementalSnapshot(CaptureSettings settings, EventWriter 
 {
     // Each offset stores the moved keys.
     private const int MaxMovedKeys = 256;
-    private const int MaxErrorLength = 2000;
+    private const int MaxErrorLength = 500;
+    private const int MaxErrors = 10;
 
     private static readonly TimeSpan BusyBackoff = TimeSpan.FromMilliseconds(500);
 
@@ -77,6 +78,7 @@ internal sealed class IncrementalSnapshot(CaptureSettings settings, EventWriter 
 
     public void Add(TableRequest request)
     {
+        progress.Errors.RemoveAll(error => error.Table == request.Table);
         // The first table may be partly read, so a new request for it needs a pass of its own.
         if (!progress.Tables.Skip(progress.Scan is null ? 0 : 1).Contains(request))
             progress.Tables.Add(request);
@@ -87,18 +89,34 @@ internal sealed class IncrementalSnapshot(CaptureSettings settings, EventWriter 
         if (progress.Tables is [var current, ..] && isStopped(current.Table))
             EndTable();
         progress.Tables.RemoveAll(request => isStopped(request.Table));
+        progress.Errors.RemoveAll(error => error.Table is null || isStopped(error.Table));
         progress.IsPaused &= progress.Tables.Count > 0;
     }
 
     /// <summary>Reports a request that cannot be served. A failed task would meet it again at every start.</summary>
-    public void Reject(string problem)
+    public void Reject(string problem, TableId? table = null)
     {
         settings.Plugin.Logger.LogError("{Problem}", problem);
-        progress.Error = string.Concat($"{problem} {progress.Error}".TrimEnd().EnumerateRunes().Take(MaxErrorLength));
+        var message = string.Concat(problem.ReplaceLineEndings(" ").EnumerateRunes().Take(MaxErrorLength));
+        progress.Errors.Add(new SnapshotError(message, table));
+        if (progress.Errors.Count <= MaxErrors)
+            return;
+        progress.Errors.RemoveAt(0);
+        progress.Errors[0] = new SnapshotError("The worker's log has earlier failures of snapshots.", Table: null);
     }
 
-    /// <summary>Puts the progress into all further offsets.</summary>
-    public void Publish() => Publish(progress.ToEntries());
+    /// <summary>Puts the progress into all further offsets, and into the status.</summary>
+    public void Publish()
+    {
+        Publish(progress.ToEntries());
+        var notices = settings.Plugin.Notices;
+        notices.Snapshot = progress.Tables.Count == 0 ? null
+            : $"{(progress.IsPaused ? "Paused at" : "Reading")} {progress.Tables[0].Table}. "
+                + $"Further tables: {progress.Tables.Count - 1}.";
+        var errors = progress.Errors.Select(error => error.Message)
+            .Append("Request the snapshot again. A stop signal (platform connectors snapshot --stop) dismisses this.");
+        notices.SetWarning("snapshot", progress.Errors.Count == 0 ? null : string.Join('\n', errors));
+    }
 
     private static string[]? IdentityOf(TableScan scan, SourceTable table, Value[]? row)
     {
@@ -138,7 +156,8 @@ internal sealed class IncrementalSnapshot(CaptureSettings settings, EventWriter 
         }
         catch (Exception error) when (ChunkQuery.IsRejection(error))
         {
-            Reject($"The incremental snapshot of {request.Table} failed: {error.Message.TrimEnd('.')}.");
+            var cause = error.Message.Split('\n')[0].TrimEnd('.');
+            Reject($"The incremental snapshot of {request.Table} failed: {cause}.", request.Table);
             EndTable();
             Publish();
             events.Checkpoint(events.Position);

@@ -9,7 +9,9 @@ internal static class SignalCheck
         var readable = new List<string>();
         var problems = new List<string>();
         var captured = await reader.ListAsync(cancellation);
-        foreach (var request in signal.Select(captured, problem => throw new ConnectException(problem)))
+        var requests = signal.Select(captured, problem => throw new ConnectException(problem));
+        SnapshotProgress.CheckSize(requests);
+        foreach (var request in requests)
         {
             try
             {

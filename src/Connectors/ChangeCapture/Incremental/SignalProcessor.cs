@@ -84,9 +84,9 @@ internal sealed class SignalProcessor : IAsyncDisposable
         switch (signal.Type)
         {
             case Signal.Execute:
-                if (_progress.Tables.Count == 0)
-                    _progress.Error = null;
-                signal.Select(await Reader.ListAsync(cancellation), Snapshot.Reject).ForEach(Snapshot.Add);
+                var requests = signal.Select(await Reader.ListAsync(cancellation), problem => Snapshot.Reject(problem));
+                SnapshotProgress.CheckSize(_progress.Tables.Concat(requests));
+                requests.ForEach(Snapshot.Add);
                 break;
             case Signal.Stop:
                 Snapshot.Stop(signal.StoppedTables());

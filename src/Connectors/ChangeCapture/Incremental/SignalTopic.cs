@@ -74,22 +74,16 @@ internal sealed class SignalTopic : IAsyncDisposable
 
     private async Task RunAsync(CancellationToken cancellation)
     {
-        string? reported = null;
         while (true)
         {
             try
             {
                 await FollowAsync(cancellation);
-                reported = null;
             }
             catch (Exception error) when (!cancellation.IsCancellationRequested)
             {
-                if (error.Message != reported)
-                {
-                    _settings.Plugin.Logger.LogWarning(
-                        "Reading the signal topic {Topic} failed and is retried: {Reason}", _topic, error.Message);
-                }
-                reported = error.Message;
+                _settings.Plugin.SetWarning(
+                    nameof(SignalTopic), $"Reading the signal topic {_topic} failed and is retried: {error.Message}");
                 await Task.Delay(_interval, _settings.Plugin.Time, cancellation);
             }
         }
@@ -112,6 +106,7 @@ internal sealed class SignalTopic : IAsyncDisposable
         while (true)
         {
             var records = await consumer.PollAsync(_interval, cancellation);
+            _settings.Plugin.SetWarning(nameof(SignalTopic), null);
             if (!(await NamePartitionsAsync(admin, cancellation)).SequenceEqual(names))
                 return;
             foreach (var record in records)

@@ -8,6 +8,9 @@ namespace Platform.Connectors.ChangeCapture.Incremental;
 /// <summary>A table that a signal asks for, with an SQL condition for its rows and a column to order them by.</summary>
 internal sealed record TableRequest(TableId Table, string? Filter, string? SurrogateKey);
 
+/// <summary>The reason why a table was skipped. Without a table, it concerns a signal.</summary>
+internal sealed record SnapshotError(string Message, TableId? Table);
+
 /// <summary>The pass over the first requested table.</summary>
 /// <param name="Order">The <see cref="SourceTable.OrderOf"/> that the stored keys belong to.</param>
 /// <param name="Identity">The columns that identify a row, in the table and in the log.</param>
@@ -30,12 +33,15 @@ internal sealed record TableScan(string Order, string[] Identity, string[]? Last
 /// <summary>The entries that signals and incremental snapshots add to every offset.</summary>
 internal sealed class SnapshotProgress
 {
+    // An offset must fit into a record, also after its JSON is escaped.
+    private const int MaxTablesBytes = 400_000;
+
     private const string Prefix = "incremental_snapshot_";
     private const string TablesEntry = Prefix + "tables";
     private const string ScanEntry = Prefix + "scan";
     private const string KeyEntry = Prefix + "key";
     private const string PausedEntry = Prefix + "paused";
-    private const string ErrorEntry = Prefix + "error";
+    private const string ErrorEntry = Prefix + "errors";
     private const string RestEntry = Prefix + "rest_signal";
     private const string TopicEntry = Prefix + "topic_signals";
     private const string DebeziumEntry = Prefix + "collections";
@@ -52,7 +58,7 @@ internal sealed class SnapshotProgress
         Scan = Tables.Count == 0 ? null : Read<TableScan>(offset, ScanEntry);
         After = Scan is null ? null : Read<string[]>(offset, KeyEntry);
         IsPaused = offset[PausedEntry] == true;
-        Error = offset[ErrorEntry].IsNull ? null : offset[ErrorEntry].ToString();
+        Errors = Read<List<SnapshotError>>(offset, ErrorEntry) ?? [];
         RestSignal = offset[RestEntry].IsNull ? null : offset[RestEntry].ToString();
         TopicOffsets = Read<Dictionary<string, long>>(offset, TopicEntry) ?? [];
     }
@@ -68,14 +74,29 @@ internal sealed class SnapshotProgress
 
     public bool IsPaused { get; set; }
 
-    /// <summary>The reason why a table or a signal was skipped. The next snapshot clears it.</summary>
-    public string? Error { get; set; }
+    /// <summary>The latest failures. Each stays until its table is requested again, or until a stop signal.</summary>
+    public List<SnapshotError> Errors { get; }
 
     /// <summary>The id of the last applied signal from the REST API.</summary>
     public string? RestSignal { get; set; }
 
     /// <summary>The next offsets of the signal topic, by topic id and partition.</summary>
     public Dictionary<string, long> TopicOffsets { get; }
+
+    /// <exception cref="FormatException">An offset could not hold the requests.</exception>
+    public static void CheckSize(IEnumerable<TableRequest> requests)
+    {
+        var bytes = 0;
+        foreach (var request in requests)
+        {
+            bytes += JsonSerializer.SerializeToUtf8Bytes(request, Json).Length;
+            if (bytes > MaxTablesBytes)
+            {
+                throw new FormatException($"The waiting tables and their conditions exceed {MaxTablesBytes} bytes. "
+                    + "Request fewer tables at a time, or shorten the conditions");
+            }
+        }
+    }
 
     public static OffsetMap RemoveFrom(OffsetMap offset) =>
         new([.. offset.Entries.Where(entry => !entry.Name.StartsWith(Prefix, StringComparison.Ordinal))]);
@@ -91,7 +112,7 @@ internal sealed class SnapshotProgress
             (TablesEntry, Tables.Count == 0 ? null : Write(Tables)),
             (ScanEntry, Scan is null ? null : Write(Scan)),
             (PausedEntry, IsPaused ? true : Value.Null),
-            (ErrorEntry, Error),
+            (ErrorEntry, Errors.Count == 0 ? null : Write(Errors)),
             (RestEntry, RestSignal),
             (TopicEntry, TopicOffsets.Count == 0 ? null : Write(TopicOffsets)),
         ];

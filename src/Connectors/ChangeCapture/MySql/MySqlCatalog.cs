@@ -60,6 +60,51 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
         return decoder;
     }
 
+    /// <summary>Keeps DDL out until the transaction ends, and checks that a snapshot can read the table.</summary>
+    /// <exception cref="DataException">The user may not read all captured columns.</exception>
+    public async Task LockAsync(TableId table, CancellationToken cancellation)
+    {
+        // The catalog omits the columns that the user may not read, but the binlog has them.
+        var hasColumnList =
+            settings.Config.IsSet(CaptureKeys.IncludeColumns) || settings.Config.IsSet(CaptureKeys.ExcludeColumns);
+        var sql = $"SELECT {(hasColumnList ? "1" : "*")} FROM {table.Quoted('`')} LIMIT 0";
+        try
+        {
+            await connection.ExecuteAsync(sql, cancellation);
+        }
+        catch (MySqlException error) when (IsDenied(error))
+        {
+            throw new DataException($"The snapshot may not read all columns of {table}. Grant SELECT on them, or list "
+                + $"them in {CaptureKeys.ExcludeColumns.Name}.", error);
+        }
+    }
+
+    /// <summary>Warns if the catalog lacks a column of the binlog because the user may not read it.</summary>
+    public async Task CheckAccessAsync(TableId table, string? missingColumn, CancellationToken cancellation)
+    {
+        string? problem = null;
+        try
+        {
+            if (missingColumn is not null && settings.Snapshot != SnapshotMode.NoData && settings.Snapshots(table))
+            {
+                await connection.ExecuteAsync("SET lock_wait_timeout = 1; "
+                    + $"SELECT {SqlCommands.Quote(missingColumn, '`')} FROM {table.Quoted('`')} LIMIT 0", cancellation);
+            }
+        }
+        catch (MySqlException error) when (IsDenied(error))
+        {
+            problem = $"Snapshots omit rows or columns of {table}, because the user may not read {missingColumn}. "
+                + "Grant SELECT, restart the task, and take a snapshot of the table.";
+        }
+        catch (MySqlException) when (connection.State == System.Data.ConnectionState.Open)
+        {
+            // DDL has removed the column since, or is running.
+        }
+        if (missingColumn is not null)
+            await connection.ExecuteAsync("SET lock_wait_timeout = DEFAULT", cancellation);
+        settings.Plugin.SetWarning($"access to {table}", problem);
+    }
+
     public Task<bool> IsVersionedAsync(TableId table, CancellationToken cancellation) =>
         MatchesAsync(table, "table_type = 'SYSTEM VERSIONED'", cancellation);
 
@@ -109,6 +154,9 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
             columns[index] = column with { Default = await ReadDefaultAsync(table, column, cancellation) };
         return columns;
     }
+
+    private static bool IsDenied(MySqlException error) =>
+        SnapshotLock.IsDenied(error) || error.ErrorCode == MySqlErrorCode.ColumnAccessDenied;
 
     // The catalog truncates binary data, and has question marks for the characters that utf8mb3 lacks.
     private static bool HasInexactDefault(MySqlColumn column) => !column.Default.IsNull

@@ -28,9 +28,9 @@ internal sealed class MySqlChunkReader(
         {
             await connection.ExecuteAsync($"""
                 SET lock_wait_timeout = {WaitSeconds}, innodb_lock_wait_timeout = {WaitSeconds};
-                SET TRANSACTION ISOLATION LEVEL READ COMMITTED; START TRANSACTION READ ONLY;
-                SELECT 1 FROM {id.Quoted('`')} LIMIT 0
+                SET TRANSACTION ISOLATION LEVEL READ COMMITTED; START TRANSACTION READ ONLY
                 """, cancellation);
+            await catalog.LockAsync(id, cancellation);
             var table = await catalog.DescribeAsync(id, isSnapshot: false, cancellation);
             await AwaitLastChangeAsync(table, cancellation);
             return table;

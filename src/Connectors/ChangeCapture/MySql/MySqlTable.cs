@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Text;
-using System.Text.RegularExpressions;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.MySql;
@@ -13,8 +12,7 @@ internal sealed record MySqlTable(CapturedTable Captured, List<MySqlColumn> Defi
     public static MySqlTable Create(CaptureSettings settings, TableId id, List<MySqlColumn> columns, IReadOnlyList<string> primaryKey, bool isSnapshot)
     {
         var types = new MySqlTypes(settings);
-        Regex[] customKey =
-            [.. settings.KeyColumns.Where(entry => entry.Table.IsMatch($"{id}")).SelectMany(entry => entry.Columns)];
+        var customKey = settings.KeyPatternsOf(id);
         // Debezium's snapshot prints a TIMESTAMP without trailing zeros, but a key must have only one form.
         var mapped = columns.ConvertAll(column => types.Map(column,
             isSnapshot && !primaryKey.Contains(column.Name) && !NameFilter.Matches(customKey, column.Name)));

@@ -93,7 +93,7 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
             indexes.Insert(place, new UniqueIndex(ordered, isPrimary, IsReplicaIdentity: true));
         }
         if (current.Exists(attribute => attribute.IsGenerated))
-            RequireLoggedKey(id, await ReadIndexesAsync(relation.RelationId, current, cancellation), attributes);
+            await RequireLoggedKeyAsync(id, relation.RelationId, current, attributes, cancellation);
         var table = await CreateAsync(id, attributes, RecordKeyOf(id, indexes), IdentityOf(indexes), cancellation);
         return table with { Oid = relation.RelationId };
     }
@@ -119,19 +119,26 @@ internal sealed partial class PostgresCatalog(NpgsqlConnection connection, Captu
     private List<Attribute> RecordKeyOf(TableId id, List<UniqueIndex> indexes)
     {
         // Masks do not apply to keys, so a unique index must not expose a column that values hide.
-        bool IsShown(Attribute column) => !column.IsGenerated
-            && settings.Columns.Allows($"{id}.{column.Name}") && !settings.Masks.Covers($"{id}.{column.Name}");
+        bool IsShown(Attribute column) => !column.IsGenerated && settings.ShowsColumn(id, column.Name);
 
-        return indexes.Find(index => index.IsPrimary || index.Columns.TrueForAll(IsShown))?.Columns ?? [];
+        // A delete has only the columns of the replica identity.
+        var identity = indexes.Find(index => index.IsReplicaIdentity);
+        bool IsUsable(Attribute column) => IsShown(column) && identity?.Columns.Contains(column) != false;
+
+        return indexes.Find(index => index.IsPrimary || index.Columns.TrueForAll(IsUsable))?.Columns ?? [];
     }
 
-    private void RequireLoggedKey(TableId id, List<UniqueIndex> indexes, List<Attribute> logged)
+    private async Task RequireLoggedKeyAsync(
+        TableId id, uint oid, List<Attribute> current, List<Attribute> logged, CancellationToken cancellation)
     {
-        var missing = indexes.Find(index => index.IsPrimary)?.Columns
-            .Find(column => column.IsGenerated && !logged.Exists(other => other.Number == column.Number));
-        if (missing is null || settings.KeyColumns.Any(entry => entry.Table.IsMatch(id.ToString())))
+        var patterns = settings.KeyPatternsOf(id);
+        var key = current.FindAll(column => NameFilter.Matches(patterns, column.Name));
+        if (key.Count == 0)
+            key = (await ReadIndexesAsync(oid, current, cancellation)).Find(index => index.IsPrimary)?.Columns ?? [];
+        var missing = key.Find(column => column.IsGenerated && !logged.Exists(other => other.Number == column.Number));
+        if (missing is null)
             return;
-        throw new ConnectException($"The changes of {id} lack their primary key, because the log omits the generated "
+        throw new ConnectException($"The changes of {id} lack their record key, because the log omits the generated "
             + $"column {missing.Name}. Name other columns in {CaptureKeys.KeyColumns.Name}.");
     }
 

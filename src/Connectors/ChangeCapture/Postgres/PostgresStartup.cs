@@ -31,7 +31,8 @@ internal sealed class PostgresStartup(NpgsqlConnection connection, string connec
         $"SELECT ({ServerLsn} - '0/0')::bigint",
         row => row.GetInt64(0), cancellation))[0];
 
-    public async Task<StartPoint> PrepareAsync(PostgresOffset? stored, CancellationToken cancellation)
+    public async Task<StartPoint> PrepareAsync(
+        PostgresOffset? stored, PublicationGuard publication, CancellationToken cancellation)
     {
         if (settings.Config.Get(PostgresKeys.Plugin) is var plugin and not "pgoutput")
             settings.Plugin.Logger.LogWarning("The connector uses pgoutput instead of {Plugin}", plugin);
@@ -47,6 +48,13 @@ internal sealed class PostgresStartup(NpgsqlConnection connection, string connec
         }
         // The publication must be older than the slot, because the server looks it up as of each change.
         var isViaRoot = await Publication.PrepareAsync(connection, settings, cancellation);
+        if (await publication.FindGapAsync(stored, cancellation) is { } skipped)
+        {
+            settings.OnGap(skipped, ReplicationSlot.Print(stored!.Start));
+            stored = null;
+        }
+        if (publication.Oid is { } oid)
+            history.SetPublication(oid);
         if (slot is { IsInvalidated: true })
         {
             await connection.ExecuteAsync("SELECT pg_drop_replication_slot($1)", cancellation, _slot);

@@ -79,9 +79,10 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
             await SnapshotOnlyAsync(connection, events, stored, cancellation);
             return;
         }
+        var publication = new PublicationGuard(connection, Context.Config);
         var start = await new PostgresStartup(connection, _endpoint.ConnectionString, _settings, Context.IsExactlyOnce)
-            .PrepareAsync(stored, cancellation);
-        _monitor ??= new SlotMonitor(Context, _endpoint);
+            .PrepareAsync(stored, publication, cancellation);
+        _monitor ??= new SlotMonitor(Context, _settings, _endpoint);
         queue.MarkReady();
         var overlap = new SnapshotOverlap(connection, _settings, start.Resumptions);
         var history = start.History.AtStart(start.Lsn, start.Offset);
@@ -93,7 +94,7 @@ internal sealed class PostgresTask(SourceTaskContext context) : ChangeCaptureTas
         else if (start.Offset is null)
             events.Checkpoint(new OffsetMap(history, [(PostgresOffset.Lsn, start.Lsn)]));
         var position = new WalPosition(_settings, overlap, start.Lsn, start.Offset, start.History);
-        var stream = new WalStream(connection, _settings, events, signals, overlap, position);
+        var stream = new WalStream(connection, _settings, events, signals, overlap, position, publication);
         var streaming = StreamAsync(stream, start.History, cancellation);
         await Background.WhenEnded(streaming.WaitAsync(cancellation));
         await Background.WhenEnded(streaming.WaitAsync(CancelTimeout, Context.Plugin.Time, CancellationToken.None));

@@ -1,4 +1,5 @@
 using Npgsql;
+using Platform.Connectors.ChangeCapture.Incremental;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Postgres;
@@ -22,16 +23,7 @@ internal static class Publication
         var all = await TableList.ReadAsync(connection, cancellation);
         var isViaRoot = await CreateAsync(connection, settings, all, cancellation);
         var name = settings.Config.Get(PostgresKeys.Publication);
-        var published = await connection.QueryAsync(
-            "SELECT schemaname, tablename FROM pg_publication_tables WHERE pubname = $1",
-            row => new TableId(row.GetString(0), row.GetString(1)), cancellation, name);
-        var needed = TableList.SelectReadable(all, settings, isViaRoot)
-            .Concat(all.Where(table => settings.IsSignalTable(table.Id)));
-        foreach (var table in needed.ExceptBy(published, table => table.Id))
-        {
-            settings.Plugin.Logger.LogWarning("The publication {Publication} has no changes of {Table}. {Advice}",
-                name, table.Id, AdviceFor(table, isViaRoot));
-        }
+        await CheckTablesAsync(connection, settings, cancellation);
         if (settings.Config.IsSet(PostgresKeys.ViaPartitionRoot)
             && settings.Config.Get(PostgresKeys.ViaPartitionRoot) != isViaRoot)
         {
@@ -40,6 +32,28 @@ internal static class Publication
                 PostgresKeys.ViaPartitionRoot.Name, name);
         }
         return isViaRoot;
+    }
+
+    /// <summary>Warns about the tables whose changes the task needs, but does not get.</summary>
+    public static async Task CheckTablesAsync(
+        NpgsqlConnection connection, CaptureSettings settings, CancellationToken cancellation)
+    {
+        var all = await TableList.ReadAsync(connection, cancellation);
+        var isViaRoot = await IsViaRootAsync(connection, settings, cancellation);
+        var name = settings.Config.Get(PostgresKeys.Publication);
+        var published = await connection.QueryAsync(
+            "SELECT schemaname, tablename FROM pg_publication_tables WHERE pubname = $1",
+            row => new TableId(row.GetString(0), row.GetString(1)), cancellation, name);
+        var captured = TableList.SelectReadable(all, settings, isViaRoot);
+        var signals = all.FindAll(table => settings.IsSignalTable(table.Id));
+        var problems = captured.Concat(signals).ExceptBy(published, table => table.Id)
+            .Select(table => $"The publication {name} has no changes of {table.Id}. {AdviceFor(table, isViaRoot)}.")
+            .ToList();
+        if (captured.Count == 0)
+            problems.Add("No table matches the include and exclude lists. Table names have the form schema.table.");
+        if (signals.Count == 0 && settings.HasSignalTable)
+            problems.Add($"No table matches {SignalKeys.Tables.Name}. Its value has the form schema.table.");
+        settings.Plugin.SetWarning(nameof(Publication), problems.Count == 0 ? null : string.Join('\n', problems));
     }
 
     public static async Task<bool> IsViaRootAsync(
@@ -70,7 +84,8 @@ internal static class Publication
             return $"Include its partitions, or use a publication that was created with {config}=true";
         if (table.Ancestors.Length > 0 && isViaRoot)
             return $"Include its partitioned table, or use a publication that was created with {config}=false";
-        return $"Add the table to it, or set {PostgresKeys.CreatePublication.Name}=filtered";
+        return $"Add the table to it, or restart the task with {PostgresKeys.CreatePublication.Name}=filtered. "
+            + "Then take a snapshot of the table";
     }
 
     private static async Task<bool> CreateAsync(
@@ -80,8 +95,6 @@ internal static class Publication
         var mode = settings.Config.Get(PostgresKeys.CreatePublication);
         var tables = all.FindAll(table => settings.Captures(table.Id));
         await SetReplicaIdentitiesAsync(connection, settings, tables, cancellation);
-        if (tables.Count == 0)
-            settings.Plugin.Logger.LogWarning("No table matches the include and exclude lists. Table names have the form schema.table");
         if (tables.Count == 0 && mode == PublicationMode.Filtered)
             throw new ConnectException($"The publication {name} would be empty, because no table matches. Check {CaptureKeys.IncludeTables.Name}.");
 

@@ -29,7 +29,7 @@ internal sealed class ServerHistory
     private readonly ReplicationSystemIdentification _system;
     private readonly long _startMicros;
     private readonly Config _config;
-    private readonly OffsetMap _server;
+    private OffsetMap _server;
 
     private ServerHistory(ReplicationSystemIdentification system, long startMicros, Config config)
     {
@@ -48,6 +48,10 @@ internal sealed class ServerHistory
         var system = await replication.IdentifySystem(cancellation);
         return new ServerHistory(system, SourceInfo.Micros(start), config);
     }
+
+    /// <summary>Adds the id of the publication to all further offsets.</summary>
+    public void SetPublication(long oid) =>
+        _server = new OffsetMap([.. _server.Entries, (PublicationGuard.OffsetEntry, oid)]);
 
     /// <summary>Whether the server has been running since before the offset was created.</summary>
     public bool HasIssued(PostgresOffset offset) => offset.Number(ServerStart) == _startMicros;

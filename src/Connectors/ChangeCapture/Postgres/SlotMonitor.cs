@@ -5,10 +5,11 @@ using Platform.Connectors.Databases;
 namespace Platform.Connectors.ChangeCapture.Postgres;
 
 /// <summary>Reports the WAL that the slot retains. It works apart from the task's reader, because the WAL grows when
-/// that reader is paused, is blocked by Kafka, or takes a snapshot.</summary>
+/// that reader is paused, is blocked by Kafka, or takes a snapshot. It also checks the published tables.</summary>
 internal sealed class SlotMonitor : IAsyncDisposable
 {
     private const int MinIntervalMs = 1000;
+    private const int SamplesPerTableCheck = 3;
 
     private const string Query = $"""
         SELECT ({PostgresStartup.ServerLsn} - restart_lsn)::bigint FROM pg_replication_slots
@@ -17,11 +18,13 @@ internal sealed class SlotMonitor : IAsyncDisposable
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly SourceTaskContext _context;
+    private readonly CaptureSettings _settings;
     private readonly Task _running;
 
-    public SlotMonitor(SourceTaskContext context, PostgresEndpoint endpoint)
+    public SlotMonitor(SourceTaskContext context, CaptureSettings settings, PostgresEndpoint endpoint)
     {
         _context = context;
+        _settings = settings;
         _running = Background.Run(context.Plugin.Time, () => RunAsync(endpoint, _stopping.Token));
     }
 
@@ -36,10 +39,28 @@ internal sealed class SlotMonitor : IAsyncDisposable
     private async Task RunAsync(PostgresEndpoint endpoint, CancellationToken cancellation)
     {
         var intervalMs = Math.Max(_context.Config.Get(PostgresKeys.StatusIntervalMs), MinIntervalMs);
-        while (true)
+        for (long sample = 1; ; sample++)
         {
             _context.ReportRetainedBytes(await MeasureAsync(endpoint, cancellation));
+            if (sample % SamplesPerTableCheck == 0)
+                await CheckTablesAsync(endpoint, cancellation);
             await Task.Delay(TimeSpan.FromMilliseconds(intervalMs), _context.Plugin.Time, cancellation);
+        }
+    }
+
+    private async Task CheckTablesAsync(PostgresEndpoint endpoint, CancellationToken cancellation)
+    {
+        try
+        {
+            await using var connection = new NpgsqlConnection(endpoint.ConnectionString);
+            await connection.OpenAsync(cancellation);
+            // Listing the published tables waits for DDL, which must not delay the samples.
+            await connection.ExecuteAsync("SET lock_timeout = '100ms'", cancellation);
+            await Publication.CheckTablesAsync(connection, _settings, cancellation);
+        }
+        catch (Exception error) when (DatabaseErrors.IsFromDatabase(error))
+        {
+            // The result of the previous check stays in the status.
         }
     }
 

@@ -11,7 +11,7 @@ namespace Platform.Connectors.ChangeCapture.Postgres;
 /// <summary>Reads the slot's messages. Heartbeats, signals and incremental snapshots take turns with them.</summary>
 internal sealed class WalStream(
     NpgsqlConnection connection, CaptureSettings settings, EventWriter events, SignalProcessor signals,
-    SnapshotOverlap overlap, WalPosition position)
+    SnapshotOverlap overlap, WalPosition position, PublicationGuard publication)
 {
     // Npgsql handles keepalives itself, so a waiting chunk has to poll for their position.
     private static readonly TimeSpan WatermarkPoll = TimeSpan.FromMilliseconds(5);
@@ -46,6 +46,7 @@ internal sealed class WalStream(
                 if (tick.IsCompleted)
                 {
                     cancellation.ThrowIfCancellationRequested();
+                    await publication.CheckAsync(cancellation);
                     idle.Check(next);
                     await heartbeats.BeatIfDueAsync(cancellation);
                     tick = Task.Delay(tickInterval, Time, stop.Token);
@@ -58,6 +59,9 @@ internal sealed class WalStream(
                 if (!await next)
                     return;
                 next = null;
+                // After a change of the publication, the server describes each table again.
+                if (messages.Current is RelationMessage)
+                    await publication.CheckAsync(cancellation);
                 await decoder.DecodeAsync(messages.Current, cancellation);
                 await events.Queue.WaitForRoomAsync(cancellation);
             }

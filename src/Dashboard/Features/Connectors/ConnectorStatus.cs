@@ -30,6 +30,12 @@ public sealed record InstanceStatus(int? Task, RunState State, string Worker, st
 {
     /// <summary>The bad records that a task has skipped since it started.</summary>
     public long SkippedRecords { get; init; }
+
+    /// <summary>The problems that do not stop a task, one on each line.</summary>
+    public string? Warning { get; init; }
+
+    /// <summary>The progress of a task's incremental snapshot.</summary>
+    public string? Snapshot { get; init; }
 }
 
 /// <summary>A connector as the pages show it. It contains no secrets.</summary>
@@ -85,6 +91,8 @@ public sealed record ConnectorStatus(
             record is null ? null : (new TopicPartition(record.Topic, record.Partition), record.Offset))
         {
             SkippedRecords = task.SkippedRecords,
+            Warning = task.Warning,
+            Snapshot = task.Snapshot,
         };
     }
 

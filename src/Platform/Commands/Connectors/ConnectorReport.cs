@@ -34,7 +34,13 @@ internal static class ConnectorReport
             ("SKIPPED RECORDS", task => task.SkippedRecords));
         PrintCause("connector", status.Connector.Trace);
         foreach (var task in status.Tasks)
+        {
             PrintCause($"task {task.Id}", task.Trace);
+            if (task.Snapshot is not null)
+                Output.Line($"\nincremental snapshot: {task.Snapshot}");
+            if (task.Warning is not null)
+                Output.Line($"\nwarning of task {task.Id}: {task.Warning.ReplaceLineEndings("\n  ")}");
+        }
         foreach (var record in failedRecords)
             Output.Line(
                 $"\nTo see the record that task {record.Task} failed on: platform consume {record.Topic} -p {record.Partition} -o {record.Offset} -n 1");

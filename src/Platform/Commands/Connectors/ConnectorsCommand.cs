@@ -64,9 +64,12 @@ internal static class ConnectorsCommand
                        RunningTasks = status.Tasks.Count(task => task.State == "RUNNING"),
                        Tasks = status.Tasks.Count,
                        Class = connector.Value.Info?.Config.GetValueOrDefault("connector.class"),
+                       HasWarning = status.Tasks.Any(task => task.Warning is not null),
                    };
         output.Rows(rows.ToList(), ("CONNECTOR", row => row.Connector), ("TYPE", row => row.Type), ("STATE", row => row.State),
             ("RUNNING TASKS", row => $"{row.RunningTasks}/{row.Tasks}"), ("CLASS", row => row.Class));
+        foreach (var name in rows.Where(row => row.HasWarning && !output.IsJson).Select(row => row.Connector))
+            Output.Warning($"{name} reports a problem; 'platform connectors describe {name}' shows it");
     }
 
     private static async Task CreateAsync(ConnectClient connect, ParseResult parsed, Output output, CancellationToken cancellation)
