@@ -66,6 +66,9 @@ public sealed class SignalTests(KafkaFixture kafka) : IClassFixture<KafkaFixture
         await Eventually.AssertAsync(async () => Assert.Contains("division by zero", await StatusAsync("warning")));
         Assert.Contains("snapshot of public.items failed", await RunAsync(worker, "describe sale"));
         Assert.Contains("sale reports a problem", await RunAsync(worker, "list"));
+        await using var producer = new KafkaProducer(new() { BootstrapServers = kafka.BootstrapServers });
+        await producer.SendAsync(new ProducerRecord("sale-signal", Encoding.UTF8.GetBytes(Signal(id: 1))));
+        await Eventually.AssertAsync(async () => Assert.Contains("has no key", await StatusAsync("warning")));
         await RunAsync(worker, "snapshot sale --stop");
         await Eventually.EqualAsync("", () => StatusAsync("warning"));
     }

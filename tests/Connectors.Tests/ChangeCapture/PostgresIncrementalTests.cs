@@ -172,6 +172,7 @@ public sealed class PostgresIncrementalTests(DatabaseServers servers)
             ("""{"data-collections": ["public.heap"], "surrogate-key": "a"}""", "not unique"),
             ("""{"data-collections": ["public.heap"], "surrogate-key": "b"}""", "is NULL"),
             ("""{"data-collections": ["public.items"], "additional-condition": "true); select (1"}""", "multiple"),
+            ("""{"data-collections": [".*"], "additional-conditions": [{"data-collection": "items"}]}""", "condition"),
             ($$"""{"data-collections": [".*"], "additional-condition": "{{new string(' ', 600_000)}}"}""", "exceed"),
         ];
         foreach (var (data, cause) in signals)
@@ -216,7 +217,8 @@ public sealed class PostgresIncrementalTests(DatabaseServers servers)
         await database.RunAsync("alter table heap add primary key (id)");
         await second.SignalAsync($$"""{"type": "execute-snapshot", "data": {{Heap}}}""");
 
-        Assert.Equal("r 9", Describe(await ReadToEndAsync(second, database)));
+        Assert.Equal(["r 9"], await second.ReadChangesAsync(1));
+        Assert.Empty(await ReadToEndAsync(second, database));
         Assert.Null(second.Notices.Warning);
         Assert.Null(second.Notices.Snapshot);
     }

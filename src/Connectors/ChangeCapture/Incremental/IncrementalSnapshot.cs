@@ -112,7 +112,8 @@ internal sealed class IncrementalSnapshot(CaptureSettings settings, EventWriter 
         var notices = settings.Plugin.Notices;
         notices.Snapshot = progress.Tables.Count == 0 ? null
             : $"{(progress.IsPaused ? "Paused at" : "Reading")} {progress.Tables[0].Table}. "
-                + $"Further tables: {progress.Tables.Count - 1}.";
+                + $"Further tables: {progress.Tables.Count - 1}."
+                + (progress.IsPaused ? $" Send the signal {Signal.Resume} to continue." : "");
         var errors = progress.Errors.Select(error => error.Message)
             .Append("Request the snapshot again. A stop signal (platform connectors snapshot --stop) dismisses this.");
         notices.SetWarning("snapshot", progress.Errors.Count == 0 ? null : string.Join('\n', errors));

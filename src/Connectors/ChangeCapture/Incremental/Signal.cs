@@ -52,6 +52,8 @@ internal sealed class Signal(string type, JsonElement data)
             tables.AddRange(matches);
         }
         var conditions = Items("additional-conditions").Select(ParseCondition).ToList();
+        if (tables.Count > 0 && conditions.Exists(condition => !captured.Exists(condition.Matches)))
+            throw new FormatException("A condition matches no captured table. Names have the form schema.table");
         string? FilterOf(TableId table) =>
             conditions.Find(condition => condition.Matches(table)).Filter ?? Text(data, "additional-condition");
 

@@ -50,7 +50,7 @@ internal sealed class SignalProcessor : IAsyncDisposable
         else if (_topic?.Take() is { } record)
         {
             _progress.TopicOffsets[record.Partition] = record.Offset + 1;
-            await ApplyAsync(Signal.Parse, record.Json, cancellation);
+            await ApplyAsync(ParseRecord, record, cancellation);
         }
         else
             return await Snapshot.StepAsync(Reader, cancellation);
@@ -64,6 +64,10 @@ internal sealed class SignalProcessor : IAsyncDisposable
         ApplyAsync(Signal.FromRow, row, cancellation);
 
     public ValueTask DisposeAsync() => _topic?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private Signal ParseRecord(SignalTopic.Entry record) => record.HasKey
+        ? Signal.Parse(record.Json)
+        : throw new FormatException($"Its record in the signal topic has no key. Use the key {_settings.Prefix}");
 
     private async Task ApplyAsync<T>(Func<T, Signal?> parse, T input, CancellationToken cancellation)
     {

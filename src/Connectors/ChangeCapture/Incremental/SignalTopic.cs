@@ -111,9 +111,11 @@ internal sealed class SignalTopic : IAsyncDisposable
                 return;
             foreach (var record in records)
             {
-                var entry = new Entry(names[record.TopicPartition.Partition], record.Offset, TextOf(record.Value));
+                var entry = new Entry(names[record.TopicPartition.Partition], record.Offset, TextOf(record.Value),
+                    HasKey: record.Key is { Length: > 0 });
                 _offsets[entry.Partition] = record.Offset + 1;
-                if (record.Value is not null && TextOf(record.Key) == _settings.Prefix)
+                // Another key belongs to another connector, but a missing key is a mistake.
+                if (record.Value is not null && (!entry.HasKey || TextOf(record.Key) == _settings.Prefix))
                     await _signals.Writer.WriteAsync(entry, cancellation);
             }
         }
@@ -127,5 +129,5 @@ internal sealed class SignalTopic : IAsyncDisposable
     }
 
     /// <summary>A signal. The name of its partition has the topic id, because a new topic has new offsets.</summary>
-    internal sealed record Entry(string Partition, long Offset, string Json);
+    internal sealed record Entry(string Partition, long Offset, string Json, bool HasKey);
 }
