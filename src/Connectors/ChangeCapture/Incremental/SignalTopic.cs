@@ -74,22 +74,16 @@ internal sealed class SignalTopic : IAsyncDisposable
 
     private async Task RunAsync(CancellationToken cancellation)
     {
-        string? reported = null;
         while (true)
         {
             try
             {
                 await FollowAsync(cancellation);
-                reported = null;
             }
             catch (Exception error) when (!cancellation.IsCancellationRequested)
             {
-                if (error.Message != reported)
-                {
-                    _settings.Plugin.Logger.LogWarning(
-                        "Reading the signal topic {Topic} failed and is retried: {Reason}", _topic, error.Message);
-                }
-                reported = error.Message;
+                _settings.Plugin.SetWarning(
+                    nameof(SignalTopic), $"Reading the signal topic {_topic} failed and is retried: {error.Message}");
                 await Task.Delay(_interval, _settings.Plugin.Time, cancellation);
             }
         }
@@ -112,13 +106,16 @@ internal sealed class SignalTopic : IAsyncDisposable
         while (true)
         {
             var records = await consumer.PollAsync(_interval, cancellation);
+            _settings.Plugin.SetWarning(nameof(SignalTopic), null);
             if (!(await NamePartitionsAsync(admin, cancellation)).SequenceEqual(names))
                 return;
             foreach (var record in records)
             {
-                var entry = new Entry(names[record.TopicPartition.Partition], record.Offset, TextOf(record.Value));
+                var entry = new Entry(names[record.TopicPartition.Partition], record.Offset, TextOf(record.Value),
+                    HasKey: record.Key is { Length: > 0 });
                 _offsets[entry.Partition] = record.Offset + 1;
-                if (record.Value is not null && TextOf(record.Key) == _settings.Prefix)
+                // Another key belongs to another connector, but a missing key is a mistake.
+                if (record.Value is not null && (!entry.HasKey || TextOf(record.Key) == _settings.Prefix))
                     await _signals.Writer.WriteAsync(entry, cancellation);
             }
         }
@@ -132,5 +129,5 @@ internal sealed class SignalTopic : IAsyncDisposable
     }
 
     /// <summary>A signal. The name of its partition has the topic id, because a new topic has new offsets.</summary>
-    internal sealed record Entry(string Partition, long Offset, string Json);
+    internal sealed record Entry(string Partition, long Offset, string Json, bool HasKey);
 }
