@@ -33,7 +33,7 @@ if [ -n "$extended" ]; then
   clients+=(generated)
   [ -n "${TEST_OPENSEARCH:-}" ] || environments[opensearch]='opensearch=3'
   [ -n "${TEST_MYSQL:-}" ] || environments[mysql]='mysql-server=9'
-  [ -n "${TEST_POSTGRESQL:-}" ] || environments[postgresql]='postgresql>=17'
+  [ -n "${TEST_POSTGRESQL:-}" ] || environments[postgresql]='postgresql>=18'
   [ -n "${TEST_KUBERNETES:-}" ] \
     || environments[kubernetes]='kubernetes-helm=4 kubernetes-server=1.34 kubernetes-client=1.34 etcd'
 fi

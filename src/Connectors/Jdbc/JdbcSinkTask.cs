@@ -9,6 +9,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     private const int StatementTimeoutSeconds = 120;
 
     private readonly SinkSettings _settings = new(context.Plugin);
+    private readonly HashSet<(TableId Table, string Field)> _mappedFields = [];
     private DbConnection? _connection;
     private RowMapper? _mapper;
 
@@ -52,6 +53,9 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     private async ValueTask<DbConnection> ConnectAsync(CancellationToken cancellation) =>
         _connection ??= await _settings.Dialect.OpenAsync(StatementTimeoutSeconds, cancellation);
 
+    private RowMapper CreateMapper(DbConnection connection) =>
+        new(_settings, connection, new TableDefinitions(_settings, connection, _mappedFields, context.Plugin.Logger));
+
     private async ValueTask DisconnectAsync()
     {
         var connection = _connection;
@@ -64,7 +68,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     private async Task<bool> TryWriteTogetherAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
     {
         var connection = await ConnectAsync(cancellation);
-        _mapper ??= new RowMapper(_settings, connection, context.Plugin.Logger);
+        _mapper ??= CreateMapper(connection);
         var runs = new List<RowRun>();
         try
         {
@@ -103,7 +107,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     {
         var connection = await ConnectAsync(cancellation);
         // The failure may come from a table that was altered, so the tables are described again. That precedes BEGIN, because MySQL commits on DDL.
-        _mapper = new RowMapper(_settings, connection, context.Plugin.Logger);
+        _mapper = CreateMapper(connection);
         var steps = new List<(SinkRecord Record, RowRun? Row, DataException? Error)>();
         foreach (var record in records)
         {

@@ -4,7 +4,7 @@ using Platform.Connectors.Databases;
 namespace Platform.Connectors.Jdbc;
 
 /// <summary>Decides what each record does to which table. It caches what it learns about the tables, so it lives as long as its connection.</summary>
-internal sealed class RowMapper(SinkSettings settings, DbConnection connection, ILogger logger)
+internal sealed class RowMapper(SinkSettings settings, DbConnection connection, TableDefinitions definitions)
 {
     private const int MaxPlans = 1000;
 
@@ -12,7 +12,6 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
     private readonly RecordLayouts _values = new();
     private readonly Dictionary<string, TableId> _tables = [];
     private readonly Dictionary<(string Topic, TableId Table, WriteKind Kind, RecordLayout Key, RecordLayout Value), RowPlan> _plans = [];
-    private readonly TableDefinitions _definitions = new(settings, connection, logger);
 
     /// <summary>Returns null for a record that changes nothing.</summary>
     /// <exception cref="DataException">The record does not fit the table or the configs.</exception>
@@ -91,7 +90,7 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
         List<SinkField> fields = [.. keys, .. others];
         if (fields.Count == 0)
             throw new DataException($"The record has no field to write. Check {SinkKeys.IncludeFields.Name}.");
-        if (await _definitions.PrepareAsync(table, fields, keys.Count, mayCreate: kind != WriteKind.Delete, cancellation) is not { } columns)
+        if (await definitions.PrepareAsync(table, fields, keys.Count, mayCreate: kind != WriteKind.Delete, cancellation) is not { } columns)
             return null;
         if (columns.DistinctBy(column => column.Name).Count() < columns.Count)
             throw new DataException($"Two fields of the record have the same column in {table}. Rename one with the ReplaceField transformation.");

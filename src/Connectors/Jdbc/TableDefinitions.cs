@@ -4,7 +4,8 @@ using Platform.Connectors.Databases;
 namespace Platform.Connectors.Jdbc;
 
 /// <summary>Finds the columns for a record's fields, and creates tables and columns if the configs allow it.</summary>
-internal sealed class TableDefinitions(SinkSettings settings, DbConnection connection, ILogger logger)
+internal sealed class TableDefinitions(
+    SinkSettings settings, DbConnection connection, HashSet<(TableId Table, string Field)> mappedFields, ILogger logger)
 {
     private readonly SqlDialect _dialect = settings.Dialect;
 
@@ -27,7 +28,15 @@ internal sealed class TableDefinitions(SinkSettings settings, DbConnection conne
         foreach (var (index, field) in fields.Index())
         {
             if (SqlColumn.Find(columns, field.Name) is not null)
+            {
+                mappedFields.Add((table, field.Name));
                 continue;
+            }
+            if ((!settings.Evolves || index < keyCount) && mappedFields.Contains((table, field.Name)))
+            {
+                throw new ConnectException($"The column {field.Name} of {table} was dropped or renamed. Add it again, "
+                    + "or map the field with the ReplaceField transformation, before you restart the task.");
+            }
             if (!settings.Evolves || index < keyCount)
                 throw new DataException($"The table {table} has no column {field.Name}. Add it{(index < keyCount ? "" : ", or set auto.evolve=true")}.");
             var alter = $"ALTER TABLE {_dialect.Quote(table)} ADD COLUMN {Define(table, field, isKey: false, isNewTable: false)}";

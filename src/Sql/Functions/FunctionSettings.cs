@@ -28,7 +28,7 @@ internal sealed record FunctionSettings
 
     /// <summary>
     /// Whether aggregates follow standard SQL instead of ksqlDB: they are null without values, and they fail instead
-    /// of wrapping around or ignoring values.
+    /// of ignoring values.
     /// </summary>
     public bool HasStandardAggregates { get; init; }
 

@@ -59,7 +59,7 @@ internal static class NumericAggregates
     {
         if (call.Settings.HasStandardAggregates)
             return StandardSum(call, adapt);
-        var add = Adder(call.ResultType);
+        var add = FailingOnOverflow(Adder(call.ResultType));
         var accumulate = adapt(add);
         var zero = Casts.Find(SqlType.Integer, call.ResultType)!(0);
         return Reversible(call.ResultType, call.Arguments[0].Evaluate, zero, accumulate, (left, right) => add(left, right, 1));
@@ -71,7 +71,7 @@ internal static class NumericAggregates
         var type = call.ResultType.Kind == SqlKind.Integer ? SqlType.BigInt : call.ResultType;
         if (type.Kind == SqlKind.Decimal)
             type = type with { Precision = Math.Min(type.Precision + RowCountDigits, Decimals.MaxDigits) };
-        var add = type.Kind == SqlKind.BigInt ? AddWithoutOverflow : Adder(type);
+        var add = Adder(type);
 
         Value Add(Value sum, Value value, int sign) => sum.IsNull ? value : add(sum, value, sign);
         Value Merge(Value left, Value right) => right.IsNull ? left : Add(left, right, 1);
@@ -79,7 +79,28 @@ internal static class NumericAggregates
         return Reversible(type, call.Arguments[0].Evaluate, Value.Null, adapt(Add), Merge) with { Subtract = null };
     }
 
-    private static Value AddWithoutOverflow(Value sum, Value value, int sign)
+    // A query only logs an EvaluationException, and would continue with a total that lacks the row.
+    private static Accumulator FailingOnOverflow(Accumulator add) => (sum, value, sign) =>
+    {
+        try
+        {
+            return add(sum, value, sign);
+        }
+        catch (EvaluationException error)
+        {
+            throw new SqlException($"SUM has overflowed. {error.Message} Then create the query again.", inner: error);
+        }
+    };
+
+    private static Value AddIntegers(Value sum, Value value, int sign)
+    {
+        var exact = sum.AsInt64() + (sign * value.AsInt64());
+        if (exact != (int)exact)
+            throw new EvaluationException("The sum exceeds the range of INT. CAST the values to BIGINT.");
+        return (int)exact;
+    }
+
+    private static Value AddBigInts(Value sum, Value value, int sign)
     {
         var exact = sum.AsInt64() + Math.BigMul(value.AsInt64(), sign);
         if (exact != (long)exact)
@@ -89,8 +110,8 @@ internal static class NumericAggregates
 
     private static Accumulator Adder(SqlType type) => type.Kind switch
     {
-        SqlKind.Integer => (sum, value, sign) => (int)(sum.AsInt64() + (sign * value.AsInt64())),
-        SqlKind.BigInt => (sum, value, sign) => sum.AsInt64() + (sign * value.AsInt64()),
+        SqlKind.Integer => AddIntegers,
+        SqlKind.BigInt => AddBigInts,
         SqlKind.Decimal => (sum, value, sign) => Decimals.Fit(AddExactly(sum, value, sign).AsDecimal(), type),
         _ => (sum, value, sign) => sum.AsDouble() + (sign * value.AsDouble()),
     };

@@ -73,6 +73,20 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    public async Task A_renamed_column_fails_a_tolerant_task(string kind)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, kind, "create table items (id int, name varchar(3))");
+        await using var sink = await StartAsync(target.Config(("errors.tolerance", "all")));
+        await sink.PutAsync("items", Row(1, "a"));
+        await target.RunAsync("alter table items rename column name to label");
+
+        var failure = await Assert.ThrowsAsync<ConnectException>(() => sink.PutAsync("items", Row(2, "b")));
+
+        Assert.Contains("was dropped or renamed", failure.Message);
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
     public async Task Records_that_the_table_rejects_are_reported_and_the_others_written(string kind)
     {
         using var target = await JdbcTarget.CreateAsync(servers, kind,

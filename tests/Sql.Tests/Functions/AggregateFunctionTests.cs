@@ -101,7 +101,7 @@ public sealed class AggregateFunctionTests : ExpressionTest
 
     [Fact]
     public void A_decimal_sum_that_exceeds_its_type_fails() =>
-        Assert.Throws<EvaluationException>(() => AddAll(Bind("SUM(CAST(n AS DECIMAL(1, 0)))"), [5, 5]));
+        Assert.Throws<SqlException>(() => AddAll(Bind("SUM(CAST(n AS DECIMAL(1, 0)))"), [5, 5]));
 
     [Theory]
     [InlineData("TOPK(n, n)")]

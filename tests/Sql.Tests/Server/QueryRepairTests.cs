@@ -10,6 +10,18 @@ namespace Platform.Sql.Tests.Server;
 public sealed class QueryRepairTests(DevFixture dev) : ClientQueryTest(dev)
 {
     [Fact]
+    public async Task A_sum_that_overflows_stops_its_query_and_names_a_wider_type()
+    {
+        await CreateStreamAsync("huge", partitions: 1, 2_000_000_000, 2_000_000_000);
+
+        var id = await StartAsync("CREATE TABLE huge_sum AS SELECT n, SUM(CAST(n AS INT)) AS s FROM huge GROUP BY n;");
+
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains("CAST the values to BIGINT. Then", (await Api.RunAsync($"EXPLAIN {id};")).ToJsonString()));
+        await Api.RunAsync($"TERMINATE {id};");
+    }
+
+    [Fact]
     public async Task A_rebuilt_table_loses_the_keys_that_its_input_has_lost_and_so_do_later_aggregates()
     {
         await CreateStreamAsync("aging", partitions: 1, 1, 2, 2);
