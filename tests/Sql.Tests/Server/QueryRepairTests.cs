@@ -12,9 +12,10 @@ public sealed class QueryRepairTests(DevFixture dev) : ClientQueryTest(dev)
     [Fact]
     public async Task A_sum_that_overflows_stops_its_query_and_names_a_wider_type()
     {
-        await CreateStreamAsync("huge", partitions: 1, 2_000_000_000, 2_000_000_000);
+        await CreateStreamAsync("billions", partitions: 1, 2_000_000_000, 2_000_000_000);
 
-        var id = await StartAsync("CREATE TABLE huge_sum AS SELECT n, SUM(CAST(n AS INT)) AS s FROM huge GROUP BY n;");
+        var id = await StartAsync(
+            "CREATE TABLE billions_sum AS SELECT n, SUM(CAST(n AS INT)) AS s FROM billions GROUP BY n;");
 
         await Eventually.AssertAsync(async () =>
             Assert.Contains("CAST the values to BIGINT. Then", (await Api.RunAsync($"EXPLAIN {id};")).ToJsonString()));
