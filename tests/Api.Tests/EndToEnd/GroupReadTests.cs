@@ -134,6 +134,23 @@ public sealed class GroupReadTests(TwoProxiesFixture cluster) : IClassFixture<Tw
     }
 
     [Fact]
+    public async Task The_position_of_another_group_is_rejected_and_skips_no_records()
+    {
+        var path = await CreateAsync("foreign", records: 3);
+        var (_, page) = await cluster.PostAsync($"{path}:poll", """{"group":"other"}""");
+        var position = page.GetProperty("position").GetString()!;
+        using var stream = await EventSource.OpenAsync(cluster.Rest, $"{path}?group=foreign", position);
+        var poll = await cluster.PostAsync($"{path}:poll", JsonSerializer.Serialize(new { group = "foreign", position }));
+
+        Assert.StartsWith("0:3@", position);
+        Assert.Equal(422, stream.Status);
+        Assert.Equal(422, poll.Status);
+        Assert.Equal(422, await CommitAsync("foreign", position));
+        var (numbers, _) = await PollAsync("foreign", "worker", maxRecords: 10);
+        Assert.Equal([0, 1, 2], numbers);
+    }
+
+    [Fact]
     public async Task Requests_that_cannot_work_name_their_mistake()
     {
         var path = await CreateAsync("mistaken", records: 1);

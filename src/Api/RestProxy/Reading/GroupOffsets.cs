@@ -18,7 +18,7 @@ internal sealed class GroupOffsets(ClusterGateway gateway, string group, TopicOf
         // If the group has offsets in other partitions, this one was added since, and all of it is new.
         if (committed.Count > 0)
             initial = await offsets.LogStartsAsync(cancellation);
-        var start = new PositionVector { TopicId = offsets.Topic.Id, Member = member };
+        var start = PositionVector.Of(offsets.Topic.Id, group, member);
         var fresh = new Dictionary<int, long>();
         foreach (var partition in offsets.Partitions)
         {

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.IO.Hashing;
 using System.Text;
 using Platform.Api.Http;
 
@@ -8,7 +9,7 @@ namespace Platform.Api.RestProxy.Reading;
 internal sealed record GroupMemberId(string Id, int Epoch);
 
 /// <summary>
-/// Where a reader continues: <c>0:12,1:7@TOPIC_ID.EPOCH.MEMBER</c>. It is the id of an event and the position of a page.
+/// Where a reader continues: <c>0:12,1:7@TOPIC_ID.GROUP.EPOCH.MEMBER</c>, in an event's id or a page's position.
 /// It holds all of a reader's state, so any proxy can serve the next request. Only the offsets are required.
 /// </summary>
 internal sealed class PositionVector
@@ -18,6 +19,7 @@ internal sealed class PositionVector
 
     private readonly SortedDictionary<int, long> _next = [];
     private Uuid _topicId;
+    private string? _groupTag;
     private GroupMemberId? _member;
     private string? _suffix;
 
@@ -40,6 +42,19 @@ internal sealed class PositionVector
 
     public void Advance(int partition, long next) => _next[partition] = next;
 
+    /// <summary>An empty position of a group.</summary>
+    public static PositionVector Of(Uuid topicId, string group, GroupMemberId? member) =>
+        new() { TopicId = topicId, _groupTag = TagOf(group), Member = member };
+
+    /// <summary>Rejects the position of another group, which would skip the records that only it has handled.</summary>
+    public void RequireUsableBy(string group)
+    {
+        if (_groupTag is null || _groupTag == TagOf(group))
+            return;
+        throw ProblemException.Invalid($"position was not read by group {group}. Pass a position of this group. "
+            + "To move the group to these offsets, commit only the part before @.");
+    }
+
     /// <summary>Reads a vector; null when there is none.</summary>
     /// <exception cref="ProblemException">422 when it is malformed.</exception>
     public static PositionVector? Parse(string? text)
@@ -59,24 +74,36 @@ internal sealed class PositionVector
         string.Join(',', _next.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Key}:{one.Value}")))
         + (_suffix ??= FormatSuffix());
 
+    // A hash, because a group's name can be long and each event of a stream repeats the position.
+    private static string TagOf(string group) =>
+        XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(group)).ToString("x8", CultureInfo.InvariantCulture);
+
     private string FormatSuffix()
     {
-        if (_member is null)
+        if (_groupTag is null)
             return _topicId == Uuid.Zero ? "" : $"@{_topicId}";
+        if (_member is null)
+            return $"@{_topicId}.{_groupTag}";
         var member = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(_member.Id));
-        return string.Create(CultureInfo.InvariantCulture, $"@{_topicId}.{_member.Epoch}.{member}");
+        return string.Create(CultureInfo.InvariantCulture, $"@{_topicId}.{_groupTag}.{_member.Epoch}.{member}");
     }
 
     private void ParseSuffix(string suffix)
     {
         var fields = suffix.Split('.');
-        if (Uuid.TryParse(fields[0], out _topicId) && fields.Length == 1)
+        if (!Uuid.TryParse(fields[0], out _topicId))
+            throw InvalidSuffix();
+        _groupTag = fields.ElementAtOrDefault(1);
+        if (fields.Length <= 2)
             return;
-        if (!Uuid.TryParse(fields[0], out _) || fields is not [_, var epochText, var member] || !Base64Url.IsValid(member)
+        if (fields is not [_, _, var epochText, var member] || !Base64Url.IsValid(member)
             || !int.TryParse(epochText, NumberStyles.None, CultureInfo.InvariantCulture, out var epoch))
-            throw ProblemException.Invalid("position: the part after @ is damaged. Pass the position of a response unchanged.");
+            throw InvalidSuffix();
         _member = new GroupMemberId(Encoding.UTF8.GetString(Base64Url.DecodeFromChars(member)), epoch);
     }
+
+    private static ProblemException InvalidSuffix() =>
+        ProblemException.Invalid("position: the part after @ is invalid. Pass the position of a response unchanged.");
 
     private void ParseOffset(string pair)
     {

@@ -68,6 +68,7 @@ internal sealed class RecordReader : IAsyncDisposable
     public static async Task<RecordReader> JoinAsync(
         ClusterGateway gateway, TopicOffsets offsets, string group, CancellationToken cancellation)
     {
+        offsets.From.Position?.RequireUsableBy(group);
         var groupOffsets = new GroupOffsets(gateway, group, offsets);
         var start = await groupOffsets.StartAsync(member: null, cancellation);
         await groupOffsets.TryCommitAsync(offsets.Resumed(), offsets.From.Position?.Member, cancellation);

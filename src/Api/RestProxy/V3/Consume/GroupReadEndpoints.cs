@@ -62,10 +62,11 @@ internal static class GroupReadEndpoints
         var topic = await TopicEndpoints.RequireAsync(gateway, topicName, context.RequestAborted);
         var memberId = PollingMember.IdOf(NameOf("member", request.Member ?? DefaultMember), topic.Name);
         var member = new PollingMember(gateway, NameOf("group", request.Group), topic, memberId);
+        query.From.Position?.RequireUsableBy(request.Group);
         using var slot = ReaderSlot.Take();
         var (assignment, wait) = await WaitForPartitionsAsync(context, member, LastOf(query, topic, memberId), query.WaitMs);
         var page = new RecordPages(context, query);
-        var position = new PositionVector { TopicId = topic.Id, Member = assignment.Member };
+        var position = PositionVector.Of(topic.Id, request.Group, assignment.Member);
         if (assignment.Partitions.Count > 0)
         {
             var offsets = new TopicOffsets(gateway, topic, assignment.Partitions, query.From);
@@ -83,6 +84,7 @@ internal static class GroupReadEndpoints
         var group = NameOf("group", request.Group);
         var position = PositionVector.Parse(request.Position)
             ?? throw ProblemException.Invalid("position is empty. Pass the position of the last page or event that was handled.");
+        position.RequireUsableBy(group);
         var topic = await TopicEndpoints.RequireAsync(gateway, topicName, cancellation);
         var from = new ReadStart(position, Place: null, Offset: null) { IsolationLevel = IsolationLevel.ReadUncommitted };
         var offsets = new TopicOffsets(gateway, topic, [.. position.Next.Keys], from);
