@@ -73,3 +73,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations: {summary: "the webhook of queue {{ $labels.queue }} delivers no messages"}
+      - alert: BackupOverdue
+        expr: time() - (max(platform_backup_last_complete_timestamp_seconds) > 0) > 26 * 3600
+        labels: {severity: warning}
+        annotations: {summary: "the last complete backup is {{ $value | humanizeDuration }} old"}

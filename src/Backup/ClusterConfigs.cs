@@ -6,6 +6,8 @@ namespace Platform.Backup;
 /// </summary>
 internal sealed class ClusterConfigs(AdminClient admin, IBackupProgress progress)
 {
+    private const string LastBackupConfig = "platform.backup.last.complete.ms";
+
     public async Task<Dictionary<string, string>?> ReadAsync(CancellationToken cancellation)
     {
         var result = (await admin.DescribeConfigsAsync([ConfigResource.BrokerDefaults], cancellation: cancellation))[0];
@@ -15,10 +17,9 @@ internal sealed class ClusterConfigs(AdminClient admin, IBackupProgress progress
             return null;
         }
         KafkaException.ThrowIfError(result.Error, "cluster-wide configs", result.ErrorMessage);
-        // A throttle belongs to a reassignment in the old cluster.
         return result.Entries
             .Where(entry => entry is { Source: ConfigSource.DynamicDefaultBroker, IsSensitive: false, Value: not null })
-            .Where(entry => !entry.Name.EndsWith(".throttled.rate", StringComparison.Ordinal))
+            .Where(entry => !IsBoundToCluster(entry.Name))
             .ToDictionary(entry => entry.Name, entry => entry.Value!);
     }
 
@@ -60,6 +61,34 @@ internal sealed class ClusterConfigs(AdminClient admin, IBackupProgress progress
                 WarnOfOmission(name, value, result.ErrorMessage ?? result.Error.Describe());
         }
     }
+
+    /// <summary>Stores the time of a complete backup for the cluster's metric. Apache Kafka has none.</summary>
+    public async Task RecordBackupAsync(DateTimeOffset time, CancellationToken cancellation)
+    {
+        try
+        {
+            var broker = ConfigResource.Broker((await admin.DescribeClusterAsync(cancellation)).Brokers[0].Id);
+            var known = (await admin.DescribeConfigsAsync([broker], cancellation: cancellation))[0];
+            if (known.Error == ErrorCode.None && known.Entries.All(entry => entry.Name != LastBackupConfig))
+                return;
+            var change = AlterConfig.Set(LastBackupConfig, $"{time.ToUnixTimeMilliseconds()}");
+            await admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+            {
+                [ConfigResource.BrokerDefaults] = [change],
+            }, cancellation: cancellation).ThrowIfAnyFailed();
+        }
+        catch (KafkaException error)
+        {
+            var isDenied = error.Code == ErrorCode.ClusterAuthorizationFailed;
+            var reason = isDenied ? "allow AlterConfigs on the cluster" : error.Message;
+            progress.Warn($"the backup is complete, but the cluster's metric does not show it: {reason}");
+        }
+    }
+
+    // These describe the reassignments and the backups of the old cluster.
+    private static bool IsBoundToCluster(string name) => name == LastBackupConfig
+        || name.EndsWith(".throttled.rate", StringComparison.Ordinal)
+        || name.StartsWith("platform.balancer.current.", StringComparison.Ordinal);
 
     private void WarnOfOmission(string name, string value, string reason) =>
         progress.Warn($"the cluster-wide config {name}={value} is not restored: {reason.TrimEnd('.')}. "

@@ -43,6 +43,28 @@ public sealed class GroupTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
         }
     }
 
+    [Theory]
+    [InlineData("config")]
+    [InlineData("offset")]
+    public async Task A_worker_stops_if_a_longer_topic_replaces_one_of_its_own(string kind)
+    {
+        var cluster = kafka.NewCluster(("offset.storage.partitions", "1"));
+        var topic = cluster.Values[$"{kind}.storage.topic"]!;
+        await using var worker = await TestWorker.StartAsync(cluster);
+        await kafka.ProduceAsync(topic + "-longer", [.. Enumerable.Repeat("{}", 100)]);
+        await worker.PutAsync(_name, Counter(_name));
+        await Eventually.TrueAsync(
+            async () => (await worker.Server.Worker.Offsets.ReadAsync(_name, default)).Count > 0);
+
+        await kafka.Admin.DeleteTopicsAsync([topic + "-longer"]).ThrowIfAnyFailed();
+        var longer = Assert.Single((await kafka.Admin.ListDeletedTopicsAsync(topic + "-longer")).Topics);
+        await kafka.Admin.UndeleteTopicAsync(longer.Id, topic, new() { Replace = true });
+
+        var failure = await Assert.ThrowsAsync<ConnectException>(
+            () => worker.Server.Worker.Failed.WaitAsync(Eventually.Timeout));
+        Assert.StartsWith($"The {kind} topic was deleted", failure.Message);
+    }
+
     [Fact]
     public async Task Of_two_workers_that_create_one_connector_at_once_exactly_one_succeeds()
     {

@@ -151,7 +151,7 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
             // It runs beside the polls, because it can go to a broker that does not respond.
             if (!isReplaced && sourceCheck.IsCompleted && options.Time.SteadyMs() >= _checkSourceAtMs)
                 sourceCheck = IsReplacedAsync(reading, stopping);
-            if (lowEnds > 1 || outcome == StatePoll.Rewound || isReplaced)
+            if (lowEnds > 1 || outcome is StatePoll.Rewound or StatePoll.Replaced || isReplaced)
             {
                 StartOver();
                 return;

@@ -38,6 +38,8 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
             throw new BackupException(
                 $"{manifest.DescribeMissing()}. No complete backup was deleted. Fix the cause, and repeat the command");
         }
+        if (!options.Scope.HasChosenTopics)
+            await new ClusterConfigs(admin, progress).RecordBackupAsync(manifest.Time, cancellation);
         return manifest;
     }
 

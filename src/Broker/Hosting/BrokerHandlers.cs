@@ -61,6 +61,9 @@ internal sealed record HandlerParts(
     /// <summary>Undeletes topics.</summary>
     public required UndeletePart Undelete { get; init; }
 
+    /// <summary>Heals and balances the cluster.</summary>
+    public required BalancerPart Balancer { get; init; }
+
     /// <summary>Waits for the newest metadata.</summary>
     public required MetadataBarrier Barrier { get; init; }
 
@@ -89,6 +92,7 @@ internal static class BrokerHandlers
         AddSecurity(table, parts);
         parts.Telemetry.AddTo(table);
         parts.Undelete.AddTo(table);
+        parts.Balancer.AddTo(table);
         new ForwardedApis(table, parts.Controller).Add(static api => api.OnBroker);
         return table;
     }

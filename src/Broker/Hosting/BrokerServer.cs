@@ -50,6 +50,7 @@ internal sealed class BrokerServer : IAsyncDisposable
             () => BrokerEpoch, logger);
         var barrier = new MetadataBarrier(_controller, node.Quorum);
         var undelete = new UndeletePart(node, _roles.Deleted, _controller, barrier, () => BrokerEpoch);
+        var balancer = new BalancerPart(node, barrier, () => AdvertisedEndPoints);
         var schemas = new SchemaPart(node, () => AdvertisedEndPoints, logger);
         var tier = node.Config[BrokerConfigs.RemoteLogStorageSystemEnable]
             ? new RemoteTier(node, _replication, barrier, internalTopics, () => AdvertisedEndPoints) : null;
@@ -64,6 +65,7 @@ internal sealed class BrokerServer : IAsyncDisposable
             Shares = shares,
             Telemetry = telemetry,
             Undelete = undelete,
+            Balancer = balancer,
             Barrier = barrier,
             RemoteLookup = tier?.Lookup,
             Moves = _roles.Moves,
@@ -79,9 +81,12 @@ internal sealed class BrokerServer : IAsyncDisposable
 
         // They begin in this order, and end in the reverse one: clients of this very broker before its listeners.
         BrokerPart?[] parts =
-            [Pressure, transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles, undelete, _listeners, tier, schemas, telemetry];
+        [
+            Pressure, transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles, undelete,
+            _listeners, tier, schemas, telemetry, balancer,
+        ];
         _parts = [.. parts.OfType<BrokerPart>()];
-        Follow(_replication, Registered(_roles.Publisher), schemas.Validation, quotas, rates, changes,
+        Follow(_replication, Registered(_roles.Publisher), schemas.Validation, quotas, rates, changes, balancer.History,
             Registered(tier?.Manager ?? (IMetadataPublisher)new TieredTopicsRefusal(node.Config, logger, node.OnFatal)));
     }
 

@@ -260,8 +260,13 @@ internal sealed class ReplicaPublisher(
     private void SetThrottle(BrokerConfig config)
     {
         replicas.SetThrottle(
-            config[BrokerConfigs.LeaderReplicationThrottledRate], config[BrokerConfigs.FollowerReplicationThrottledRate]);
+            RateOf(BrokerConfigs.LeaderReplicationThrottledRate),
+            RateOf(BrokerConfigs.FollowerReplicationThrottledRate));
         directories.SetThrottle(config[BrokerConfigs.ReplicaAlterLogDirsIoMaxBytesPerSecond]);
+
+        // An operator's rate takes precedence over the balancer's.
+        long RateOf(ConfigKey<long> key) =>
+            config[key] == long.MaxValue ? config[BrokerConfigs.BalancerCurrentRate] : config[key];
     }
 
     private void ForgetDeleted(MetadataDelta delta)

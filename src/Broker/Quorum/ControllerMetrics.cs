@@ -6,7 +6,7 @@ namespace Platform.Broker.Quorum;
 /// metrics. Everything is read when the page is asked for.</summary>
 internal sealed class ControllerMetrics : NodeMetrics
 {
-    public ControllerMetrics(int nodeId, ControllerLoop quorum)
+    public ControllerMetrics(int nodeId, ControllerLoop quorum, Func<BrokerConfig> config)
         : base(nodeId)
     {
         Gauge("kafka_controller_kafkacontroller_activecontrollercount", "1 on the active controller.",
@@ -33,6 +33,9 @@ internal sealed class ControllerMetrics : NodeMetrics
         Gauge("kafka_server_raftmetrics_current_epoch", "Epoch of the quorum.", () => quorum.Leader.Epoch);
         Gauge("kafka_controller_kafkacontroller_lastappliedrecordoffset", "Offset of the last metadata record that this node applied.",
             () => quorum.Image.Offset);
+        Gauge("platform_backup_last_complete_timestamp_seconds",
+            "Time of the last complete backup of the cluster; 0 if there is none.",
+            () => config()[BrokerConfigs.LastBackupMs] / 1000);
         // Of clients whose requests this node decided on while it was active.
         var mutations = quorum.MutationQuotas.Counters;
         Counter("kafka_server_controllermutation_refused_total",

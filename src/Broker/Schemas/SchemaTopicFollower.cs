@@ -74,8 +74,12 @@ internal sealed class SchemaTopicFollower(
 
     private async Task PollAsync(StateTopicReader reader, CancellationToken stopping)
     {
-        if (await reader.PollAsync(Apply, PollTime, stopping) == StatePoll.Rewound)
+        if (await reader.PollAsync(Apply, PollTime, stopping) is StatePoll.Rewound or StatePoll.Replaced)
+        {
+            // In this order, a check that misses a schema waits for the reload.
             _applied.StartOver();
+            schemas.Clear();
+        }
         _applied.Advance(reader.Position(_partition.Partition));
     }
 

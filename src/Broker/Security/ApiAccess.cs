@@ -58,6 +58,7 @@ internal static class ApiAccess
         [ApiKey.RemoveRaftVoter] = [static _ => Alter],
         [ApiKey.AlterReplicaLogDirs] = [static _ => Alter],
         [ApiKey.DescribeLogDirs] = [static _ => Describe],
+        [ApiKey.DescribeBalancer] = [static _ => Describe],
         [ApiKey.DescribeClientQuotas] = [static _ => DescribeConfigs],
         [ApiKey.DescribeUserScramCredentials] = [static _ => Describe],
         [ApiKey.ListConfigResources] = [static _ => DescribeConfigs],

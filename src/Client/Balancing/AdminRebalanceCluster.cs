@@ -83,14 +83,8 @@ public sealed class AdminRebalanceCluster(AdminClient admin, TimeProvider time) 
         var changes = await ForEachBrokerAsync(
             [AlterConfig.Set(LeaderRate, $"{bytesPerSecond}"), AlterConfig.Set(FollowerRate, $"{bytesPerSecond}")],
             cancellation);
-        foreach (var topic in moves.Where(move => !move.IsLeaderOnly).GroupBy(move => move.Partition.Topic))
-            changes[ConfigResource.Topic(topic.Key)] =
-            [
-                Append(LeaderReplicas, topic.SelectMany(move =>
-                    move.From.Select(broker => (move.Partition.Partition, broker)))),
-                Append(FollowerReplicas, topic.SelectMany(move =>
-                    move.Adding.Select(broker => (move.Partition.Partition, broker)))),
-            ];
+        foreach (var (topic, lists) in ThrottledReplicasOf(moves))
+            changes[ConfigResource.Topic(topic)] = lists;
         await admin.IncrementalAlterConfigsAsync(changes, cancellation: cancellation).ThrowIfAnyFailed();
     }
 
@@ -166,6 +160,18 @@ public sealed class AdminRebalanceCluster(AdminClient admin, TimeProvider time) 
                 [isCordoned ? AlterConfig.Set(CordonedLogDirs, "*") : AlterConfig.Delete(CordonedLogDirs)],
         }, cancellation: cancellation).ThrowIfAnyFailed();
         return true;
+    }
+
+    /// <summary>The config changes that throttle the replicas of these reassignments, by topic.</summary>
+    internal static IEnumerable<(string Topic, AlterConfig[] Changes)> ThrottledReplicasOf(
+        IEnumerable<PlannedMove> moves)
+    {
+        foreach (var topic in moves.Where(move => !move.IsLeaderOnly).GroupBy(move => move.Partition.Topic))
+        {
+            var leaders = topic.SelectMany(move => move.From.Select(broker => (move.Partition.Partition, broker)));
+            var followers = topic.SelectMany(move => move.Adding.Select(broker => (move.Partition.Partition, broker)));
+            yield return (topic.Key, [Append(LeaderReplicas, leaders), Append(FollowerReplicas, followers)]);
+        }
     }
 
     // The cluster names live brokers only; one that is down is known by what it holds.

@@ -10,6 +10,9 @@ public sealed record BalancedBroker(int Id, string? Rack = null, bool IsDrained 
 {
     /// <summary>True when partitions may be moved to it.</summary>
     public bool TakesReplicas => IsOnline && !IsDrained;
+
+    /// <summary>The bytes that one plan may add to the broker. If negative, it takes no replica.</summary>
+    internal long FreeBytes { get; init; } = long.MaxValue;
 }
 
 /// <summary>A partition as the planner sees it.</summary>

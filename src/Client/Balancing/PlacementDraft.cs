@@ -10,6 +10,8 @@ internal sealed class PlacementDraft
     private readonly SortedDictionary<int, SortedSet<TopicPartition>> _held = [];
     private readonly SortedDictionary<int, SortedSet<TopicPartition>> _led = [];
     private readonly SortedDictionary<int, long> _bytes = [];
+    private readonly Dictionary<int, long> _addedBytes = [];
+    private readonly IReadOnlyList<BrokerLoad> _before;
     private readonly List<TopicPartition> _order = [];
     private readonly Dictionary<TopicPartition, List<string>> _reasons = [];
 
@@ -27,6 +29,7 @@ internal sealed class PlacementDraft
             Put(partition.Partition, [.. partition.Replicas]);
         }
         Targets = [.. _brokers.Values.Where(broker => broker.TakesReplicas)];
+        _before = Loads();
     }
 
     /// <summary>Limits of the plan.</summary>
@@ -88,11 +91,18 @@ internal sealed class PlacementDraft
             replica == from || Broker(replica).Rack != after);
     }
 
+    /// <summary>The bytes that a broker can still take. A leaving replica frees its space too late to count.</summary>
+    public long FreeBytesOf(int broker) => Broker(broker).FreeBytes - _addedBytes.GetValueOrDefault(broker);
+
+    /// <summary>True if the broker has the disk space for a replica of the partition.</summary>
+    public bool FitsDisk(TopicPartition partition, int broker) => BytesOf(partition) <= FreeBytesOf(broker);
+
     /// <summary>Puts a replica on another broker, which takes its place in the order of leaders.</summary>
     public void Replace(TopicPartition partition, int from, int to, string reason)
     {
         var replicas = _replicas[partition].ToArray();
         replicas[Array.IndexOf(replicas, from)] = to;
+        _addedBytes[to] = _addedBytes.GetValueOrDefault(to) + BytesOf(partition);
         Change(partition, replicas, reason);
     }
 
@@ -112,6 +122,8 @@ internal sealed class PlacementDraft
             where !after.SequenceEqual(before.Replicas)
             select new PlannedMove(partition, before.Replicas, after,
                 before.Bytes * after.Except(before.Replicas).Count(), string.Join("; then ", _reasons[partition]))];
+
+    public RebalancePlan ToPlan() => new(Moves(), _before, Loads(), Problems, IsBounded);
 
     private void AddBroker(BalancedBroker broker)
     {

@@ -14,10 +14,9 @@ public static class RebalancePlanner
     {
         settings ??= new RebalanceSettings();
         var draft = new PlacementDraft(state, settings);
-        var before = draft.Loads();
         foreach (var goal in Goals(settings))
             goal.Improve(draft);
-        return new RebalancePlan(draft.Moves(), before, draft.Loads(), draft.Problems, draft.IsBounded);
+        return draft.ToPlan();
     }
 
     private static IEnumerable<IBalanceGoal> Goals(RebalanceSettings settings)

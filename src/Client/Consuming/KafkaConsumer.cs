@@ -237,6 +237,9 @@ public sealed partial class KafkaConsumer : IAsyncDisposable
     public long? HighWatermark(TopicPartition partition) =>
         _states[partition] is { HighWatermark: >= 0 } state ? state.HighWatermark : null;
 
+    /// <summary>The id with which the consumer fetches a topic, or zero while it is unknown.</summary>
+    internal Uuid TopicIdOf(string topic) => _cluster.Metadata.TopicId(topic);
+
     /// <summary>The offset up to which the last fetch could read: the last stable offset for <c>read_committed</c>, else the high watermark.</summary>
     internal long? ReadableEnd(TopicPartition partition) =>
         _options.IsolationLevel == IsolationLevel.ReadCommitted && _states[partition] is { LastStableOffset: >= 0 } state

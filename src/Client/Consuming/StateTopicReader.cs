@@ -9,9 +9,11 @@ internal enum StatePoll
     /// <summary>Records were applied.</summary>
     Applied,
 
-    /// <summary>The log no longer has records that were applied, for example because the topic was recreated. The next poll reads the
-    /// partition from its start.</summary>
+    /// <summary>The log has lost applied records. The next poll reads the partition from its start.</summary>
     Rewound,
+
+    /// <summary>Another topic has the name now, as after a restore. The next poll reads it from its start.</summary>
+    Replaced,
 }
 
 /// <summary>Reads partitions of a topic that holds state, in order and without a consumer group. After a failure it reconnects and
@@ -28,6 +30,9 @@ internal sealed class StateTopicReader(string topic, Func<ConsumerOptions> optio
 
     private KafkaConsumer? _consumer;
     private bool _isAssigned;
+
+    /// <summary>The topic to which the positions belong.</summary>
+    private Uuid _topicId;
 
     /// <summary>Starts reading a partition at an offset, or moves its position there.</summary>
     public void Follow(int partition, long offset = 0)
@@ -75,6 +80,12 @@ internal sealed class StateTopicReader(string topic, Func<ConsumerOptions> optio
     {
         var consumer = PreparedConsumer();
         var records = await consumer.PollAsync(timeout, cancellation);
+        if (IsReplacedBy(consumer.TopicIdOf(topic)))
+        {
+            foreach (var partition in _positions.Keys.ToList())
+                Follow(partition);
+            return StatePoll.Replaced;
+        }
         var isRewound = false;
         foreach (var record in records)
         {
@@ -108,6 +119,16 @@ internal sealed class StateTopicReader(string topic, Func<ConsumerOptions> optio
         _unsought.UnionWith(_positions.Keys);
         if (consumer is not null)
             await consumer.DisposeAsync();
+    }
+
+    // The offsets do not show a replacement that is at least as long. Before the first record, any topic will do.
+    private bool IsReplacedBy(Uuid topicId)
+    {
+        if (topicId == Uuid.Zero || topicId == _topicId)
+            return false;
+        var isReplaced = _topicId != Uuid.Zero && _positions.Values.Any(position => position > 0);
+        _topicId = topicId;
+        return isReplaced;
     }
 
     private KafkaConsumer PreparedConsumer()

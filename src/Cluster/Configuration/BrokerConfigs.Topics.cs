@@ -33,6 +33,12 @@ public static partial class BrokerConfigs
         doc: "When a log directory has less free space, deleted topics with data in it are purged early, the oldest first. It is capped at "
         + "10 % of the disk. Kafka has no such config.");
 
+    /// <summary>The time of the last complete backup.</summary>
+    public static readonly ConfigKey<long> LastBackupMs = Group.Long("platform.backup.last.complete.ms", 0, min: 0,
+        update: ConfigUpdateMode.ClusterWide,
+        doc: "Set by platform backup create: the time of the last complete backup, in ms since 1970. "
+        + "Kafka has no such config.");
+
     /// <summary>Replicas that must hold a record.</summary>
     public static readonly ConfigKey<int> MinInSyncReplicas = Group.Int("min.insync.replicas", 1, min: 1,
         importance: Importance.High, update: ConfigUpdateMode.ClusterWide,

@@ -107,6 +107,14 @@ internal static class ConfigValueTypes
             text => ($"[{string.Join(", ", Split(text))}]", $"{name} must be the literal '*' or a list of replicas in the "
                 + "following format: [partitionId]:[brokerId],[partitionId]:[brokerId],..."));
 
+    /// <summary>Broker ids between commas.</summary>
+    public static ConfigValueType<IReadOnlyList<string>> BrokerIds => new(ConfigType.List, "a list of broker ids",
+        (string text, [MaybeNullWhen(false)] out IReadOnlyList<string> value) =>
+        {
+            value = Split(text);
+            return value.All(id => int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out _));
+        }, value => string.Join(',', value), text => (text, "Expected broker ids between commas, such as 2,5"));
+
     /// <summary>The parts of a list.</summary>
     public static IReadOnlyList<string> Split(string text) =>
         text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

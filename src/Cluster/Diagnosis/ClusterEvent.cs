@@ -44,6 +44,8 @@ public enum ClusterEventKind
     SettingChanged,
     /// <summary>A log directory of a broker stalled, or recovered from a stall.</summary>
     LogDirectoryStall,
+    /// <summary>The balancer acted, or has a new reason not to.</summary>
+    Balancer,
 }
 
 /// <summary>Something that an operator should know of, with its cause in words.</summary>

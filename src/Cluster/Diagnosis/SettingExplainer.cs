@@ -15,7 +15,9 @@ internal static class SettingExplainer
         {
             var before = delta.Configurations.Image.Of(resource);
             var at = delta.Configurations.ChangedAt.GetValueOrDefault(resource, -1);
-            foreach (var name in before.Keys.Union(now.Keys).Where(name => before.GetValueOrDefault(name) != now.GetValueOrDefault(name)))
+            // The balancer reports its own events.
+            var names = before.Keys.Union(now.Keys).Where(name => !BrokerConfigs.IsBalancerState(name));
+            foreach (var name in names.Where(name => before.GetValueOrDefault(name) != now.GetValueOrDefault(name)))
                 yield return (ClusterEventKind.SettingChanged, () => new(nowMs, ClusterEventKind.SettingChanged, Subject(resource),
                     Text(resource, name, before.GetValueOrDefault(name), now.GetValueOrDefault(name)),
                     $"{ClusterEventKind.SettingChanged}:{resource}/{name}@{at}"));

@@ -23,6 +23,16 @@ public sealed class RegisteredSchemas
         }
     }
 
+    /// <summary>Forgets all schemas.</summary>
+    public void Clear()
+    {
+        lock (_lock)
+        {
+            _versions.Clear();
+            _subjects.Clear();
+        }
+    }
+
     /// <summary>Takes a record of the topic. What is no schema, or cannot be read, changes nothing.</summary>
     /// <param name="key">Its key.</param>
     /// <param name="value">Its value; empty for a tombstone.</param>

@@ -70,6 +70,8 @@ internal sealed class ConfigStore(StateLog log) : IStateMachine, IAsyncDisposabl
         Changed?.Invoke();
     }
 
+    public void OnReplaced() => Lost?.Invoke();
+
     public ValueTask DisposeAsync() => log.DisposeAsync();
 
     private void Remember(string name, long offset)

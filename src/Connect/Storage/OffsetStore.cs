@@ -6,6 +6,10 @@ namespace Platform.Connect.Storage;
 internal sealed class OffsetStore(StateLog log) : IStateMachine, IAsyncDisposable
 {
     private readonly Dictionary<string, Dictionary<OffsetMap, StoredOffset>> _connectors = new(StringComparer.Ordinal);
+    private volatile bool _isLost;
+
+    /// <summary>Raised if the topic was replaced. Running tasks then have offsets of another history.</summary>
+    public event Action<ConnectException>? Lost;
 
     public StateLog Log => log;
 
@@ -15,6 +19,8 @@ internal sealed class OffsetStore(StateLog log) : IStateMachine, IAsyncDisposabl
     public async Task<Dictionary<OffsetMap, OffsetMap?>> ReadAsync(string connector, CancellationToken cancellation)
     {
         await log.ReadToEndAsync(cancellation);
+        if (_isLost)
+            throw LostError();
         lock (_connectors)
             return _connectors.GetValueOrDefault(connector)?.ToDictionary(stored => stored.Key, stored => stored.Value.Offset) ?? [];
     }
@@ -58,7 +64,16 @@ internal sealed class OffsetStore(StateLog log) : IStateMachine, IAsyncDisposabl
         // Readers see each record as soon as it is applied.
     }
 
+    public void OnReplaced()
+    {
+        _isLost = true;
+        Lost?.Invoke(LostError());
+    }
+
     public ValueTask DisposeAsync() => log.DisposeAsync();
+
+    private static ConnectException LostError() =>
+        new("The offset topic was deleted or replaced. Restart the worker to continue from its current offsets.");
 
     private static (string Connector, OffsetMap Partition, OffsetMap? Offset) Parse(StateEntry entry)
     {

@@ -10,6 +10,9 @@ internal interface IStateMachine
 
     /// <summary>Makes the applied records visible. Records that were appended together usually become visible together.</summary>
     void Publish();
+
+    /// <summary>Another topic has replaced the log. Its records follow, from the first one.</summary>
+    void OnReplaced();
 }
 
 /// <summary>A log of keyed records: a compacted topic, or its replacement in a standalone worker. State changes only by reading the log,

@@ -32,5 +32,8 @@ internal sealed class StatusStore(StateLog log) : IStateMachine, IAsyncDisposabl
         Changed?.Invoke();
     }
 
+    // The workers write the statuses that the new topic lacks.
+    public void OnReplaced() => _applied = ClusterStatus.Empty;
+
     public ValueTask DisposeAsync() => log.DisposeAsync();
 }

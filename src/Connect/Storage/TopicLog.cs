@@ -132,7 +132,11 @@ internal sealed class TopicLog : StateLog
         }
         try
         {
-            if (await _reader.PollAsync(record => Apply(state, record), isIdle ? IdlePoll : CatchUpPoll, poll.Token) != StatePoll.Idle)
+            var timeout = isIdle ? IdlePoll : CatchUpPoll;
+            var outcome = await _reader.PollAsync(record => Apply(state, record), timeout, poll.Token);
+            if (outcome == StatePoll.Replaced)
+                state.OnReplaced();
+            if (outcome != StatePoll.Idle)
                 state.Publish();
         }
         catch (OperationCanceledException) when (!closing.IsCancellationRequested)

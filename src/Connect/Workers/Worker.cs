@@ -64,6 +64,7 @@ internal sealed class Worker : IAsyncDisposable
             : new OffsetFile(config.Get(WorkerKeys.OffsetFile)!));
         Configs.LoggerLevelChanged += OnLoggerLevelChanged;
         Configs.Lost += () => _failed.TrySetException(new ConnectException("The config topic was deleted or truncated. Restart the worker."));
+        Offsets.Lost += error => _failed.TrySetException(error);
     }
 
     /// <summary>The name of this worker in statuses, as host:port.</summary>

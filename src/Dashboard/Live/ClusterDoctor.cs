@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Platform.Client.Balancing.Policy;
 using Platform.Client.Network;
 using Platform.Client.Observability;
 using Platform.Cluster.Diagnosis.Lag;
@@ -16,7 +17,11 @@ public sealed record Complaint(Finding Finding, Explanation Explanation);
 /// <summary>What a look at a cluster has found.</summary>
 /// <param name="Summary">One sentence about the whole.</param>
 /// <param name="Complaints">What is wrong, the worst first.</param>
-public sealed record Examination(string Summary, IReadOnlyList<Complaint> Complaints);
+public sealed record Examination(string Summary, IReadOnlyList<Complaint> Complaints)
+{
+    /// <summary>The balancer's next plan and its reasons for not acting, as sentences.</summary>
+    public IReadOnlyList<string> Balancer { get; init; } = [];
+}
 
 /// <summary>Looks at a cluster for a while, and says what the console would: the same rules for those who have a terminal only.</summary>
 public sealed class ClusterDoctor : IAsyncDisposable
@@ -62,7 +67,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
     public async Task<Examination> ExamineAsync(TimeSpan watch, string? group, CancellationToken cancellation)
     {
         await WatchAsync(watch, cancellation);
-        return await ExamineAsync(group, cancellation);
+        return await ExamineWithBalancerAsync(group, cancellation);
     }
 
     /// <summary>Watches for as long as it takes: ten seconds, or a minute while a partition of the group stands still for no known reason.</summary>
@@ -80,7 +85,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
                 onLongerLook();
             await WatchAsync(Interval, cancellation);
         }
-        return await ExamineAsync(group, cancellation);
+        return await ExamineWithBalancerAsync(group, cancellation);
     }
 
     /// <summary>Tells what is wrong by what was seen until now.</summary>
@@ -109,6 +114,40 @@ public sealed class ClusterDoctor : IAsyncDisposable
             return;
         await _controller.DisposeAsync();
         await _cluster.DisposeAsync();
+    }
+
+    private async Task<Examination> ExamineWithBalancerAsync(string? group, CancellationToken cancellation)
+    {
+        var examination = await ExamineAsync(group, cancellation);
+        if (group is not null || _monitor.Current.Snapshot is not { Brokers.Count: > 1 })
+            return examination;
+        using var timeout = new CancellationTokenSource(SampleTimeout, _options.TimeProvider);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            var response = await _admin.DescribeBalancerAsync(either.Token);
+            return response is null ? examination : examination with { Balancer = [.. Sentences(response.ToAdvice())] };
+        }
+        catch (Exception error) when (error is KafkaException || timeout.IsCancellationRequested)
+        {
+            return examination with { Balancer = [$"The balancer's plan is unknown: {error.Message}"] };
+        }
+    }
+
+    private static IEnumerable<string> Sentences(BalancerAdvice advice)
+    {
+        foreach (var hold in advice.Holds)
+            yield return hold.Message;
+        if (advice.Goal == BalancerGoal.None)
+            yield break;
+        if (advice.Mode != BalancerMode.Advise)
+        {
+            yield return $"The balancer will {advice.PlanInWords}.";
+            yield break;
+        }
+        var mode = advice.Goal == BalancerGoal.Balance ? "balance" : "heal";
+        yield return $"The balancer would {advice.PlanInWords}: {advice.Plan.Moves[0].Reason}. To allow that, run "
+            + $"'platform configs alter --broker default --set platform.balancer.mode={mode}'.";
     }
 
     private async Task WatchAsync(TimeSpan watch, CancellationToken cancellation)

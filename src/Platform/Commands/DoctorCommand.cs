@@ -32,6 +32,11 @@ internal static class DoctorCommand
         Output.Line(found.Summary);
         foreach (var complaint in found.Complaints)
             Print(complaint, found.Summary);
+        foreach (var sentence in found.Balancer)
+        {
+            Output.Line("");
+            Output.Line(sentence);
+        }
     }
 
     private static void SayItTakesLonger() => Console.Error.WriteLine("A partition is stalled; observing it for up to a minute.");

@@ -62,8 +62,8 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
         await reader.RunAsync(async cancellation =>
         {
             var before = _state;
-            if (await reader.PollAsync(Apply, PollTimeout, cancellation) == StatePoll.Rewound)
-                MarkDamaged("was deleted or truncated");
+            if (await reader.PollAsync(Apply, PollTimeout, cancellation) is StatePoll.Rewound or StatePoll.Replaced)
+                MarkDamaged("was deleted or truncated, or replaced by another topic");
             Volatile.Write(ref _position, reader.Position(_partition.Partition));
             if (!ReferenceEquals(before, _state))
                 onChange();

@@ -67,6 +67,7 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
         await SucceedAsync($"quotas alter --user alice --add producer_byte_rate=1048576 -b {source.Servers}");
         await CommittedMoreAsync(load);
         _committedBeforeBackup = [.. _lastCommitted];
+        var secondStartedMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         await SucceedAsync($"backup create {_folder} -b {source.Servers}");
         await stop.CancelAsync();
         await load;
@@ -75,6 +76,14 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
         _access = await AccessAsync(source);
         _schemas = await SchemasAsync(registry);
         _configs = await source.OwnConfigsAsync(Topic);
+        await Eventually.TrueAsync(async () => await LastBackupMsAsync(source) >= secondStartedMs);
+    }
+
+    private static async Task<long?> LastBackupMsAsync(BackupCluster cluster)
+    {
+        var defaults = (await cluster.Admin.DescribeConfigsAsync([ConfigResource.BrokerDefaults]))[0];
+        var entry = defaults.Entries.FirstOrDefault(config => config.Name == "platform.backup.last.complete.ms");
+        return long.TryParse(entry?.Value, out var timeMs) ? timeMs : null;
     }
 
     // Each transaction writes to every partition, and commits the offset after its record in partition 0 for its group.
@@ -123,6 +132,7 @@ public sealed class ClusterRecoveryTests(CliCluster cli)
         Assert.All((await target.Admin.DescribeTopicAsync(Topic)).Partitions, partition => Assert.Equal(replicas, partition.InSyncReplicas.Count));
         await Eventually.TrueAsync(async () => await target.OwnConfigsAsync(Topic) == _configs);
         Assert.Equal(_access, await AccessAsync(target));
+        Assert.Null(await LastBackupMsAsync(target));
         await Eventually.TrueAsync(async () => await SchemasAsync(registry) == _schemas);
         Assert.Equal(4, await registry.RegisterAsync("new", Schema("double")));
 

@@ -19,13 +19,13 @@ internal sealed class RackGoal : IBalanceGoal
 
     // The last of those that share a rack: the preferred leader stays where it is.
     private static BalancedBroker? Crowded(PlacementDraft draft, TopicPartition partition) => draft.ReplicasOf(partition)
-        .Select(draft.Broker).GroupBy(broker => broker.Rack, StringComparer.Ordinal)
+        .Select(draft.Broker).Where(broker => broker.IsOnline).GroupBy(broker => broker.Rack, StringComparer.Ordinal)
         .Where(rack => rack.Key is not null && rack.Count() > 1).Select(rack => rack.Last()).LastOrDefault();
 
     private static BalancedBroker? Free(PlacementDraft draft, TopicPartition partition)
     {
         var used = draft.ReplicasOf(partition).Select(replica => draft.Broker(replica).Rack).ToHashSet();
-        return draft.Targets.Where(broker => !used.Contains(broker.Rack))
+        return draft.Targets.Where(broker => !used.Contains(broker.Rack) && draft.FitsDisk(partition, broker.Id))
             .OrderBy(broker => draft.HeldBy(broker.Id).Count).ThenBy(broker => broker.Id).FirstOrDefault();
     }
 }

@@ -34,6 +34,9 @@ internal sealed class ReplicaCountGoal : IBalanceGoal
     // The one that evens the bytes as well; of equal ones the smallest, which costs least.
     private static TopicPartition? Candidate(PlacementDraft draft, int from, int to)
     {
+        var freeBytes = draft.FreeBytesOf(to);
+        if (freeBytes < 0)
+            return null;
         var wanted = Math.Max(0, (draft.BytesOf(from) - draft.BytesOf(to)) / 2);
         TopicPartition? best = null;
         var distance = long.MaxValue;
@@ -41,7 +44,7 @@ internal sealed class ReplicaCountGoal : IBalanceGoal
         {
             var off = Math.Abs(draft.BytesOf(partition) - wanted);
             if (off < distance && draft.IsAtRest(partition) && !draft.ReplicasOf(partition).Contains(to)
-                && draft.FitsRacks(partition, from, to))
+                && draft.FitsRacks(partition, from, to) && draft.BytesOf(partition) <= freeBytes)
                 (best, distance) = (partition, off);
         }
         return best;

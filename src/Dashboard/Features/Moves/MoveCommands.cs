@@ -1,4 +1,5 @@
 using Platform.Client.Balancing;
+using Platform.Client.Balancing.Policy;
 using Platform.Dashboard.Actions;
 using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Shared;
@@ -10,6 +11,9 @@ namespace Platform.Dashboard.Features.Moves;
 /// <param name="Throttles">Brokers that copy no faster than they were told.</param>
 public sealed record MoveReport(IReadOnlyList<MoveStatus> Moves, IReadOnlyList<BrokerThrottle> Throttles);
 
+/// <param name="Advice">Null if the cluster has no balancer.</param>
+internal sealed record BalancerReport(BalancerAdvice? Advice);
+
 /// <summary>The moves as all viewers see them.</summary>
 internal sealed class MoveWatch(DashboardOptions options)
 {
@@ -18,6 +22,11 @@ internal sealed class MoveWatch(DashboardOptions options)
         var cluster = new AdminRebalanceCluster(admin, options.TimeProvider);
         return new MoveReport(await cluster.MovesAsync(cancellation), await cluster.ThrottlesAsync(cancellation));
     });
+
+    public SharedAnswer<BalancerReport> Balancer { get; } = new(
+        options.TimeProvider, TimeSpan.FromSeconds(5), "describe the balancer",
+        async (admin, cancellation) =>
+            new BalancerReport((await admin.DescribeBalancerAsync(cancellation))?.ToAdvice()));
 
     /// <summary>The moves that would even out the cluster, and empty a broker where one is named.</summary>
     public SharedAnswer<RebalancePlan> Plan(int? without) => new(options.TimeProvider, TimeSpan.FromHours(1), "create a plan", async (admin, cancellation) =>

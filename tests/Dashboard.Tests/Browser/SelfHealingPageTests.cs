@@ -1,0 +1,41 @@
+using static Microsoft.Playwright.Assertions;
+
+namespace Platform.Dashboard.Tests.Browser;
+
+[Trait("Suite", "Slow")]
+public sealed class SelfHealingPageTests(Chromium chromium) : PlatformPage(chromium)
+{
+    protected override int Brokers => 3;
+
+    protected override Dictionary<string, string> Settings => new()
+    {
+        ["platform.balancer.heal.after.ms"] = "1000",
+        // The brokers use this machine's disk, which may be quite full.
+        ["platform.balancer.disk.max.percent"] = "100",
+    };
+
+    [Fact]
+    public async Task The_doctor_and_the_page_show_the_plan_for_a_lost_broker_and_the_button_runs_it()
+    {
+        await Admin.CreateTopicsAsync([TopicOn("orders", 1, 3), TopicOn("logs", 3)]).ThrowIfAnyFailed();
+        await Nodes.StopAsync(3);
+
+        await Page.OpenAsync("/c/local/moves");
+        var panel = Page.Locator("[data-balancer]");
+        await Expect(panel).ToContainTextAsync("would reassign 1 partition (0 B) to re-create lost replicas", Patient);
+        await Expect(panel).ToContainTextAsync(
+            "cannot heal logs-0 although broker 3 is down: the partition has no leader");
+        await Page.ScreenshotAsync(new() { Path = "/tmp/heal.png", FullPage = true });
+        await using var doctor = new ClusterDoctor(new DashboardOptions { BootstrapServers = BootstrapServers });
+        var examination = await doctor.ExamineAsync(TimeSpan.Zero, group: null, default);
+        Assert.EndsWith("--set platform.balancer.mode=heal'.", examination.Balancer[^1]);
+
+        await Button("Run this plan").ClickAsync();
+
+        await Expect(Page.Locator("[data-run]")).ToContainTextAsync("1 of 1 partition reassigned. Done.", Patient);
+        Assert.Equal([1, 2], (await Admin.DescribeTopicAsync("orders")).Partitions[0].Replicas);
+    }
+
+    private static NewTopic TopicOn(string name, params int[] brokers) =>
+        new(name) { ReplicaAssignments = new Dictionary<int, IReadOnlyList<int>> { [0] = brokers } };
+}
