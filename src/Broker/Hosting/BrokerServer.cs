@@ -36,11 +36,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         var groups = new GroupPart(node, Replicas);
         var producerIds = new ProducerIdManager(AllocateProducerIdsAsync, node.Options.Time);
         var transactions = new TransactionParts(node, Replicas, groups.Coordinator, producerIds, _controller);
-        var creation = new AutoTopicCreation(
-            (request, client) => _controller.SendAsync(request, client), () => node.EffectiveConfig()[BrokerConfigs.AutoCreateTopicsEnable])
-        {
-            ConfigsOf = topic => Sharing.DeadLetterTopics.ConfigsOf(topic, node.Metadata.Image.Configurations, node.EffectiveConfig()),
-        };
+        var creation = NewTopicCreation();
         var internalTopics = new InternalTopicCreation(node.Config, () => node.Metadata.Image, () => node.Addresses.Voters,
             creation.CreateInternalAsync, node.Options.Time, logger);
         var shares = new SharePart(node, Replicas, groups.Coordinator, internalTopics, creation, () => AdvertisedEndPoints);
@@ -80,11 +76,8 @@ internal sealed class BrokerServer : IAsyncDisposable
             () => changes.LastOffset);
 
         // They begin in this order, and end in the reverse one: clients of this very broker before its listeners.
-        BrokerPart?[] parts =
-        [
-            Pressure, transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles, undelete,
-            _listeners, tier, schemas, telemetry, balancer,
-        ];
+        BrokerPart?[] parts = [Pressure, transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles,
+            undelete, _listeners, tier, schemas, telemetry, balancer];
         _parts = [.. parts.OfType<BrokerPart>()];
         Follow(_replication, Registered(_roles.Publisher), schemas.Validation, quotas, rates, changes, balancer.History,
             Registered(tier?.Manager ?? (IMetadataPublisher)new TieredTopicsRefusal(node.Config, logger, node.OnFatal)));
@@ -160,6 +153,14 @@ internal sealed class BrokerServer : IAsyncDisposable
         _controller.Dispose();
         _membership.Dispose();
     }
+
+    private AutoTopicCreation NewTopicCreation() => new(
+        (request, client) => _controller.SendAsync(request, client),
+        () => _node.EffectiveConfig()[BrokerConfigs.AutoCreateTopicsEnable])
+    {
+        ConfigsOf = topic =>
+            Sharing.DeadLetterTopics.ConfigsOf(topic, _node.Metadata.Image.Configurations, _node.EffectiveConfig()),
+    };
 
     private void Follow(params IMetadataPublisher[] publishers) => Array.ForEach(publishers, _node.Quorum.AddPublisher);
 

@@ -151,7 +151,10 @@ public sealed class BalancerPolicyTests
         Add([1], bytes: 450);
         Add([1], bytes: 450);
 
-        Assert.Empty(BalancerPolicy.Advise(Facts() with { IsDiskUsageFresh = false }, _settings).Plan.Moves);
+        var advice = BalancerPolicy.Advise(Facts() with { IsDiskUsageFresh = false }, _settings);
+
+        Assert.Empty(advice.Plan.Moves);
+        Assert.Equal(HoldReason.StaleDiskUsage, Assert.Single(advice.Holds).Reason);
     }
 
     [Fact]

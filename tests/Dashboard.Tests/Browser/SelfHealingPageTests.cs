@@ -25,7 +25,6 @@ public sealed class SelfHealingPageTests(Chromium chromium) : PlatformPage(chrom
         await Expect(panel).ToContainTextAsync("would reassign 1 partition (0 B) to re-create lost replicas", Patient);
         await Expect(panel).ToContainTextAsync(
             "cannot heal logs-0 although broker 3 is down: the partition has no leader");
-        await Page.ScreenshotAsync(new() { Path = "/tmp/heal.png", FullPage = true });
         await using var doctor = new ClusterDoctor(new DashboardOptions { BootstrapServers = BootstrapServers });
         var examination = await doctor.ExamineAsync(TimeSpan.Zero, group: null, default);
         Assert.EndsWith("--set platform.balancer.mode=heal'.", examination.Balancer[^1]);

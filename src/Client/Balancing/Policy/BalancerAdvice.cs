@@ -22,6 +22,7 @@ internal enum HoldReason : short
     DiskStaysFull = 8,
     UnknownSize = 9,
     UnderReplicated = 10,
+    StaleDiskUsage = 11,
 }
 
 /// <param name="Reason">The reason as a code.</param>

@@ -58,8 +58,15 @@ internal sealed class BalancerPolicy
             where disk.BytesBelow(_settings.MaxDiskPercent) < 0
             orderby disk.TotalBytes - disk.UsedBytes
             select (broker, disk)).ToList();
-        if (full.Count == 0 || !_facts.IsDiskUsageFresh)
+        if (full.Count == 0)
             return null;
+        if (!_facts.IsDiskUsageFresh)
+        {
+            var id = full[0].broker.Id;
+            _holds.Add(new BalancerHold(HoldReason.StaleDiskUsage, id,
+                $"The balancer frees a disk of broker {id} only after removed replicas have had time to be deleted."));
+            return null;
+        }
         var draft = NewDraft(_settings.FreedDiskPercent);
         var relief = new DiskRelief(draft, _facts, _settings);
         foreach (var (broker, disk) in full)
