@@ -7,11 +7,11 @@ namespace Platform.Streams.Tests;
 public sealed class StartResolverTests
 {
     private static readonly TopicPartition Input = new("in", 0);
-    private static readonly RecordFingerprint LastRecord = new(Offset: 9, Hash: 1);
+    private static readonly RecordFingerprint LastRecord = new(Offset: 9, Hash: 1) { LeaderEpoch = 3 };
 
     private LogRange _log = new("input", 0, 20);
     private PositionTopic _positions = new("positions", new Uuid(1, 1));
-    private RecordFingerprint? _found;
+    private FoundRecord? _found;
     private bool _hasPosition = true;
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class StartResolverTests
     [InlineData(true)]
     public void Another_record_at_the_position_stops_the_count_until_a_reset(bool isRestored)
     {
-        _found = LastRecord with { Hash = 2 };
+        _found = new(LastRecord with { Hash = 2 });
         if (isRestored)
         {
             _log = _log with { TopicId = "restored" };
@@ -46,8 +46,24 @@ public sealed class StartResolverTests
         _log = _log with { TopicId = "restored" };
         Assert.Contains("created again", FailureOf(reset: null));
 
-        _found = LastRecord;
+        _found = new(LastRecord);
         Assert.Equal(10, Resolve(reset: null));
+    }
+
+    [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, -1)]
+    public void A_compacted_record_keeps_its_leader_epoch_unless_the_topic_is_restored(bool isRestored, int epoch)
+    {
+        _found = new(Fingerprint: null);
+        if (isRestored)
+        {
+            _log = _log with { TopicId = "restored" };
+            _positions = _positions with { Id = new Uuid(2, 2) };
+        }
+
+        Assert.Equal(10, Resolve(reset: null));
+        Assert.Equal(LastRecord with { LeaderEpoch = epoch }, StartOf(reset: null).RecordOf(Input));
     }
 
     [Fact]
@@ -63,7 +79,9 @@ public sealed class StartResolverTests
 
     private string FailureOf(long? reset) => Assert.Throws<StreamsException>(() => Resolve(reset)).Message;
 
-    private long Resolve(long? reset)
+    private long Resolve(long? reset) => StartOf(reset).Inputs[Input];
+
+    private TaskStart StartOf(long? reset)
     {
         var topology = new Topology("app");
         topology.Stream<string, string>(Input.Topic).GroupByKey().Count();
@@ -87,7 +105,7 @@ public sealed class StartResolverTests
         var facts = new TaskFacts(part, 0, new() { [Input] = part.Sources[0] }, logs, new(offsets, texts), _positions);
         var resolver = new StartResolver(topology.Plan, new(), facts, static _ => { });
         if (_found is { } found)
-            resolver.Compare(Input, new(found, LeaderEpoch: 0, IsMarker: false));
-        return resolver.Resolve().Inputs[Input];
+            resolver.Compare(Input, found);
+        return resolver.Resolve();
     }
 }

@@ -11,6 +11,12 @@ internal readonly record struct RecordFingerprint(long Offset, uint Hash)
     /// <summary>The hash is stored, so this limit and the algorithm must not change.</summary>
     private const int MaxHashedBytes = 1_024;
 
+    /// <summary>Exposes a truncation after compaction has removed the record. It is -1 if unknown.</summary>
+    public int LeaderEpoch { get; init; } = -1;
+
+    /// <summary>Whether it has a value and no committed record follows it, so that its absence is a loss.</summary>
+    public bool SurvivesCompaction { get; init; }
+
     public static RecordFingerprint Of(
         long offset, long timestamp, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
         new(offset, (uint)HashOf(value, HashOf(key, timestamp)));

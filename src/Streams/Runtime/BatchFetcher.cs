@@ -80,6 +80,9 @@ internal sealed class BatchFetcher : IAsyncDisposable
     /// <summary>With the leader epoch of the last fetched batch, a new leader reports a truncation.</summary>
     private readonly ConcurrentDictionary<TopicPartition, RecordBatchHeader> _lastBatches = new();
 
+    /// <summary>The id of each topic at its first fetch. Offsets mean nothing in a new topic of that name.</summary>
+    private readonly ConcurrentDictionary<string, Uuid> _topicIds = new();
+
     public BatchFetcher(ClientOptions options)
         : this(new AdminClient(options))
     {
@@ -107,7 +110,7 @@ internal sealed class BatchFetcher : IAsyncDisposable
     public int LeaderOf(TopicPartition partition) => _cluster.Metadata.LeaderOf(partition)?.Id ?? -1;
 
     /// <summary>Waits briefly if there are no records. Earlier partitions get the room in the response first.</summary>
-    /// <exception cref="StreamsException">An offset is no longer in its log.</exception>
+    /// <exception cref="StreamsException">An offset is no longer in its log, or a topic was replaced.</exception>
     public async Task<FetchedBatches> FetchAsync(
         OrderedDictionary<TopicPartition, long> offsets, int partitionBytes, CancellationToken cancellation)
     {
@@ -138,7 +141,9 @@ internal sealed class BatchFetcher : IAsyncDisposable
             var connection = await _cluster.ConnectAsync(Destination.Node(node), ConnectionUse.Fetch, token);
             var sendsEpochs = connection.Versions.SupportsFrom(ApiKey.Fetch, FirstVersionWithLastEpoch);
             var request = RequestFor(partitions, offsets, partitionBytes, sendsEpochs);
-            var pooled = await connection.SendPooledAsync(request, new(MaxVersion: LastVersionWithNames), token);
+            var hasIds = request.Topics.TrueForAll(static topic => topic.TopicId != Uuid.Zero);
+            var settings = new RequestSettings(MaxVersion: hasIds ? null : LastVersionWithNames);
+            var pooled = await connection.SendPooledAsync(request, settings, token);
             fetched.Buffers.Enqueue(pooled);
             KafkaException.ThrowIfError(pooled.Response.ErrorCode, $"fetch from broker {node}");
             var found = FetchExchange.ByPartition(pooled.Response, _cluster.Metadata);
@@ -173,6 +178,17 @@ internal sealed class BatchFetcher : IAsyncDisposable
             _lastBatches[partition] = last;
     }
 
+    // A broker rejects the id of a deleted topic, and the retry then finds the new id in the metadata.
+    private Uuid IdOf(string topic)
+    {
+        var id = _cluster.Metadata.TopicId(topic);
+        if (id == Uuid.Zero)
+            return _topicIds.GetValueOrDefault(topic);
+        if (_topicIds.GetOrAdd(topic, id) != id)
+            throw new StreamsException($"The topic '{topic}' was deleted while the query was reading it.");
+        return id;
+    }
+
     private int LastEpochOf(TopicPartition partition, long offset) =>
         _lastBatches.TryGetValue(partition, out var last) && offset <= last.NextOffset ? last.PartitionLeaderEpoch : -1;
 
@@ -190,7 +206,7 @@ internal sealed class BatchFetcher : IAsyncDisposable
                 LastFetchedEpoch = sendsEpochs ? LastEpochOf(partition, offsets[partition]) : -1,
                 PartitionMaxBytes = partitionBytes,
             },
-            static (name, wanted) => new FetchRequest.FetchTopic { Topic = name, Partitions = [.. wanted] });
+            (name, all) => new FetchRequest.FetchTopic { Topic = name, TopicId = IdOf(name), Partitions = [.. all] });
         return new FetchRequest
         {
             MaxWaitMs = MaxWaitMs,

@@ -1,3 +1,5 @@
+using Platform.Client.Producing;
+using Platform.Streams.Records;
 using Platform.Streams.State;
 using Platform.Streams.Storage;
 using Platform.Streams.Topologies;
@@ -9,6 +11,12 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
 {
     private string _topicId = "";
     private long _acknowledged;
+    private long _acknowledgedTimestamp;
+
+    /// <summary>The lowest offset that the next record can get unless the log is truncated.</summary>
+    private long _minNextOffset;
+
+    private bool _hasReusedOffset;
 
     public TopicPartition Partition => partition;
 
@@ -25,6 +33,9 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
 
     /// <summary>The offset after the last record that this task wrote or restored.</summary>
     public long WrittenUpTo => Math.Max(Position, Volatile.Read(ref _acknowledged));
+
+    /// <summary>The last record of the last commit that wrote any, if it is known.</summary>
+    public RecordFingerprint? LastRecord { get; set; }
 
     /// <summary>Whether the local store has data that cannot be continued from the log.</summary>
     public bool IsObsolete(LogRange log)
@@ -43,10 +54,38 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
         Position = checkpoint?.Offset ?? 0;
         RecordsEnd = checkpoint?.RecordsEnd ?? 0;
         EndOffset = log.End;
+        _minNextOffset = log.End;
     }
 
     /// <summary>Called by the producer, in the order of the offsets.</summary>
-    public void OnAcknowledged(long offset) => Volatile.Write(ref _acknowledged, offset + 1);
+    public void OnAcknowledged(in RecordMetadata record)
+    {
+        // With acks=0, a record has no offset.
+        if (record.Offset < 0)
+            return;
+        _hasReusedOffset |= record.Offset < _minNextOffset;
+        _minNextOffset = record.Offset + 1;
+        _acknowledgedTimestamp = record.Timestamp;
+        Volatile.Write(ref _acknowledged, record.Offset + 1);
+    }
+
+    /// <summary>Takes the last write of a commit, once the brokers have acknowledged all of them.</summary>
+    /// <exception cref="KafkaException">The log was truncated. The next start finds out what it has lost.</exception>
+    public void OnFlushed(StoreWrite last, bool isTransactional)
+    {
+        var end = Volatile.Read(ref _acknowledged);
+        if (_hasReusedOffset)
+            throw KafkaException.For(ErrorCode.OffsetOutOfRange, $"writing to the truncated changelog {partition}");
+        if (end == 0)
+            return;
+        // The transaction marker takes an offset.
+        _minNextOffset = isTransactional ? end + 1 : end;
+        var record = RecordFingerprint.Of(end - 1, _acknowledgedTimestamp, last.Key, last.Value);
+        LastRecord = record with { SurvivesCompaction = isTransactional && last.Value is not null };
+    }
+
+    /// <summary>Makes the store obsolete, so that it is restored from scratch when it is opened again.</summary>
+    public void Invalidate() => store.Apply([], partition.Partition, new Checkpoint("", Position, time.GetUtcNow()));
 
     public void Apply(IReadOnlyList<StoreWrite> writes, long position, long recordsEnd)
     {

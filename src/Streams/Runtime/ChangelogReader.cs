@@ -11,6 +11,8 @@ internal sealed class ChangelogReader(ConsumerOptions options) : IAsyncDisposabl
     /// <summary>Most workers restore only at their start, so the consumer exists only while it is needed.</summary>
     private KafkaConsumer? _consumer;
 
+    public LogTruncation? Truncation => _consumer?.LastTruncation;
+
     public void Add(Changelog changelog)
     {
         _consumer ??= new KafkaConsumer(options);
@@ -34,6 +36,13 @@ internal sealed class ChangelogReader(ConsumerOptions options) : IAsyncDisposabl
             return false;
         }
         var records = await _consumer!.PollAsync(timeout, cancellation);
+        if (Truncation is { } last)
+        {
+            // A store cannot forget the lost records. The consumer names only the last of the truncated partitions.
+            foreach (var changelog in _changelogs.Values)
+                changelog.Invalidate();
+            throw KafkaException.For(ErrorCode.OffsetOutOfRange, $"reading the truncated log {last.Partition}");
+        }
         var byPartition = records.Where(static record => record.Key is not null)
             .ToLookup(static record => record.TopicPartition);
         foreach (var (partition, changelog) in _changelogs)

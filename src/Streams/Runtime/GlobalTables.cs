@@ -36,7 +36,16 @@ internal sealed class GlobalTables(AppRuntime app)
         while (true)
         {
             _isLoaded |= changelogs.TrueForAll(static changelog => changelog.Position >= changelog.EndOffset);
-            await reader.PollAsync(PollTimeout, stop);
+            try
+            {
+                await reader.PollAsync(PollTimeout, stop);
+            }
+            catch (KafkaException) when (reader.Truncation is { } truncation)
+            {
+                // Running tasks would miss rows while the table is loaded again.
+                throw new StreamsException($"{truncation.Partition} was truncated to offset {truncation.EndOffset}, "
+                    + "so its global table has rows that are lost. Restart the application to load the table again.");
+            }
         }
     }
 }

@@ -106,7 +106,10 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
                 record.TopicPartition, record.Offset, record.Timestamp, record.Key, record.Value, headers));
         }
         if (records is [.., var last])
-            input.LastFetched = RecordFingerprint.Of(last.Offset, last.Timestamp, last.Key, last.Value);
+        {
+            var fingerprint = RecordFingerprint.Of(last.Offset, last.Timestamp, last.Key, last.Value);
+            input.OnFetched(fingerprint with { LeaderEpoch = last.LeaderEpoch });
+        }
         return !records.IsEmpty;
     }
 

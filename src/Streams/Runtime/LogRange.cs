@@ -8,6 +8,9 @@ namespace Platform.Streams.Runtime;
 /// <param name="End">The high watermark. Reading up to it with <c>read_committed</c> waits for the transactions that are still open.</param>
 internal sealed record LogRange(string TopicId, long Start, long End)
 {
+    /// <summary>The epoch of the leader that reported the end, or -1.</summary>
+    public int LeaderEpoch { get; init; } = -1;
+
     public static async Task<Dictionary<TopicPartition, LogRange>> ReadAsync(
         AdminClient admin, IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
@@ -21,7 +24,10 @@ internal sealed record LogRange(string TopicId, long Start, long End)
         var ends = await admin.ListOffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
         foreach (var (partition, offset) in starts.Concat(ends))
             KafkaException.ThrowIfError(offset.Error, $"listing the offsets of {partition}");
-        return partitions.ToDictionary(
-            static partition => partition, partition => new LogRange(topics[partition.Topic].Id.ToString(), starts[partition].Offset, ends[partition].Offset));
+        return partitions.ToDictionary(static partition => partition, partition =>
+            new LogRange(topics[partition.Topic].Id.ToString(), starts[partition].Offset, ends[partition].Offset)
+            {
+                LeaderEpoch = ends[partition].LeaderEpoch,
+            });
     }
 }

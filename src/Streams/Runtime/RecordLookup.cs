@@ -1,30 +1,59 @@
 using Platform.Client.Consuming;
+using Platform.Client.Metadata;
 using Platform.Client.Network;
+using Platform.Protocol.Messages;
 using Platform.Protocol.Records;
 using Platform.Streams.Records;
 
 namespace Platform.Streams.Runtime;
 
-/// <summary>The record or transaction marker that a log has at an offset now.</summary>
-internal sealed record FoundRecord(RecordFingerprint Fingerprint, int LeaderEpoch, bool IsMarker);
+/// <summary>The content of a log at the offset of an expected record.</summary>
+/// <param name="Fingerprint">The record or transaction marker there. Null if there is none.</param>
+/// <param name="IsInAnotherEpoch">Whether the offset no longer belongs to the record's leader epoch.</param>
+internal sealed record FoundRecord(RecordFingerprint? Fingerprint, bool IsInAnotherEpoch = false)
+{
+    /// <summary>Whether the log has lost the record by other means than compaction.</summary>
+    public bool Contradicts(RecordFingerprint expected) =>
+        Fingerprint is { } found ? found.Hash != expected.Hash : IsInAnotherEpoch || expected.SurvivesCompaction;
+}
 
 /// <summary>Fetches single records. Lookups take turns, because each holds a whole batch.</summary>
 internal sealed class RecordLookup(KafkaCluster cluster)
 {
+    /// <summary>Earlier versions of OffsetForLeaderEpoch need an ACL for the cluster.</summary>
+    private const short FirstVersionForConsumers = 3;
+
+    private const int ConsumerReplicaId = -1;
+
     private readonly SemaphoreSlim _turn = new(1);
 
-    /// <summary>Returns null if retention, compaction or a truncation has left nothing at the offset.</summary>
+    /// <summary>Returns null if the offset is outside of the log.</summary>
+    /// <exception cref="KafkaException">The offset cannot be read yet.</exception>
     public async Task<FoundRecord?> FindAsync(
-        TopicPartition partition, LogRange log, long offset, CancellationToken cancellation)
+        TopicPartition partition, LogRange log, RecordFingerprint expected, IsolationLevel isolation,
+        CancellationToken cancellation)
     {
+        var offset = expected.Offset;
         if (offset < log.Start || offset >= log.End)
             return null;
+        if (cluster.Metadata.TopicId(partition.Topic).ToString() != log.TopicId)
+            await cluster.RefreshMetadataAsync([partition.Topic], cancellation);
         await _turn.EnterAsync(cluster.Options.TimeProvider, cancellation);
         try
         {
-            await using var fetcher = new BatchFetcher(cluster) { Isolation = IsolationLevel.ReadUncommitted };
+            await using var fetcher = new BatchFetcher(cluster) { Isolation = isolation };
             using var fetched = await fetcher.FetchAsync(new() { [partition] = offset }, 1, cancellation);
-            return Find(fetched.Partitions[partition].Records.Memory, offset);
+            var stableEnd = fetched.Partitions[partition].LastStableOffset;
+            if (isolation == IsolationLevel.ReadCommitted && stableEnd >= 0 && stableEnd <= offset)
+                throw KafkaException.For(ErrorCode.OffsetNotAvailable, $"waiting for a transaction in {partition}");
+            if (Find(fetched, partition, offset) is { } record)
+                return new(record);
+            if (expected.LeaderEpoch < 0)
+                return new(Fingerprint: null);
+            // Leader epochs never decrease along a log, and the fetched batch does not end before the offset.
+            var nextEpoch = fetched.LastBatchOf(partition)?.PartitionLeaderEpoch;
+            var isInEarlierEpoch = nextEpoch >= 0 && nextEpoch < expected.LeaderEpoch;
+            return new(null, isInEarlierEpoch || await IsInLaterEpochAsync(partition, expected, cancellation));
         }
         catch (StreamsException)
         {
@@ -37,10 +66,14 @@ internal sealed class RecordLookup(KafkaCluster cluster)
         }
     }
 
-    private static FoundRecord? Find(ReadOnlyMemory<byte> batches, long offset)
+    private static RecordFingerprint? Find(FetchedBatches fetched, TopicPartition partition, long offset)
     {
-        foreach (var batch in RecordBatches.In(batches))
+        var committed = fetched.CommittedOf(partition).Select(static batch => batch.Header.BaseOffset).ToHashSet();
+        foreach (var batch in RecordBatches.In(fetched.Partitions[partition].Records.Memory))
         {
+            // A restore puts a marker without a producer in the place of a last record that compaction had removed.
+            if (batch.Header.IsControl ? !batch.Header.HasProducerId : !committed.Contains(batch.Header.BaseOffset))
+                continue;
             using var records = batch.Records(FetchedData.MaxDecompressedBatchBytes);
             while (records.MoveNext())
             {
@@ -48,9 +81,36 @@ internal sealed class RecordLookup(KafkaCluster cluster)
                 if (record.Offset != offset)
                     continue;
                 var fingerprint = RecordFingerprint.Of(offset, record.Timestamp, record.Key, record.Value);
-                return new(fingerprint, batch.Header.PartitionLeaderEpoch, batch.Header.IsControl);
+                return fingerprint with { LeaderEpoch = batch.Header.PartitionLeaderEpoch };
             }
         }
         return null;
+    }
+
+    // A leader knows the end offset of an epoch even after compaction has removed its records (KIP-320).
+    private async Task<bool> IsInLaterEpochAsync(
+        TopicPartition partition, RecordFingerprint expected, CancellationToken cancellation)
+    {
+        var (error, end) = await new LeaderRequests<long>(cluster).RunOneAsync(partition, async (leader, token) =>
+        {
+            var connection = await cluster.ConnectAsync(leader, ConnectionUse.General, token);
+            if (!connection.Versions.SupportsFrom(ApiKey.OffsetForLeaderEpoch, FirstVersionForConsumers))
+                return (ErrorCode.None, -1);
+            var epoch = new OffsetForLeaderEpochRequest.OffsetForLeaderPartition
+            {
+                Partition = partition.Partition,
+                CurrentLeaderEpoch = cluster.Metadata.Partition(partition)?.LeaderEpoch ?? -1,
+                LeaderEpoch = expected.LeaderEpoch,
+            };
+            var request = new OffsetForLeaderEpochRequest
+            {
+                ReplicaId = ConsumerReplicaId,
+                Topics = [new() { Topic = partition.Topic, Partitions = [epoch] }],
+            };
+            var found = (await connection.SendAsync(request, default, token)).Topics[0].Partitions[0];
+            return (found.ErrorCode, found.EndOffset);
+        }, cancellation);
+        KafkaException.ThrowIfError(error, $"finding the end of leader epoch {expected.LeaderEpoch} of {partition}");
+        return end >= 0 && end <= expected.Offset;
     }
 }

@@ -155,7 +155,7 @@ internal sealed class ResultWriter : IAsyncDisposable
     private void OnDelivery(in RecordMetadata metadata, KafkaException? error, object? changelog)
     {
         if (error is null)
-            (changelog as Changelog)?.OnAcknowledged(metadata.Offset);
+            (changelog as Changelog)?.OnAcknowledged(metadata);
         else
             _failure ??= error;
     }

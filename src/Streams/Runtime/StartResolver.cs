@@ -35,10 +35,10 @@ internal sealed class StartResolver
     /// <summary>Whether repeated or missing input would corrupt a store of this task or of a later one.</summary>
     private readonly bool _feedsState;
 
-    /// <summary>The inputs that have the expected record.</summary>
-    private readonly Dictionary<TopicPartition, FoundRecord> _confirmed = [];
+    /// <summary>The expected records that later commits name again, until the task has newer ones.</summary>
+    private readonly Dictionary<TopicPartition, RecordFingerprint> _records = [];
 
-    /// <summary>The inputs that have another record in its place.</summary>
+    /// <summary>The inputs and changelogs that have lost the expected record.</summary>
     private readonly HashSet<TopicPartition> _diverged = [];
 
     public StartResolver(TopologyPlan plan, StreamsOptions options, TaskFacts task, Action<string> warn)
@@ -64,18 +64,27 @@ internal sealed class StartResolver
     private bool NeedsAllInput =>
         _feedsState || _options.Origin is not null || _options.AutoOffsetReset == AutoOffsetReset.None;
 
-    public RecordFingerprint? ExpectedRecordOf(TopicPartition input) => _last?.FingerprintOf(input.Topic);
+    // After a rollback, an older release has advanced the changelogs and the group, but not the position topic.
+    private bool IsExact => _last is { IsTransactional: true } && _copies.TrueForAll(static copy => copy.Version > 0);
 
-    /// <summary>Takes the record that an input has at the offset of <see cref="ExpectedRecordOf"/>.</summary>
-    public void Compare(TopicPartition input, FoundRecord found)
+    public RecordFingerprint? ExpectedRecordOf(TopicPartition partition)
     {
-        // A restore puts a marker in the place of a last record that compaction had removed.
-        if (_isRestored && found.IsMarker)
-            return;
-        if (found.Fingerprint == ExpectedRecordOf(input))
-            _confirmed[input] = found;
-        else
-            _diverged.Add(input);
+        if (_last?.FingerprintOf(partition.Topic, _task.Logs[partition].TopicId) is not { } record)
+            return null;
+        // Without transactions, a changelog can have later records with the same key.
+        return record with { SurvivesCompaction = record.SurvivesCompaction && IsExact };
+    }
+
+    /// <summary>Takes the content of an input or a changelog at the offset of <see cref="ExpectedRecordOf"/>.</summary>
+    public void Compare(TopicPartition partition, FoundRecord found)
+    {
+        var expected = ExpectedRecordOf(partition)!.Value;
+        if (found.Contradicts(expected))
+            _diverged.Add(partition);
+        else if (found.Fingerprint is { } same)
+            _records[partition] = expected with { LeaderEpoch = same.LeaderEpoch };
+        else if (!IsReplaced(partition))
+            _records[partition] = expected;
     }
 
     /// <exception cref="StreamsException">The task's state and its input have no consistent point.</exception>
@@ -84,14 +93,12 @@ internal sealed class StartResolver
         if (_last?.Version > TaskPosition.CurrentVersion)
             throw Failure($"The state has format version {_last.Version}, which only a newer release can read.");
         CheckInternalTopics();
-        // After a rollback, an older release has advanced the changelogs and the group, but not the position topic.
-        var isExact = _last is { IsTransactional: true } && _copies.TrueForAll(static copy => copy.Version > 0);
         return new(_task.Logs)
         {
             Inputs = _task.Inputs.Keys.ToDictionary(static input => input, OffsetOf),
-            Confirmed = _confirmed,
+            Records = _records,
             Sequence = _last?.Sequence ?? 0,
-            ExactPosition = isExact ? _last : null,
+            ExactPosition = IsExact ? _last : null,
         };
     }
 
@@ -101,9 +108,11 @@ internal sealed class StartResolver
         {
             var expected = _copies.Select(copy => copy.ChangelogOffsetOf(changelog.Topic)).DefaultIfEmpty().Max();
             var end = _task.Logs[changelog].End;
-            if (end >= expected)
+            if (end >= expected && !_diverged.Contains(changelog))
                 continue;
-            var evidence = $"it ends at offset {end}, but the last commit had reached offset {expected}";
+            var evidence = end < expected
+                ? $"it ends at offset {end}, but the last commit had reached offset {expected}"
+                : $"it no longer has the record that was committed at offset {ExpectedRecordOf(changelog)?.Offset}";
             throw Changelog.Lost(changelog, evidence, _options.Advice);
         }
         foreach (var partition in _task.Logs.Keys)
@@ -119,7 +128,7 @@ internal sealed class StartResolver
         var reached = ReachedOffsetOf(input);
         var reset = ResetOffsetOf(input);
         // A topic that was restored by itself has a new id, but the same records.
-        if (IsReplaced(input) && !_confirmed.ContainsKey(input))
+        if (IsReplaced(input) && !_records.ContainsKey(input))
             return reset ?? AfterLoss(input, $"The topic {input.Topic} was deleted and created again.", ToEarliest);
         if (reached is not { } offset)
             return WithoutPosition(input, reset);

@@ -80,6 +80,7 @@ internal sealed class StreamTask
         foreach (var changelog in Changelogs)
         {
             reader.Remove(changelog);
+            changelog.LastRecord = Start.RecordOf(changelog.Partition);
             if (changelog.RecordsEnd > Start.ExactPosition?.ChangelogOffsetOf(changelog.Partition.Topic))
             {
                 throw new StreamsException($"The changelog {changelog.Partition} has records that are newer than the "
@@ -92,7 +93,7 @@ internal sealed class StreamTask
             IsFetchedToEnd = input.Value >= Start.Logs[input.Key].End,
             TopicId = Uuid.Parse(Start.Logs[input.Key].TopicId),
             FeedsState = _app.Plan.FeedsState(Subtopology),
-            LastFetched = Start.Confirmed.GetValueOrDefault(input.Key)?.Fingerprint,
+            LastFetched = Start.RecordOf(input.Key),
             Observer = ObserverOf(input.Key),
         })];
         if (Inputs.Length > 0)
@@ -106,13 +107,16 @@ internal sealed class StreamTask
     {
         var position = new TaskPosition((Committed?.Sequence ?? Start!.Sequence) + 1, _app.Options.IsExactlyOnce);
         foreach (var changelog in Changelogs)
+        {
             position.SetChangelogOffset(changelog.Partition.Topic, changelog.WrittenUpTo);
+            position.SetFingerprint(changelog.Partition.Topic, changelog.LastRecord);
+        }
         foreach (var input in Inputs)
         {
             position.SetInputOffset(input.Partition.Topic, offsetOf(input));
             position.SetFingerprint(input.Partition.Topic, input.Fingerprint);
         }
-        // A changelog has only one writer, so its offset alone exposes a deletion.
+        // A changelog has only one writer, so its offset and its last record expose a deletion.
         foreach (var partition in Start!.Logs.Keys.Except(Changelogs.Select(static changelog => changelog.Partition)))
             position.SetId(partition.Topic, Start.Logs[partition].TopicId);
         if (_app.PositionTopic is { } topic)

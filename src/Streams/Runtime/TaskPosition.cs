@@ -76,14 +76,20 @@ internal sealed class TaskPosition
         return merged.Version > 0 ? merged : null;
     }
 
-    /// <summary>A record next to the input offset, if the task has fetched any.</summary>
-    public RecordFingerprint? FingerprintOf(string topic)
+    /// <summary>A record next to the offset of an input, or the last one of a changelog, if known.</summary>
+    /// <param name="topic">The name of the topic.</param>
+    /// <param name="topicId">Its id now. The leader epochs of a restored topic are unrelated to the stored one.</param>
+    public RecordFingerprint? FingerprintOf(string topic, string topicId)
     {
-        if (_entries.GetValueOrDefault(RecordPrefix + HashOf(topic))?.Split('/') is [var first, var second]
-            && long.TryParse(first, CultureInfo.InvariantCulture, out var offset)
-            && uint.TryParse(second, CultureInfo.InvariantCulture, out var hash))
-            return new(offset, hash);
-        return null;
+        var parts = _entries.GetValueOrDefault(RecordPrefix + HashOf(topic), "").Split('/');
+        if (NumberIn(parts[0]) is not { } offset || NumberIn(parts.ElementAtOrDefault(1)) is not { } hash)
+            return null;
+        var epoch = IdOf(topic) == topicId ? NumberIn(parts.ElementAtOrDefault(2)) : null;
+        return new(offset, (uint)hash)
+        {
+            LeaderEpoch = (int)(epoch ?? -1),
+            SurvivesCompaction = NumberIn(parts.ElementAtOrDefault(3)) == 1,
+        };
     }
 
     public long? InputOffsetOf(string topic) => NumberOf(OffsetPrefix + HashOf(topic));
@@ -100,16 +106,20 @@ internal sealed class TaskPosition
 
     /// <summary>Null is stored too, so that the fingerprint of an older copy does not apply.</summary>
     public void SetFingerprint(string topic, RecordFingerprint? record) =>
-        _entries[RecordPrefix + HashOf(topic)] = record is (var offset, var hash) ? $"{offset}/{hash}" : "";
+        _entries[RecordPrefix + HashOf(topic)] = record is { } known ? TextOf(known) : "";
 
-    /// <summary>The metadata of each input's offset. It omits the other inputs if a broker would reject it.</summary>
+    /// <summary>
+    /// The metadata of each input's offset. If a broker would reject it, it omits the other inputs and the fingerprints
+    /// of the changelogs.
+    /// </summary>
     public Dictionary<string, string> ToMetadata(IEnumerable<string> inputs)
     {
         var text = ToString();
         if (text.Length <= MaxMetadataBytes)
             return inputs.ToDictionary(static topic => topic, _ => text);
         var owned = inputs.ToDictionary(static topic => topic, NamesOf);
-        var shared = _entries.Keys.Except(owned.Values.SelectMany(static names => names)).ToList();
+        var shared = _entries.Keys.Except(owned.Values.SelectMany(static names => names))
+            .Where(static name => !name.StartsWith(RecordPrefix, StringComparison.Ordinal)).ToList();
         return owned.ToDictionary(static input => input.Key, input => TextOf(shared.Concat(input.Value)));
     }
 
@@ -120,11 +130,16 @@ internal sealed class TaskPosition
 
     private static string HashOf(string topic) => $"{Crc32.HashToUInt32(Encoding.UTF8.GetBytes(topic)):x8}";
 
+    private static long? NumberIn(string? text) =>
+        long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private static string TextOf(RecordFingerprint record) => string.Create(CultureInfo.InvariantCulture,
+        $"{record.Offset}/{record.Hash}/{record.LeaderEpoch}/{(record.SurvivesCompaction ? 1 : 0)}");
+
     private string TextOf(IEnumerable<string> names) =>
         Prefix + string.Join(',', names.Select(name => $"{name}={_entries[name]}"));
 
-    private long? NumberOf(string name) =>
-        long.TryParse(_entries.GetValueOrDefault(name), CultureInfo.InvariantCulture, out var number) ? number : null;
+    private long? NumberOf(string name) => NumberIn(_entries.GetValueOrDefault(name));
 
     private void SetNumber(string name, long number) => _entries[name] = number.ToString(CultureInfo.InvariantCulture);
 }

@@ -1,3 +1,5 @@
+using Platform.Client.Consuming;
+using Platform.Streams.Records;
 using Platform.Streams.Topologies;
 
 namespace Platform.Streams.Runtime;
@@ -9,8 +11,8 @@ internal sealed record TaskStart(Dictionary<TopicPartition, LogRange> Logs)
     /// <summary>The first offset to process in each input partition. Empty for a standby task.</summary>
     public Dictionary<TopicPartition, long> Inputs { get; init; } = [];
 
-    /// <summary>The records that the last commit names and that the inputs still have.</summary>
-    public Dictionary<TopicPartition, FoundRecord> Confirmed { get; init; } = [];
+    /// <summary>The records that the last commit names and that no truncation has removed.</summary>
+    public Dictionary<TopicPartition, RecordFingerprint> Records { get; init; } = [];
 
     /// <summary>The sequence number of the last commit.</summary>
     public long Sequence { get; init; }
@@ -33,20 +35,20 @@ internal sealed record TaskStart(Dictionary<TopicPartition, LogRange> Logs)
         var logs = await LogRange.ReadAsync(app.Admin, [.. changelogs.Union(inputs.Keys).Union(sinks)], cancellation);
         var facts = new TaskFacts(task.Subtopology, task.Id.Partition, inputs, logs, commits, app.PositionTopic);
         var resolver = new StartResolver(app.Plan, app.Options, facts, app.Warn);
-        foreach (var input in inputs.Keys)
+        foreach (var partition in inputs.Keys.Concat(changelogs))
         {
-            if (resolver.ExpectedRecordOf(input) is { } expected
-                && await app.Records.FindAsync(input, logs[input], expected.Offset, cancellation) is { } found)
-                resolver.Compare(input, found);
+            if (resolver.ExpectedRecordOf(partition) is not { } expected)
+                continue;
+            // A changelog that loses only a commit marker has its last records aborted.
+            var level = inputs.ContainsKey(partition) ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted;
+            if (await app.Records.FindAsync(partition, logs[partition], expected, level, cancellation) is { } found)
+                resolver.Compare(partition, found);
         }
         return resolver.Resolve();
     }
 
-    /// <summary>The leader epoch at the first offset, with which a consumer detects a truncation, or -1.</summary>
-    public int LeaderEpochOf(TopicPartition input) =>
-        Confirmed.TryGetValue(input, out var record) && record.Fingerprint.Offset >= Inputs[input] - 1
-            ? record.LeaderEpoch
-            : -1;
+    public RecordFingerprint? RecordOf(TopicPartition partition) =>
+        Records.TryGetValue(partition, out var record) ? record : null;
 
     // Merged topics may have different partition counts, and a stateless application gets new tasks when a topic grows.
     private static async Task<Dictionary<TopicPartition, TopicUse>> InputsOfAsync(AppRuntime app, StreamTask task, CancellationToken cancellation)

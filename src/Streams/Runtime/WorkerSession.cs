@@ -179,8 +179,10 @@ internal sealed class WorkerSession : ITaskOwner, IAsyncDisposable
             if (!_app.Globals.IsLoaded || !task.TryRun(_changelogs, _environment))
                 continue;
             _running.Add(task);
+            // The offsets were checked in these leader epochs, so the consumer detects any later truncation.
+            var start = task.Start!;
             foreach (var input in task.Inputs)
-                _fetcher.Add(input, task.Start!.Inputs[input.Partition], task.Start.LeaderEpochOf(input.Partition));
+                _fetcher.Add(input, start.Inputs[input.Partition], start.Logs[input.Partition].LeaderEpoch);
         }
         IsRunning = _membership.HasJoined && _running.Count == _tasks.Values.Count(static task => task.IsActive);
         return hasApplied;

@@ -10,6 +10,10 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
     private readonly ISourceReader[] _readers = graph.CreateReaders(partition.Topic);
     private readonly bool _isInternal = graph.Subtopology.Sources.Any(source => source.Name == partition.Topic && source.IsInternal);
     private readonly Queue<RawRecord> _records = new();
+
+    /// <summary>The last record of each earlier leader epoch that may have queued records.</summary>
+    private readonly List<RecordFingerprint> _epochEnds = [];
+
     private long? _headTimestamp;
 
     public TopicPartition Partition => partition;
@@ -43,7 +47,7 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
 
     /// <summary>The next record, or else the last one. Neither costs anything for each processed record.</summary>
     public RecordFingerprint? Fingerprint => _records.TryPeek(out var head)
-        ? RecordFingerprint.Of(head.Offset, head.Timestamp, head.Key, head.Value)
+        ? RecordFingerprint.Of(head.Offset, head.Timestamp, head.Key, head.Value) with { LeaderEpoch = EpochOf(head) }
         : LastFetched;
 
     /// <summary>The timestamp of the first record. It is -1 for a record that will be skipped.</summary>
@@ -75,6 +79,18 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
         QueuedBytes += record.Size;
     }
 
+    /// <summary>Takes the last record of a batch that was added.</summary>
+    public void OnFetched(RecordFingerprint last)
+    {
+        if (LastFetched is not { } previous)
+            _epochEnds.Clear();
+        else if (previous.LeaderEpoch != last.LeaderEpoch)
+            _epochEnds.Add(previous);
+        if (_epochEnds.Count > 0 && _epochEnds[0].Offset < HeadOffset)
+            _epochEnds.RemoveAt(0);
+        LastFetched = last;
+    }
+
     public void ProcessNext()
     {
         var record = _records.Dequeue();
@@ -100,6 +116,16 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
         var hasRecords = Array.Exists(inputs, static input => !input.IsEmpty);
         foreach (var input in inputs)
             input.IsAwaited = hasRecords && input.IsEmpty;
+    }
+
+    private int EpochOf(in RawRecord record)
+    {
+        foreach (var end in _epochEnds)
+        {
+            if (record.Offset <= end.Offset)
+                return end.LeaderEpoch;
+        }
+        return LastFetched?.LeaderEpoch ?? -1;
     }
 
     private long Load(in RawRecord record)

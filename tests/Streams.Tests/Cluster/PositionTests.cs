@@ -1,3 +1,4 @@
+using Platform.Client.Consuming;
 using Platform.Client.Producing;
 
 namespace Platform.Streams.Tests.Cluster;
@@ -70,6 +71,22 @@ public sealed class PositionTests(StreamsBroker broker) : IClassFixture<StreamsB
         Assert.StartsWith($"Offsets 2 to 3 of {_input} were deleted", await Start().FailureAsync());
         await ResetAsync(4);
         await AssertCountsUpToAsync(3);
+    }
+
+    [Fact]
+    public async Task With_the_reset_policy_none_an_offset_out_of_range_stops_a_task_without_state()
+    {
+        var topology = new Topology($"{_deployment.Id}-copy");
+        topology.Stream<string, string>(_input.Topic).To(_output);
+        var instance = _deployment.Start(topology);
+        await Eventually.TrueAsync(() => instance.App.Metrics.ProcessedRecords == 2);
+        await instance.StopAsync();
+        await ProduceAsync(2);
+        await _deployment.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [_input] = 3 });
+
+        instance = _deployment.Start(topology, _deployment.Options with { AutoOffsetReset = AutoOffsetReset.None });
+
+        Assert.StartsWith($"Offsets 2 to 2 of {_input} were deleted", await instance.FailureAsync());
     }
 
     [Fact]

@@ -1,0 +1,157 @@
+using Platform.Client.Consuming;
+using Platform.Client.Producing;
+using Platform.Protocol.Records;
+using Platform.Streams.Runtime;
+
+namespace Platform.Streams.Tests.Cluster;
+
+/// <summary>The only broker of a count loses the end of a log, as in a power loss.</summary>
+[Trait("Suite", "Slow")]
+public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<RestartableBroker>, IAsyncLifetime
+{
+    private readonly Deployment _deployment = new(broker.BootstrapServers);
+    private Topology _topology = null!;
+    private ProcessingGuarantee _guarantee = ProcessingGuarantee.AtLeastOnce;
+    private string _input = "";
+    private string _output = "";
+
+    private string Changelog => $"{_deployment.Id}-aggregate-{_input}-changelog";
+
+    public async Task InitializeAsync()
+    {
+        _input = await _deployment.CreateTopicAsync("in", partitions: 1);
+        _output = await _deployment.CreateTopicAsync("out", partitions: 1);
+        _topology = new Topology(_deployment.Id);
+        _topology.Stream<string, string>(_input).GroupByKey().Count().To(_output);
+    }
+
+    public async Task DisposeAsync() => await _deployment.DisposeAsync();
+
+    [Theory]
+    [InlineData(ProcessingGuarantee.AtLeastOnce)]
+    [InlineData(ProcessingGuarantee.ExactlyOnce)]
+    public async Task A_running_count_stops_when_its_changelog_uses_offsets_again(ProcessingGuarantee guarantee)
+    {
+        _guarantee = guarantee;
+        var instance = await CountAsync("a", "b");
+        await Eventually.EqualAsync(2L, async () =>
+            (await _deployment.Admin.ListGroupOffsetsAsync(_deployment.Id, requireStable: true)).Single().Value.Offset);
+        Assert.Null(instance.App.LastError);
+
+        await broker.RestartAsync(Changelog, keptOffsets: 0);
+        await ProduceAsync("c", "d", "e", "f", "g");
+
+        Assert.Contains("has lost records", await instance.FailureAsync());
+        Assert.Contains("has lost records", await Start().FailureAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_changelog_that_aborted_records_have_filled_again_stops_the_count(bool isCompacted)
+    {
+        _guarantee = ProcessingGuarantee.ExactlyOnce;
+        await (await CountAsync("a")).StopAsync();
+        await Eventually.EqualAsync(2L, () => _deployment.RecordsInAsync(Changelog));
+        await broker.RestartAsync(Changelog, keptOffsets: 0);
+
+        await WriteAbortedAsync(Changelog);
+        if (isCompacted)
+            await CompactAsync(Changelog, removedOffset: 0, () => WriteAbortedAsync(Changelog));
+
+        Assert.Contains("no longer has the record that was committed at offset 0", await Start().FailureAsync());
+    }
+
+    [Fact]
+    public async Task A_truncated_input_stops_the_count_after_compaction_has_removed_the_compared_offset()
+    {
+        await (await CountAsync("a", "b")).StopAsync();
+        await broker.RestartAsync(_input, keptOffsets: 1);
+
+        await CompactAsync(_input, removedOffset: 1, () => ProduceAsync("c"));
+
+        Assert.Contains("was truncated or replaced", await Start().FailureAsync());
+    }
+
+    [Fact]
+    public async Task Compaction_and_a_new_leader_do_not_stop_the_count()
+    {
+        await (await CountAsync("a", "b")).StopAsync();
+        await broker.RestartAsync(_input, keptOffsets: long.MaxValue);
+
+        await CompactAsync(_input, removedOffset: 1, () => ProduceAsync("b"));
+
+        var instance = await CountAsync("end");
+        Assert.Null(instance.App.LastError);
+    }
+
+    private Deployment.Instance Start() =>
+        _deployment.Start(_topology, _deployment.Options with { ProcessingGuarantee = _guarantee });
+
+    private async Task<Deployment.Instance> CountAsync(params string[] keys)
+    {
+        await ProduceAsync(keys);
+        var instance = Start();
+        await _deployment.ReadUntilAsync<long>(_output, records => records.Contains((keys[^1], 1)));
+        return instance;
+    }
+
+    // Each record gets its own batch.
+    private async Task ProduceAsync(params string[] keys)
+    {
+        foreach (var key in keys)
+            await _deployment.ProduceAsync(_input, [(key, "", null)]);
+    }
+
+    private async Task WriteAbortedAsync(string topic)
+    {
+        await using var producer = new KafkaProducer(
+            ProducerOptions.From(_deployment.Options.Client) with { TransactionalId = _deployment.Id });
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        await producer.SendAsync(new ProducerRecord(topic, new byte[16], new byte[2]));
+        await producer.AbortTransactionAsync();
+    }
+
+    // The cleaner needs later records, because it leaves the active segment alone.
+    private async Task CompactAsync(string topic, long removedOffset, Func<Task> append)
+    {
+        AlterConfig[] configs = [AlterConfig.Set("cleanup.policy", "compact"), AlterConfig.Set("segment.ms", "1")];
+        await _deployment.Admin.IncrementalAlterConfigsAsync(
+            new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>> { [ConfigResource.Topic(topic)] = configs })
+            .ThrowIfAnyFailed();
+        var lookup = new RecordLookup(_deployment.Admin.Cluster);
+        var log = new LogRange("", 0, long.MaxValue);
+        await Eventually.TrueAsync(async () =>
+        {
+            await append();
+            var found = await lookup.FindAsync(
+                new(topic, 0), log, new(removedOffset, Hash: 0), IsolationLevel.ReadUncommitted, default);
+            return found is { Fingerprint: null };
+        });
+    }
+}
+
+/// <summary>A broker that keeps its port at a restart, and compacts at once.</summary>
+public sealed class RestartableBroker : StreamsBroker
+{
+    protected override IReadOnlyDictionary<string, string> Settings => new Dictionary<string, string>(base.Settings)
+    {
+        ["listeners"] = $"PLAINTEXT://127.0.0.1:{Ports.Free()},CONTROLLER://127.0.0.1:0",
+        ["log.cleaner.backoff.ms"] = "50",
+        ["log.cleaner.min.cleanable.ratio"] = "0",
+    };
+
+    /// <summary>Crashes the broker. The topic loses its batches from an offset on.</summary>
+    public async Task RestartAsync(string topic, long keptOffsets)
+    {
+        await Nodes.KillAsync(1);
+        var segment = Assert.Single(Nodes.FilesOf(1, $"{topic}-0/*.log"));
+        var bytes = await File.ReadAllBytesAsync(segment);
+        var kept = 0;
+        foreach (var batch in RecordBatches.In(bytes))
+            kept += batch.Header.BaseOffset < keptOffsets ? batch.Header.SizeInBytes : 0;
+        await File.WriteAllBytesAsync(segment, bytes[..kept]);
+        await Nodes.StartAsync(1);
+    }
+}
