@@ -82,7 +82,7 @@ internal sealed class BoundedRun : IDisposable
             if (read < total)
                 await _notices.SendProgressAsync(sink, read, total, cancellation);
         }
-        if (_table is not null && scan.HasGaps)
+        if (scan.HasGaps)
             await CatchUpAsync(fetcher, cancellation);
         await _notices.SendProgressAsync(sink, total, total, cancellation);
     }

@@ -1,10 +1,12 @@
 using Platform.Client;
+using Platform.Client.Admin;
 using Platform.Client.Producing;
 using Platform.Sql.Catalog;
 using Platform.Sql.Planning;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
 using Platform.Streams.Runtime;
+using IsolationLevel = Platform.Client.Consuming.IsolationLevel;
 
 namespace Platform.Sql.Engine;
 
@@ -57,7 +59,7 @@ internal sealed class QueryDeployer(EngineServices services, QueryDefinition que
         return new(application, offsets)
         {
             TopicIds = ids,
-            ClearsSink = previous is not null && MustClearSink(previous),
+            ClearsSink = previous is not null && await MustClearSinkAsync(previous, cancellation),
             Layout = StateLayout.Of(QueryCompiler.Compile(query, application, services.Registry, static _ => { })),
             PositionTopicId = (await CreatePositionTopicAsync(application, cancellation))?.Id.ToString(),
         };
@@ -72,22 +74,40 @@ internal sealed class QueryDeployer(EngineServices services, QueryDefinition que
     }
 
     // Not every consumer accepts tombstones, so a table keeps its rows if the query writes each key again anyway.
-    private bool MustClearSink(QueryDeployment previous)
+    private async Task<bool> MustClearSinkAsync(QueryDeployment previous, CancellationToken cancellation)
     {
-        // A windowed table keeps the results of windows whose input and state have expired.
-        if (query is not { Kind: QueryKind.CreateAsSelect, Sink: { Kind: SourceKind.Table, Window: null } })
+        if (query is not { Kind: QueryKind.CreateAsSelect, Sink.Kind: SourceKind.Table })
             return false;
-        var deletesRows = query.Sources[0].Kind == SourceKind.Table || QueryPlan.Of(query).Having is not null;
-        var wasInterrupted = previous.ClearsSink && catalog.Queries[query.Id].IsPaused;
-        if (_incompleteTopics.Count == 0 && !deletesRows && !wasInterrupted)
+        if (await WritesEachKeyAgainAsync(previous, cancellation))
             return false;
         var topic = query.Sink.Topic;
-        var isShared = catalog.Queries.Values
-            .Any(other => other.Id != query.Id && other.Kind != QueryKind.SourceTable && other.Sink.Topic == topic);
-        Notes.Add(isShared
-            ? $"Another query also writes to '{topic}', so keys that no longer occur keep their last rows there."
-            : $"The earlier rows in '{topic}' are deleted with tombstones.");
-        return !isShared;
+        var others = catalog.Queries.Values
+            .Where(other => other.Id != query.Id && other.Kind != QueryKind.SourceTable && other.Sink.Topic == topic)
+            .Select(static other => other.Id).ToList();
+        if (others.Count > 0)
+        {
+            throw new SqlException($"The query {query.Id} cannot be rebuilt, because its earlier rows in '{topic}' "
+                + $"cannot be told from those of these queries: {string.Join(", ", others)}. Terminate them first, "
+                + $"and REBUILD deletes their rows too. Or drop the {query.Sink}, and create it with its own topic.");
+        }
+        Notes.Add($"The earlier rows in '{topic}' are deleted with tombstones.");
+        return true;
+    }
+
+    private async Task<bool> WritesEachKeyAgainAsync(QueryDeployment previous, CancellationToken cancellation)
+    {
+        var current = catalog.Queries[query.Id];
+        var wasInterrupted = previous.ClearsSink && current.IsPaused;
+        if (wasInterrupted || _incompleteTopics.Count > 0 || current.PlanVersion != query.PlanVersion)
+            return false;
+        // Joins, sessions and late records depend on timing, and CREATE OR REPLACE may have changed a filter.
+        if (query is not { Sources: [{ Kind: SourceKind.Stream } source], Sink.Window: null }
+            || QueryPlan.Of(query) is not { Where: null, Having: null })
+            return false;
+        // Compaction removes records without moving the log start offset.
+        var topic = ConfigResource.Topic(source.Topic);
+        var configs = (await services.Admin.DescribeConfigsAsync([topic], cancellation: cancellation))[0];
+        return configs.Entries.Any(static config => config is { Name: "cleanup.policy", Value: "delete" });
     }
 
     private async Task<bool> IsTruncatedAsync(
@@ -99,9 +119,10 @@ internal sealed class QueryDeployer(EngineServices services, QueryDefinition que
         {
             if (logs.ElementAtOrDefault(partition.Partition) is not { } log || committed.Offset > log.End)
                 return true;
-            if (TaskPosition.Parse(committed.Metadata)?.FingerprintOf(topic) is { } expected
-                && await records.FindAsync(partition, log, expected.Offset, cancellation) is { } found
-                && found.Fingerprint != expected)
+            if (TaskPosition.Parse(committed.Metadata)?.FingerprintOf(topic, log.TopicId) is not { } expected)
+                continue;
+            var found = await records.FindAsync(partition, log, expected, IsolationLevel.ReadUncommitted, cancellation);
+            if (found?.Contradicts(expected) == true)
                 return true;
         }
         return false;

@@ -1,4 +1,5 @@
 using Platform.Client.Consuming;
+using Platform.Connect;
 using Platform.Protocol.Records;
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
@@ -24,6 +25,11 @@ internal sealed class TopicSample(string topic, SchemaRegistryClient? registry)
     private long _jsonObjects;
     private long _bytes;
 
+    /// <summary>The number of values with a Connect schema.</summary>
+    private long _envelopes;
+
+    private (Schema? Schema, long Timestamp) _latestEnvelope = (null, long.MinValue);
+
     /// <summary>Adds the first and the last records of each partition.</summary>
     public async Task AddAsync(
         BatchFetcher fetcher, TopicSnapshot snapshot, long records, CancellationToken cancellation)
@@ -44,6 +50,9 @@ internal sealed class TopicSample(string topic, SchemaRegistryClient? registry)
     {
         // The records decide, because a subject can exist for a topic whose producers do not use it.
         var value = _values.Tagged >= _jsonObjects ? await FromRegistryAsync(_values, cancellation) : null;
+        var hasEnvelopes = value is null && _envelopes > _jsonObjects / 2;
+        if (hasEnvelopes)
+            value = FromEmbeddedSchema();
         var sample = value is null && _jsonObjects > 0 ? _json : null;
         if (sample is not null)
             value = new(new("JSON"), [.. sample.Type.Fields.Select(static one => new Column(one.Name, one.Type))]);
@@ -52,7 +61,7 @@ internal sealed class TopicSample(string topic, SchemaRegistryClient? registry)
         var keyColumns = key.Columns.Where(column => value.Columns.All(other => other.Name != column.Name));
         Column[] columns = [.. keyColumns, .. value.Columns];
         var definition = new SourceDefinition(name, SourceKind.Stream, columns, topic, key.Format, value.Format);
-        return new ScanSource(definition, IsInferred: true, sample);
+        return new ScanSource(definition, IsInferred: true, sample) { HasEmbeddedSchemas = hasEnvelopes };
     }
 
     private static async Task<RegistrySchema?> OrNullAsync(Func<Task<RegistrySchema>> find)
@@ -78,6 +87,24 @@ internal sealed class TopicSample(string topic, SchemaRegistryClient? registry)
             _keys.Add(key.Span, record.Headers);
         if (_json.TryAdd(JsonRows.WithoutSchemaId(value.Span)))
             _jsonObjects++;
+        if (EmbeddedSchema.TryRead(value.Span) is not { } schema)
+            return;
+        _envelopes++;
+        if (record.Timestamp >= _latestEnvelope.Timestamp)
+            _latestEnvelope = (schema, record.Timestamp);
+    }
+
+    private Layout FromEmbeddedSchema()
+    {
+        var format = new FormatSpec("JSON") { IsWrapped = true };
+        try
+        {
+            return new(format, InferredColumns.Of(_latestEnvelope.Schema!, format, isKey: false));
+        }
+        catch (Exception error) when (LocalRows.IsDataError(error))
+        {
+            throw NoColumns(error);
+        }
     }
 
     private async Task<Layout?> FromRegistryAsync(Part part, CancellationToken cancellation)
@@ -102,10 +129,12 @@ internal sealed class TopicSample(string topic, SchemaRegistryClient? registry)
         }
         catch (Exception error) when (LocalRows.IsDataError(error))
         {
-            throw new SqlException($"Cannot derive columns from the schema of the topic '{topic}', "
-                + $"so it needs CREATE STREAM: {error.Message.TrimEnd('.')}.", inner: error);
+            throw NoColumns(error);
         }
     }
+
+    private SqlException NoColumns(Exception error) => new("Cannot derive columns from the schema of the topic "
+        + $"'{topic}', so it needs CREATE STREAM: {error.Message.TrimEnd('.')}.", inner: error);
 
     private sealed record Layout(FormatSpec Format, IReadOnlyList<Column> Columns);
 

@@ -19,9 +19,11 @@ namespace Platform.Sql.Tests.Planning;
 public sealed class CompactedTableTests
 {
     [Theory]
-    [InlineData(false, 11)]
-    [InlineData(true, 12)]
-    public async Task A_total_has_a_row_that_is_replaced_during_the_query(bool isCompacted, long total)
+    [InlineData(true, false, 11)]
+    [InlineData(true, true, 12)]
+    [InlineData(false, false, 11)]
+    [InlineData(false, true, 12)]
+    public async Task A_total_has_a_row_that_is_replaced_during_the_query(bool isTable, bool isCompacted, long total)
     {
         await using var cluster = new FakeCluster().WithTopic("t");
         await using var fetcher = new BatchFetcher(new ClientOptions { BootstrapServers = cluster.BootstrapServers });
@@ -33,7 +35,7 @@ public sealed class CompactedTableTests
         if (isCompacted)
             cluster["t"].Batches.RemoveAt(0);
 
-        Assert.Equal(total, await SumAsync(fetcher, snapshot));
+        Assert.Equal(total, await SumAsync(fetcher, snapshot, isTable ? SourceKind.Table : SourceKind.Stream));
     }
 
     private static void Append(FakePartition log, string key, int n)
@@ -43,7 +45,7 @@ public sealed class CompactedTableTests
         log.Append(batch.Build());
     }
 
-    private static async Task<long> SumAsync(BatchFetcher fetcher, TopicSnapshot snapshot)
+    private static async Task<long> SumAsync(BatchFetcher fetcher, TopicSnapshot snapshot, SourceKind kind)
     {
         using var directory = new TemporaryDirectory();
         using var state = StateDirectory.Open(directory.Path);
@@ -51,7 +53,7 @@ public sealed class CompactedTableTests
         var log = new ProcessingLogWriter(options, fetcher.Admin, NullLogger.Instance);
         var services = new EngineServices(options, fetcher.Admin, Registry: null, state, log, NullLogger.Instance);
         Column[] columns = [new("K", SqlType.String, ColumnRole.Key), new("N", SqlType.BigInt)];
-        var table = new SourceDefinition("T", SourceKind.Table, columns, "t", new("KAFKA"), new("DELIMITED"));
+        var table = new SourceDefinition("T", kind, columns, "t", new("KAFKA"), new("DELIMITED"));
         var select = (SelectStatement)StatementParser.Parse("SELECT SUM(n) FROM t;", SqlCatalog.Empty.Types);
         using var memory = new QueryMemory(long.MaxValue, new BufferBudget(long.MaxValue));
         var query = new BoundedQuery(select.Query, table, SqlSettings.Default, ProcessingLog.None, memory, now: 0);

@@ -139,6 +139,37 @@ public sealed class BoundedQueryTests(DevFixture dev) : ClientQueryTest(dev)
     }
 
     [Fact]
+    public async Task The_columns_of_a_topic_come_from_the_schemas_that_Connect_embeds()
+    {
+        static string Envelope(int scale, string payload) => $$$"""
+            {'schema':{'type':'struct','fields':[
+              {'field':'price','type':'bytes','name':'org.apache.kafka.connect.data.Decimal',
+               'parameters':{'scale':'{{{scale}}}'}},
+              {'field':'day','type':'int32','name':'org.apache.kafka.connect.data.Date'},
+              {'field':'tags','type':'map','keys':{'type':'int32'},
+               'values':{'type':'array','items':{'type':'string'}} }]},
+             'payload':{{{payload}}} }
+            """;
+        await CreateTopicAsync("enveloped", 1,
+            Envelope(scale: 1, "{'price':'DA==','day':1,'tags':[[7,['a']]]}"), "{'price':5}",
+            Envelope(scale: 2, "{'price':'?'}"), Envelope(scale: 2, "{'price':0.5}"),
+            Envelope(scale: 2, "{'price':'DA=='}"));
+
+        var answer = await AskAsync("SELECT SUM(price), MAX(day), MAX(tags['7'][1]) FROM enveloped;");
+
+        Assert.Equal("[1.82,'1970-01-02','a']", answer.Text);
+        Assert.Contains("Skipped records: 2.", answer.Warnings);
+    }
+
+    [Fact]
+    public async Task A_date_in_a_field_can_be_compared()
+    {
+        await CreateTopicAsync("dated", 1, "{'ordered':'2020-05-17T08:30:00Z'}", "{'ordered':'2999-05-17T08:30:00Z'}");
+
+        await AssertRowsAsync("[1]", "SELECT COUNT(*) FROM dated WHERE CAST(ordered AS TIMESTAMP) < TODAY();");
+    }
+
+    [Fact]
     public async Task A_topic_of_text_has_one_column_and_hides_stored_credentials()
     {
         await CreateTopicAsync("lines", 1, "b", "{'properties':{'connector.class':'C','password':'s3cret'}}", "a");

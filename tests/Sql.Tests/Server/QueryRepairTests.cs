@@ -39,6 +39,50 @@ public sealed class QueryRepairTests(DevFixture dev) : ClientQueryTest(dev)
     }
 
     [Fact]
+    public async Task A_rebuilt_windowed_table_loses_the_windows_that_its_input_has_lost()
+    {
+        await CreateStreamAsync("hourly", partitions: 1, 1, 2);
+        var id = await StartAsync(
+            "CREATE TABLE hours AS SELECT n, COUNT(*) AS c FROM hourly WINDOW TUMBLING (SIZE 1 HOUR) GROUP BY n;");
+        await Eventually.EqualAsync("[1][2]", () => Api.RowsAsync("SELECT n FROM hours ORDER BY n;"));
+        await DeleteRecordsAsync("hourly", before: 1);
+
+        await Api.RunAsync($"REBUILD {id};");
+
+        await Eventually.EqualAsync("[2]", () => Api.RowsAsync("SELECT n FROM hours ORDER BY n;"));
+    }
+
+    [Fact]
+    public async Task A_rebuilt_table_loses_the_keys_that_its_new_filter_excludes()
+    {
+        const string Table = "CREATE OR REPLACE TABLE sifted_count AS SELECT n, COUNT(*) FROM sifted";
+        await CreateStreamAsync("sifted", partitions: 1, 1, 2);
+        var id = await StartAsync($"{Table} GROUP BY n;");
+        await Eventually.EqualAsync("[1][2]", () => Api.RowsAsync("SELECT n FROM sifted_count ORDER BY n;"));
+
+        await Api.RunAsync($"{Table} WHERE n > 1 GROUP BY n; REBUILD {id};");
+
+        await Eventually.EqualAsync("[2]", () => Api.RowsAsync("SELECT n FROM sifted_count ORDER BY n;"));
+    }
+
+    [Fact]
+    public async Task A_table_that_could_keep_stale_rows_is_not_rebuilt_while_another_query_writes_to_its_topic()
+    {
+        const string Select = "WITH (KAFKA_TOPIC='pooled_counts') AS SELECT n, COUNT(*) FROM pooled GROUP BY n;";
+        await CreateStreamAsync("pooled", partitions: 1, 1, 2);
+        var id = await StartAsync($"CREATE TABLE pool_a {Select}");
+        var other = await StartAsync($"CREATE TABLE pool_b {Select}");
+        await Eventually.EqualAsync("[1][2]", () => Api.RowsAsync("SELECT n FROM pool_a;"));
+        await Eventually.EqualAsync("[1][2]", () => Api.RowsAsync("SELECT n FROM pool_b;"));
+        await DeleteRecordsAsync("pooled", before: 1);
+
+        Assert.Contains($"{other}. Terminate them first", (await Api.ErrorOfAsync($"REBUILD {id};")).Message);
+
+        await Api.RunAsync($"TERMINATE {other}; REBUILD {id};");
+        await Eventually.EqualAsync("[2]", () => Api.RowsAsync("SELECT n FROM pool_a ORDER BY n;"));
+    }
+
+    [Fact]
     public async Task A_stream_is_not_rebuilt_while_a_query_would_count_its_records_twice()
     {
         await CreateStreamAsync("clicked", partitions: 1, 1);

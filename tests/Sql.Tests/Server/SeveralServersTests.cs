@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Platform.Sql.Tests.Server;
 
 public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixture>
@@ -38,6 +40,32 @@ public sealed class SeveralServersTests(DevFixture dev) : IClassFixture<DevFixtu
         await Eventually.EqualAsync(Counts(2), () => one.RowsAsync("SELECT * FROM counts;"));
         for (var key = 0; key < Keys; key++)
             await Eventually.EqualAsync($"[{key},2]", () => other.RowsAsync($"SELECT * FROM counts WHERE n = {key};"));
+    }
+
+    [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task A_query_that_waits_for_the_tasks_of_a_killed_server_shows_a_warning_and_its_lag()
+    {
+        var command = TestCommand.Platform("sql-server", "-b", dev.BootstrapServers, "--sql-port", $"{Ports.Free()}",
+            "--sql-state-dir", dev.PathOf("wiped"), "--ksql-service-id", "wiped_");
+        await using var killed = await command.StartServerAsync();
+        using var api = new SqlApi(killed.AddressOf("ready"));
+        await api.RunAsync($"{SqlApi.Stream("waiting")} CREATE STREAM waited AS SELECT * FROM waiting;");
+        await Eventually.EqualAsync(2, async () => (int?)(await ExplainAsync())["metrics"]?["activeTasks"]);
+        await killed.KillAsync();
+        Directory.Delete(dev.PathOf("wiped"), recursive: true);
+
+        await using var restarted = await command.StartServerAsync();
+        await api.RunAsync("INSERT INTO waiting VALUES ('a', 1);");
+
+        await Eventually.AssertAsync(async () =>
+        {
+            var query = await ExplainAsync();
+            Assert.Contains("2 of 2 tasks are not running", (string?)query["warning"]);
+            Assert.Equal(1, (int?)query["metrics"]?["lag"]);
+        });
+
+        async Task<JsonNode> ExplainAsync() => (await api.RunAsync("EXPLAIN CSAS_WAITED_1;"))[0]!["queryDescription"]!;
     }
 
     [Fact]

@@ -11,7 +11,11 @@ using Platform.Sql.Types;
 namespace Platform.Sql.Planning.Bounded;
 
 /// <summary>The source of a bounded query. If its columns were inferred from JSON, it has the sample.</summary>
-internal sealed record ScanSource(SourceDefinition Definition, bool IsInferred = false, JsonShape? Sample = null);
+internal sealed record ScanSource(SourceDefinition Definition, bool IsInferred = false, JsonShape? Sample = null)
+{
+    /// <summary>Whether each value has a Connect schema and a payload.</summary>
+    public bool HasEmbeddedSchemas { get; init; }
+}
 
 /// <summary>A decoded record. The row is null for a tombstone.</summary>
 internal readonly record struct DecodedRow(SqlKey? Key, Value[]? Row, long Timestamp);
@@ -45,9 +49,12 @@ internal sealed class RowDecoder
 
         if (_narrow.IsTable || source.Window is not null || source.KeyColumns.Any(IsUsed))
             _keys = new(RowFormats.Create(source.KeyFormat, source.KeyColumns, isKey: true, registry), source.Window);
-        _values = scanned.Sample is null
-            ? RowFormats.Create(source.ValueFormat, source.ValueColumns, isKey: false, registry)
-            : new JsonRows(new RowShape(source.ValueFormat, source.ValueColumns), scanned.Sample);
+        if (scanned.HasEmbeddedSchemas)
+            _values = new EmbeddedSchemaRows(new RowShape(source.ValueFormat, source.ValueColumns));
+        else if (scanned.Sample is not null)
+            _values = new JsonRows(new RowShape(source.ValueFormat, source.ValueColumns), scanned.Sample);
+        else
+            _values = RowFormats.Create(source.ValueFormat, source.ValueColumns, isKey: false, registry);
         _needsHeaders = source.HeaderColumns.Any(IsUsed);
         _expectsTextKeys = IsInferredText(source.KeyFormat, source.KeyColumns);
         _expectsTextValues = IsInferredText(source.ValueFormat, source.ValueColumns);
