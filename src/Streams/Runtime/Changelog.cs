@@ -11,12 +11,14 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
 {
     private string _topicId = "";
     private long _acknowledged;
-    private long _acknowledgedTimestamp;
 
-    /// <summary>The lowest offset that the next record can get unless the log is truncated.</summary>
+    /// <summary>The lowest offset that a record of the current commit can get unless the log is truncated.</summary>
     private long _minNextOffset;
 
-    private bool _hasReusedOffset;
+    /// <summary>The lowest offset that a record of the current commit has got.</summary>
+    private long _firstOffset = long.MaxValue;
+
+    private RecordMetadata _lastWrite;
 
     public TopicPartition Partition => partition;
 
@@ -57,31 +59,31 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
         _minNextOffset = log.End;
     }
 
-    /// <summary>Called by the producer, in the order of the offsets.</summary>
-    public void OnAcknowledged(in RecordMetadata record)
+    /// <summary>Called by the producer. After a retry, the offsets can arrive out of order.</summary>
+    public void OnAcknowledged(in RecordMetadata record, bool isLastWrite)
     {
-        // With acks=0, a record has no offset.
-        if (record.Offset < 0)
-            return;
-        _hasReusedOffset |= record.Offset < _minNextOffset;
-        _minNextOffset = record.Offset + 1;
-        _acknowledgedTimestamp = record.Timestamp;
-        Volatile.Write(ref _acknowledged, record.Offset + 1);
+        if (isLastWrite)
+            _lastWrite = record;
+        _firstOffset = Math.Min(_firstOffset, record.Offset);
+        Volatile.Write(ref _acknowledged, Math.Max(_acknowledged, record.Offset + 1));
     }
 
-    /// <summary>Takes the last write of a commit, once the brokers have acknowledged all of them.</summary>
+    /// <summary>Takes the writes of a commit, once the brokers have acknowledged all of them.</summary>
     /// <exception cref="KafkaException">The log was truncated. The next start finds out what it has lost.</exception>
-    public void OnFlushed(StoreWrite last, bool isTransactional)
+    public void OnFlushed(List<StoreWrite> writes, bool isTransactional)
     {
         var end = Volatile.Read(ref _acknowledged);
-        if (_hasReusedOffset)
+        var first = _firstOffset;
+        _firstOffset = long.MaxValue;
+        // The offset is -1 with acks=0, or if the broker reports a duplicate.
+        if (first >= 0 && (first < _minNextOffset || end - first < writes.Count))
             throw KafkaException.For(ErrorCode.OffsetOutOfRange, $"writing to the truncated changelog {partition}");
-        if (end == 0)
-            return;
         // The transaction marker takes an offset.
         _minNextOffset = isTransactional ? end + 1 : end;
-        var record = RecordFingerprint.Of(end - 1, _acknowledgedTimestamp, last.Key, last.Value);
-        LastRecord = record with { SurvivesCompaction = isTransactional && last.Value is not null };
+        var (key, value) = writes[^1];
+        var record = RecordFingerprint.Of(_lastWrite.Offset, _lastWrite.Timestamp, key, value);
+        var survives = isTransactional && value is not null;
+        LastRecord = record.Offset < 0 ? null : record with { SurvivesCompaction = survives };
     }
 
     /// <summary>Makes the store obsolete, so that it is restored from scratch when it is opened again.</summary>

@@ -79,10 +79,12 @@ internal sealed class ResultWriter : IAsyncDisposable
     public async ValueTask SendAsync(Changelog changelog, List<StoreWrite> writes, CancellationToken cancellation)
     {
         Begin();
-        foreach (var (key, value) in writes)
+        for (var index = 0; index < writes.Count; index++)
         {
+            var (key, value) = writes[index];
+            var callback = index == writes.Count - 1 ? OnLastDelivery : _onDelivery;
             var record = new ProducerRecord(changelog.Partition.Topic, value, key) { Partition = changelog.Partition.Partition };
-            await _producer.PostAsync(record, _onDelivery, changelog, cancellation);
+            await _producer.PostAsync(record, callback, changelog, cancellation);
         }
     }
 
@@ -152,10 +154,18 @@ internal sealed class ResultWriter : IAsyncDisposable
             ExceptionDispatchInfo.Throw(failure);
     }
 
+    private void OnLastDelivery(in RecordMetadata metadata, KafkaException? error, object? changelog)
+    {
+        if (error is null)
+            ((Changelog)changelog!).OnAcknowledged(metadata, isLastWrite: true);
+        else
+            _failure ??= error;
+    }
+
     private void OnDelivery(in RecordMetadata metadata, KafkaException? error, object? changelog)
     {
         if (error is null)
-            (changelog as Changelog)?.OnAcknowledged(metadata);
+            (changelog as Changelog)?.OnAcknowledged(metadata, isLastWrite: false);
         else
             _failure ??= error;
     }

@@ -36,7 +36,7 @@ internal sealed class TaskCommitter(AppRuntime app, TaskEnvironment environment,
             await writer.SendAsync(changelog, writes, cancellation);
         await writer.FlushAsync(cancellation);
         foreach (var (_, changelog, writes) in changes)
-            changelog.OnFlushed(writes[^1], app.Options.IsExactlyOnce);
+            changelog.OnFlushed(writes, app.Options.IsExactlyOnce);
 
         // The results of a timer need a commit of offsets too, because it fences a member that has lost its tasks.
         await CommitPositionsAsync(advanced.Count > 0 ? advanced : tasks, member, cancellation);
