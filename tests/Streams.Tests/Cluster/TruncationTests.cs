@@ -48,16 +48,17 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_changelog_that_aborted_records_have_filled_again_stops_the_count(bool isCompacted)
+    public async Task A_changelog_that_other_records_have_filled_again_stops_the_count(bool isCompacted)
     {
         _guarantee = ProcessingGuarantee.ExactlyOnce;
         await (await CountAsync("a")).StopAsync();
         await Eventually.EqualAsync(2L, () => _deployment.RecordsInAsync(Changelog));
         await broker.RestartAsync(Changelog, keptOffsets: 0);
 
-        await WriteAbortedAsync(Changelog);
         if (isCompacted)
-            await CompactAsync(Changelog, removedOffset: 0, () => WriteAbortedAsync(Changelog));
+            await CompactAsync(Changelog, removedOffset: 0, () => _deployment.ProduceAsync(Changelog, 1, count: 1));
+        else
+            await WriteAbortedAsync(Changelog);
 
         Assert.Contains("no longer has the record that was committed at offset 0", await Start().FailureAsync());
     }
@@ -111,6 +112,7 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
         producer.BeginTransaction();
         await producer.SendAsync(new ProducerRecord(topic, new byte[16], new byte[2]));
         await producer.AbortTransactionAsync();
+        await Eventually.EqualAsync(2L, () => _deployment.RecordsInAsync(topic));
     }
 
     // The cleaner needs later records, because it leaves the active segment alone.
