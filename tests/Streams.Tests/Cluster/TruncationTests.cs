@@ -33,13 +33,24 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
     public async Task A_running_count_stops_when_its_changelog_uses_offsets_again(ProcessingGuarantee guarantee)
     {
         _guarantee = guarantee;
+        using var restarted = new ManualResetEventSlim();
+        var blocked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _topology = new Topology(_deployment.Id);
+        _topology.Stream<string, string>(_input).Peek((key, _) =>
+        {
+            // A worker that notices the restart would check the changelog before it has grown back.
+            if (key == "c" && blocked.TrySetResult())
+                restarted.Wait(Eventually.Timeout);
+        }).GroupByKey().Count().To(_output);
         var instance = await CountAsync("a", "b");
         await Eventually.EqualAsync(2L, async () =>
             (await _deployment.Admin.ListGroupOffsetsAsync(_deployment.Id, requireStable: true)).Single().Value.Offset);
         Assert.Null(instance.App.LastError);
 
-        await broker.RestartAsync(Changelog, keptOffsets: 0);
         await ProduceAsync("c", "d", "e", "f", "g");
+        await blocked.Task.WaitAsync(Eventually.Timeout);
+        await broker.RestartAsync(Changelog, keptOffsets: 0);
+        restarted.Set();
 
         Assert.Contains("has lost records", await instance.FailureAsync());
         Assert.Contains("has lost records", await Start().FailureAsync());
