@@ -1,3 +1,5 @@
+using Platform.Client.Producing;
+using Platform.Streams.Records;
 using Platform.Streams.State;
 using Platform.Streams.Storage;
 using Platform.Streams.Topologies;
@@ -9,6 +11,14 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
 {
     private string _topicId = "";
     private long _acknowledged;
+
+    /// <summary>The lowest offset that a record of the current commit can get unless the log is truncated.</summary>
+    private long _minNextOffset;
+
+    /// <summary>The lowest offset that a record of the current commit has got.</summary>
+    private long _firstOffset = long.MaxValue;
+
+    private RecordMetadata _lastWrite;
 
     public TopicPartition Partition => partition;
 
@@ -25,6 +35,9 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
 
     /// <summary>The offset after the last record that this task wrote or restored.</summary>
     public long WrittenUpTo => Math.Max(Position, Volatile.Read(ref _acknowledged));
+
+    /// <summary>The last record of the last commit that wrote any, if it is known.</summary>
+    public RecordFingerprint? LastRecord { get; set; }
 
     /// <summary>Whether the local store has data that cannot be continued from the log.</summary>
     public bool IsObsolete(LogRange log)
@@ -43,10 +56,38 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
         Position = checkpoint?.Offset ?? 0;
         RecordsEnd = checkpoint?.RecordsEnd ?? 0;
         EndOffset = log.End;
+        _minNextOffset = log.End;
     }
 
-    /// <summary>Called by the producer, in the order of the offsets.</summary>
-    public void OnAcknowledged(long offset) => Volatile.Write(ref _acknowledged, offset + 1);
+    /// <summary>Called by the producer. After a retry, the offsets can arrive out of order.</summary>
+    public void OnAcknowledged(in RecordMetadata record, bool isLastWrite)
+    {
+        if (isLastWrite)
+            _lastWrite = record;
+        _firstOffset = Math.Min(_firstOffset, record.Offset);
+        Volatile.Write(ref _acknowledged, Math.Max(_acknowledged, record.Offset + 1));
+    }
+
+    /// <summary>Takes the writes of a commit, once the brokers have acknowledged all of them.</summary>
+    /// <exception cref="KafkaException">The log was truncated. The next start finds out what it has lost.</exception>
+    public void OnFlushed(List<StoreWrite> writes, bool isTransactional)
+    {
+        var end = Volatile.Read(ref _acknowledged);
+        var first = _firstOffset;
+        _firstOffset = long.MaxValue;
+        // The offset is -1 with acks=0, or if the broker reports a duplicate.
+        if (first >= 0 && (first < _minNextOffset || end - first < writes.Count))
+            throw KafkaException.For(ErrorCode.OffsetOutOfRange, $"writing to the truncated changelog {partition}");
+        // The transaction marker takes an offset.
+        _minNextOffset = isTransactional ? end + 1 : end;
+        var (key, value) = writes[^1];
+        var record = RecordFingerprint.Of(_lastWrite.Offset, _lastWrite.Timestamp, key, value);
+        var survives = isTransactional && value is not null;
+        LastRecord = record.Offset < 0 ? null : record with { SurvivesCompaction = survives };
+    }
+
+    /// <summary>Makes the store obsolete, so that it is restored from scratch when it is opened again.</summary>
+    public void Invalidate() => store.Apply([], partition.Partition, new Checkpoint("", Position, time.GetUtcNow()));
 
     public void Apply(IReadOnlyList<StoreWrite> writes, long position, long recordsEnd)
     {
