@@ -11,6 +11,7 @@ namespace Platform.Storage.Logs;
 internal sealed class LocalLog
 {
     private readonly DeletionQueue _deletions;
+    private readonly Lock _checksumFileLock = new();
     private LogConfig _config;
     private bool _hasNewNames = true;
     private bool _isClosed;
@@ -51,6 +52,13 @@ internal sealed class LocalLog
         if (Directory.Failure is not null)
             Directory.ThrowIfFailed();
         ObjectDisposedException.ThrowIf(_isClosed, typeof(UnifiedLog));
+    }
+
+    /// <summary>A flush and compaction both call this. They share no other lock, but use one temporary file.</summary>
+    internal void WriteTransactionIndexChecksums()
+    {
+        lock (_checksumFileLock)
+            TransactionIndexChecksums.Write(Files, Path, Segments.All);
     }
 
     /// <summary>Takes the log directory offline, and returns what to throw.</summary>

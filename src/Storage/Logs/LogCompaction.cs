@@ -91,6 +91,6 @@ internal sealed class LogCompaction(LocalLog log, LogProducers producers, Compac
         cleaned.Rename("");
         log.SyncNames();
         if (Array.Exists(replaced, static segment => segment.AbortedTransactions.Count > 0))
-            log.Optional("compacting", () => TransactionIndexChecksums.Write(log.Files, log.Path, log.Segments.All));
+            log.Optional("compacting", log.WriteTransactionIndexChecksums);
     }
 }

@@ -113,7 +113,7 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
             _sealed.TryDequeue(out _);
         }
         if (abortsChanged)
-            TransactionIndexChecksums.Write(log.Files, log.Path, segments);
+            log.WriteTransactionIndexChecksums();
         var hasNew = target > offsets.RecoveryPoint;
         // Those of records that are only in remote storage are found in no batch here.
         log.LeaderEpochs.Write(offsets.End.Offset, flush: hasNew || log.Config.RemoteStorageEnable);

@@ -1,5 +1,3 @@
-using Platform.Storage.Segments;
-
 namespace Platform.Storage.Logs;
 
 /// <summary>Closes the files of a log, so that the next start has nothing to recover.</summary>
@@ -24,7 +22,7 @@ internal sealed class LogShutdown(LocalLog log, LogOffsets offsets, LogProducers
         {
             log.LeaderEpochs.Write(offsets.End.Offset, flush: false);
             if (Array.Exists(log.Segments.All, static segment => segment.AbortedTransactions.IsUnflushed))
-                TransactionIndexChecksums.Write(log.Files, log.Path, log.Segments.All);
+                log.WriteTransactionIndexChecksums();
         });
         ReleaseFiles();
     }

@@ -49,6 +49,42 @@ public sealed class CleanerRaceTests
         Assert.Equal(_harness.Log.LogEndOffset, _harness.Log.RecoveryPoint);
     }
 
+    [Fact]
+    public async Task A_flush_waits_while_compaction_writes_the_checksums_of_the_transaction_indexes()
+    {
+        Abort(producerId: 7);
+        Fill();
+        _harness.Roll();
+        Abort(producerId: 8);
+        Task? flush = null;
+        Thread? flusher = null;
+        _harness.Files.BeforeWrite = path =>
+        {
+            if (flush is not null || !path.EndsWith("checksums.tmp", StringComparison.Ordinal))
+                return;
+            flush = new Task(() =>
+            {
+                Volatile.Write(ref flusher, Thread.CurrentThread);
+                _harness.Log.Flush();
+            }, TaskCreationOptions.LongRunning);
+            flush.Start();
+            SpinWait.SpinUntil(() => flush.IsCompleted || IsBlocked(Volatile.Read(ref flusher)), Eventually.Timeout);
+        };
+
+        _harness.Clean();
+        await flush!;
+
+        Assert.Null(_harness.Log.LogDirectory.Failure);
+
+        static bool IsBlocked(Thread? thread) => thread?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) == true;
+
+        void Abort(long producerId)
+        {
+            _harness.PutTransactional(producerId, sequence: 0, ("k0", "aborted"));
+            _harness.Append(TestBatches.Abort(producerId, epoch: 0), AppendOrigin.Coordinator);
+        }
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
