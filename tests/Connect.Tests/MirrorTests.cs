@@ -49,7 +49,7 @@ public sealed class MirrorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_mirror_warns_if_its_source_topic_is_recreated()
+    public async Task A_mirror_warns_also_after_a_restart_if_its_source_topic_is_recreated()
     {
         await _first.ProduceAsync("orders", "one", "two");
         await using var worker = await TestWorker.StartAsync(_second.NewCluster());
@@ -63,6 +63,12 @@ public sealed class MirrorTests : IAsyncLifetime
         await worker.SendAsync("PUT", "/connectors/mirror/resume");
 
         await Eventually.EqualAsync("three", async () => (await _second.ReadAllAsync("a.orders"))[^1].Value);
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains("recreated", $"{await worker.GetAsync("/connectors/mirror/status")}"));
+
+        await worker.SendAsync("PUT", "/connectors/mirror/stop");
+        await worker.TasksAsync("mirror");
+        await worker.SendAsync("PUT", "/connectors/mirror/resume");
         await Eventually.AssertAsync(async () =>
             Assert.Contains("recreated", $"{await worker.GetAsync("/connectors/mirror/status")}"));
     }

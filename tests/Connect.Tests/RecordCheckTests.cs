@@ -15,8 +15,10 @@ public sealed class RecordCheckTests(KafkaFixture kafka) : IClassFixture<KafkaFi
         await using var wire = new TroubledWire(new Uri($"tcp://{kafka.BootstrapServers}").Port);
         var requests = 0;
         wire.Up = (_, _) => Task.FromResult(Interlocked.Increment(ref requests) > 2);
-        await using var check = new RecordCheck(
-            producer, new() { BootstrapServers = $"127.0.0.1:{wire.Endpoint.Port}", DefaultApiTimeoutMs = 1 });
+        ProducerOptions options =
+            new() { BootstrapServers = $"127.0.0.1:{wire.Endpoint.Port}", DefaultApiTimeoutMs = 1 };
+        await using var limits = new TopicLimitCache(options);
+        var check = new RecordCheck(producer, options, limits);
 
         var checking = check.CheckAsync(new ProducerRecord("small", new byte[2_000]), CancellationToken.None);
 

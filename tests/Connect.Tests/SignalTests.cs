@@ -97,6 +97,52 @@ public sealed class SignalTests(KafkaFixture kafka) : IClassFixture<KafkaFixture
             Assert.Equal(["a", "b"], (await kafka.ReadAllAsync("outbox.event.order")).Select(record => record.Key)));
     }
 
+    [Fact, Requires(Need.Bash, Need.Databases)]
+    public async Task A_snapshot_request_that_omits_a_table_exits_with_an_error()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await postgres.RunAsync("",
+            "create table items (id int primary key); create table heap (id int); insert into items values (1)");
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
+        await worker.PutAsync("part", Capture(postgres, ("topic.prefix", "part")));
+
+        var output = await RunAsync(worker, "snapshot part");
+
+        Assert.Matches("(?s)snapshot of public.items.*omits public.heap.*exit code 1", output);
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains("specify the worker's cluster", await RunAsync(worker, "describe part")));
+        Assert.DoesNotContain("unknown", await RunAsync(worker, $"describe part -b {kafka.BootstrapServers}"));
+    }
+
+    [Fact, Requires(Need.Databases)]
+    public async Task A_JDBC_sink_accepts_digits_without_a_schema_only_from_a_source_with_decimal_strings()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        // In base64, the second number is 1234.
+        await postgres.RunAsync("", """
+            create table digits (n numeric(9)); insert into digits values (1234);
+            create table encoded (n numeric(9)); insert into encoded values (-2658824);
+            create table digits_copy (n numeric(9)); create table encoded_copy (n numeric(9))
+            """);
+        await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
+        var schemaless = ("value.converter.schemas.enable", "false");
+
+        foreach (var (name, mode) in new[] { ("digits", "string"), ("encoded", "precise") })
+        {
+            await kafka.Admin.CreateTopicsAsync([new NewTopic($"{name}.public.{name}", 1)]);
+            await worker.PutAsync(name, Capture(postgres, schemaless, ("topic.prefix", name), ("slot.name", name),
+                ("publication.name", name), ("snapshot.mode", "initial"), ("table.include.list", $"public.{name}"),
+                ("decimal.handling.mode", mode)));
+            await worker.PutAsync($"{name}-copy", new Config(("connector.class", "JdbcSinkConnector"), schemaless,
+                ("value.converter", "JsonConverter"), ("topics", $"{name}.public.{name}"),
+                ("table.name.format", $"{name}_copy"), ("connection.url", postgres.JdbcUrl("postgres")),
+                ("connection.user", postgres.User), ("connection.password", DatabaseServer.Password)));
+        }
+
+        await Eventually.EqualAsync(["1234"], () => postgres.RunAsync("", "table digits_copy"));
+        Assert.Contains("base64", $"{await worker.TasksAsync("encoded-copy", "FAILED")}");
+    }
+
     private static Config Capture(PostgresServer postgres, params (string, string)[] more) => new(
     [
         ("connector.class", "PostgresConnector"), ("topic.prefix", "shop"), ("snapshot.mode", "no_data"),
@@ -111,7 +157,7 @@ public sealed class SignalTests(KafkaFixture kafka) : IClassFixture<KafkaFixture
         """;
 
     private static Task<string> RunAsync(TestWorker worker, string command) =>
-        TestCommand.Bash($"platform connectors {command} --connect {worker.Http.BaseAddress} 2>&1 || true")
+        TestCommand.Bash($"platform connectors {command} --connect {worker.Http.BaseAddress} 2>&1 || echo exit code $?")
             .SucceedAsync();
 
     private static async Task StopAsync(TestWorker worker)

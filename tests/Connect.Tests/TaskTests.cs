@@ -200,7 +200,8 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
     [Theory]
     [InlineData("earliest", "offsets 1 to 2", 3)]
     [InlineData("latest", "offsets 1 to 3", 2)]
-    public async Task A_sink_warns_about_records_that_were_deleted_unread(string reset, string missed, int lines)
+    public async Task A_sink_warns_about_records_that_were_deleted_unread_until_its_offsets_are_set(
+        string reset, string missed, int lines)
     {
         await kafka.ProduceAsync(_name, Good);
         await using var worker = await TestWorker.StartAsync(kafka.NewCluster());
@@ -223,6 +224,28 @@ public sealed class TaskTests(KafkaFixture kafka) : IClassFixture<KafkaFixture>
         await kafka.ProduceAsync(_name, Good);
         await worker.OffsetsAsync(_name, """{"kafka_offset":5}""");
         Assert.Equal(lines, (await Eventually.LinesAsync(Output, lines)).Length);
+
+        Assert.Contains(missed, await WarningAfterRestartAsync(worker, end: 6, offset: null));
+        Assert.Null(await WarningAfterRestartAsync(worker, end: 7, offset: 6));
+    }
+
+    // The status of a paused task always has the current warnings.
+    private async Task<string?> WarningAfterRestartAsync(TestWorker worker, int end, int? offset)
+    {
+        await worker.SendAsync("PUT", $"/connectors/{_name}/stop");
+        await worker.TasksAsync(_name);
+        if (offset is not null)
+        {
+            await worker.CallAsync("PATCH", $"/connectors/{_name}/offsets", $$$"""
+                {"offsets": [{"partition": {"kafka_topic": "{{{_name}}}", "kafka_partition": 0},
+                  "offset": {"kafka_offset": {{{offset}}} }}]}
+                """);
+        }
+        await kafka.ProduceAsync(_name, Good);
+        await worker.SendAsync("PUT", $"/connectors/{_name}/resume");
+        await worker.OffsetsAsync(_name, $$"""{"kafka_offset":{{end}}}""");
+        await worker.SendAsync("PUT", $"/connectors/{_name}/pause");
+        return (string?)(await worker.TasksAsync(_name, "PAUSED"))[0]!["warning"];
     }
 
     private Config FileSource(params (string, string)[] more) => new(

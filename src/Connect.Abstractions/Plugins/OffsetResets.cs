@@ -8,6 +8,26 @@ namespace Platform.Connect;
 /// <summary>Applies <c>auto.offset.reset</c> in place of a task's consumer, so that the status shows it.</summary>
 internal sealed class OffsetResets(PluginContext plugin, ConsumerOptions options)
 {
+    /// <summary>The latest resets of a partition that its offsets store. The worker's log has earlier ones.</summary>
+    private const int MaxStored = 5;
+
+    // Each note has the form position>next,position>next.
+    private readonly Dictionary<TopicPartition, string> _notes = [];
+
+    /// <summary>The text that a partition's offsets must store to keep its warning; null without a reset.</summary>
+    public string? NoteOf(TopicPartition partition) => _notes.TryGetValue(partition, out var note) ? note : null;
+
+    /// <summary>Shows the warning of a stored note. Null removes the partition's warning.</summary>
+    public void SetNote(TopicPartition partition, string? note)
+    {
+        var problems = Parse(note).Select(reset => Describe(partition, reset.Position, reset.Next)).ToList();
+        if (note is null)
+            _notes.Remove(partition);
+        else
+            _notes[partition] = note;
+        plugin.SetWarning($"reset of {partition}", problems.Count == 0 ? null : string.Join('\n', problems));
+    }
+
     public KafkaConsumer CreateConsumer() =>
         new(options with { FailsOutOfRange = options.AutoOffsetReset != AutoOffsetReset.None });
 
@@ -29,13 +49,27 @@ internal sealed class OffsetResets(PluginContext plugin, ConsumerOptions options
 
     public void Report(TopicPartition partition, long position, long next)
     {
-        var problem = position < next
-            ? $"The task missed the offsets {position} to {next - 1} of {partition}, because unread records were "
-                + "deleted. Raise the topic's retention, and load the missing data again."
-            : $"The offset {position} is beyond the end of {partition}, so the topic was recreated or truncated. "
-                + $"The task continues at offset {next}.";
-        plugin.SetWarning($"reset of {partition}", problem);
+        // A task that has not committed past a reset finds it again after a restart.
+        var earlier = Parse(NoteOf(partition)).Where(reset => reset.Position != position).TakeLast(MaxStored - 1);
+        var texts = earlier.Select(reset => $"{reset.Position}>{reset.Next}").Append($"{position}>{next}");
+        SetNote(partition, string.Join(',', texts));
     }
+
+    private static IEnumerable<(long Position, long Next)> Parse(string? note)
+    {
+        foreach (var reset in note?.Split(',') ?? [])
+        {
+            if (reset.Split('>') is [var from, var to]
+                && long.TryParse(from, out var position) && long.TryParse(to, out var next))
+                yield return (position, next);
+        }
+    }
+
+    private static string Describe(TopicPartition partition, long position, long next) => position < next
+        ? $"The task missed the offsets {position} to {next - 1} of {partition}, because unread records were deleted. "
+            + "Raise the topic's retention, and load the missing data again. Setting the offsets dismisses this."
+        : $"The offset {position} was beyond the end of {partition}, so the topic was recreated or truncated. "
+            + $"The task continued at offset {next}. Setting the offsets dismisses this.";
 
     private async Task ResetAsync(KafkaConsumer consumer, CancellationToken cancellation)
     {

@@ -5,6 +5,9 @@ namespace Platform.Connect;
 /// exception fails the task, and nothing more is committed.</remarks>
 public abstract class SinkTask : IAsyncDisposable
 {
+    /// <summary>The metadata of the offsets that the worker commits after <see cref="PreCommitAsync"/>.</summary>
+    internal virtual string OffsetMetadata => "";
+
     /// <summary>Connects.</summary>
     public virtual ValueTask StartAsync(CancellationToken cancellation) => ValueTask.CompletedTask;
 

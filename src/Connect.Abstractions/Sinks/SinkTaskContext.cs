@@ -12,6 +12,9 @@ public abstract class SinkTaskContext(PluginContext plugin)
     /// <summary>The connector's configs with the additions for this task.</summary>
     public Config Config => Plugin.Config;
 
+    /// <summary>The configs of all connectors of the Connect cluster, with unresolved variables.</summary>
+    internal virtual IEnumerable<IReadOnlyDictionary<string, string>> ConnectorConfigs => [];
+
     /// <summary>Reports a record that the target rejects (KIP-610). It returns if <c>errors.tolerance=all</c>, and the task then skips the
     /// record. The dead-letter topic gets the original bytes if the record belongs to the current <see cref="SinkTask.PutAsync"/>.</summary>
     /// <exception cref="ConnectException">The connector does not tolerate errors. Let the exception fail the task.</exception>

@@ -23,7 +23,7 @@ public abstract class SourceConnector : Connector
 
     /// <summary>Checks a signal before the worker stores it, and describes its effect for the user.</summary>
     /// <exception cref="ConnectException">The signal is invalid.</exception>
-    internal virtual Task<string> CheckSignalAsync(
+    internal virtual Task<SignalEffect> CheckSignalAsync(
         PluginContext context, string json, CancellationToken cancellation) =>
         throw new ConnectException(SourceSignal.Unsupported);
 }

@@ -16,3 +16,6 @@ internal sealed record SourceSignal(string Id, string Json)
         return next;
     }
 }
+
+/// <summary>Describes an accepted signal, and lists the requested tables that the connector cannot read.</summary>
+internal sealed record SignalEffect(string Message, IReadOnlyList<string> RejectedTables);

@@ -97,7 +97,7 @@ public sealed class SinkTaskDriver : IAsyncDisposable
         {
             // The worker does not commit an offset again, so its metadata stays.
             if (!IsFenced && !(Offsets.TryGetValue(partition, out var committed) && committed.Offset == offset))
-                Offsets[partition] = new OffsetAndMetadata(offset);
+                Offsets[partition] = new OffsetAndMetadata(offset, Metadata: Running.OffsetMetadata);
         }
     }
 

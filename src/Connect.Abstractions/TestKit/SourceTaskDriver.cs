@@ -112,7 +112,7 @@ public sealed class SourceTaskDriver : IAsyncDisposable
     }
 
     /// <summary>Checks and sends a signal, as the REST API does.</summary>
-    internal async Task<string> SignalAsync(string json)
+    internal async Task<SignalEffect> SignalAsync(string json)
     {
         var effect = await _connector.CheckSignalAsync(_context, json, CancellationToken.None);
         _signals = [.. _signals, new SourceSignal($"{_signals.Length}", json)];

@@ -64,8 +64,8 @@ internal sealed class ConnectClient(Properties properties) : IDisposable
         _http.SendAsync(HttpMethod.Post, string.Create(CultureInfo.InvariantCulture, $"{PathOf(name)}/tasks/{task}/restart"), null, cancellation);
 
     /// <summary>Sends a signal to a change capture connector. Only Platform's workers have this route.</summary>
-    public Task<OperationMessage> SignalAsync(string name, SignalRequest signal, CancellationToken cancellation) =>
-        SendAsync<OperationMessage>(HttpMethod.Post, $"{PathOf(name)}/signals", Write(signal), cancellation);
+    public Task<SignalResult> SignalAsync(string name, SignalRequest signal, CancellationToken cancellation) =>
+        SendAsync<SignalResult>(HttpMethod.Post, $"{PathOf(name)}/signals", Write(signal), cancellation);
 
     public Task<ConnectorOffsetList> GetOffsetsAsync(string name, CancellationToken cancellation) =>
         GetAsync<ConnectorOffsetList>($"{PathOf(name)}/offsets", cancellation);

@@ -12,6 +12,7 @@ namespace Platform.Connect.Rest;
 [JsonSerializable(typeof(IReadOnlyList<TaskInfo>))]
 [JsonSerializable(typeof(ConnectorOffsetList))]
 [JsonSerializable(typeof(SignalRequest))]
+[JsonSerializable(typeof(SignalResult))]
 [JsonSerializable(typeof(OperationMessage))]
 [JsonSerializable(typeof(IReadOnlyList<PluginSummary>))]
 [JsonSerializable(typeof(IReadOnlyList<ConfigKeyInfo>))]

@@ -98,3 +98,8 @@ internal sealed record ConnectorOffset(JsonElement Partition, JsonElement? Offse
 /// <summary>The outcome of a request.</summary>
 /// <param name="Message">The outcome in words.</param>
 internal sealed record OperationMessage(string Message);
+
+/// <summary>The effect of an accepted signal.</summary>
+/// <param name="Message">The description for the user.</param>
+/// <param name="RejectedTables">The requested tables that the snapshot cannot read.</param>
+internal sealed record SignalResult(string Message, IReadOnlyList<string> RejectedTables);

@@ -24,12 +24,12 @@ internal static class LifecycleEndpoints
             .WithSummary("Send a signal to a change capture connector, for example to start an incremental snapshot");
     }
 
-    private static async Task<Accepted<OperationMessage>> SignalAsync(
+    private static async Task<Accepted<SignalResult>> SignalAsync(
         HttpContext context, ConnectorName connector, SignalOperations operations)
     {
         var json = await RequestBody.ReadAsync(context, body => body.GetRawText());
         var effect = await operations.SendAsync(connector.Value, json, context.RequestAborted);
-        return TypedResults.Accepted(uri: (string?)null, new OperationMessage(effect));
+        return TypedResults.Accepted(uri: (string?)null, new SignalResult(effect.Message, effect.RejectedTables));
     }
 
     private static async Task<ConnectorStateInfo> GetStatusAsync(

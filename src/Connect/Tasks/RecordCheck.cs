@@ -1,4 +1,3 @@
-using Platform.Client.Admin;
 using Platform.Client.Producing;
 using Platform.Protocol.Records;
 
@@ -8,7 +7,7 @@ namespace Platform.Connect.Tasks;
 /// Finds the source records that their topic would reject, before they are sent. A broker rejects a whole batch or
 /// transaction, so its response comes too late to skip only the bad record.
 /// </summary>
-internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions options) : IAsyncDisposable
+internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions options, TopicLimitCache topics)
 {
     private const int MaxAgeMs = 30_000;
 
@@ -16,9 +15,6 @@ internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions option
     private const int MaxAgeToRejectMs = 1_000;
 
     private static readonly TimeSpan Backoff = TimeSpan.FromSeconds(1);
-
-    private readonly AdminClient _admin = new(options);
-    private readonly Dictionary<string, (TopicLimits Limits, long ReadAtMs)> _topics = [];
 
     /// <summary>The bytes since the last flush for the topics whose limit is below <c>batch.size</c>.</summary>
     private long _unflushedBytes;
@@ -42,8 +38,6 @@ internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions option
         await producer.FlushAsync(cancellation);
         _unflushedBytes = size;
     }
-
-    public ValueTask DisposeAsync() => _admin.DisposeAsync();
 
     private string? ProblemOf(in ProducerRecord record, int estimatedSize, TopicLimits limits)
     {
@@ -73,16 +67,15 @@ internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions option
     // Without the DescribeConfigs permission there are no limits, and the broker's rejection fails the task.
     private async ValueTask<TopicLimits> LimitsOfAsync(string topic, int maxAgeMs, CancellationToken cancellation)
     {
-        var now = options.TimeProvider.SteadyMs();
-        if (_topics.TryGetValue(topic, out var known) && now - known.ReadAtMs <= maxAgeMs)
-            return known.Limits;
+        if (topics.Known(topic, maxAgeMs) is { } known)
+            return known;
         // The producer's lookup creates a missing topic, if the brokers allow that.
         _ = producer.KnownTopic(topic) ?? await producer.TopicAsync(topic, cancellation);
         while (true)
         {
             try
             {
-                return await ReadLimitsAsync(topic, cancellation);
+                return await topics.ReadAsync(topic, cancellation);
             }
             catch (KafkaException error) when (error.IsRetriable)
             {
@@ -90,14 +83,5 @@ internal sealed class RecordCheck(KafkaProducer producer, ProducerOptions option
                 await Task.Delay(Backoff, options.TimeProvider, cancellation);
             }
         }
-    }
-
-    private async Task<TopicLimits> ReadLimitsAsync(string topic, CancellationToken cancellation)
-    {
-        var described = await _admin.DescribeConfigsAsync([ConfigResource.Topic(topic)], cancellation: cancellation);
-        var configs = described[0].Entries.ToDictionary(entry => entry.Name, entry => entry.Value);
-        var limits = TopicLimits.Of(topic, configs);
-        _topics[topic] = (limits, options.TimeProvider.SteadyMs());
-        return limits;
     }
 }

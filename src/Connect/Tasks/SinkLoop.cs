@@ -33,6 +33,9 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
     /// <summary>Null before the task has started, and after it has failed or stopped.</summary>
     private SinkTask? _task;
 
+    internal override IEnumerable<IReadOnlyDictionary<string, string>> ConnectorConfigs =>
+        control.Services.Configs.Current.Connectors.Values.Select(connector => connector.Properties);
+
     private long NowMs => setup.Worker.Time.SteadyMs();
 
     public async Task RunAsync()
@@ -42,7 +45,7 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         var options = await SinkConsumer.OptionsAsync(setup, control.Stopping);
         _resets = new OffsetResets(Plugin, options);
         _consumer = _resets.CreateConsumer();
-        _offsets = new SinkOffsets(setup, _consumer, control.Counters);
+        _offsets = new SinkOffsets(setup, _consumer, _resets, control.Counters);
         try
         {
             var connector = (SinkConnector)setup.Connector;
@@ -97,14 +100,15 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
     }
 
     public override ValueTask<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(
-        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) => _consumer.CommittedAsync(partitions, cancellation);
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>
+        _offsets.CommittedAsync(partitions, cancellation);
 
     public ValueTask OnPartitionsAssignedAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation) =>
         InRebalanceAsync(partitions, async task =>
         {
-            _offsets.Add(partitions);
             if (_isConsumerPaused)
                 _consumer.Pause(partitions);
+            await _offsets.AddAsync(partitions, control.Aborting);
             await retrier.RunAsync(() => task.OpenAsync(partitions, control.Aborting), control.Stopping);
             ApplySeeks();
         });
@@ -291,7 +295,7 @@ internal sealed class SinkLoop(ConnectorSetup setup, IRunControl control, Retrie
         var allowed = await PreCommitAsync(new Dictionary<TopicPartition, long>(_offsets.Processed));
         if (_deadLetters is not null)
             await _deadLetters.FlushAsync(control.Aborting);
-        await _offsets.CommitAsync(allowed, control.Aborting);
+        await _offsets.CommitAsync(allowed, _task!.OffsetMetadata, control.Aborting);
         ApplySeeks();
     }
 

@@ -6,8 +6,12 @@ using Platform.Connect.Plugins;
 namespace Platform.Connect.Tasks;
 
 /// <summary>The partitions that a sink task owns, how far it has processed each, and their commits.</summary>
-internal sealed class SinkOffsets(ConnectorSetup setup, KafkaConsumer consumer, TaskCounters counters)
+internal sealed class SinkOffsets(
+    ConnectorSetup setup, KafkaConsumer consumer, OffsetResets resets, TaskCounters counters)
 {
+    /// <summary>Follows the task's own metadata. The commit that passes a gap thus also stores its warning.</summary>
+    private const string ResetsTag = " offset-resets:";
+
     private readonly HashSet<TopicPartition> _owned = [];
     private readonly Dictionary<TopicPartition, long> _processed = [];
     private readonly Dictionary<TopicPartition, long> _committed = [];
@@ -17,10 +21,21 @@ internal sealed class SinkOffsets(ConnectorSetup setup, KafkaConsumer consumer, 
     /// <summary>The offset after the last processed record, for each partition that had one.</summary>
     public IReadOnlyDictionary<TopicPartition, long> Processed => _processed;
 
-    public void Add(IEnumerable<TopicPartition> partitions)
+    public async Task AddAsync(IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
     {
         _owned.UnionWith(partitions);
         counters.Partitions = _owned.Count;
+        foreach (var (partition, committed) in await consumer.CommittedAsync(partitions, cancellation))
+            resets.SetNote(partition, committed.Metadata?.Split(ResetsTag) is [_, var note] ? note : null);
+    }
+
+    /// <summary>Reads the committed offsets with the task's own metadata.</summary>
+    public async ValueTask<IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>> CommittedAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        var committed = await consumer.CommittedAsync(partitions, cancellation);
+        return committed.ToDictionary(offset => offset.Key,
+            offset => offset.Value with { Metadata = offset.Value.Metadata?.Split(ResetsTag)[0] });
     }
 
     public void Remove(IEnumerable<TopicPartition> partitions)
@@ -30,6 +45,7 @@ internal sealed class SinkOffsets(ConnectorSetup setup, KafkaConsumer consumer, 
             _owned.Remove(partition);
             _processed.Remove(partition);
             _committed.Remove(partition);
+            resets.SetNote(partition, null);
         }
         counters.Partitions = _owned.Count;
     }
@@ -37,11 +53,12 @@ internal sealed class SinkOffsets(ConnectorSetup setup, KafkaConsumer consumer, 
     public void MoveTo(TopicPartition partition, long offset) => _processed[partition] = offset;
 
     /// <summary>Commits the offsets that a task allows. An unchanged offset is not committed again, which keeps its metadata.</summary>
-    public async Task CommitAsync(IReadOnlyDictionary<TopicPartition, long> allowed, CancellationToken cancellation)
+    public async Task CommitAsync(
+        IReadOnlyDictionary<TopicPartition, long> allowed, string metadata, CancellationToken cancellation)
     {
         var changed = allowed
             .Where(offset => offset.Value <= _processed.GetValueOrDefault(offset.Key, -1) && offset.Value != _committed.GetValueOrDefault(offset.Key, -1))
-            .ToDictionary(offset => offset.Key, offset => new OffsetAndMetadata(offset.Value));
+            .ToDictionary(offset => offset.Key, offset => new OffsetAndMetadata(offset.Value, Metadata: metadata));
         if (changed.Count > 0)
             await TryCommitAsync(changed, cancellation);
     }
@@ -52,7 +69,7 @@ internal sealed class SinkOffsets(ConnectorSetup setup, KafkaConsumer consumer, 
             return false;
         try
         {
-            await consumer.CommitAsync(offsets, cancellation);
+            await consumer.CommitAsync(offsets.ToDictionary(offset => offset.Key, WithResets), cancellation);
         }
         catch (KafkaException error) when (!error.IsDenied())
         {
@@ -65,4 +82,9 @@ internal sealed class SinkOffsets(ConnectorSetup setup, KafkaConsumer consumer, 
             _committed[partition] = committed.Offset;
         return true;
     }
+
+    private OffsetAndMetadata WithResets(KeyValuePair<TopicPartition, OffsetAndMetadata> offset) =>
+        resets.NoteOf(offset.Key) is { } note
+            ? offset.Value with { Metadata = offset.Value.Metadata + ResetsTag + note }
+            : offset.Value;
 }

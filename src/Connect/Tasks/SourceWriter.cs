@@ -12,7 +12,7 @@ internal abstract class SourceWriter : IAsyncDisposable
     private readonly TopicCreation? _topicCreation;
     private readonly HashSet<string> _preparedTopics = new(StringComparer.Ordinal);
     private readonly ProducerOptions _options;
-    private readonly BatchSizes _batchSizes;
+    private readonly TopicLimitCache _limits;
     private readonly RecordCheck? _check;
     private SourceTask? _task;
     private bool _keepsRecords;
@@ -28,10 +28,10 @@ internal abstract class SourceWriter : IAsyncDisposable
         _options = options;
         _topicCreation = setup.Worker.Config.Get(WorkerKeys.CreateTopics) ? new TopicCreation(setup.Config) : null;
         FlushIntervalMs = setup.Worker.Config.Get(WorkerKeys.FlushIntervalMs);
-        _batchSizes = new BatchSizes(options);
-        Producer = new KafkaProducer(options with { BacklogBatchSize = _batchSizes.Of });
+        _limits = new TopicLimitCache(options);
+        Producer = new KafkaProducer(options with { BacklogBatchSize = _limits.BatchSizeOf });
         if (setup.Config.Get(ConnectorKeys.Tolerance) == ErrorTolerance.All)
-            _check = new RecordCheck(Producer, options);
+            _check = new RecordCheck(Producer, options, _limits);
     }
 
     /// <summary>The records since the last poll or transaction.</summary>
@@ -100,9 +100,7 @@ internal abstract class SourceWriter : IAsyncDisposable
     public virtual async ValueTask DisposeAsync()
     {
         await Producer.CloseAsync(TimeSpan.Zero);
-        await _batchSizes.DisposeAsync();
-        if (_check is not null)
-            await _check.DisposeAsync();
+        await _limits.DisposeAsync();
     }
 
     protected abstract ValueTask OnPollEndedAsync();

@@ -11,9 +11,9 @@ internal sealed class SignalOperations(Worker worker)
     private const int MaxSignals = 1_000;
     private const int MaxLength = 32_000;
 
-    /// <summary>Checks and stores a signal. Returns the message for the user.</summary>
+    /// <summary>Checks and stores a signal.</summary>
     /// <exception cref="RequestException">The connector is not running, or it rejects the signal.</exception>
-    public async Task<string> SendAsync(string name, string json, CancellationToken cancellation)
+    public async Task<SignalEffect> SendAsync(string name, string json, CancellationToken cancellation)
     {
         var config = await worker.ReadConfigAsync(cancellation);
         var connector = config.Connectors.GetValueOrDefault(name) ?? throw RequestException.ConnectorNotFound(name);
@@ -31,13 +31,15 @@ internal sealed class SignalOperations(Worker worker)
         return effect;
     }
 
-    private static async Task<string> CheckAsync(ConnectorSetup setup, string json, CancellationToken cancellation)
+    private static async Task<SignalEffect> CheckAsync(
+        ConnectorSetup setup, string json, CancellationToken cancellation)
     {
         if (setup.Connector is not SourceConnector source)
             throw RequestException.BadRequest(SourceSignal.Unsupported);
         try
         {
-            return setup.Secrets.Apply(await source.CheckSignalAsync(setup.Context, json, cancellation));
+            var effect = await source.CheckSignalAsync(setup.Context, json, cancellation);
+            return effect with { Message = setup.Secrets.Apply(effect.Message) };
         }
         catch (ConnectException error)
         {

@@ -147,6 +147,10 @@ internal static partial class CaptureKeys
             Aliases = aliases,
         };
 
+    /// <summary>Returns the patterns of a list as they were written.</summary>
+    public static IEnumerable<string> EntriesOf(Config config, ConfigKey key) =>
+        SplitPatterns(config.TextOf(key) ?? "");
+
     public static Regex NamePattern(string pattern) => JavaPattern.Whole("(?i)" + pattern);
 
     [GeneratedRegex("[^a-zA-Z0-9._-]")]

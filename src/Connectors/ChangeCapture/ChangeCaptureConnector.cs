@@ -62,7 +62,7 @@ public abstract class ChangeCaptureConnector : SourceConnector
             yield return $"{CaptureKeys.HeartbeatQuery.Name} has no effect without {interval.Name}.";
     }
 
-    internal override async Task<string> CheckSignalAsync(
+    internal override async Task<SignalEffect> CheckSignalAsync(
         PluginContext context, string json, CancellationToken cancellation)
     {
         if (context.Config.Get(CaptureKeys.Snapshot) == SnapshotMode.InitialOnly)
@@ -73,7 +73,7 @@ public abstract class ChangeCaptureConnector : SourceConnector
             if (signal.Type == Signal.Execute)
                 return await CheckSnapshotAsync(context, signal, cancellation);
             _ = signal.StoppedTables();
-            return $"Sent the signal {signal.Type}.";
+            return new SignalEffect($"Sent the signal {signal.Type}.", []);
         }
         catch (FormatException error)
         {
@@ -86,7 +86,7 @@ public abstract class ChangeCaptureConnector : SourceConnector
     }
 
     /// <summary>Connects to the database, and runs the <see cref="SignalCheck"/>.</summary>
-    private protected abstract Task<string> CheckSnapshotAsync(
+    private protected abstract Task<SignalEffect> CheckSnapshotAsync(
         PluginContext context, Signal signal, CancellationToken cancellation);
 
     /// <summary>Throws a <see cref="ConnectException"/> if a task could not start at the offset.</summary>

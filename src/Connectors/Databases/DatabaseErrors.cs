@@ -16,6 +16,7 @@ internal static class DatabaseErrors
     private const int SqliteTooBig = 18;
     private const int SqliteConstraint = 19;
     private const int SqliteMismatch = 20;
+    private const int SqliteNotNull = 1299;
 
     /// <summary>Whether the database is down, overloaded or full, so that the same call may succeed later.</summary>
     public static bool IsTransient(Exception error) => error switch
@@ -39,6 +40,14 @@ internal static class DatabaseErrors
             is MySqlErrorCode.NoDefaultForField or MySqlErrorCode.TruncatedWrongValueForField || mySql.Number is 3819,
         SqliteException sqlite => sqlite.SqliteErrorCode is SqliteTooBig or SqliteConstraint or SqliteMismatch,
         _ => false,
+    };
+
+    /// <summary>Whether an insert failed because it omits a NOT NULL column. Only PostgreSQL says which one.</summary>
+    public static bool LacksValue(Exception error, string column) => error switch
+    {
+        PostgresException { SqlState: PostgresErrorCodes.NotNullViolation } postgres => postgres.ColumnName == column,
+        MySqlException mySql => mySql.ErrorCode == MySqlErrorCode.NoDefaultForField,
+        _ => error is SqliteException { SqliteExtendedErrorCode: SqliteNotNull },
     };
 
     /// <summary>Whether the exception comes from a driver or from the network.</summary>

@@ -9,9 +9,11 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     private const int StatementTimeoutSeconds = 120;
 
     private readonly SinkSettings _settings = new(context.Plugin);
-    private readonly HashSet<(TableId Table, string Field)> _mappedFields = [];
+    private readonly FieldHistory _history = new();
     private DbConnection? _connection;
     private RowMapper? _mapper;
+
+    internal override string OffsetMetadata => _history.Metadata;
 
     public override async ValueTask StartAsync(CancellationToken cancellation)
     {
@@ -25,14 +27,24 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         }
     }
 
+    public override async ValueTask OpenAsync(
+        IReadOnlyCollection<TopicPartition> partitions, CancellationToken cancellation)
+    {
+        foreach (var committed in (await context.CommittedAsync(partitions, cancellation)).Values)
+            _history.Load(committed.Metadata);
+    }
+
     public override async ValueTask PutAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
     {
         if (records.Count == 0)
             return;
+        var known = _history.Metadata;
         try
         {
             if (!await TryWriteTogetherAsync(records, cancellation))
                 await WriteOneByOneAsync(records, cancellation);
+            if (_history.Metadata != known)
+                context.RequestCommit();
         }
         catch (Exception error)
         {
@@ -53,8 +65,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     private async ValueTask<DbConnection> ConnectAsync(CancellationToken cancellation) =>
         _connection ??= await _settings.Dialect.OpenAsync(StatementTimeoutSeconds, cancellation);
 
-    private RowMapper CreateMapper(DbConnection connection) =>
-        new(_settings, connection, new TableDefinitions(_settings, connection, _mappedFields, context.Plugin.Logger));
+    private RowMapper CreateMapper(DbConnection connection) => new(context, _settings, connection, _history);
 
     private async ValueTask DisconnectAsync()
     {
@@ -81,7 +92,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
                 runs[^1].Rows.Add(values);
             }
         }
-        catch (DataException)
+        catch (ConnectException)
         {
             return false;
         }
@@ -102,12 +113,30 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         }
     }
 
+    // A later record of the batch can show what a field of an earlier one means.
+    private static async Task LearnFieldsAsync(
+        RowMapper mapper, IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
+    {
+        foreach (var record in records.Where(record => record.Value.Value.Kind == ValueKind.Map))
+        {
+            try
+            {
+                await mapper.MapAsync(record, cancellation);
+            }
+            catch (ConnectException)
+            {
+                // The caller maps the record again, and handles the error if it remains.
+            }
+        }
+    }
+
     /// <summary>Finds the records that the database rejects, and writes the others.</summary>
     private async Task WriteOneByOneAsync(IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
     {
         var connection = await ConnectAsync(cancellation);
         // The failure may come from a table that was altered, so the tables are described again. That precedes BEGIN, because MySQL commits on DDL.
         _mapper = CreateMapper(connection);
+        await LearnFieldsAsync(_mapper, records, cancellation);
         var steps = new List<(SinkRecord Record, RowRun? Row, DataException? Error)>();
         foreach (var record in records)
         {

@@ -18,6 +18,15 @@ internal sealed class RejectionSearch(SqlDialect dialect, DbConnection connectio
         return await WriteEachAsync(rows, checksDeferred: true);
     }
 
+    // A trigger may fill such a column, so only the database's rejection shows that no record can be written.
+    private static void ThrowIfTableMismatch(RowShape shape, DbException error)
+    {
+        if (shape.UnfilledColumns.FirstOrDefault(name => DatabaseErrors.LacksValue(error, name)) is not { } column)
+            return;
+        throw new ConnectException($"The column {column} of {shape.Table} needs a value, but the records have no such "
+            + "field. Give it a default, or map a field to it with the ReplaceField transformation.", error);
+    }
+
     // Returns null, after a rollback, if the rows together violate a deferred constraint.
     private async Task<Dictionary<RowRun, DataException>?> TryWriteDeferredAsync(List<RowRun> rows)
     {
@@ -64,6 +73,7 @@ internal sealed class RejectionSearch(SqlDialect dialect, DbConnection connectio
             }
             catch (DbException error) when (DatabaseErrors.IsCausedByRow(error))
             {
+                ThrowIfTableMismatch(row.Shape, error);
                 await connection.ExecuteAsync("ROLLBACK TO SAVEPOINT one_record", cancellation);
                 rejections[row] = new($"The table {row.Shape.Table} rejected the record: {error.Message}", error);
             }

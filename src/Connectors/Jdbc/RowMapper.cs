@@ -4,10 +4,12 @@ using Platform.Connectors.Databases;
 namespace Platform.Connectors.Jdbc;
 
 /// <summary>Decides what each record does to which table. It caches what it learns about the tables, so it lives as long as its connection.</summary>
-internal sealed class RowMapper(SinkSettings settings, DbConnection connection, TableDefinitions definitions)
+internal sealed class RowMapper(
+    SinkTaskContext context, SinkSettings settings, DbConnection connection, FieldHistory history)
 {
     private const int MaxPlans = 1000;
 
+    private readonly TableDefinitions _definitions = new(settings, connection, history, context.Plugin.Logger);
     private readonly RecordLayouts _keys = new();
     private readonly RecordLayouts _values = new();
     private readonly Dictionary<string, TableId> _tables = [];
@@ -15,6 +17,7 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
 
     /// <summary>Returns null for a record that changes nothing.</summary>
     /// <exception cref="DataException">The record does not fit the table or the configs.</exception>
+    /// <exception cref="ConnectException">The table does not fit the topic.</exception>
     public async ValueTask<(RowShape Shape, object?[] Values)?> MapAsync(SinkRecord record, CancellationToken cancellation)
     {
         var operation = OperationOf(record.Value);
@@ -30,7 +33,11 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
         var identity = (record.Topic, table, Kind: isDelete ? WriteKind.Delete : settings.InsertMode, keyLayout, Value: _values.Of(data));
         if (!_plans.TryGetValue(identity, out var plan))
         {
-            if (await CreatePlanAsync(record.Topic, table, identity.Kind, keyLayout, identity.Value, cancellation) is not { } created)
+            // A schema, or the table behind a change event, gives the following records the same fields.
+            var isUniform = operation is not null || data.Value.Kind == ValueKind.Struct;
+            var created = await CreatePlanAsync(
+                record.Topic, table, identity.Kind, keyLayout, identity.Value, isUniform, cancellation);
+            if (created is null)
                 return null;
             if (_plans.Count >= MaxPlans)
                 _plans.Clear();
@@ -77,8 +84,8 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
     private RowShape Shape(TableId table, WriteKind kind, IReadOnlyList<SqlColumn> columns, int keyCount) =>
         new(settings.Dialect.Quote(table), kind, columns, keyCount);
 
-    private async Task<RowPlan?> CreatePlanAsync(
-        string topic, TableId table, WriteKind kind, RecordLayout key, RecordLayout value, CancellationToken cancellation)
+    private async Task<RowPlan?> CreatePlanAsync(string topic, TableId table, WriteKind kind, RecordLayout key,
+        RecordLayout value, bool isUniform, CancellationToken cancellation)
     {
         if (value.IsPrimitive)
             throw new DataException("The record's value has no fields. Use a converter that reads structs or JSON objects, or the HoistField transformation.");
@@ -90,13 +97,24 @@ internal sealed class RowMapper(SinkSettings settings, DbConnection connection, 
         List<SinkField> fields = [.. keys, .. others];
         if (fields.Count == 0)
             throw new DataException($"The record has no field to write. Check {SinkKeys.IncludeFields.Name}.");
-        if (await definitions.PrepareAsync(table, fields, keys.Count, mayCreate: kind != WriteKind.Delete, cancellation) is not { } columns)
+        var columns = await _definitions.PrepareAsync(
+            table, fields, keys.Count, mayCreate: kind != WriteKind.Delete, isUniform, cancellation);
+        if (columns is null)
             return null;
         if (columns.DistinctBy(column => column.Name).Count() < columns.Count)
             throw new DataException($"Two fields of the record have the same column in {table}. Rename one with the ReplaceField transformation.");
         var written = fields.Zip(columns).Where((pair, index) => index < keys.Count || !pair.Second.IsGenerated).ToList();
-        return new RowPlan(settings, Shape(table, kind, [.. written.Select(pair => pair.Second)], keys.Count), written.Select(pair => pair.First));
+        var shape = Shape(table, kind, [.. written.Select(pair => pair.Second)], keys.Count);
+        if (isUniform && kind is WriteKind.Insert or WriteKind.Upsert)
+            shape.UnfilledColumns = [.. columns.Skip(fields.Count).Where(NeedsValue).Select(column => column.Name)];
+        return new RowPlan(settings, shape, written.Select(pair => WithInterpreter(pair.First, table)));
     }
+
+    private static bool NeedsValue(SqlColumn column) =>
+        column is { IsNullable: false, HasDefault: false, IsAutoIncrement: false, IsGenerated: false };
+
+    private SinkField WithInterpreter(SinkField field, TableId table) =>
+        field.Schema is null ? field with { Schemaless = new(context, history, table, field.Name) } : field;
 
     private List<SinkField> KeyFields(RecordLayout key, RecordLayout value)
     {

@@ -9,20 +9,22 @@ internal enum FieldOrigin { Key, Value, Topic, Partition, Offset }
 /// <param name="Schema">Null for schemaless data.</param>
 /// <param name="Origin">The part of the record that has the field.</param>
 /// <param name="Index">The place of the field in that part's layout.</param>
-internal sealed record SinkField(string Name, Schema? Schema, FieldOrigin Origin, int Index = 0);
+internal sealed record SinkField(string Name, Schema? Schema, FieldOrigin Origin, int Index = 0)
+{
+    /// <summary>Null for a field with a schema.</summary>
+    public SchemalessField? Schemaless { get; init; }
+}
 
 /// <summary>Turns records with one layout into rows of one table.</summary>
 internal sealed class RowPlan
 {
     private readonly RowShape _shape;
-    private readonly SchemalessValues _schemaless;
     private readonly (SinkField Field, ColumnEncoder Encoder, Value Placeholder)[] _fields;
     private readonly Dictionary<string, RowShape> _partialShapes = [];
 
     public RowPlan(SinkSettings settings, RowShape shape, IEnumerable<SinkField> fields)
     {
         _shape = shape;
-        _schemaless = settings.Schemaless;
         _fields = [.. fields.Zip(shape.Columns, (field, column) =>
             (field, new ColumnEncoder(settings, field.Schema, column),
                 UnavailableValue.For(field.Schema ?? AssumedSchemaOf(column), settings.Placeholder)))];
@@ -49,8 +51,8 @@ internal sealed class RowPlan
                 FieldOrigin.Partition => record.Origin.Partition,
                 _ => (Value)record.Offset,
             };
-            if (field.Schema is null)
-                data = _schemaless.Interpret(data, _shape.Columns[index], isChangeEvent);
+            if (field.Schemaless is { } schemaless)
+                data = schemaless.Interpret(data, _shape.Columns[index], isChangeEvent ? record : null);
             if (index < _shape.KeyCount && data.IsNull)
                 throw new DataException($"The record has no value for the primary key column {field.Name}.");
             if (_shape.Kind != WriteKind.Insert && index >= _shape.KeyCount && !data.IsNull && data == placeholder)

@@ -27,7 +27,6 @@ internal sealed partial class SinkSettings
         Deletes = config.Get(SinkKeys.Delete);
         Truncates = config.Get(SinkKeys.Truncate);
         Placeholder = config.Get(SinkKeys.Placeholder);
-        Schemaless = new SchemalessValues(config);
         _tableFormat = config.Get(SinkKeys.TableName);
         _keepsCase = config.IsSet(SinkKeys.KeepCase) ? config.Get(SinkKeys.KeepCase) : !IsDebezium;
         _include = config.Get(SinkKeys.IncludeFields);
@@ -65,8 +64,6 @@ internal sealed partial class SinkSettings
     public bool Truncates { get; }
 
     public string Placeholder { get; }
-
-    public SchemalessValues Schemaless { get; }
 
     /// <summary>Whether the table's name depends on the <c>source</c> of a change event.</summary>
     public bool UsesSource { get; }

@@ -19,6 +19,9 @@ internal sealed class RowShape(string table, WriteKind kind, IReadOnlyList<SqlCo
 
     public int KeyCount { get; } = keyCount;
 
+    /// <summary>The table's NOT NULL columns without a default for which the records' schema has no field.</summary>
+    public IReadOnlyList<string> UnfilledColumns { get; set; } = [];
+
     /// <summary>The dialect's statement, once it is built.</summary>
     public string? Sql { get; set; }
 }

@@ -1,16 +1,27 @@
 using System.Data.Common;
+using System.Diagnostics;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.Jdbc;
 
 /// <summary>Finds the columns for a record's fields, and creates tables and columns if the configs allow it.</summary>
 internal sealed class TableDefinitions(
-    SinkSettings settings, DbConnection connection, HashSet<(TableId Table, string Field)> mappedFields, ILogger logger)
+    SinkSettings settings, DbConnection connection, FieldHistory history, ILogger logger)
 {
+    private const string NoSchema = "the record has no schema. Create it, or use a converter with schemas.";
+
     private readonly SqlDialect _dialect = settings.Dialect;
 
-    /// <summary>Returns one column for each field. Returns null if a table that would be created later has no row to delete yet.</summary>
-    public async Task<List<SqlColumn>?> PrepareAsync(TableId table, List<SinkField> fields, int keyCount, bool mayCreate, CancellationToken cancellation)
+    /// <summary>Returns one column for each field, followed by the table's other columns. Returns null if a table that
+    /// would be created later has no row to delete yet.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="fields">The key fields, followed by the others.</param>
+    /// <param name="keyCount">The number of key fields.</param>
+    /// <param name="mayCreate">False for a delete.</param>
+    /// <param name="isUniform">Whether the topic's other records have these fields too.</param>
+    /// <param name="cancellation">Cancels the statements.</param>
+    public async Task<List<SqlColumn>?> PrepareAsync(TableId table, List<SinkField> fields, int keyCount,
+        bool mayCreate, bool isUniform, CancellationToken cancellation)
     {
         var columns = await _dialect.DescribeAsync(connection, table, cancellation);
         if (columns.Count == 0)
@@ -20,7 +31,9 @@ internal sealed class TableDefinitions(
                 throw new ConnectException($"The table {table} does not exist. Create it, correct {SinkKeys.TableName.Name}, or set auto.create=true.");
             if (!mayCreate)
                 return null;
-            var definitions = fields.Select((field, index) => Define(table, field, isKey: index < keyCount, isNewTable: true));
+            if (fields.Exists(field => field.Schema is null))
+                throw new ConnectException($"The table {table} cannot be created, because {NoSchema}");
+            var definitions = fields.Select((field, index) => Define(field, isKey: index < keyCount, isNewTable: true));
             var key = keyCount == 0 ? "" : $", PRIMARY KEY ({string.Join(", ", fields.Take(keyCount).Select(NameOf))})";
             var create = $"CREATE TABLE {_dialect.Quote(table)} ({string.Join(", ", definitions)}{key}){_dialect.TableOptions}";
             columns = await ChangeAsync(table, create, fields[0], cancellation);
@@ -28,33 +41,50 @@ internal sealed class TableDefinitions(
         foreach (var (index, field) in fields.Index())
         {
             if (SqlColumn.Find(columns, field.Name) is not null)
-            {
-                mappedFields.Add((table, field.Name));
                 continue;
-            }
-            if ((!settings.Evolves || index < keyCount) && mappedFields.Contains((table, field.Name)))
+            var isKey = index < keyCount;
+            if (!settings.Evolves || isKey || field.Schema is null)
             {
-                throw new ConnectException($"The column {field.Name} of {table} was dropped or renamed. Add it again, "
-                    + "or map the field with the ReplaceField transformation, before you restart the task.");
+                // Only one record's extra field may be skipped. Otherwise errors.tolerance=all would skip the topic.
+                var problem = DescribeMissing(table, field, isKey);
+                var isBadRecord = !isUniform && history.IsStray(table, field.Name);
+                throw isBadRecord ? new DataException(problem) : new ConnectException(problem);
             }
-            if (!settings.Evolves || index < keyCount)
-                throw new DataException($"The table {table} has no column {field.Name}. Add it{(index < keyCount ? "" : ", or set auto.evolve=true")}.");
-            var alter = $"ALTER TABLE {_dialect.Quote(table)} ADD COLUMN {Define(table, field, isKey: false, isNewTable: false)}";
+            var definition = Define(field, isKey: false, isNewTable: false);
+            var alter = $"ALTER TABLE {_dialect.Quote(table)} ADD COLUMN {definition}";
             columns = await ChangeAsync(table, alter, field, cancellation);
         }
-        return fields.ConvertAll(field => SqlColumn.Find(columns, field.Name)
+        var mapped = fields.ConvertAll(field => SqlColumn.Find(columns, field.Name)
             ?? throw new DataException($"The database shortened the name of the column {field.Name}. Rename the field with the ReplaceField transformation."));
+        if (!isUniform && mayCreate)
+            RememberFit(table, fields);
+        return [.. mapped, .. columns.Except(mapped)];
+    }
+
+    private void RememberFit(TableId table, List<SinkField> fields)
+    {
+        foreach (var field in fields)
+            history.Add(FieldHistory.Fact(FieldFact.HasColumn, table, field.Name));
+        history.Add(FieldHistory.Fact(FieldFact.TableFits, table));
+    }
+
+    private string DescribeMissing(TableId table, SinkField field, bool isKey)
+    {
+        if (settings.Evolves && !isKey)
+            return $"The column {table}.{field.Name} cannot be created, because {NoSchema}";
+        var problem = $"The table {table} has no column {field.Name}. If it was dropped or renamed, add it again or "
+            + "map the field with the ReplaceField transformation.";
+        return isKey ? problem
+            : $"{problem} Otherwise set auto.evolve=true, or list the field in {SinkKeys.ExcludeFields.Name}.";
     }
 
     private string NameOf(SinkField field) => _dialect.Quote(settings.Fold(field.Name));
 
-    private string Define(TableId table, SinkField field, bool isKey, bool isNewTable)
+    private string Define(SinkField field, bool isKey, bool isNewTable)
     {
         if (field.Name.Length == 0 || field.Name.Contains('\0', StringComparison.Ordinal))
             throw new DataException("The record has a field whose name is not valid for a column.");
-        if (field.Schema is not { } schema)
-            throw new DataException(
-                $"The column {table}.{field.Name} cannot be created, because the record has no schema. Create it, or use a converter with schemas.");
+        var schema = field.Schema ?? throw new UnreachableException("Only a field with a schema gets a new column.");
         var column = FieldTypes.ColumnFor(field.Name, schema);
         var definition = $"{NameOf(field)} {_dialect.TypeFor(column, isKey)}";
         var hasDefault = !isKey && !schema.Default.IsNull;

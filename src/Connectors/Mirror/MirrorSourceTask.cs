@@ -8,6 +8,7 @@ namespace Platform.Connectors.Mirror;
 internal sealed class MirrorSourceTask : SourceTask
 {
     private const string OffsetField = "offset";
+    private const string ResetsField = "offset_resets";
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly SourceTaskContext _context;
@@ -43,6 +44,7 @@ internal sealed class MirrorSourceTask : SourceTask
         {
             if (!stored.TryGetValue(route.SourcePartition, out var offset))
                 continue;
+            _resets.SetNote(partition, offset[ResetsField].IsNull ? null : offset[ResetsField].ToString());
             var next = offset[OffsetField].AsInt64() + 1;
             if (next < starts[partition].Offset)
                 _resets.Report(partition, next, starts[partition].Offset);
@@ -91,7 +93,9 @@ internal sealed class MirrorSourceTask : SourceTask
             Value = MirrorRecords.Data(record.Value?.ToArray()),
             Headers = headers,
             SourcePartition = route.SourcePartition,
-            SourceOffset = new OffsetMap((OffsetField, record.Offset)),
+            SourceOffset = _resets.NoteOf(record.TopicPartition) is { } resets
+                ? new OffsetMap((OffsetField, record.Offset), (ResetsField, resets))
+                : new OffsetMap((OffsetField, record.Offset)),
         };
     }
 }

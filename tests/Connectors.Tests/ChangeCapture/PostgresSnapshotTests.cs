@@ -119,6 +119,8 @@ public sealed class PostgresSnapshotTests(DatabaseServers servers)
             await StartAsync(database, ("table.include.list", list), ("publish.via.partition.root", viaRoot));
 
         Assert.Equal(topic, (await driver.ReadAsync(1))[0].Topic);
+        if (viaRoot == "false")
+            await Eventually.TrueAsync(() => driver.Notices.Warning?.Contains("publish.via.partition.root") == true);
     }
 
     [Fact]

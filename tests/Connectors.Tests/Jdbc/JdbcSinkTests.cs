@@ -6,7 +6,7 @@ using Platform.Testing.Servers;
 namespace Platform.Connectors.Tests.Jdbc;
 
 [Collection(DatabaseServers.Name), Requires(Need.Databases)]
-public sealed class JdbcSinkTests(DatabaseServers servers)
+public sealed partial class JdbcSinkTests(DatabaseServers servers)
 {
     private static readonly Schema Item = Schema.Struct("item", new("id", Schema.Int32), new("name", Schema.String.Optional()));
     private static readonly (string, string)[] Upsert = [("insert.mode", "upsert"), ("pk.mode", "record_key"), ("pk.fields", "id"), ("delete.enabled", "true")];
@@ -69,20 +69,6 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
         await sink.PutAsync("items", (default, new(evolved, evolved.NewStruct(2, "b", Value.Null))));
 
         Assert.Equal(["1|a|it's \\ new", "2|b|NULL"], await target.RunAsync("select * from items order by id"));
-    }
-
-    [Theory]
-    [MemberData(nameof(Kinds))]
-    public async Task A_renamed_column_fails_a_tolerant_task(string kind)
-    {
-        using var target = await JdbcTarget.CreateAsync(servers, kind, "create table items (id int, name varchar(3))");
-        await using var sink = await StartAsync(target.Config(("errors.tolerance", "all")));
-        await sink.PutAsync("items", Row(1, "a"));
-        await target.RunAsync("alter table items rename column name to label");
-
-        var failure = await Assert.ThrowsAsync<ConnectException>(() => sink.PutAsync("items", Row(2, "b")));
-
-        Assert.Contains("was dropped or renamed", failure.Message);
     }
 
     [Theory]
@@ -279,6 +265,15 @@ public sealed class JdbcSinkTests(DatabaseServers servers)
     [InlineData("bytea", "'-_8='", "binary", "unknown", null)]
     [InlineData("bit(3)", "'101'", "binary", "unknown", "101")]
     [InlineData("interval", "1000000", "decimal", "unknown", null)]
+    [InlineData("interval", "0", "decimal", "unknown", "00:00:00")]
+    [InlineData("bytea", "'abc'", "binary", "unknown", "\\x616263")]
+    [InlineData("bit(4)", "'1010'", "binary", "unknown", "1010")]
+    [InlineData("varbit", "'1010'", "binary", "unknown", null)]
+    [InlineData("numeric(6)", "'1234'", "decimal", "unknown", "1234")]
+    [InlineData("numeric(7)", "'1234'", "decimal", "unknown", null)]
+    [InlineData("smallint", "'1234'", "decimal", "unknown", "1234")]
+    [InlineData("int", "'1234'", "decimal", "unknown", null)]
+    [InlineData("int", "'12345678'", "decimal", "unknown", "12345678")]
     public async Task A_change_event_without_a_schema_is_stored_only_if_its_value_has_one_meaning(
         string type, string value, string config, string mode, string? expected)
     {

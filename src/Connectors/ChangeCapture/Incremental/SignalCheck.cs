@@ -4,7 +4,7 @@ namespace Platform.Connectors.ChangeCapture.Incremental;
 internal static class SignalCheck
 {
     /// <summary>Describes the snapshot, or throws a <see cref="ConnectException"/> if it could read no table.</summary>
-    public static async Task<string> RunAsync(Signal signal, IChunkReader reader, CancellationToken cancellation)
+    public static async Task<SignalEffect> RunAsync(Signal signal, IChunkReader reader, CancellationToken cancellation)
     {
         var readable = new List<string>();
         var problems = new List<string>();
@@ -27,6 +27,8 @@ internal static class SignalCheck
         }
         if (readable.Count == 0)
             throw new ConnectException(string.Join(' ', problems));
-        return string.Join(' ', [$"Requested an incremental snapshot of {string.Join(", ", readable)}.", .. problems]);
+        var requested = $"Requested an incremental snapshot of {string.Join(", ", readable)}.";
+        var rejected = requests.Select(request => request.Table.ToString()).Except(readable);
+        return new SignalEffect(string.Join(' ', [requested, .. problems]), [.. rejected]);
     }
 }

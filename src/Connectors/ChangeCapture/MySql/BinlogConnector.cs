@@ -34,7 +34,7 @@ public abstract class BinlogConnector : ChangeCaptureConnector
         parsed.ReadGtids();
     }
 
-    private protected override async Task<string> CheckSnapshotAsync(
+    private protected override async Task<SignalEffect> CheckSnapshotAsync(
         PluginContext context, Signal signal, CancellationToken cancellation)
     {
         var endpoint = new MySqlEndpoint(context);

@@ -93,6 +93,8 @@ internal sealed class BinlogDecoder(CaptureSettings settings, MySqlCatalog catal
         var isConditional = new SqlTokens(sql, database).Accept("CREATE", "TABLE", "IF");
         if (!isConditional || !await catalog.ExistedBeforeAsync(target, logged.Seconds, cancellation))
             position.Booleans.Follow(new SqlTokens(sql, database));
+        if (isCaptured)
+            await catalog.Access.FollowAsync(target, new SqlTokens(sql, database), cancellation);
         if (_schemaChanges.IsEnabled && catalog.CapturesDatabase(target.Schema) && position.OffsetAfter(ChangeStep.Begin) is { } offset)
             _schemaChanges.Write(target.Schema, sql, position.Source(target), offset);
         if (isCaptured && statement.Verb == "TRUNCATE")

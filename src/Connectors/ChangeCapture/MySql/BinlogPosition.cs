@@ -9,6 +9,7 @@ internal sealed class BinlogPosition : ILogPosition
     private readonly CaptureSettings _settings;
     private readonly SnapshotOverlap _overlap;
     private readonly BinlogServer _server;
+    private readonly MySqlAccess _access;
     private readonly long _deliveredUntil;
     private readonly List<PartialTransaction> _partial;
     private readonly ChangeCounter _counter = new();
@@ -25,7 +26,7 @@ internal sealed class BinlogPosition : ILogPosition
     private int _row;
 
     public BinlogPosition(CaptureSettings settings, SnapshotOverlap overlap, BinlogServer server,
-        BooleanColumns booleans, BinlogStart start, MySqlOffset? stored)
+        MySqlCatalog catalog, BinlogStart start, MySqlOffset? stored)
     {
         _settings = settings;
         _overlap = overlap;
@@ -34,7 +35,8 @@ internal sealed class BinlogPosition : ILogPosition
         _deliveredUntil = start.DeliveredUntil;
         _partial = stored?.ReadPartial(includesCurrent: start.IsRelocated) ?? [];
         _delivered = start.IsRelocated ? null : stored?.LastRecord;
-        Booleans = booleans;
+        _access = catalog.Access;
+        Booleans = catalog.Booleans;
         Transaction = start.Coordinates;
         Gtids = start.Gtids;
         Micros = (stored?.Number(MySqlOffset.Seconds) ?? 0) * SqlTime.MicrosPerSecond;
@@ -162,7 +164,7 @@ internal sealed class BinlogPosition : ILogPosition
             (MySqlOffset.Created, _created ?? Value.Null), (MySqlOffset.Gtids, Gtids?.ToString()),
             (MySqlOffset.DeliveredUntil, Transaction.Order <= _deliveredUntil ? _deliveredUntil : Value.Null),
             (MySqlOffset.Partial, _partial.Count == 0 ? null : JsonSerializer.Serialize(_partial)),
-            (MySqlOffset.BooleanColumns, Booleans.Json),
+            (MySqlOffset.BooleanColumns, Booleans.Json), (MySqlOffset.Added, _access.Added?.Json),
         ];
         var count = 0;
         foreach (var entry in entries)

@@ -61,8 +61,8 @@ internal sealed class BinlogTables(CaptureSettings settings, MySqlCatalog catalo
         }
         var visible = map.Columns.FindAll(stored => !stored.IsHidden).ConvertAll(stored => stored.Column);
         var missing = visible.Select(column => column.Name).Except(current.Select(column => column.Name))
-            .FirstOrDefault(name => settings.Columns.Allows($"{table}.{name}"));
-        await catalog.CheckAccessAsync(table, missing, cancellation);
+            .Where(name => settings.Columns.Allows($"{table}.{name}") || map.PrimaryKey.Contains(name));
+        await catalog.Access.CheckMissingAsync(table, missing, cancellation);
         var key = map.PrimaryKey.FindAll(name => visible.Exists(column => column.Name == name));
         var rowEnd = map.Columns.FindIndex(stored => stored
             is { IsHidden: true, Column.Name: RowEnd } or { Type: BinlogType.Timestamp, Column.IsRowEnd: true });

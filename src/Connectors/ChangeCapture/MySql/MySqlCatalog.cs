@@ -32,6 +32,8 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
 
     public BooleanColumns Booleans => field ??= new(Captures);
 
+    public MySqlAccess Access => field ??= new(connection, settings, this);
+
     public bool IsMariaDb => connection.ServerVersion.Contains("MariaDB", StringComparison.OrdinalIgnoreCase);
 
     public bool CapturesDatabase(string name) =>
@@ -58,51 +60,6 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
         if (!_decoders.TryGetValue(charset, out var decoder))
             _decoders[charset] = decoder = await Charset.LoadAsync(connection, charset, cancellation);
         return decoder;
-    }
-
-    /// <summary>Keeps DDL out until the transaction ends, and checks that a snapshot can read the table.</summary>
-    /// <exception cref="DataException">The user may not read all captured columns.</exception>
-    public async Task LockAsync(TableId table, CancellationToken cancellation)
-    {
-        // The catalog omits the columns that the user may not read, but the binlog has them.
-        var hasColumnList =
-            settings.Config.IsSet(CaptureKeys.IncludeColumns) || settings.Config.IsSet(CaptureKeys.ExcludeColumns);
-        var sql = $"SELECT {(hasColumnList ? "1" : "*")} FROM {table.Quoted('`')} LIMIT 0";
-        try
-        {
-            await connection.ExecuteAsync(sql, cancellation);
-        }
-        catch (MySqlException error) when (IsDenied(error))
-        {
-            throw new DataException($"The snapshot may not read all columns of {table}. Grant SELECT on them, or list "
-                + $"them in {CaptureKeys.ExcludeColumns.Name}.", error);
-        }
-    }
-
-    /// <summary>Warns if the catalog lacks a column of the binlog because the user may not read it.</summary>
-    public async Task CheckAccessAsync(TableId table, string? missingColumn, CancellationToken cancellation)
-    {
-        string? problem = null;
-        try
-        {
-            if (missingColumn is not null && settings.Snapshot != SnapshotMode.NoData && settings.Snapshots(table))
-            {
-                await connection.ExecuteAsync("SET lock_wait_timeout = 1; "
-                    + $"SELECT {SqlCommands.Quote(missingColumn, '`')} FROM {table.Quoted('`')} LIMIT 0", cancellation);
-            }
-        }
-        catch (MySqlException error) when (IsDenied(error))
-        {
-            problem = $"Snapshots omit rows or columns of {table}, because the user may not read {missingColumn}. "
-                + "Grant SELECT, restart the task, and take a snapshot of the table.";
-        }
-        catch (MySqlException) when (connection.State == System.Data.ConnectionState.Open)
-        {
-            // DDL has removed the column since, or is running.
-        }
-        if (missingColumn is not null)
-            await connection.ExecuteAsync("SET lock_wait_timeout = DEFAULT", cancellation);
-        settings.Plugin.SetWarning($"access to {table}", problem);
     }
 
     public Task<bool> IsVersionedAsync(TableId table, CancellationToken cancellation) =>
@@ -154,9 +111,6 @@ internal sealed partial class MySqlCatalog(MySqlConnection connection, CaptureSe
             columns[index] = column with { Default = await ReadDefaultAsync(table, column, cancellation) };
         return columns;
     }
-
-    private static bool IsDenied(MySqlException error) =>
-        SnapshotLock.IsDenied(error) || error.ErrorCode == MySqlErrorCode.ColumnAccessDenied;
 
     // The catalog truncates binary data, and has question marks for the characters that utf8mb3 lacks.
     private static bool HasInexactDefault(MySqlColumn column) => !column.Default.IsNull

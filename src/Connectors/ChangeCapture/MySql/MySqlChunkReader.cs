@@ -30,7 +30,7 @@ internal sealed class MySqlChunkReader(
                 SET lock_wait_timeout = {WaitSeconds}, innodb_lock_wait_timeout = {WaitSeconds};
                 SET TRANSACTION ISOLATION LEVEL READ COMMITTED; START TRANSACTION READ ONLY
                 """, cancellation);
-            await catalog.LockAsync(id, cancellation);
+            await catalog.Access.LockAsync(id, cancellation);
             var table = await catalog.DescribeAsync(id, isSnapshot: false, cancellation);
             await AwaitLastChangeAsync(table, cancellation);
             return table;

@@ -63,6 +63,9 @@ internal sealed class MySqlOffset(OffsetMap entries) : CaptureOffset(entries)
     /// <summary>The columns that were declared BOOLEAN after the snapshot. Neither the binlog nor the catalog tells them from TINYINT.</summary>
     public const string BooleanColumns = "boolean_columns";
 
+    /// <summary>The <see cref="AddedNames"/>. Only a snapshot by a user with limited privileges starts them.</summary>
+    public const string Added = "added_after_snapshot";
+
     public BinlogCoordinates Start => Entries[File] is { Kind: ValueKind.String } file && Number(Position) is { } position and >= 0 and <= uint.MaxValue
         ? new BinlogCoordinates(file.AsString(), position)
         : throw new ConnectException($"The offset {Entries} is invalid: it needs a name as {File} and a number as {Position}. Correct or reset the offsets.");

@@ -54,7 +54,7 @@ internal sealed class MySqlSnapshot(MySqlConnection connection, MySqlEndpoint en
         tables = writer.Plan(tables, table => table);
         // The metadata locks last until the commit, and keep the tables from being altered.
         foreach (var table in tables)
-            await catalog.LockAsync(table, cancellation);
+            await catalog.Access.LockAsync(table, cancellation);
         // The task counts as started only now, so that DDL which follows the start cannot change the columns of the snapshot.
         events.Queue.MarkReady();
         var schemaChanges = new SchemaChanges(settings, events);

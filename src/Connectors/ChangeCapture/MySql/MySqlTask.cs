@@ -27,6 +27,7 @@ internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings setti
         if (start is null)
             stored = null;
         catalog.Booleans.Load(stored?.Text(MySqlOffset.BooleanColumns));
+        await catalog.Access.StartAsync(stored, cancellation);
 
         var events = new EventWriter(settings, queue);
         await using var signals =
@@ -35,7 +36,7 @@ internal sealed class MySqlTask(SourceTaskContext context, CaptureSettings setti
         var now = stored is { IsInSnapshot: false } ? null : await snapshot.BeginAsync(cancellation);
         start ??= now!;
         var overlap = new SnapshotOverlap(connection, settings, ResumptionsOf(stored, start, now));
-        var position = new BinlogPosition(settings, overlap, server, catalog.Booleans, start, stored);
+        var position = new BinlogPosition(settings, overlap, server, catalog, start, stored);
         if (now is not null)
             await snapshot.ReadAsync(position, stored?.Mark, cancellation);
         queue.MarkReady();

@@ -48,7 +48,7 @@ public sealed class PostgresConnector : ChangeCaptureConnector
         }
     }
 
-    private protected override async Task<string> CheckSnapshotAsync(
+    private protected override async Task<SignalEffect> CheckSnapshotAsync(
         PluginContext context, Signal signal, CancellationToken cancellation)
     {
         using var endpoint = new PostgresEndpoint(context);

@@ -48,7 +48,7 @@ internal sealed class ConnectorCommands(
     /// <summary>Starts an incremental snapshot of some tables, or of all. Returns the worker's description.</summary>
     public async Task<(string? Effect, string? Error)> SnapshotAsync(string name, string[] tables)
     {
-        OperationMessage? result = null;
+        SignalResult? result = null;
         var what = $"start a snapshot of {string.Join(", ", tables.DefaultIfEmpty("all tables"))}";
         var error = await ChangeAsync(Change.Connector, name, what, async (client, cancellation) =>
             result = await client.SignalAsync(name, SignalRequest.Snapshot(tables), cancellation));

@@ -8,6 +8,7 @@ namespace Platform.Commands.Connectors;
 internal static class ConnectorReport
 {
     private const int BrokerTimeoutMs = 3_000;
+    private const int WorkerPort = 8083;
     private static readonly TimeSpan RateInterval = TimeSpan.FromSeconds(1);
 
     public static async Task PrintAsync(ConnectClient connect, ParseResult parsed, Output output, CancellationToken cancellation)
@@ -64,6 +65,12 @@ internal static class ConnectorReport
     {
         if (topics.Count == 0)
             return [];
+        List<TopicActivity> unknown = [.. topics.Select(topic => new TopicActivity(topic, null, null))];
+        if (!KnowsBrokers(parsed))
+        {
+            Output.Warning("throughput and lag are unknown: specify the worker's cluster with --bootstrap-server");
+            return unknown;
+        }
         var connection = new Connection(parsed);
         await using var admin = new AdminClient(connection.ClientOptions() with { DefaultApiTimeoutMs = BrokerTimeoutMs });
         try
@@ -76,7 +83,17 @@ internal static class ConnectorReport
         {
             Output.Warning($"throughput and lag are unknown: {error.Message} ({connection})");
         }
-        return [.. topics.Select(topic => new TopicActivity(topic, null, null))];
+        return unknown;
+    }
+
+    // The default bootstrap server belongs only to the default worker.
+    private static bool KnowsBrokers(ParseResult parsed)
+    {
+        if (parsed.Has(Connection.BootstrapServer) || parsed.Has(Connection.Profile))
+            return true;
+        if (parsed.GetValue(Connection.ConnectUrl) is not { } url)
+            return true;
+        return Uri.TryCreate(url, UriKind.Absolute, out var worker) && worker is { IsLoopback: true, Port: WorkerPort };
     }
 
     private static async Task<List<TopicActivity>> MeasureAsync(

@@ -37,5 +37,7 @@ internal static class SnapshotCommand
             : SignalRequest.Snapshot(tables, parsed.GetValue(Filter), parsed.GetValue(SurrogateKey));
         var result = await connect.SignalAsync(parsed.GetValue(ConnectorsCommand.Name)!, signal, cancellation);
         output.Done(result.Message, result);
+        if (result.RejectedTables.Count > 0)
+            throw new UnfinishedException($"the snapshot omits {string.Join(", ", result.RejectedTables)}");
     }
 }

@@ -166,24 +166,6 @@ public abstract partial class BinlogTests
         await write;
     }
 
-    [Fact]
-    public async Task Captured_columns_and_tables_that_the_user_may_not_read_are_reported()
-    {
-        var database = await CreateAsync($"""
-            {Items} create table t (a int primary key, b int); create user limited identified by 'secret';
-            grant select (a) on t to limited; grant reload, replication slave, replication client on *.* to limited
-            """);
-        var user = ("database.user", "limited");
-
-        var error = await Assert.ThrowsAsync<DataException>(() => StartAsync(database, user));
-        await using var driver = await StartAsync(database, user, ("column.exclude.list", @".*\.b"));
-        await database.RunAsync($"insert into t values (1, 2); {Insert(2, 2)}");
-
-        Assert.Contains("may not read all columns", error.Message);
-        Assert.Equal(["c 1", "c 2"], await driver.ReadChangesAsync(2));
-        Assert.StartsWith($"Snapshots omit rows or columns of {database.Name}.items", driver.Notices.Warning);
-    }
-
     protected abstract Task<TestDatabase> CreateAsync(string sql);
 
     protected static string Insert(int first, int last) =>

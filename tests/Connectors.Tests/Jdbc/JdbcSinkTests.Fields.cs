@@ -1,0 +1,93 @@
+namespace Platform.Connectors.Tests.Jdbc;
+
+// Tables that do not fit their topic, and what the sink learns about schemaless fields.
+public sealed partial class JdbcSinkTests
+{
+    private const string Rename = "alter table items rename column name to label";
+    private static readonly (string, string) Tolerant = ("errors.tolerance", "all");
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task A_renamed_column_fails_a_tolerant_task_also_after_a_restart(string kind)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, kind, "create table items (id int, name varchar(3))");
+        await using var sink = await StartAsync(target.Config(Tolerant));
+        await sink.PutAsync("items", Row(1, "a"));
+        await target.RunAsync(Rename);
+
+        await AssertFailsAcrossRestartAsync(sink, "has no column name", Row(2, "b"));
+    }
+
+    [Theory]
+    [InlineData(Rename, "false")]
+    [InlineData("alter table items drop column name", "false")]
+    [InlineData("alter table items drop column name", "true")]
+    [InlineData("drop table items", "true")]
+    public async Task A_lost_column_fails_a_tolerant_task_although_other_schemaless_records_fit(string ddl, string auto)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "sqlite", "create table items (id int, name text)");
+        await using var sink = await StartAsync(target.Config(Tolerant, ("auto.create", auto), ("auto.evolve", auto)));
+        await sink.PutAsync("items", Json("""{"id":1,"name":"a"}"""));
+        await target.RunAsync(ddl);
+
+        await AssertFailsAcrossRestartAsync(sink, "items", Json("""{"id":2}"""), Json("""{"id":3,"name":"c"}"""));
+    }
+
+    [Fact]
+    public async Task A_schemaless_record_with_an_unknown_field_is_skipped_only_if_other_records_fit()
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "sqlite", "create table items (id int)");
+        await using var sink = await StartAsync(target.Config(Tolerant));
+        var stray = Json("""{"id":1,"more":1}""");
+        await AssertFailsAcrossRestartAsync(sink, "has no column more", stray);
+
+        await sink.PutAsync("items", stray, Json("""{"id":2}"""));
+        await sink.StartAsync();
+        await sink.PutAsync("items", stray);
+
+        Assert.Equal([0, 2], sink.Errors.Select(error => error.Record.Offset));
+        Assert.Equal(["2"], await target.RunAsync("select * from items"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task A_required_column_without_a_field_fails_a_tolerant_task(string kind)
+    {
+        using var target = await JdbcTarget.CreateAsync(
+            servers, kind, $"create table items (id int, name varchar(3) not null); {Rename}");
+        await using var sink = await StartAsync(target.Config(Tolerant, ("auto.evolve", "true")));
+
+        await AssertFailsAcrossRestartAsync(sink, "The column label", Row(1, "a"));
+    }
+
+    [Theory]
+    [InlineData("bytea", "{'v':'#'}", "test", "hello", @"\x74657374")]
+    [InlineData("bytea", "{'op':'c','source':{},'after':{'v':'#'}}", "test", "hello", @"\x74657374")]
+    [InlineData("numeric", "{'op':'c','source':{},'after':{'v':'#'}}", "1234", "12.5", "1234")]
+    public async Task Text_that_may_be_base64_is_accepted_once_another_value_of_its_field_is_not(
+        string type, string json, string ambiguous, string plain, string expected)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "postgres", $"create table items (v {type})");
+        await using var sink = await StartAsync(target.Config());
+        (SchemaAndValue, SchemaAndValue) With(string text) => Json(json.Replace('\'', '"').Replace("#", text));
+        await AssertFailsAcrossRestartAsync(sink, "has no schema", With(ambiguous), With(ambiguous));
+
+        await sink.PutAsync("items", With(ambiguous), With(plain));
+        await sink.StartAsync();
+        await sink.PutAsync("items", With(ambiguous));
+
+        Assert.Equal(2, (await target.RunAsync("table items")).Count(row => row == expected));
+    }
+
+    private static async Task AssertFailsAcrossRestartAsync(
+        SinkTaskDriver sink, string cause, params (SchemaAndValue, SchemaAndValue)[] records)
+    {
+        for (var start = 0; start < 2; start++)
+        {
+            var failure = await Assert.ThrowsAsync<ConnectException>(() => sink.PutAsync("items", records));
+            Assert.Contains(cause, failure.Message);
+            await sink.StartAsync();
+        }
+        Assert.Empty(sink.Errors);
+    }
+}
