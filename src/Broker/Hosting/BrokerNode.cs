@@ -127,6 +127,10 @@ internal sealed class BrokerNode : IAsyncDisposable
     /// <summary>Starts everything; returns when the node serves clients.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {
+        var hasMetadata = _logs.Get(MetadataLog.Partition.TopicPartition)!.LogEndOffset > 0;
+        ConfigChangeCheck.Run(_options.Files, _metadataDirectory, _config, hasMetadata);
+        if (!hasMetadata && _config.Node is { IsController: true, InitialNodes.Count: > 0 })
+            _logger.AwaitingInitialNodes(_config[BrokerConfigs.QuorumInitialNodes]);
         if (_controller is not null)
             await _controller.RefuseDuplicateAsync(cancellation);
         _controller?.Bind();

@@ -130,5 +130,6 @@ internal static class QuorumSetup
         RequestTimeoutMs = config[BrokerConfigs.ControllerQuorumRequestTimeoutMs],
         RetryBackoffMs = config[BrokerConfigs.ControllerQuorumRetryBackoffMs],
         JoinsByItself = config[BrokerConfigs.ControllerQuorumAutoJoinEnable],
+        InitialNodes = config.Node.InitialNodes,
     };
 }

@@ -29,6 +29,11 @@ internal static partial class QuorumLog
         + "controller listener can be reached from this node")]
     public static partial void VoterUnreachable(this ILogger logger, int nodeId, string reason);
 
+    [LoggerMessage(LogLevel.Information, "Quorum: the metadata log is empty. This controller joins a running quorum, "
+        + "and forms a new one only when nodes {Nodes} are all running with empty logs. If a majority of the "
+        + "controllers has lost its metadata, follow 'Lost quorum' in docs/operations/runbook.md")]
+    public static partial void AwaitingInitialNodes(this ILogger logger, string nodes);
+
     [LoggerMessage(LogLevel.Warning, "Quorum: a server in controller.quorum.bootstrap.servers is unreachable: {Reason}")]
     public static partial void BootstrapServerUnreachable(this ILogger logger, string reason);
 

@@ -46,6 +46,10 @@ public sealed class NodeConfig
     /// <summary>Controllers to ask first in a dynamic quorum.</summary>
     public IReadOnlyList<HostAndPort> BootstrapServers { get; }
 
+    /// <summary>The nodes that must be empty before the first election.</summary>
+    public IReadOnlyList<int> InitialNodes =>
+        [.. ConfigValueTypes.Split(_config[BrokerConfigs.QuorumInitialNodes]).Select(int.Parse)];
+
     /// <summary>Where the node listens and what it advertises.</summary>
     public NodeListeners Listeners { get; }
 

@@ -22,6 +22,8 @@ internal sealed class RaftContext
             : new QuorumState(options.Log.LastEpoch, null, null);
         // What is in a snapshot was committed before it was taken.
         HighWatermark = options.Log.LatestSnapshot?.Offset ?? 0;
+        FirstElection = new FirstElection(this, options.Settings.InitialNodes);
+        FirstElection.OnState(Quorum);
         Role = new UnattachedState(this);
         _reported = new LeaderAndEpoch(null, Quorum.LeaderEpoch);
     }
@@ -38,6 +40,7 @@ internal sealed class RaftContext
     internal RaftLogFacts Log { get; }
     internal Random Random { get; }
     internal OutgoingRequests Requests { get; }
+    internal FirstElection FirstElection { get; }
     internal QuorumState Quorum { get; private set; }
     internal RaftRole Role { get; private set; }
     internal long HighWatermark { get; private set; }
@@ -143,6 +146,7 @@ internal sealed class RaftContext
     private void Save(QuorumState state)
     {
         Quorum = state;
+        FirstElection.OnState(state);
         // Saved twice without anything in between: the second one is enough (a lone voter elects itself in one write,
         // a vote in a new epoch takes one).
         if (Outputs.Count > 0 && Outputs[^1] is RaftOutput.SaveQuorumState)
@@ -163,7 +167,8 @@ internal sealed class RaftContext
     /// <summary>Once a step, at its end: what matters is where the step led to.</summary>
     internal void ReportLeader()
     {
-        _hasVoted |= IsVoter;
+        // controller.quorum.voters may list a node that the log, once it is fetched, does not.
+        _hasVoted |= IsVoter && IsReconfigurable;
         var leader = new LeaderAndEpoch(KnownLeaderId, Epoch);
         if (leader == _reported)
             return;

@@ -40,6 +40,9 @@ public sealed record RaftSettings
     /// <summary>A controller without a vote asks for one (controller.quorum.auto.join.enable, KIP-1186).</summary>
     public bool JoinsByItself { get; init; }
 
+    /// <summary>The nodes that must all be empty before the first election; see <see cref="FirstElection"/>.</summary>
+    public IReadOnlyList<int> InitialNodes { get; init; } = [];
+
     /// <summary>A leader without fetches of a majority for this long resigns.</summary>
     public int CheckQuorumTimeoutMs => FetchTimeoutMs + FetchTimeoutMs / 2;
 }

@@ -19,8 +19,12 @@ internal sealed class ScenarioCluster
     private readonly Queue<InFlight> _messages = new();
     private readonly SortedDictionary<(int Node, long Token), (int From, long Id)> _requests = [];
     private readonly StringBuilder _transcript = new();
+    private int[] _initialNodes = [];
     private long _nowMs;
     private long _lastToken;
+
+    /// <summary>The nodes, by id.</summary>
+    internal IReadOnlyDictionary<int, ScenarioNode> Nodes => _nodes;
 
     /// <summary>Runs one command line and returns what happened.</summary>
     internal string Run(string command)
@@ -30,10 +34,12 @@ internal sealed class ScenarioCluster
         int Number(int index) => int.Parse(words[index], CultureInfo.InvariantCulture);
         switch (words[0])
         {
+            case "initial-nodes": _initialNodes = [.. Enumerable.Range(1, Number(1))]; break;
             case "voters": Create(Number(1)); break;
             case "elected": Elect(Number(1)); break;
             case "start": Start(Number(1)); break;
             case "crash": _nodes[Number(1)].Crash(); break;
+            case "lose-disk": _nodes[Number(1)].LoseDisk(); break;
             case "shutdown": Step(_nodes[Number(1)], RaftInput.Shutdown.Instance); break;
             case "isolate": _isolated.Add(Number(1)); break;
             case "heal": _isolated.Clear(); break;
@@ -50,8 +56,8 @@ internal sealed class ScenarioCluster
     private void Create(int voters)
     {
         var set = new VoterSet(Enumerable.Range(1, voters).Select(id => new Voter(ReplicaKey.Of(id), "host", id)));
-        foreach (var voter in set.Voters)
-            _nodes[voter.Id] = new ScenarioNode(voter.Id, set);
+        foreach (var id in set.Voters.Select(voter => voter.Id).Union(_initialNodes))
+            _nodes[id] = new ScenarioNode(id, set, _initialNodes);
     }
 
     // Goes silently to where another scenario begins.

@@ -4,7 +4,7 @@ using Platform.Protocol.Records;
 namespace Platform.Cluster.Tests.Raft;
 
 /// <summary>A node of a scenario: the real state machine, and a disk in which everything is flushed at once.</summary>
-internal sealed class ScenarioNode(int id, VoterSet voters)
+internal sealed class ScenarioNode(int id, VoterSet voters, int[] initialNodes)
 {
     private readonly List<(RecordBatchHeader Header, byte[] Bytes)> _log = [];
     private QuorumState _state = QuorumState.Initial;
@@ -24,9 +24,17 @@ internal sealed class ScenarioNode(int id, VoterSet voters)
             .Select(epoch => new EpochStart(epoch.Key, epoch.First().Header.BaseOffset))),
         State = _state,
         Random = new Random(Id),
+        Settings = new RaftSettings { InitialNodes = initialNodes },
     });
 
     internal void Crash() => Raft = null;
+
+    internal void LoseDisk()
+    {
+        Crash();
+        _log.Clear();
+        _state = QuorumState.Initial;
+    }
 
     internal void Save(QuorumState state) => _state = state;
 

@@ -13,10 +13,17 @@ internal static class FetchHandler
         else if (request.Topics is not [{ Partitions: [{ Partition: MetadataPartition.Index } partition] } topic]
             || !IsMetadata(topic))
             raft.Reply(token, new FetchResponse { ErrorCode = ErrorCode.InvalidRequest });
-        else if (Check(raft, partition) is var error && error != ErrorCode.None)
-            raft.Reply(token, Answer(raft, error));
         else
-            raft.Leading!.OnFetch(QuorumFetch.From(token, request, partition, raft.NowMs));
+            Serve(raft, QuorumFetch.From(token, request, partition, raft.NowMs), Check(raft, partition));
+    }
+
+    private static void Serve(RaftContext raft, QuorumFetch fetch, ErrorCode error)
+    {
+        raft.FirstElection.OnFetch(fetch);
+        if (error == ErrorCode.None)
+            raft.Leading!.OnFetch(fetch);
+        else
+            raft.Reply(fetch.Token, Answer(raft, error));
     }
 
     private static bool IsMetadata(FetchRequest.FetchTopic topic) =>

@@ -45,6 +45,8 @@ internal static class VoteHandler
     {
         var candidate = new ReplicaKey(partition.ReplicaId, partition.ReplicaDirectoryId);
         var end = new OffsetAndEpoch(partition.LastOffset, partition.LastOffsetEpoch);
+        if (!raft.FirstElection.MayVoteFor(end))
+            return false;
         if (!raft.Role.GrantsVote(candidate, end.IsAtLeastAsUpToDateAs(raft.Log.End), partition.PreVote))
             return false;
         // The vote is on disk before the answer leaves: the output to save it comes first.

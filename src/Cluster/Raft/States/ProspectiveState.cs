@@ -6,7 +6,7 @@ namespace Platform.Cluster.Raft;
 /// </summary>
 internal sealed class ProspectiveState(RaftContext raft) : RaftRole(raft)
 {
-    private readonly Election _election = new(raft.Voters, raft.Local.Id);
+    private readonly Election _election = new(raft.Voters, raft.Local.Id, isUnanimous: raft.FirstElection.IsPending);
     private readonly long _deadlineMs = raft.ElectionDeadline();
 
     internal override RaftRoleKind Kind => RaftRoleKind.Prospective;
@@ -37,7 +37,7 @@ internal sealed class ProspectiveState(RaftContext raft) : RaftRole(raft)
 
     private void Proceed()
     {
-        if (_election.IsWon)
+        if (_election.IsWon && !Raft.FirstElection.AwaitsObservers)
             Raft.BecomeCandidate();
         else
             foreach (var voterId in _election.Unanswered)

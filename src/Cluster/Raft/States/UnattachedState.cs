@@ -18,7 +18,7 @@ internal sealed class UnattachedState(RaftContext raft) : RaftRole(raft)
 
     internal override void OnEntered()
     {
-        if (Raft.IsOnlyVoter && !Raft.ShuttingDown)
+        if (Raft.IsOnlyVoter && !Raft.ShuttingDown && !Raft.FirstElection.AwaitsObservers)
             Raft.BecomeCandidate();
     }
 
