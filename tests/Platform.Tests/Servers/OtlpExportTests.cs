@@ -86,16 +86,28 @@ public sealed class OtlpExportTests
     }
 
     [Theory]
-    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT is not an http or https URL", "OTEL_EXPORTER_OTLP_ENDPOINT=localhost:4317")]
-    [InlineData("Use grpc or http/protobuf", "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4318", "OTEL_EXPORTER_OTLP_PROTOCOL=http/json")]
-    [InlineData("OTEL_EXPORTER_OTLP_HEADERS is not a list", "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4318", "OTEL_EXPORTER_OTLP_HEADERS=token")]
-    [InlineData("'10s' is not a number of milliseconds", "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:4318", "OTEL_METRIC_EXPORT_INTERVAL=10s")]
-    public async Task An_invalid_variable_stops_the_start(string message, params string[] variables)
+    [InlineData("GRPC", null)]
+    [InlineData("thrift", "PROTOCOL is ignored, because 'thrift' is not supported")]
+    [InlineData("http/json", "http/json is not supported, so http/protobuf is used")]
+    public async Task Invalid_variables_cause_warnings_and_the_export_continues(string protocol, string? warning)
     {
-        await using var server = new ServerProcess("broker", variables);
+        await using var receiver = await OtlpReceiver.StartAsync();
+        await using var server = new ServerProcess(ServerProcess.Broker(Ports.Free()),
+            $"OTEL_EXPORTER_OTLP_ENDPOINT={(protocol == "http/json" ? receiver.HttpUrl : receiver.GrpcUrl)}",
+            $"OTEL_EXPORTER_OTLP_PROTOCOL={protocol}", "OTEL_EXPORTER_OTLP_METRICS_ENDPOINT=collector",
+            "OTEL_EXPORTER_OTLP_HEADERS=token", "OTEL_EXPORTER_OTLP_TIMEOUT=10s", "OTEL_METRIC_EXPORT_INTERVAL=200");
+        await server.UntilReadyAsync();
 
-        Assert.Equal(2, await server.ExitCodeAsync());
-        Assert.Contains(message, Assert.Single(server.Errors.Lines));
+        await Eventually.TrueAsync(() => receiver.Metrics.Any());
+
+        var warnings = string.Join('\n', server.Errors.Lines.Where(line => line.StartsWith("warning: OTEL_")));
+        Assert.Contains("METRICS_ENDPOINT is ignored, because it is not an http or https URL", warnings);
+        Assert.Contains("HEADERS is ignored, because it is not a list", warnings);
+        Assert.Contains("TIMEOUT is ignored, because '10s' is not a number of milliseconds", warnings);
+        if (warning is null)
+            Assert.DoesNotContain("PROTOCOL", warnings);
+        else
+            Assert.Contains(warning, warnings);
     }
 
     // As an application does it, with its own SDK.
