@@ -13,7 +13,7 @@ internal static class ConfigChangeCheck
     /// <param name="files">The disk.</param>
     /// <param name="directory">The log directory that holds the metadata log.</param>
     /// <param name="config">The node's configs.</param>
-    /// <param name="hasMetadata">False for a node that has never joined a quorum, which may still change freely.</param>
+    /// <param name="hasMetadata">False for a node that has never joined a quorum. Its configs may change.</param>
     /// <exception cref="BrokerStartException">A config has changed.</exception>
     public static void Run(IFileSystem files, string directory, BrokerConfig config, bool hasMetadata)
     {

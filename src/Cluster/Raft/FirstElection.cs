@@ -17,7 +17,7 @@ internal sealed class FirstElection(RaftContext raft, IReadOnlyList<int> initial
     /// <summary>True until every initial node that is not a voter has fetched from offset 0.</summary>
     internal bool AwaitsObservers => IsPending && _unconfirmed.Any(id => !raft.Voters.Contains(id));
 
-    /// <summary>An observer that knows no leader fetches from random voters, which reveals its log end offset.</summary>
+    /// <summary>An observer without a leader fetches from random voters, which reveals its log end offset.</summary>
     internal void OnFetch(QuorumFetch fetch)
     {
         if (fetch.Offset == 0)
