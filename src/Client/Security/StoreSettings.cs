@@ -75,7 +75,17 @@ internal sealed class StoreSettings
             throw new FormatException($"only PEM can be set as text in a config: set {name}.type=PEM, not {type}");
         if (password is not null && (text is not null || type == Pem))
             throw new FormatException($"a PEM store has no password: remove {name}.password. Use ssl.key.password for an encrypted key");
-        return new(name, new(password, keyPassword) { ReadsKey = name != Truststore }, location is null ? [] : [location], text);
+        return new(name, new(password, keyPassword) { ReadsKey = name != Truststore }, FilesAt(name, location), text);
+    }
+
+    // A Kubernetes TLS Secret is mounted as a directory with these two files.
+    private static string[] FilesAt(string name, string? location)
+    {
+        if (location is null)
+            return [];
+        if (name == Truststore || !Directory.Exists(location))
+            return [location];
+        return [Path.Combine(location, "tls.crt"), Path.Combine(location, "tls.key")];
     }
 
     // Several are PEM, whose parts may stand in one text.

@@ -38,6 +38,16 @@ public sealed class StoreSettingsTests
         Assert.StartsWith("ssl.truststore (/no/such/file): ", message);
     }
 
+    [Fact]
+    public void A_keystore_directory_is_read_as_a_Kubernetes_TLS_Secret()
+    {
+        using var secret = new TemporaryDirectory();
+
+        var store = StoreSettings.OwnKey(Value($"ssl.keystore.location={secret.Path}"))!;
+
+        Assert.Equal([Path.Combine(secret.Path, "tls.crt"), Path.Combine(secret.Path, "tls.key")], store.Files);
+    }
+
     private static Func<string, string?> Value(string settings)
     {
         var known = settings.Split(';', StringSplitOptions.RemoveEmptyEntries).Select(setting => setting.Split('=')).ToDictionary(s => s[0], s => s[1]);
