@@ -105,7 +105,7 @@ internal static class HttpEndpoint
         if (!HostAndPort.TryParse(listener, out var address))
             throw new BrokerStartException($"{BrokerConfigs.HttpListener.Name}={listener} is not in the format host:port");
         if (address.Host is "" or "*")
-            return [new IPEndPoint(IPAddress.Any, address.Port)];
+            return [new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, address.Port)];
         // The resolver rejects the wildcard addresses 0.0.0.0 and ::.
         if (IPAddress.TryParse(address.Host, out var literal))
             return [new IPEndPoint(literal, address.Port)];

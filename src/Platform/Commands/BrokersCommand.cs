@@ -21,6 +21,7 @@ internal static class BrokersCommand
     {
         ClientCommand.ForAdmin("list", "List the brokers with their replicas, leaders and disk usage.", ListAsync),
         CanStopCommand.Create(),
+        CanRemoveCommand.Create(),
         ClientCommand.ForAdmin("drain", "Cordon a broker and reassign its replicas to other brokers.",
             DrainAsync, Id, NoMoves),
         ClientCommand.ForAdmin("undrain", "Uncordon a broker, so that it gets new partitions again.", UndrainAsync, Id),

@@ -57,6 +57,17 @@ public sealed class RollingRestartTests(CliCluster cli) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_brokers_without_replicas_can_be_removed()
+    {
+        var rejected = await RunAsync($"brokers can-remove 1 --and-above {Servers}");
+
+        Assert.Equal(1, rejected.ExitCode);
+        Assert.Contains("broker 2 cannot be removed, because it hosts 1 partition (orders-0)", rejected.Errors);
+        Assert.DoesNotContain("broker 0", rejected.Errors);
+        Assert.Equal("broker 3 can be removed\n", await SucceedAsync($"brokers can-remove 3 {Servers}"));
+    }
+
+    [Fact]
     public async Task The_only_replica_of_a_partition_cannot_stop_and_an_unknown_node_is_an_error()
     {
         await SucceedAsync($"topics create single -p 3 -r 1 {Servers}");
