@@ -3,7 +3,8 @@
 image:
   # Build the image from the repository's Dockerfile, and push it to your registry.
   repository: platform
-  tag: latest
+  # Empty selects the chart's appVersion.
+  tag: ""
   pullPolicy: IfNotPresent
   # Names of Secrets.
   pullSecrets: []
@@ -11,12 +12,21 @@ image:
 # 22 characters, as printed by `platform storage random-uuid`. By default it is derived from the namespace and the release name.
 clusterId: ""
 clusterDomain: cluster.local
+# The HTTP APIs and SQL also listen on IPv6. All other pods do so wherever IPv6 is available.
+ipv6: false
+
+# Overrides fields of every pod's securityContext, such as runAsUser, runAsGroup and fsGroup, which are 1654.
+podSecurityContext: {}
+# Omits those three ids, for a cluster that assigns them, such as OpenShift.
+assignedUser: false
 
 # Configs of all brokers and controllers, such as `num.partitions: 6`. On the command line: --set 'config.num\.partitions=6'.
 config: {}
 
 brokers:
   replicas: 3
+  # Allows lowering `replicas` although a removed broker still hosts partitions.
+  skipScaleDownCheck: false
   storage:
     size: 20Gi
     # Empty selects the default storage class.
@@ -77,11 +87,13 @@ external:
 
 tls:
   enabled: false
-  # A Secret with the two PEM files below.
+  # A Secret with PEM files.
   secretName: ""
-  # The private key and the certificate chain in one file.
+  # The file with the private key and the certificate chain. Empty selects the standard tls.crt and tls.key.
   keystoreKey: tls-combined.pem
   caKey: ca.crt
+  # The Secret with caKey, if it is not the one above.
+  caSecretName: ""
 
 # SCRAM-SHA-512 and ACLs. Requires TLS.
 auth:
@@ -129,8 +141,68 @@ sql:
     requests: {cpu: 250m, memory: 1Gi}
     limits: {memory: 1Gi}
 
-# Scrapes the brokers and controllers. Requires the Prometheus Operator.
+# Scrapes the brokers, the controllers and the dashboard. Requires the Prometheus Operator.
 serviceMonitor:
   enabled: false
   interval: 30s
   labels: {}
+  # A Secret with the keys `username` and `password` of a dashboard user, if the dashboard requires sign-in.
+  dashboardSecretName: ""
+
+# Each host gets an Ingress. `registry`, `rest`, `connect` and `sql` accept the same values as `dashboard`.
+ingress:
+  className: ""
+  dashboard:
+    host: ""
+    tlsSecretName: ""
+    annotations: {}
+
+# Only the release's pods can reach the ports 9091 and 9093. The lists contain NetworkPolicy peers.
+networkPolicy:
+  enabled: false
+  # These can reach port 9092 and the HTTP services. Empty allows all sources.
+  clients: []
+  # These can reach the metrics ports. Empty allows none.
+  monitoring: []
+
+# A CronJob. It also accepts the pod values of `brokers`, such as `env` and `serviceAccountName` for S3.
+backup:
+  enabled: false
+  schedule: "0 2 * * *"
+  # An s3:// URL, or a directory. The default is /backups/cluster.
+  destination: ""
+  # An existing PersistentVolumeClaim, which is mounted at /backups.
+  claimName: ""
+  s3Endpoint: ""
+  s3Region: ""
+  keep: 14
+  # Reads the whole backup after each run.
+  verify: true
+  # Further arguments of `platform backup create`.
+  args: []
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 512Mi}
+
+# docs/operations/kubernetes-runbook.md explains the remaining values.
+
+# A Job that restores from the location in `backup`. It suspends the CronJob.
+restore:
+  enabled: false
+  # Empty restores the whole cluster, and stops the HTTP APIs, the dashboard, Connect and SQL.
+  topics: []
+  # Further arguments of `platform backup restore`.
+  args: []
+
+# Stops all brokers and controllers, and keeps their volumes.
+stopped: false
+# Allows a change of clusterDomain, tls.enabled or auth.enabled. Set `stopped` first.
+allowIncompatibleChanges: false
+
+recovery:
+  # Empty, or in this order: inspect, recover, observe, start.
+  step: ""
+  # The ids of the nodes that still have their volumes.
+  survivors: []
+  # The survivor whose metadata log the cluster continues with.
+  chosen: -1

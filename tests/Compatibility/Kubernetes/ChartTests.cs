@@ -36,6 +36,12 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
     [InlineData(Auth, "the dashboard needs sign-in")]
     [InlineData("external.enabled=true", "external.enabled requires external.host")]
     [InlineData("external.enabled=true,external.host=kafka.example", "external.host must contain {id}")]
+    [InlineData("backup.enabled=true", "A backup or restore needs a location")]
+    [InlineData("restore.enabled=true,backup.destination=/backups", "the pod has no volume for it")]
+    [InlineData("recovery.step=inspect", "recovery.step requires recovery.survivors")]
+    [InlineData("recovery.step=inspect,recovery.survivors={9000}", "but the node ids are 0,1,2")]
+    [InlineData("recovery.step=recover,recovery.survivors={2},recovery.chosen=1", "requires recovery.chosen")]
+    [InlineData("ingress.sql.host=sql.example", "ingress.sql.host requires sql.enabled")]
     public async Task Invalid_values_are_rejected_with_their_name(string values, string message) =>
         Assert.Contains(message, await cluster.Host.ShellAsync($"! helm install invalid {ControlPlane.Chart} --set '{values}' 2>&1"));
 
@@ -51,6 +57,39 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
 
         Assert.Equal(before, await cluster.Host.ShellAsync(Template));
         Assert.Contains("cannot change after the installation", error);
+    }
+
+    [Fact, Requires(Need.Root, Need.Kubernetes)]
+    public async Task Rendered_manifests_can_be_applied_again_with_another_image()
+    {
+        var render = $"helm template synced {ControlPlane.Chart} --set {Auth},dashboard.enabled=false,enabled=true";
+        await cluster.Host.ShellAsync($"{render} | kubectl apply -f -");
+        var image = await cluster.Host.ShellAsync("kubectl get statefulset synced-broker -o jsonpath={..image}");
+
+        await cluster.Host.ShellAsync($"{render},image.tag=next | kubectl apply -f -");
+
+        Assert.Equal($"platform:{typeof(ChartTests).Assembly.GetName().Version!.ToString(3)}", image);
+        const string Bootstrap = "kubectl get service synced-bootstrap -o jsonpath={.spec.publishNotReadyAddresses}";
+        Assert.Equal("true", await cluster.Host.ShellAsync(Bootstrap));
+    }
+
+    // With --reuse-values, the values lack every default that the released chart did not have.
+    [Fact, Requires(Need.Root, Need.Kubernetes), Trait("Suite", "Long")]
+    public async Task The_released_chart_upgrades_with_its_own_values()
+    {
+        const string Features = "controllers.dedicated=true,rack.enabled=true,connect.enabled=true,sql.enabled=true,"
+            + "external.enabled=true,external.type=NodePort,external.host=node,dashboard.usersSecretName=dashboard";
+        var upgrade = $"helm upgrade old {ControlPlane.Chart} --reuse-values";
+        await cluster.Host.ShellAsync($"helm install old {await cluster.ReleasedChartAsync()} --set {Auth},{Features}");
+
+        await cluster.Host.ShellAsync(upgrade);
+        await cluster.Host.ShellAsync(
+            $"{upgrade} --set backup.enabled=true,backup.claimName=b,networkPolicy.enabled=true");
+        await cluster.Host.ShellAsync($"{upgrade} --set 'recovery.step=inspect,recovery.survivors={{9001}}'");
+
+        var job = await cluster.Host.ShellAsync("kubectl get jobs -l app.kubernetes.io/component=inspect -o yaml");
+        Assert.Contains("claimName: data-old-controller-1", job);
+        Assert.Contains("suspend: true", await cluster.Host.ShellAsync("kubectl get cronjob old-backup -o yaml"));
     }
 
     [Fact, Requires(Need.Root, Need.Kubernetes)]
@@ -96,7 +135,12 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
               volumes: [{name: plugins, persistentVolumeClaim: {claimName: plugins}}]
               volumeMounts: [{name: plugins, mountPath: /plugins}]
             sql: {enabled: true}
-            serviceMonitor: {enabled: true}
+            serviceMonitor: {enabled: true, dashboardSecretName: prometheus}
+            ingress: {className: web, dashboard: {host: ui.example, tlsSecretName: ui}, rest: {host: rest.example}}
+            networkPolicy: {enabled: true, monitoring: [{namespaceSelector: {matchLabels: {team: monitoring}}}]}
+            backup: {destination: "s3://backups/kafka", enabled: true, schedule: "0 0 29 2 *"}
+            restore: {enabled: true, topics: [orders]}
+            podSecurityContext: {runAsUser: 2000}
             """);
         var install = $"helm install full {ControlPlane.Chart} -f full.yaml --set {Auth}";
         Assert.Contains("Install the Prometheus Operator first", await cluster.Host.ShellAsync($"! {install} 2>&1"));
@@ -113,8 +157,8 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
 
         await cluster.Host.ShellAsync(install);
 
-        // Three brokers, three controllers, four services and the Job that creates the users.
-        await cluster.Host.ShellAsync("until [ $(kubectl get pods -o name | grep -c ^pod/full-) = 11 ]; do sleep 1; done");
+        // Three brokers, three controllers, four services, and the Jobs that create the users and restore a topic.
+        await cluster.Host.ShellAsync("until [ $(kubectl get pods -o name | grep -c ^pod/full-) = 12 ]; do sleep 1; done");
         const string Labeled = "kubectl get pods -l app.kubernetes.io/instance=full,team=payments -o 'jsonpath={.items[*].metadata.annotations.mesh}'";
         Assert.Equal("off off off off", await cluster.Host.ShellAsync(Labeled));
         Assert.Contains("mountPath: /plugins", await cluster.Host.ShellAsync("kubectl get pod full-connect-0 -o yaml"));
@@ -123,5 +167,14 @@ public sealed class ChartTests(ControlPlane cluster) : IClassFixture<ControlPlan
         Assert.Contains("log.retention.ms=604800000\n", config);
         Assert.Equal("kafka-2.example", await cluster.Host.ShellAsync("kubectl get service full-external-2 -o jsonpath={.metadata.annotations.dns}"));
         Assert.Equal("metrics", await cluster.Host.ShellAsync("kubectl get servicemonitor full -o jsonpath={.spec.endpoints[0].port}"));
+        Assert.Equal("prometheus", await GetAsync("servicemonitor full-dashboard", "..basicAuth.password.name"));
+        const string Scraped = "service -l app.kubernetes.io/instance=full,app.kubernetes.io/component=dashboard";
+        Assert.Equal("http", await GetAsync(Scraped, "..ports[0].name"));
+        Assert.Equal("full-api", await GetAsync("ingress full-rest", "..backend.service.name"));
+        Assert.Equal("9404 8080", await GetAsync("networkpolicy full", ".spec.ingress[3].ports[*].port"));
+        Assert.Equal("2000", await GetAsync("pod full-broker-0", ".spec.securityContext.runAsUser"));
+
+        Task<string> GetAsync(string resource, string path) =>
+            cluster.Host.ShellAsync($"kubectl get {resource} -o 'jsonpath={{{path}}}'");
     }
 }

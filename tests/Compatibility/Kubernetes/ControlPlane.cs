@@ -7,6 +7,7 @@ namespace Platform.Compatibility.Kubernetes;
 public sealed class ControlPlane : IAsyncLifetime
 {
     private const string Server = "https://127.0.0.1:6443";
+    private const string ReleasedCommit = "4902c4f";
     private const string Token = "test-token";
     private const string ServingCertificate = "/workdir/pki/apiserver.crt";
 
@@ -19,11 +20,17 @@ public sealed class ControlPlane : IAsyncLifetime
     /// <summary>The machine of the control plane. <c>helm</c> and <c>kubectl</c> in it reach the API server.</summary>
     public Container Host => Network.Host;
 
+    /// <summary>The directory from which <c>kubectl exec</c> and <c>kubectl logs</c> read.</summary>
+    public string KubeletFiles => Network.VolumePath("kubelet");
+
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
         Network = await ContainerNetwork.CreateAsync();
-        Host.Variables["PATH"] = $"/product:{Environment.GetEnvironmentVariable("PATH")}:{Tools.Kubernetes}/bin";
+        var shim = Repository.PathOf("tests/Compatibility/Kubernetes/shim");
+        Host.Variables["PATH"] = $"/product:{shim}:{Environment.GetEnvironmentVariable("PATH")}:{Tools.Kubernetes}/bin";
+        Host.Variables["KUBECTL"] = $"{Tools.Kubernetes}/bin/kubectl";
+        Host.Variables["KUBELET_FILES"] = KubeletFiles;
         Host.Variables["KUBECONFIG"] = "/workdir/kubeconfig";
         Host.Variables["HOME"] = "/workdir";
         await Host.ShellAsync($"""
@@ -46,7 +53,16 @@ public sealed class ControlPlane : IAsyncLifetime
         await Host.UntilSucceedsAsync(["kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted"], server);
         Host.Start([
             "kube-controller-manager", "--kubeconfig=/workdir/kubeconfig", "--leader-elect=false", "--secure-port=0",
-            "--controllers=statefulset,job,serviceaccount,disruption,garbagecollector"]);
+            "--controllers=statefulset,job,cronjob,serviceaccount,disruption,garbagecollector,pvc-protection"]);
+    }
+
+    /// <summary>Unpacks the chart of release 0.2.0 from the repository's history, and returns its directory.</summary>
+    public async Task<string> ReleasedChartAsync()
+    {
+        var directory = Network.VolumePath("released");
+        var archive = $"git -C '{Repository.Root}' archive {ReleasedCommit}:deploy/helm/platform";
+        await TestCommand.Bash($"set -o pipefail; {archive} | tar x -C '{directory}'").SucceedAsync();
+        return directory;
     }
 
     /// <summary>Sends a request to the API server. This takes less CPU time than kubectl.</summary>

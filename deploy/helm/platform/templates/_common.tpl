@@ -1,3 +1,5 @@
+{{/* `helm upgrade --reuse-values` keeps the previous chart's defaults, so a value that 0.2.0 lacks can be nil. */}}
+
 {{/* The selector of all pods of the release. */}}
 {{- define "platform.selector" -}}
 app.kubernetes.io/name: {{ .Chart.Name }}
@@ -32,12 +34,18 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{ min 3 .Values.brokers.replicas }}
 {{- end }}
 
+{{/* Not empty if the brokers and controllers must not run. */}}
+{{- define "platform.isStopped" -}}
+{{ if or .Values.stopped (has (.Values.recovery).step (list "inspect" "recover" "observe")) }}true{{ end }}
+{{- end }}
+
+{{/* Without a key, this is the directory with tls.crt and tls.key. */}}
 {{- define "platform.keystore" -}}
 /etc/platform/tls/{{ .Values.tls.keystoreKey }}
 {{- end }}
 
 {{- define "platform.truststore" -}}
-/etc/platform/tls/{{ .Values.tls.caKey }}
+/etc/platform/{{ if .Values.tls.caSecretName }}ca{{ else }}tls{{ end }}/{{ .Values.tls.caKey }}
 {{- end }}
 
 {{- define "platform.clientProtocol" -}}
@@ -76,13 +84,15 @@ annotations: {{- merge .annotations (.component.podAnnotations | default dict) |
 automountServiceAccountToken: false
 enableServiceLinks: false
 terminationGracePeriodSeconds: {{ int .root.Values.terminationGracePeriodSeconds }}
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 1654
-  runAsGroup: 1654
-  fsGroup: 1654
-  fsGroupChangePolicy: OnRootMismatch
-  seccompProfile: {type: RuntimeDefault}
+{{- $context := dict "runAsNonRoot" true "fsGroupChangePolicy" "OnRootMismatch" }}
+{{- $_ := set $context "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- if not .root.Values.assignedUser }}
+  {{- $context = merge $context (dict "runAsUser" 1654 "runAsGroup" 1654 "fsGroup" 1654) }}
+{{- end }}
+{{- range $key, $value := .root.Values.podSecurityContext }}
+  {{- $_ := set $context $key $value }}
+{{- end }}
+securityContext: {{ toJson $context }}
 {{- with .root.Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}
@@ -97,7 +107,7 @@ imagePullSecrets:
 {{- end }}
 
 {{- define "platform.container" -}}
-image: {{ printf "%s:%s" .Values.image.repository .Values.image.tag | quote }}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   readOnlyRootFilesystem: true
@@ -110,17 +120,25 @@ securityContext:
 - {name: tmp, mountPath: /tmp}
 {{- if .Values.tls.enabled }}
 - {name: tls, mountPath: /etc/platform/tls, readOnly: true}
+{{- if .Values.tls.caSecretName }}
+- {name: tls-ca, mountPath: /etc/platform/ca, readOnly: true}
+{{- end }}
 {{- end }}
 {{- end }}
 
-{{/* The volumes of platform.mounts. Takes root and configMap. */}}
+{{/* The volumes of platform.mounts. Takes root, configMap, and isOptional for a hook that may precede them. */}}
 {{- define "platform.volumes" -}}
+{{- $optional := ternary "" ", optional: true" (not .isOptional) -}}
 - name: config
-  configMap: {name: {{ .configMap }}}
+  configMap: {name: {{ .configMap }}{{ $optional }}}
 - name: tmp
   emptyDir: {}
 {{- if .root.Values.tls.enabled }}
 - name: tls
-  secret: {secretName: {{ quote .root.Values.tls.secretName }}, defaultMode: 288}
+  secret: {secretName: {{ quote .root.Values.tls.secretName }}, defaultMode: 288{{ $optional }}}
+{{- with .root.Values.tls.caSecretName }}
+- name: tls-ca
+  secret: {secretName: {{ quote . }}, defaultMode: 288{{ $optional }}}
+{{- end }}
 {{- end }}
 {{- end }}

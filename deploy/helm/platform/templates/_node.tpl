@@ -13,12 +13,38 @@
 {{- join "," $voters }}
 {{- end }}
 
+{{/* The ids of all brokers and controllers. */}}
+{{- define "platform.nodeIds" -}}
+{{- $ids := until (int .Values.brokers.replicas) }}
+{{- if .Values.controllers.dedicated }}
+  {{- $firstId := int (include "platform.firstControllerId" .) }}
+  {{- $ids = concat $ids (untilStep $firstId (int (add $firstId .Values.controllers.replicas)) 1) }}
+{{- end }}
+{{- join "," $ids }}
+{{- end }}
+
+{{/* The name of a node's pod. Takes root and id. */}}
+{{- define "platform.podOfNode" -}}
+{{- $index := sub .id (include "platform.firstControllerId" .root) -}}
+{{ .root.Release.Name }}-{{ if lt $index 0 }}broker-{{ .id }}{{ else }}controller-{{ $index }}{{ end }}
+{{- end }}
+
+{{/* The controllers' addresses during a recovery. They include the chosen node, which may be only a broker. */}}
+{{- define "platform.recoveryServers" -}}
+{{- $servers := regexReplaceAll "[0-9]+@" (include "platform.voters" .) "" | splitList "," }}
+{{- $chosen := include "platform.podOfNode" (dict "root" . "id" (int .Values.recovery.chosen)) }}
+{{- append $servers (printf "%s.%s:9093" $chosen (include "platform.podDomain" .)) | uniq | join "," }}
+{{- end }}
+
 {{/* The server.properties of one pod. Takes root, role and index. */}}
 {{- define "platform.nodeProperties" -}}
 {{- $root := .root }}
 {{- $values := .root.Values }}
 {{- $isBroker := eq .role "broker" }}
 {{- $isController := or (not $isBroker) (and (not $values.controllers.dedicated) (lt .index (int $values.controllers.replicas))) }}
+{{- $id := ternary .index (add (include "platform.firstControllerId" $root) .index) $isBroker }}
+{{- $isRecovering := has ($values.recovery).step (list "recover" "observe" "start") }}
+{{- $isController = or $isController (and $isRecovering (eq (int $id) (int $values.recovery.chosen))) }}
 {{- $host := printf "%s-%s-%d.%s" $root.Release.Name .role .index (include "platform.podDomain" $root) }}
 
 {{- $roles := list }}
@@ -44,7 +70,9 @@
 {{- $internal := ternary "SSL" "PLAINTEXT" $values.tls.enabled }}
 {{- $managed := dict
   "platform.cluster.id" (include "platform.clusterId" $root)
-  "node.id" (ternary .index (add (include "platform.firstControllerId" $root) .index) $isBroker)
+  "platform.quorum.initial.nodes" (include "platform.nodeIds" $root)
+  "platform.config.change.check.enable" (not $values.allowIncompatibleChanges | toString)
+  "node.id" $id
   "process.roles" (join "," $roles)
   "listeners" (join "," $listeners)
   "advertised.listeners" (join "," $advertised)
@@ -53,7 +81,7 @@
   "controller.listener.names" "CONTROLLER"
   "controller.quorum.voters" (include "platform.voters" $root)
   "log.dirs" "/var/lib/platform/data"
-  "platform.http.listener" "0.0.0.0:9404" }}
+  "platform.http.listener" ":9404" }}
 {{- if $values.tls.enabled }}
   {{- $managed = merge $managed (dict
     "ssl.keystore.location" (include "platform.keystore" $root)
@@ -68,11 +96,17 @@
 {{- end }}
 {{- include "platform.rejectManaged" (dict "path" "config" "config" $values.config "managed" $managed) }}
 {{- include "platform.rejectManaged" (dict "path" "config" "config" $values.config "managed" (dict "broker.id" "" "log.dir" "" "metadata.log.dir" "")) }}
+{{- if $isRecovering }}
+  {{- $_ := unset $managed "controller.quorum.voters" }}
+  {{- $_ := set $managed "controller.quorum.bootstrap.servers" (include "platform.recoveryServers" $root) }}
+{{- end }}
 
 {{- $replicas := int (include "platform.replicationFactor" $root) }}
 {{- $minIsr := max 1 (sub $replicas 1) }}
 {{- $topicReplicas := get $values.config "default.replication.factor" | default $replicas | int }}
+{{- /* A recovered quorum is dynamic, and its controllers then become voters by themselves. */}}
 {{- $defaults := dict
+  "controller.quorum.auto.join.enable" true
   "default.replication.factor" $replicas
   "min.insync.replicas" (max 1 (min $minIsr (sub $topicReplicas 1)))
   "offsets.topic.replication.factor" $replicas

@@ -20,7 +20,7 @@ sasl.username: {{ quote .Values.auth.adminUser }}
 {{- $values := .root.Values -}}
 bootstrap.servers: {{ include "platform.bootstrapHost" .root }}:9092
 command.config: /etc/platform/config/client.properties
-host: 0.0.0.0
+host: {{ if $values.ipv6 }}"::"{{ else }}0.0.0.0{{ end }}
 {{- if and (ne .name "dashboard") $values.tls.enabled }}
 ssl.keystore.location: {{ include "platform.keystore" .root }}
 ssl.truststore.location: {{ include "platform.truststore" .root }}

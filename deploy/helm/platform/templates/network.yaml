@@ -21,6 +21,8 @@ metadata:
   name: {{ .Release.Name }}-bootstrap
   labels: {{- include "platform.labels" . | nindent 4 }}
 spec:
+  # Without a quorum no broker is ready, but each one still serves the partitions that it leads.
+  publishNotReadyAddresses: true
   selector:
     {{- include "platform.selector" . | nindent 4 }}
     app.kubernetes.io/component: broker
@@ -55,23 +57,4 @@ spec:
       nodePort: {{ add $.Values.external.firstNodePort $id }}
       {{- end }}
 {{- end }}
-{{- end }}
-{{- if .Values.serviceMonitor.enabled }}
----
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-metadata:
-  name: {{ .Release.Name }}
-  labels:
-    {{- include "platform.labels" . | nindent 4 }}
-    {{- with .Values.serviceMonitor.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-spec:
-  selector:
-    matchLabels:
-      {{- include "platform.selector" . | nindent 6 }}
-      app.kubernetes.io/component: pods
-  endpoints:
-    - {port: metrics, interval: {{ quote .Values.serviceMonitor.interval }}}
 {{- end }}

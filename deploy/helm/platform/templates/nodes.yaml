@@ -40,15 +40,17 @@ metadata:
     platform/storage: {{ toJson $component.storage | quote }}
 spec:
   serviceName: {{ $.Release.Name }}-pods
-  replicas: {{ int $component.replicas }}
+  replicas: {{ if include "platform.isStopped" $ }}0{{ else }}{{ int $component.replicas }}{{ end }}
   # No node is ready before a majority of the controllers runs. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- $selector | nindent 6 }}
   template:
     metadata:
-      # Only the first pod's file counts, so that adding a broker restarts no other.
-      {{- $annotations := dict "checksum/config" (include "platform.nodeProperties" (dict "root" $ "role" $role "index" 0) | sha256sum) }}
+      # Only the first pod's file counts, without the checks at startup, so that adding a broker restarts no other.
+      {{- $properties := include "platform.nodeProperties" (dict "root" $ "role" $role "index" 0) }}
+      {{- $checks := `platform\.(quorum\.initial\.nodes|config\.change\.check\.enable)=.*` }}
+      {{- $annotations := dict "checksum/config" (regexReplaceAll $checks $properties "" | sha256sum) }}
       {{- include "platform.podMetadata" (dict "root" $ "role" $role "component" $component "annotations" $annotations) | nindent 6 }}
     spec:
       {{- include "platform.pod" (dict "root" $ "component" $component) | nindent 6 }}

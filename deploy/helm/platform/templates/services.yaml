@@ -4,6 +4,8 @@
   "dashboard" (dict "command" "dashboard" "ports" (dict "http" 8080) "probed" "http" "ready" "/health/ready")
   "connect" (dict "command" "connect" "ports" (dict "http" 8083) "probed" "http" "ready" "/health")
   "sql" (dict "command" "sql-server" "ports" (dict "http" 8088) "probed" "http" "ready" "/health") }}
+{{- /* The services would create their internal topics, which a restore of the cluster must not find. */}}
+{{- $isRestoring := and (.Values.restore).enabled (not .Values.restore.topics) }}
 {{- range $role, $service := $services }}
 {{- $component := get $.Values $role }}
 {{- if $component.enabled }}
@@ -22,7 +24,9 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
-  labels: {{- include "platform.labels" $ | nindent 4 }}
+  labels:
+    {{- include "platform.labels" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $role }}
 spec:
   selector: {{- $selector | nindent 4 }}
   ports:
@@ -37,7 +41,7 @@ metadata:
   labels: {{- include "platform.labels" $ | nindent 4 }}
 spec:
   serviceName: {{ $.Release.Name }}-pods
-  replicas: {{ $component.replicas | default 1 | int }}
+  replicas: {{ if $isRestoring }}0{{ else }}{{ $component.replicas | default 1 | int }}{{ end }}
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- $selector | nindent 6 }}

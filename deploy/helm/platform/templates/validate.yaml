@@ -45,8 +45,44 @@
   {{- fail "serviceMonitor.enabled requires the API monitoring.coreos.com/v1. Install the Prometheus Operator first" }}
 {{- end }}
 
-{{- /* Nodes with different voters could elect two leaders. */}}
-{{- with lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-broker" .Release.Name) }}
+{{- $policy := $values.networkPolicy | default dict }}
+{{- if and $policy.enabled $values.serviceMonitor.enabled (not $policy.monitoring) }}
+  {{- fail "The NetworkPolicy would block Prometheus. Select its pods in networkPolicy.monitoring" }}
+{{- end }}
+
+{{- $backup := $values.backup | default dict }}
+{{- if or $backup.enabled ($values.restore).enabled }}
+  {{- if not (or $backup.destination $backup.claimName) }}
+    {{- fail "A backup or restore needs a location. Set backup.destination to an s3:// URL, or set backup.claimName" }}
+  {{- end }}
+  {{- if and (hasPrefix "/" ($backup.destination | default "")) (not $backup.claimName) (not $backup.volumeMounts) }}
+    {{- fail "backup.destination is a directory, but the pod has no volume for it. Set backup.claimName" }}
+  {{- end }}
+{{- end }}
+
+{{- $recovery := $values.recovery | default dict }}
+{{- if $recovery.step }}
+  {{- $survivors := list }}
+  {{- range $recovery.survivors }}
+    {{- $survivors = append $survivors (int .) }}
+    {{- if not (has (int . | toString) (include "platform.nodeIds" $ | splitList ",")) }}
+      {{- fail (printf "recovery.survivors lists %d, but the node ids are %s" (int .) (include "platform.nodeIds" $)) }}
+    {{- end }}
+  {{- end }}
+  {{- if not $survivors }}
+    {{- fail "recovery.step requires recovery.survivors, the ids of the nodes that still have their volumes" }}
+  {{- end }}
+  {{- if and (ne $recovery.step "inspect") (not (has (int (dig "chosen" -1 $recovery)) $survivors)) }}
+    {{- fail "This recovery.step requires recovery.chosen, the survivor with the latest metadata log" }}
+  {{- end }}
+{{- end }}
+
+{{- /*
+The nodes enforce the next rules themselves (ADR 40), because `lookup` is empty under `helm template`.
+`helm upgrade` can report a violation earlier, before it restarts the services or deletes the controllers.
+*/}}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-broker" .Release.Name) }}
+{{- with and (not $values.allowIncompatibleChanges) $installed }}
   {{- if ne (dig "data" "voters" "" .) (include "platform.voters" $) }}
     {{- fail "controllers.replicas, controllers.dedicated and clusterDomain cannot change after the installation. Restore their values" }}
   {{- end }}
