@@ -16,7 +16,7 @@ public sealed class Kubelet : IAsyncDisposable
 
     private readonly ControlPlane _cluster;
     private readonly ConcurrentDictionary<string, Pod> _pods = [];
-    private readonly Dictionary<string, (bool IsReady, bool HasSucceeded)> _reported = [];
+    private readonly Dictionary<string, (bool IsReady, string Phase)> _reported = [];
     private string _nodePortRules = "";
     private readonly PeriodicTimer _timer = new(SyncInterval);
     private readonly Task _loop;
@@ -50,6 +50,15 @@ public sealed class Kubelet : IAsyncDisposable
                 Assert.Fail($"the rollout did not finish:\n{Logs}");
             await poll.WaitForNextTickAsync();
         }
+    }
+
+    /// <summary>Runs a script that waits for pods. A failure includes their logs.</summary>
+    public async Task<string> ShellAsync(string script)
+    {
+        var shell = _cluster.Host.ShellAsync(script, limit: WaitTimeout);
+        await await Task.WhenAny(_loop, Task.WhenAny(shell));
+        Assert.True(shell.IsCompletedSuccessfully, $"{shell.Exception?.InnerException?.Message}\n{Logs}");
+        return await shell;
     }
 
     /// <inheritdoc/>
@@ -92,6 +101,9 @@ public sealed class Kubelet : IAsyncDisposable
     {
         var metadata = spec["metadata"]!;
         var (uid, path) = ($"{metadata["uid"]}", ControlPlane.PathOf($"pods/{metadata["name"]}"));
+        // The API server deletes a finished pod without the kubelet.
+        if ($"{spec["status"]!["phase"]}" is "Succeeded" or "Failed")
+            return;
         if (spec["spec"]!["nodeName"] is null)
         {
             var index = int.Parse((string?)metadata["labels"]!["apps.kubernetes.io/pod-index"] ?? "0");
@@ -103,6 +115,7 @@ public sealed class Kubelet : IAsyncDisposable
         {
             pod = _pods[uid] = await Pod.CreateAsync(_cluster, spec);
             Started.Enqueue(pod.Name);
+            await WriteFileAsync($"{pod.Name}.pid", $"{pod.Container.ProcessId}");
         }
         // As in Kubernetes, a new pod starts before DNS has its name.
         if (metadata["deletionTimestamp"] is null)
@@ -111,23 +124,29 @@ public sealed class Kubelet : IAsyncDisposable
         }
         else if (await pod.TerminateAsync())
         {
-            Assert.True(pod.HasSucceeded, $"{pod.Name} did not shut down cleanly:\n{pod.Log}");
+            Assert.True(pod.IsJob || pod.HasSucceeded, $"{pod.Name} did not shut down cleanly:\n{pod.Log}");
+            if (pod.IsJob)
+                await ReportAsync(uid, path, pod, pod.HasSucceeded ? "Succeeded" : "Failed");
             _pods.TryRemove(uid, out _);
             await _cluster.Network.RemoveAsync(pod.Container);
             await _cluster.RequestAsync("DELETE", $"{path}?gracePeriodSeconds=0");
             return;
         }
-        await ReportAsync(uid, path, pod);
+        await ReportAsync(uid, path, pod, pod.Phase);
     }
 
-    private async Task ReportAsync(string uid, string path, Pod pod)
+    private Task WriteFileAsync(string name, string text) =>
+        File.WriteAllTextAsync(Path.Combine(_cluster.KubeletFiles, name), text);
+
+    private async Task ReportAsync(string uid, string path, Pod pod, string phase)
     {
-        var state = (pod.IsReady, HasSucceeded: pod.IsJob && pod.HasSucceeded);
+        var state = (pod.IsReady, phase);
         if (_reported.TryGetValue(uid, out var reported) && reported == state)
             return;
         _reported[uid] = state;
+        await WriteFileAsync($"{pod.Name}.log", $"{pod.Log}\n");
         var ready = new { type = "Ready", status = state.IsReady ? "True" : "False", lastTransitionTime = $"{DateTime.UtcNow:s}Z" };
-        var status = new { phase = state.HasSucceeded ? "Succeeded" : "Running", conditions = new[] { ready } };
+        var status = new { phase, conditions = new[] { ready } };
         await _cluster.RequestAsync("PATCH", $"{path}/status", new { status });
     }
 

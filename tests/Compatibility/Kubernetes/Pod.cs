@@ -34,7 +34,20 @@ public sealed partial class Pod
     public bool IsReady { get; private set; }
 
     /// <summary>True if the pod's processes run to completion.</summary>
-    public bool IsJob => $"{Spec["restartPolicy"]}" == "OnFailure";
+    public bool IsJob => $"{Spec["restartPolicy"]}" != "Always";
+
+    /// <summary>The phase of a pod whose processes have started.</summary>
+    public string Phase
+    {
+        get
+        {
+            if (!IsJob || _processes.Exists(process => process.ExitCode is null))
+                return "Running";
+            if (HasSucceeded)
+                return "Succeeded";
+            return RestartsOnFailure ? "Running" : "Failed";
+        }
+    }
 
     /// <summary>How often a process was restarted.</summary>
     public int Restarts { get; private set; }
@@ -47,6 +60,8 @@ public sealed partial class Pod
 
     /// <summary>The name under which a headless Service publishes the pod.</summary>
     public string HostName => $"{Name}.{Spec["subdomain"]}.default.svc.cluster.local";
+
+    private bool RestartsOnFailure => $"{Spec["restartPolicy"]}" != "Never";
 
     private JsonNode Spec => _pod["spec"]!;
 
@@ -78,7 +93,7 @@ public sealed partial class Pod
             _processes.AddRange(_commands.Select(Container.Start));
         for (var index = 0; index < _processes.Count; index++)
         {
-            if (_processes[index].ExitCode is not { } code || (code == 0 && IsJob))
+            if (_processes[index].ExitCode is not { } code || (code == 0 && IsJob) || !RestartsOnFailure)
                 continue;
             _earlierLogs.AppendLine(_processes[index].Log);
             _processes[index] = Container.Start(_commands[index]);
@@ -137,7 +152,10 @@ public sealed partial class Pod
     // A claim outlives its pod. All other volumes are new for each pod.
     private async Task<string> CreateVolumeAsync(JsonNode volume)
     {
-        var name = (string?)volume["persistentVolumeClaim"]?["claimName"] ?? $"{_pod["metadata"]!["uid"]}-{volume["name"]}";
+        var owner = _pod;
+        if (volume["persistentVolumeClaim"]?["claimName"] is { } claim)
+            owner = await _cluster.RequestAsync("GET", ControlPlane.PathOf($"persistentvolumeclaims/{claim}"));
+        var name = $"{owner["metadata"]!["uid"]}-{volume["name"]}";
         var directory = _cluster.Network.VolumePath(name);
         var script = $"chgrp -R {Spec["securityContext"]!["fsGroup"]} {directory} && chmod 2775 {directory}";
         if ((volume["configMap"] ?? volume["secret"]) is { } source)
@@ -168,13 +186,13 @@ public sealed partial class Pod
             variables[$"{variable["name"]}"] = variable["valueFrom"] is { } source ? await ValueAsync(source) : Expand(variable["value"]);
 
         // Without a command, the image's entry point runs.
-        Assert.Null(container["command"]);
+        var entryPoint = container["command"] is { } command ? Items(command).Select(Expand) : ["platform"];
         var user = Spec["securityContext"]!;
         return
         [
             "setpriv", $"--reuid={user["runAsUser"]}", $"--regid={user["runAsGroup"]}", $"--groups={user["fsGroup"]}", "--no-new-privs",
             "env", "-i", "-C", "/", .. variables.Select(variable => $"{variable.Key}={variable.Value}"),
-            "platform", .. Items(container["args"]).Select(Expand),
+            .. entryPoint, .. Items(container["args"]).Select(Expand),
         ];
     }
 

@@ -4,10 +4,17 @@ namespace Platform.Compatibility.Kubernetes;
 
 /// <summary>The chart's pods as processes. Kubernetes' StatefulSet controller performs the updates.</summary>
 [Trait("Suite", "Long"), Requires(Need.Python)]
-public sealed class RolloutTests : IAsyncLifetime
+public sealed partial class RolloutTests : IAsyncLifetime
 {
     private const string Domain = "default.svc.cluster.local";
     private const string Bootstrap = $"kafka-bootstrap.{Domain}:9092";
+
+    private const string CreateCertificates = $"""
+        key='-newkey rsa:2048 -nodes'
+        openssl req -x509 $key -subj /CN=ca -keyout ca.key -out ca.crt
+        openssl req -x509 $key -subj /CN=platform -keyout tls.key -out tls.crt -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE \
+          -addext 'subjectAltName=DNS:*.kafka-pods.{Domain},DNS:*.{Domain},DNS:localhost,DNS:node.example'
+        """;
 
     private readonly ControlPlane _cluster = new();
     private Kubelet _kubelet = null!;
@@ -94,10 +101,7 @@ public sealed class RolloutTests : IAsyncLifetime
         var manual = Manual.Read("kubernetes.md");
         await _cluster.Host.WriteFileAsync("secure.yaml", Regex.Match(manual, "# secure.yaml\n[^`]*").Value);
         await ShellAsync($"""
-            key='-newkey rsa:2048 -nodes'
-            openssl req -x509 $key -subj /CN=ca -keyout ca.key -out ca.crt
-            openssl req -x509 $key -subj /CN=platform -keyout tls.key -out tls.crt -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE \
-              -addext 'subjectAltName=DNS:*.kafka-pods.{Domain},DNS:*.{Domain},DNS:localhost,DNS:node.example'
+            {CreateCertificates}
             cat tls.key tls.crt >tls-combined.pem
             printf %s 'a "quoted" \pass:word' >admin.password
             printf wonderland >alice.password
