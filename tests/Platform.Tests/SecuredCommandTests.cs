@@ -40,6 +40,7 @@ public sealed class SecuredCommandTests : IAsyncLifetime
         ("tokens create --hours 1", 0), ("tokens list", 0), ("tokens renew none", 2), ("tokens delete none", 2),
         ("users set alice --password-file {folder}/password", 0), ("users list", 0), ("users delete alice", 0),
         ("brokers list", 0), ("brokers can-stop 7", 1), ("brokers drain 7 --no-moves", 0), ("brokers undrain 7", 0), ("brokers unregister 9", 1),
+        ("brokers can-remove 7", 1), ("brokers can-remove 8 --and-above", 0),
         ("log-dirs describe", 0), ("log-dirs move orders-0 --broker 7 --to {folder}/second", 0),
         ("rebalance plan", 0), ("rebalance run", 0), ("rebalance status", 0), ("rebalance stop", 0),
         ("backup create {folder}/backup", 0), ("backup restore {folder}/backup --topic orders --rename orders=restored", 0),
