@@ -50,10 +50,11 @@ internal static class SequencedBatch
     }
 
     /// <summary>Sends an encoded batch with acks=all, and retries for <c>default.api.timeout.ms</c>. Before each
-    /// retry, <paramref name="findStored"/> can report that the log already has the batch.</summary>
+    /// retry, <paramref name="findStored"/> can report that the log already has the batch, or throw.</summary>
     /// <exception cref="KafkaException">The batch was rejected, or its outcome is unknown.</exception>
     public static async Task<StoredBatch> SendAsync(
-        KafkaCluster cluster, TopicPartition partition, byte[] batch, Func<Task<StoredBatch?>>? findStored = null)
+        KafkaCluster cluster, TopicPartition partition, byte[] batch, SendHistory history,
+        Func<Task<StoredBatch?>> findStored)
     {
         var request = new ProduceRequest
         {
@@ -69,17 +70,17 @@ internal static class SequencedBatch
             ],
         };
         var settings = new RequestSettings(MaxVersion: LastVersionWithNames, SizeHint: batch.Length + RequestOverheadBytes);
-        var wasSent = false;
         var (error, result) = await new LeaderRequests<ProduceResponse.PartitionProduceResponse?>(cluster).RunOneAsync(
             partition,
             async (leader, cancellation) =>
             {
                 var connection = await cluster.ConnectAsync(leader, ConnectionUse.Produce, cancellation);
-                if (wasSent && findStored is not null && await findStored() is var (offset, appendTimeMs))
+                if (history.WasSent && await findStored() is var (offset, appendTimeMs))
                     return (ErrorCode.None, new() { BaseOffset = offset, LogAppendTimeMs = appendTimeMs });
-                wasSent = true;
+                history.OnSend();
                 var response = await connection.SendAsync(request, settings, cancellation);
                 var own = response.Responses[0].PartitionResponses[0];
+                history.OnResponse(own.ErrorCode);
                 return (own.ErrorCode, own);
             },
             CancellationToken.None);

@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Idempotency;
+using Platform.Client;
 using Platform.Client.Producing;
 using Platform.Protocol;
 
@@ -60,6 +62,85 @@ public sealed class BackdatedRecordTests(BackdatedRecordTests.Fixture cluster)
         Assert.Equal(0, await CountAsync("deleted"));
     }
 
+    [Fact]
+    public async Task A_retry_does_not_write_a_record_that_the_first_request_can_still_write()
+    {
+        await cluster.CreateTopicAsync("overlap", 1);
+        var request = await NewRequestAsync("overlap");
+        var batch = await NewBatchAsync();
+        await request.TryClaimAsync(new ProducePlan(TimestampMs, [batch], BatchOfRecord: [0], Rejected: []));
+
+        var retry = await PostWithKeyAsync("overlap");
+
+        Assert.Equal((409, 0), (retry.Status, await CountAsync("overlap")));
+        Assert.Contains("can still write them", retry.Body.Text());
+    }
+
+    [Fact]
+    public async Task Concurrent_requests_with_one_key_store_the_record_once()
+    {
+        await cluster.CreateTopicAsync("concurrent", 1);
+
+        var responses = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => PostWithKeyAsync("concurrent")));
+
+        Assert.All(responses, response => Assert.Equal(200, response.Status));
+        Assert.Equal(1, await CountAsync("concurrent"));
+    }
+
+    [Theory]
+    [InlineData("unanswered", null)]
+    [InlineData("unreplicated", ErrorCode.RequestTimedOut)]
+    public async Task A_request_does_not_resend_a_batch_that_is_in_flight(string topic, ErrorCode? response)
+    {
+        await cluster.CreateTopicAsync(topic, 1);
+
+        var error = await Assert.ThrowsAsync<KafkaException>(() => SearchAfterSendAsync(topic, response));
+
+        Assert.True(error.IsRetriable);
+    }
+
+    [Fact]
+    public async Task A_request_resends_a_rejected_batch_only_if_the_log_shows_that_it_is_absent()
+    {
+        await cluster.CreateTopicAsync("resent", 1);
+        await cluster.PostAsync(RecordsOf("resent"), Record);
+        Assert.Null(await SearchAfterSendAsync("resent", ErrorCode.NotLeaderOrFollower));
+        await cluster.PostAsync(
+            $"{cluster.Cluster}/topics/resent/records:delete", """{"data":[{"partition_id":0,"offset":1}]}""");
+
+        var error = await Assert.ThrowsAsync<ProblemException>(
+            () => SearchAfterSendAsync("resent", ErrorCode.NotLeaderOrFollower));
+
+        Assert.Contains("records were deleted", error.Message);
+    }
+
+    private async Task<StoredBatch?> SearchAfterSendAsync(string topic, ErrorCode? response)
+    {
+        var gateway = cluster.Services.GetRequiredService<ClusterGateway>();
+        var history = new SendHistory(gateway.Admin.Cluster, new TopicPartition(topic, 0));
+        history.OnSend();
+        if (response is { } error)
+            history.OnResponse(error);
+        var log = cluster.Services.GetRequiredService<IdempotencyLog>();
+        var batches = new BackdatedBatches(gateway, log, await NewRequestAsync(topic), topic);
+        return await batches.TryFindAsync(await NewBatchAsync(), history);
+    }
+
+    private async Task<PlannedBatch> NewBatchAsync()
+    {
+        var gateway = cluster.Services.GetRequiredService<ClusterGateway>();
+        var slot = await SequencedBatch.NewSlotAsync(gateway.Admin.Cluster);
+        return new PlannedBatch(Partition: 0, slot) { Backdated = new Backdating(TimestampMs, MinOffset: 0) };
+    }
+
+    private async Task<KeyedRequest> NewRequestAsync(string topic)
+    {
+        var log = cluster.Services.GetRequiredService<IdempotencyLog>();
+        await log.OpenAsync();
+        var context = new DefaultHttpContext { Request = { Path = RecordsOf(topic) } };
+        return KeyedRequest.Create(log, context, "key", Encoding.UTF8.GetBytes(Record));
+    }
+
     private static string RecordsOf(string topic) => $"/v3/topics/{topic}/records";
 
     private async Task<int> CountAsync(string topic) =>
@@ -75,10 +156,7 @@ public sealed class BackdatedRecordTests(BackdatedRecordTests.Fixture cluster)
     // Stores the record but no response, and waits until the leader has dropped the producer's state.
     private async Task WriteAndCrashAsync(string topic)
     {
-        var log = cluster.Services.GetRequiredService<IdempotencyLog>();
-        await log.OpenAsync();
-        var context = new DefaultHttpContext { Request = { Path = RecordsOf(topic) } };
-        var request = KeyedRequest.Create(log, context, "key", Encoding.UTF8.GetBytes(Record));
+        var request = await NewRequestAsync(topic);
         var producer = cluster.Services.GetRequiredService<RecordProducer>();
         var metadata = await producer.TopicAsync(topic, 0, default);
         var sender = new KeyedSender(request, metadata, producer.Options, cluster.Services);

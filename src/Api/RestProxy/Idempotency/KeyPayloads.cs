@@ -11,7 +11,15 @@ internal sealed record StoredResponse(int Status, string? ContentType, byte[]? B
 /// <param name="Batches">Those of one partition are written in this order.</param>
 /// <param name="BatchOfRecord">For each valid record, its index in <paramref name="Batches"/>.</param>
 /// <param name="Rejected">The indexes of the request's other records.</param>
-internal sealed record ProducePlan(long TimestampMs, PlannedBatch[] Batches, int[] BatchOfRecord, int[] Rejected);
+internal sealed record ProducePlan(long TimestampMs, PlannedBatch[] Batches, int[] BatchOfRecord, int[] Rejected)
+{
+    /// <summary>
+    /// True if the request that could send backdated batches has failed, and none of its sends is in flight. The next
+    /// request to claim the key may then send them.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsIdle { get; init; }
+}
 
 internal sealed record PlannedBatch(int Partition, SequenceSlot Slot)
 {

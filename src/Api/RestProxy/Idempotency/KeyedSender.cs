@@ -26,7 +26,11 @@ internal sealed class KeyedSender(
     private readonly List<int> _rejected = [];
     private readonly HashSet<SequenceSlot> _ownSlots = [];
 
-    private BackdatedBatches Backdated => new(_gateway, services.GetRequiredService<IdempotencyLog>(), topic.Name);
+    /// <summary>True if no other request may send a batch that its leader could fail to deduplicate.</summary>
+    private bool _isOnlySender;
+
+    private BackdatedBatches Backdated =>
+        new(_gateway, services.GetRequiredService<IdempotencyLog>(), request, topic.Name);
 
     /// <summary>The sender for a request: the caller's shared producer, unless the request has a key.</summary>
     public static IRecordSender For(HttpContext context, RecordProducer producer, TopicMetadata topic) =>
@@ -50,12 +54,14 @@ internal sealed class KeyedSender(
         var plan = await request.JoinClaimAsync<ProducePlan>();
         if (plan is null && _records.Count == 0)
             return;
-        plan ??= await ClaimAsync(await NewPlanAsync());
-        var outcomes = await WriteAsync(plan, isRetry: !request.OwnsClaim);
+        var isNew = plan is null;
+        if (plan is null or { IsIdle: true })
+            plan = await ClaimToSendAsync(plan is null ? await NewPlanAsync() : plan with { IsIdle = false });
+        var outcomes = await WriteAsync(plan, isRetry: !isNew || !request.OwnsClaim);
         if (outcomes.Any(outcome => outcome.Error?.Code == ErrorCode.UnknownTopicOrPartition)
             && await IsForDeletedTopicAsync(plan))
         {
-            plan = await ClaimAsync(await NewPlanAsync());
+            plan = await ClaimToSendAsync(await NewPlanAsync());
             outcomes = await WriteAsync(plan, isRetry: !request.OwnsClaim);
         }
         if (outcomes.Any(outcome => outcome.IsOutOfSequence))
@@ -67,6 +73,8 @@ internal sealed class KeyedSender(
         }
         if (outcomes.All(outcome => outcome.Error is null))
             request.OnResponseStored = () => ReturnSlots(plan);
+        else
+            await MarkIdleAsync(plan, outcomes);
         Report(plan, outcomes);
     }
 
@@ -78,8 +86,26 @@ internal sealed class KeyedSender(
     {
         if (await request.TryClaimAsync(own))
             return own;
+        _isOnlySender = false;
         return await request.JoinClaimAsync<ProducePlan>() ?? throw new ProblemException(
             50301, $"The {IdempotencyMiddleware.Header} was lost before any record was sent. Retry the request.");
+    }
+
+    private async Task<ProducePlan> ClaimToSendAsync(ProducePlan own)
+    {
+        _isOnlySender = true;
+        return await ClaimAsync(own);
+    }
+
+    // Lets a retry send the backdated batches that this request has not stored.
+    private async Task MarkIdleAsync(ProducePlan plan, Outcome[] outcomes)
+    {
+        if (!_isOnlySender || plan.Batches.All(batch => batch.Backdated is null))
+            return;
+        if (outcomes.Any(outcome => outcome.IsInFlight))
+            return;
+        // If the claim fails, a retry gets 409, and this request still reports its own outcomes.
+        await Background.WhenEnded(request.TryClaimAsync(plan with { IsIdle = true }));
     }
 
     // True if the topic was created again without the plan's partitions, so that it cannot have any of the records.
@@ -125,7 +151,7 @@ internal sealed class KeyedSender(
             if (outcomes[index].IsOutOfSequence)
                 batches[index] = batches[index] with { Slot = (await NewBatchAsync(batches[index].Partition)).Slot };
         }
-        return plan with { Batches = batches };
+        return plan with { Batches = batches, IsIdle = false };
     }
 
     private async Task<Outcome[]> WriteAsync(ProducePlan plan, bool isRetry)
@@ -136,7 +162,7 @@ internal sealed class KeyedSender(
             throw new ProblemException(40901, $"Other records were valid in the first request with this {IdempotencyMiddleware.Header}, "
                 + "because a schema or the topic has changed. Check which records were written, and send the others with a new key.");
         }
-        var alreadyStored = isRetry ? await Backdated.FindStoredAsync(plan, request) : null;
+        var alreadyStored = isRetry ? await Backdated.FindStoredAsync(plan, _isOnlySender) : null;
         var records = _records.Index().ToLookup(record => plan.BatchOfRecord[record.Index], record => record.Item);
         var outcomes = new Outcome[plan.Batches.Length];
         await Task.WhenAll(plan.Batches.Index().GroupBy(batch => batch.Item.Partition).Select(async partition =>
@@ -162,17 +188,18 @@ internal sealed class KeyedSender(
 
     private async Task<Outcome> WriteAsync(PlannedBatch batch, IEnumerable<ProducerRecord> records, long timestampMs)
     {
+        var partition = new TopicPartition(topic.Name, batch.Partition);
+        var history = new SendHistory(_gateway.Admin.Cluster, partition);
         try
         {
             var bytes = SequencedBatch.Encode(records, batch.Slot, timestampMs, options);
-            var partition = new TopicPartition(topic.Name, batch.Partition);
             var stored = await SequencedBatch.SendAsync(
-                _gateway.Admin.Cluster, partition, bytes, findStored: () => Backdated.TryFindAsync(batch));
+                _gateway.Admin.Cluster, partition, bytes, history, () => Backdated.TryFindAsync(batch, history));
             return new Outcome(stored, Error: null);
         }
         catch (KafkaException error)
         {
-            return new Outcome(default, error);
+            return new Outcome(default, error) { IsInFlight = history.IsInFlight };
         }
     }
 
@@ -205,6 +232,8 @@ internal sealed class KeyedSender(
 
     private readonly record struct Outcome(StoredBatch Stored, KafkaException? Error, bool WasSent = true)
     {
+        public bool IsInFlight { get; init; }
+
         public bool IsOutOfSequence =>
             WasSent && Error?.Code is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId;
     }
