@@ -5,13 +5,13 @@ namespace Platform.Backup.Creating;
 /// <summary>Reads one cut of a cluster: everything except its records.</summary>
 internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, IBackupProgress progress)
 {
-    private const int CommitReadings = 3;
-
     // These describe the remote segments, the live consumers, and the producer and topic ids of one cluster, so they would be wrong in another one.
     private static readonly string[] ClusterBoundTopics =
         ["__remote_log_metadata", "_rest_consumer_instances", "_rest_idempotency_keys", OffsetHistoryTopic.Name];
     private static readonly TimeSpan CommitWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CommitPollInterval = TimeSpan.FromMilliseconds(20);
+
+    private Dictionary<string, int> _listedPartitions = [];
 
     /// <summary>The parts of the cut that could not be read.</summary>
     public List<string> Missing { get; } = [];
@@ -22,6 +22,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
     public async Task<List<SourceTopic>> ReadTopicsAsync(CancellationToken cancellation)
     {
         var all = (await admin.ListTopicsAsync(includeInternal: false, cancellation)).Where(topic => !ClusterBoundTopics.Contains(topic.Name)).ToList();
+        _listedPartitions = all.ToDictionary(topic => topic.Name, topic => topic.Partitions.Count);
         if (options.Scope.FindUnmatched(all.Select(topic => topic.Name)) is { } pattern)
             throw new BackupException($"no topic matches '{pattern}'; 'platform topics list' shows the existing topics");
         // Only a warning: a scheduled backup must not start to fail when an excluded topic is deleted.
@@ -61,15 +62,28 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         int number, string clusterId, List<SourceTopic> topics, CancellationToken cancellation)
     {
         // In this order, no group is before the records that it has purged, or beyond the end of the backup.
-        var starts = await ReadOffsetsAsync(topics, OffsetSpec.Earliest, cancellation);
+        var starts = await ReadOffsetsAsync(topics, _ => true, OffsetSpec.Earliest, cancellation);
         var manifest = await ReadManifestAsync(number, clusterId, topics, cancellation);
         await AwaitCommitsAsync(cancellation);
-        // A transaction with a marker below the commit offsets has written all its records before the ends are read.
-        var commits = await ReadCommitOffsetsAsync(topics, cancellation);
-        var ends = await ReadOffsetsAsync(topics, OffsetSpec.Latest, cancellation);
-        var ranges = topics.SelectMany(topic => topic.Partitions)
-            .ToDictionary(one => one, one => new PartitionRange(starts[one], commits[one], ends[one]));
+        var reader = new CutReader(
+            selects => ReadOffsetsAsync(topics, selects, OffsetSpec.Latest, cancellation),
+            () => AwaitCommitsAsync(cancellation), Missing);
+        var ranges = await reader.ReadAsync(topics, starts, options.SchemasTopic);
         return (manifest, ranges);
+    }
+
+    /// <summary>
+    /// The topics that were created, or got more partitions, since <see cref="ReadTopicsAsync"/>. The progress in the
+    /// cut can cover their records.
+    /// </summary>
+    public async Task<List<string>> FindAddedAsync(List<SourceTopic> topics, CancellationToken cancellation)
+    {
+        if (!topics.Exists(topic => topic.HasProgress))
+            return [];
+        var current = await admin.ListTopicsAsync(includeInternal: false, cancellation);
+        var added = current.Where(topic => topic.Partitions.Count > _listedPartitions.GetValueOrDefault(topic.Name))
+            .Select(topic => topic.Name).Except(ClusterBoundTopics);
+        return [.. added.Where(name => options.Scope.IncludesTopic(name, options.SchemasTopic))];
     }
 
     private async Task<Manifest> ReadManifestAsync(
@@ -92,24 +106,11 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         };
     }
 
-    // A reading that waits for a new leader could include a transaction, but not the one that wrote its input.
-    private async Task<Dictionary<TopicPartition, long>> ReadCommitOffsetsAsync(
-        List<SourceTopic> topics, CancellationToken cancellation)
+    private async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(
+        List<SourceTopic> topics, Func<SourceTopic, bool> selects, OffsetSpec spec, CancellationToken cancellation)
     {
-        var time = admin.Cluster.Options.TimeProvider;
-        var readings = new List<(Dictionary<TopicPartition, long> Offsets, TimeSpan Duration)>();
-        while (readings.Count < CommitReadings)
-        {
-            var started = time.GetTimestamp();
-            var offsets = await ReadOffsetsAsync(topics, OffsetSpec.Latest, cancellation);
-            readings.Add((offsets, time.GetElapsedTime(started)));
-        }
-        return readings.MinBy(reading => reading.Duration).Offsets;
-    }
-
-    private async Task<Dictionary<TopicPartition, long>> ReadOffsetsAsync(List<SourceTopic> topics, OffsetSpec spec, CancellationToken cancellation)
-    {
-        var results = await admin.ListOffsetsAsync(topics.SelectMany(topic => topic.Partitions), spec, cancellation);
+        var partitions = topics.Where(selects).SelectMany(topic => topic.Partitions);
+        var results = await admin.ListOffsetsAsync(partitions, spec, cancellation);
         foreach (var (partition, result) in results)
         {
             if (result.Error != ErrorCode.UnknownTopicOrPartition && result.Error.IsRetriable())
@@ -125,6 +126,9 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
     // A transaction's group offsets can become visible before its other markers are written. Its records must not be missing from the backup.
     private async Task AwaitCommitsAsync(CancellationToken cancellation)
     {
+        // The backup is already incomplete, so another timeout would gain nothing.
+        if (Missing.Count > 0)
+            return;
         var time = admin.Cluster.Options.TimeProvider;
         var started = time.GetTimestamp();
         var committing = await CommittingAsync(cancellation);

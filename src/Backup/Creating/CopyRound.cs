@@ -13,7 +13,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
     private readonly List<PartitionCopy> _copies = [];
     private readonly ConcurrentDictionary<string, bool> _deletedTopics = new();
 
-    /// <summary>Whether the brokers removed a part of the cut too early. A later cut does not need that part.</summary>
+    /// <summary>Whether the copy lacks a part of the cut, which a later cut has or does not need.</summary>
     public bool NeedsLaterCut { get; private set; }
 
     private IEnumerable<PartitionCopy> RemainingCopies =>
@@ -24,6 +24,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
         var snapshot = new ClusterSnapshot(context.Admin, options, context.Progress);
         var topics = await snapshot.ReadTopicsAsync(cancellation);
         var (manifest, ranges) = await snapshot.ReadCutAsync(context.Number, clusterId, topics, cancellation);
+        var added = await snapshot.FindAddedAsync(topics, cancellation);
         foreach (var topic in topics)
         {
             _copies.AddRange(topic.Partitions.Select(one =>
@@ -34,6 +35,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
         manifest = WithTopics(manifest);
 
         var lost = RemainingCopies.Select(copy => copy.Loss).OfType<string>().Distinct().ToList();
+        lost.AddRange(added.Select(name => $"partitions of topic {name} that were created during the run"));
         var omitted = snapshot.Selected.ExceptBy(manifest.Topics.Select(topic => topic.Name), topic => topic.Name);
         foreach (var (name, id) in omitted)
         {

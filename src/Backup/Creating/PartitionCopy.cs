@@ -17,6 +17,7 @@ internal sealed class PartitionCopy
     private readonly CopyContext _context;
     private readonly TopicPartition _partition;
     private readonly BatchFetcher _fetcher;
+    private readonly PartitionRange _range;
     private long _endOffset;
 
     /// <summary>Whether the current pass has met offsets that compaction has removed.</summary>
@@ -32,6 +33,7 @@ internal sealed class PartitionCopy
         _context = context;
         _partition = partition;
         _fetcher = new BatchFetcher(new PartitionLeader(context.Admin, partition, topic.Id), topic.IsTiered);
+        _range = range;
         _endOffset = range.EndOffset;
         Topic = topic;
         if (previous?.EndOffset > range.EndOffset)
@@ -50,7 +52,7 @@ internal sealed class PartitionCopy
     public TopicPartition Partition => _partition;
 
     /// <summary>The part of the log that is durable in the store. Any thread can read it.</summary>
-    public PartitionEntry Entry => _entry;
+    public PartitionEntry Entry => _entry with { ProgressOffset = _range.ProgressOffset };
 
     public long RemainingOffsets => Math.Max(0, _endOffset - _entry.EndOffset);
 
@@ -77,7 +79,7 @@ internal sealed class PartitionCopy
         }
         _entry = _entry with { CopiedAtMs = _context.StartedMs };
         // Only a record that was committed after the cut can have replaced one that the cut needs.
-        if (_hasGaps && await OffsetAsync(OffsetSpec.Latest, cancellation) > _entry.CommitOffset)
+        if (_hasGaps && await OffsetAsync(OffsetSpec.Latest, cancellation) > _range.SettledOffset)
             Loss = $"keys of topic {Topic.Name} that were compacted during the run (raise its min.compaction.lag.ms)";
     }
 

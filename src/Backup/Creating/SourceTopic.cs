@@ -10,6 +10,16 @@ internal sealed record SourceTopic(string Name, Uuid Id, int PartitionCount, int
         ? long.Parse(Configs.ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture)
         : null;
 
+    /// <summary>Whether the records are input offsets of Platform.Streams or SQL, which refer to other topics.</summary>
+    public bool HasTaskPositions => Name.EndsWith("-task-positions-changelog", StringComparison.Ordinal);
+
+    /// <summary>
+    /// Whether the records tell an application where to continue. The name of Connect's offsets topic is configurable.
+    /// If another topic matches, its restore only ends at a slightly earlier moment.
+    /// </summary>
+    public bool HasProgress => HasTaskPositions
+        || (DeleteRetentionMs is not null && Name.Contains("offset", StringComparison.OrdinalIgnoreCase));
+
     public IEnumerable<TopicPartition> Partitions => Enumerable.Range(0, PartitionCount).Select(index => new TopicPartition(Name, index));
 
     /// <summary>The configs that are set for the topic itself, without secrets.</summary>
@@ -19,4 +29,10 @@ internal sealed record SourceTopic(string Name, Uuid Id, int PartitionCount, int
 }
 
 /// <summary>The offsets of a partition when the backup started, as <see cref="Format.PartitionEntry"/> describes them.</summary>
-internal sealed record PartitionRange(long StartOffset, long CommitOffset, long EndOffset);
+internal sealed record PartitionRange(long StartOffset, long CommitOffset, long EndOffset)
+{
+    public long? ProgressOffset { get; init; }
+
+    /// <summary>In a compacted topic, the cut includes every transaction that has its marker below this offset.</summary>
+    public required long SettledOffset { get; init; }
+}

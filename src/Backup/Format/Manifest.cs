@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Platform.Backup.Format;
 
 // These records are the stored format that docs/operations/backup.md describes. Renaming or removing a property breaks existing backups.
@@ -44,7 +46,15 @@ internal sealed record TopicEntry(
 /// <param name="LeaderEpoch">The leader epoch of that batch, or -1. The next run detects truncation with it.</param>
 /// <param name="CopiedAtMs">The files contain every tombstone that a record in them needs, if it was written before this time.</param>
 /// <param name="Files">The record files, in offset order.</param>
-internal sealed record PartitionEntry(long StartOffset, long CommitOffset, long EndOffset, int LeaderEpoch, long CopiedAtMs, IReadOnlyList<RecordFile> Files);
+internal sealed record PartitionEntry(long StartOffset, long CommitOffset, long EndOffset, int LeaderEpoch, long CopiedAtMs, IReadOnlyList<RecordFile> Files)
+{
+    /// <summary>
+    /// Only in a topic with the progress of applications. The backup can lack the input or the output of the records
+    /// from this offset on, so a restore leaves them out, together with their transactions.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? ProgressOffset { get; init; }
+}
 
 /// <summary>A file of record batches. <c>EndOffset</c> is the offset after its last batch.</summary>
 internal sealed record RecordFile(string Name, long EndOffset, long Bytes, string Checksum);

@@ -24,7 +24,7 @@ internal sealed class CommittedRecords
                 // A commit marker in another partition decides a part whose own marker was not written yet.
                 if (part.Epoch != committedEpochs.GetValueOrDefault(part.ProducerId, (short)-1))
                     dropped.Add(part);
-                else if (part.LastOffset >= scan.EndOffset)
+                else if (part.LastOffset >= scan.TransactionLimit)
                     _incomplete.Add(part.ProducerId, part.Epoch);
             }
             dropped.Sort(ByProducerAndOffset);
@@ -38,7 +38,7 @@ internal sealed class CommittedRecords
         if (batch.IsControl || batch.RecordCount == 0 || batch.NextOffset <= scan.Entry.StartOffset || batch.BaseOffset >= scan.EndOffset)
             return false;
         if (!batch.IsTransactional)
-            return true;
+            return batch.BaseOffset < (scan.Entry.ProgressOffset ?? long.MaxValue);
         if (_incomplete.Contains(batch.ProducerId, batch.ProducerEpoch))
             return false;
         var dropped = _dropped[scan];

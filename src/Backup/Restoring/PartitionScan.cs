@@ -19,6 +19,15 @@ internal sealed class PartitionScan(PartitionEntry entry, long? untilMs)
     /// <summary>The log end offset after the restore.</summary>
     public long EndOffset { get; private set; } = entry.EndOffset;
 
+    /// <summary>An identified transaction with a record at or after this offset is not restored.</summary>
+    public long TransactionLimit => Math.Min(EndOffset, entry.ProgressOffset ?? long.MaxValue);
+
+    /// <summary>
+    /// Whether a transaction that is not identified was committed here so close to the end that its other markers can
+    /// be missing.
+    /// </summary>
+    public bool HasUnprovenCommit { get; private set; }
+
     /// <summary>The smallest maximum timestamp of the restored batches, or null if there is none.</summary>
     public long? OldestTimestamp { get; private set; }
 
@@ -76,7 +85,7 @@ internal sealed class PartitionScan(PartitionEntry entry, long? untilMs)
         // Compaction empties a marker only after it has removed all records of the transaction.
         var isCommit = marker.Header.RecordCount > 0 && !AbortedTransactions.IsAbortMarker(marker);
         var isIdentified = isCommit && marker.Header.ProducerEpoch > part.Epoch;
-        if (isIdentified && part.LastOffset >= EndOffset)
+        if (isIdentified && part.LastOffset >= TransactionLimit)
             Incomplete.Add(part.ProducerId, part.Epoch);
         if (part.FirstOffset >= EndOffset)
             return;
@@ -87,5 +96,7 @@ internal sealed class PartitionScan(PartitionEntry entry, long? untilMs)
             CommittedLate.Add(part);
         else if (!isCommit || offset >= EndOffset)
             Uncommitted.Add(part);
+        else if (offset >= entry.CommitOffset)
+            HasUnprovenCommit = true;
     }
 }

@@ -142,6 +142,13 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         var emptied = plans.FindAll(plan => plan.Source.Files().Any() && plan.Scans.All(scan => scan.EndOffset <= scan.Entry.StartOffset));
         if (options.UntilMs is not null && emptied.Count > 0)
             progress.Warn($"these topics have no records up to the time of --until: {TargetChecks.Join(emptied.ConvertAll(plan => plan.Name))}");
+        var unproven = plans.FindAll(plan => plan.Scans.Any(scan => scan.HasUnprovenCommit));
+        if (unproven.Count > 0)
+        {
+            progress.Warn("a producer without transaction version 2 was committing at the end of the backup, so its "
+                + "last transaction can be restored in only some partitions. Check the last records of these topics: "
+                + TargetChecks.Join(unproven.ConvertAll(plan => plan.Name)));
+        }
         var reduced = plans.Count(plan => plan.ReplicationFactor < plan.Source.ReplicationFactor);
         if (reduced > 0 && options.ReplicationFactor is null)
             progress.Warn($"the cluster has fewer brokers than the replication factor in the backup. Topics that get fewer replicas: {reduced}");

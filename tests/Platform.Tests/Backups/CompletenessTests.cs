@@ -1,5 +1,6 @@
 using Platform.Backup;
 using Platform.Backup.Creating;
+using Platform.Backup.Format;
 using Platform.Client.Admin;
 using Platform.Protocol;
 using Platform.Tests.Cli;
@@ -99,6 +100,43 @@ public sealed class CompletenessTests(CliCluster cli, ClusterPair clusters) : Ba
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("It can lack the groups of an unavailable coordinator", result.Errors);
         Assert.Contains("To restore the incomplete one, pass --backup 1", (await TryRestoreAsync()).Errors);
+    }
+
+    [Fact]
+    public async Task A_restore_ends_the_offsets_of_Connect_at_the_progress_offset_of_the_last_run()
+    {
+        var offsets = $"{Topic}-offsets";
+        await Source.CreateTopicAsync(offsets, 1, "cleanup.policy=compact");
+        foreach (var value in (string[])["a", "b"])
+        {
+            await Source.SendAsync(Record(offsets, 0, value, "key"));
+            await SucceedAsync($"backup create {Folder} --topic {offsets} -b {Source.Servers}");
+        }
+        var path = Path.Combine(Folder, BackupLayout.Manifest(2));
+        var manifest = ManifestCodec.Decode(new MemoryStream(await File.ReadAllBytesAsync(path)), path);
+        var entry = manifest.Topics.Single(topic => topic.Name == offsets);
+        Assert.Equal(2, entry.Partitions[0].ProgressOffset);
+        entry = entry with { Partitions = [entry.Partitions[0] with { ProgressOffset = 1 }] };
+        await File.WriteAllBytesAsync(path, ManifestCodec.Encode(manifest with { Topics = [entry] }));
+
+        await RestoreAsync();
+
+        Assert.Equal("0:a", await Target.ValuesAsync(offsets));
+    }
+
+    [Fact]
+    public async Task A_topic_that_a_connector_creates_while_the_cut_is_read_requires_a_later_cut()
+    {
+        await Source.CreateTopicAsync($"{Topic}-offsets", 1, "cleanup.policy=compact");
+        var options = new BackupOptions(new([$"{Topic}*"], [], []), "_schemas");
+        var snapshot = new ClusterSnapshot(Source.Admin, options, new Disturbance(0, () => Task.CompletedTask));
+        var topics = await snapshot.ReadTopicsAsync(default);
+        Assert.Empty(await snapshot.FindAddedAsync(topics, default));
+
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("covered by the offsets");
+
+        Assert.Equal([Topic], await snapshot.FindAddedAsync(topics, default));
     }
 
     private Task CompactAsync(Predicate<StoredRecord> untilGone) => Eventually.TrueAsync(async () =>

@@ -33,6 +33,14 @@ public sealed class TransactionCutTests
         Assert.Equal(expected, string.Join(';', restored.Select(offsets => string.Join(' ', offsets))));
     }
 
+    [Theory]
+    [InlineData("r10 | c10", true)]
+    [InlineData("r10 c10 r10 |", false)]
+    [InlineData("r10 | a10", false)]
+    [InlineData("r10 | c11", false)]
+    public void A_late_commit_without_transaction_version_2_is_reported(string log, bool isReported) =>
+        Assert.Equal(isReported, Scan(log).Scan.HasUnprovenCommit);
+
     private static (PartitionScan Scan, List<RecordBatch> Batches) Scan(string log)
     {
         var words = log.Split(' ');

@@ -43,7 +43,9 @@ internal sealed record ReplicationSlot(long Confirmed, bool IsInvalidated, bool 
     {
         null => "does not exist",
         { IsInvalidated: true } => "was invalidated by the server (see max_slot_wal_keep_size)",
-        _ when slot.Confirmed > offset.Confirmable => $"is already at {Print(slot.Confirmed)}, so it was recreated or another client has read it",
+        _ when slot.Confirmed > offset.Confirmable =>
+            $"is already at {Print(slot.Confirmed)}, so it was recreated, another client has read it, "
+            + "or the connector's offsets were restored from a backup",
         _ when offset.Reached > serverLsn =>
             $"is on a server whose log ends at {Print(serverLsn)}, so the database was restored or replaced",
         _ => null,
