@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Breaks a cluster of real processes on purpose, and checks that nothing acknowledged is lost.
 # ./chaos.sh [scenario[,scenario]|all|help] [minutes in all] [--secured] [--report FILE] [--seed N]
+# ./chaos.sh pipeline-restore [--runs N] [--seed N]
 # As root everything runs in namespaces of its own: a network to break, mounts and processes that end with the run.
 set -euo pipefail
 cd "$(dirname "$0")"

@@ -37,6 +37,9 @@ internal sealed class BankPipeline(PipelineServers servers, Bank bank) : IDispos
         await ConfigureSinkAsync();
     }
 
+    public Task ConfigureSnapshotModeAsync(string mode) =>
+        ConnectAsync(HttpMethod.Patch, $"{Source}/config", new JsonObject { ["snapshot.mode"] = mode });
+
     public Task ConfigureSourceAsync(string tables) => ConnectAsync(HttpMethod.Put, $"{Source}/config", new JsonObject
     {
         ["connector.class"] = "io.debezium.connector.postgresql.PostgresConnector",
@@ -78,11 +81,17 @@ internal sealed class BankPipeline(PipelineServers servers, Bank bank) : IDispos
     public async Task<string[]> QueryGroupsAsync() =>
         [.. (await QueriesAsync()).Select(query => (string)query!["consumerGroupId"]!)];
 
-    public async Task<List<Failure>> FailuresAsync()
+    public async Task<List<Failure>> QueryFailuresAsync()
     {
         var failures = new List<Failure>();
         foreach (var query in (await QueriesAsync()).Where(query => (string?)query!["state"] == "ERROR"))
             failures.Add(new((string)query!["id"]!, (string)query["queryErrors"]![0]!["errorMessage"]!));
+        return failures;
+    }
+
+    public async Task<List<Failure>> FailuresAsync()
+    {
+        var failures = await QueryFailuresAsync();
         foreach (var name in (string[])[Source, Sink])
         {
             var status = await ConnectAsync(HttpMethod.Get, $"{name}/status");

@@ -12,9 +12,14 @@ internal sealed class PipelineServers(string folder, TestCommand binary) : IAsyn
     /// <summary>The release that the next start uses.</summary>
     public TestCommand Binary { get; set; } = binary;
 
+    /// <summary>The brokers that Connect and SQL use instead of <see cref="Role.Broker"/>.</summary>
+    public string? OtherBrokers { get; init; }
+
     public string StateDirectory => Path.Combine(folder, "sql-state");
 
     public string AddressOf(Role role) => $"127.0.0.1:{_ports[role]}";
+
+    private string Brokers => OtherBrokers ?? AddressOf(Role.Broker);
 
     public async Task StartAllAsync()
     {
@@ -28,13 +33,13 @@ internal sealed class PipelineServers(string folder, TestCommand binary) : IAsyn
         ]);
         await File.WriteAllLinesAsync(Path.Combine(folder, "connect.properties"),
         [
-            $"bootstrap.servers={AddressOf(Role.Broker)}", $"listeners=http://{AddressOf(Role.Connect)}",
+            $"bootstrap.servers={Brokers}", $"listeners=http://{AddressOf(Role.Connect)}",
             "group.id=connect", "config.storage.topic=configs", "offset.storage.topic=offsets",
             "status.storage.topic=statuses", "exactly.once.source.support=enabled", "offset.flush.interval.ms=1000",
             "key.converter=JsonConverter", "key.converter.schemas.enable=false", "value.converter=JsonConverter",
             "value.converter.schemas.enable=false", "consumer.isolation.level=read_committed",
         ]);
-        foreach (var role in Enum.GetValues<Role>())
+        foreach (var role in Enum.GetValues<Role>().Where(role => role != Role.Broker || OtherBrokers is null))
             await StartAsync(role);
     }
 
@@ -46,7 +51,7 @@ internal sealed class PipelineServers(string folder, TestCommand binary) : IAsyn
             Role.Connect => ["connect", "connect.properties"],
             _ =>
             [
-                "sql-server", "-b", AddressOf(Role.Broker), "--sql-port", $"{_ports[role]}",
+                "sql-server", "-b", Brokers, "--sql-port", $"{_ports[role]}",
                 "--sql-state-dir", StateDirectory,
             ],
         };

@@ -17,9 +17,10 @@ public static class Campaign
         {
             Console.WriteLine($"{Help}\n{string.Join('\n', Catalogue.All.Select(scenario => $"  {scenario.Name,-22}{scenario.About}"))}");
             Console.WriteLine($"  {PipelineCampaign.Name,-22}{PipelineCampaign.About}");
+            Console.WriteLine($"  {RestoreCampaign.Name,-22}{RestoreCampaign.About}");
             return 0;
         }
-        var isPipeline = words is [PipelineCampaign.Name, ..];
+        var isPipeline = words is [PipelineCampaign.Name or RestoreCampaign.Name, ..];
         var scenarios = isPipeline ? [] : Catalogue.Find(words.ElementAtOrDefault(0) ?? "short");
         if (args.Contains("--secured"))
             scenarios = [.. scenarios.Select(static scenario => scenario with { Shape = scenario.Shape with { IsSecured = true } })];
@@ -29,7 +30,10 @@ public static class Campaign
         Console.WriteLine($"seed {seed}, histories and logs in {folder}");
         if (isPipeline)
         {
-            await PipelineCampaign.RunAsync(TimeSpan.FromMinutes(minutes), seed, folder);
+            if (words[0] == RestoreCampaign.Name)
+                await RestoreCampaign.RunAsync(int.Parse(Option(args, "--runs") ?? "20"), seed, folder);
+            else
+                await PipelineCampaign.RunAsync(TimeSpan.FromMinutes(minutes), seed, folder);
             Directory.Delete(folder, recursive: true);
             return 0;
         }
