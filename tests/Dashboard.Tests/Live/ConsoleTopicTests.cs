@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Platform.Dashboard.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Live;
@@ -30,6 +31,21 @@ public sealed class ConsoleTopicTests : KeepingConsoles
         var (_, heard) = await OpenAsync();
 
         Assert.Null(await heard.Task.WaitAsync(Patience));
+    }
+
+    [Fact]
+    public async Task A_dashboard_reads_a_replaced_topic_of_the_same_length_from_its_start()
+    {
+        var ids = new ConcurrentQueue<string>();
+        var running = await OpenTopicAsync(console => console.Read<Mute>("mute", (id, _) => ids.Enqueue(id)));
+        running.Keep("mute", "old", Disk);
+        await Eventually.TrueAsync(() => ids.Contains("old"));
+
+        await using var admin = new AdminClient(Options.Client);
+        await admin.DeleteTopicsAsync([Options.ConsoleTopic!]).ThrowIfAnyFailed();
+        (await OpenTopicAsync()).Keep("mute", "new", Disk);
+
+        await Eventually.TrueAsync(() => ids.Contains("new"));
     }
 
     private async Task<(ConsoleTopic Console, TaskCompletionSource<Mute?> Heard)> OpenAsync()
