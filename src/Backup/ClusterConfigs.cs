@@ -85,8 +85,9 @@ internal sealed class ClusterConfigs(AdminClient admin, IBackupProgress progress
         }
     }
 
-    // These describe the reassignments and the backups of the old cluster.
+    // These describe the reassignments, the brokers and the backups of the old cluster.
     private static bool IsBoundToCluster(string name) => name == LastBackupConfig
+        || name == "platform.balancer.maintenance.brokers"
         || name.EndsWith(".throttled.rate", StringComparison.Ordinal)
         || name.StartsWith("platform.balancer.current.", StringComparison.Ordinal);
 

@@ -43,7 +43,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
             }
             if (own.ValueOf(ClusterQueries.RestoreIdConfig).Length > 0)
             {
-                progress.Warn($"topic {topic.Name} is left out, because its restore has not finished");
+                Missing.Add($"topic {topic.Name}, because its restore has not finished (finish it, or use --exclude)");
                 continue;
             }
             Selected.Add((topic.Name, topic.Id));

@@ -25,6 +25,8 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
         var topics = await snapshot.ReadTopicsAsync(cancellation);
         var (manifest, ranges) = await snapshot.ReadCutAsync(context.Number, clusterId, topics, cancellation);
         var added = await snapshot.FindAddedAsync(topics, cancellation);
+        if (earlier.HasLongerCopy(topics, ranges))
+            earlier.LastTruncation = context.Number;
         foreach (var topic in topics)
         {
             _copies.AddRange(topic.Partitions.Select(one =>
@@ -33,6 +35,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
         await CopyAsync(manifest, cancellation);
         _copies.ForEach(earlier.Remember);
         manifest = WithTopics(manifest);
+        earlier.LastTruncation = manifest.LastTruncation;
 
         var lost = RemainingCopies.Select(copy => copy.Loss).OfType<string>().Distinct().ToList();
         lost.AddRange(added.Select(name => $"partitions of topic {name} that were created during the run"));
@@ -119,6 +122,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
                 Inherited = InheritedConfigs.Of(topic.Configs),
             });
         }
-        return manifest with { Topics = topics };
+        var lastTruncation = _copies.Exists(copy => copy.IsTruncated) ? context.Number : earlier.LastTruncation;
+        return manifest with { Topics = topics, LastTruncation = lastTruncation };
     }
 }

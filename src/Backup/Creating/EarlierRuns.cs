@@ -14,6 +14,19 @@ internal sealed class EarlierRuns
     /// <summary>The previous backup, if it can be read.</summary>
     public Manifest? Latest { get; private set; }
 
+    /// <inheritdoc cref="Manifest.LastTruncation"/>
+    public int? LastTruncation { get; set; }
+
+    /// <summary>Whether a log ends before its copy in the previous backup, which a run with --full does not continue.</summary>
+    public bool HasLongerCopy(List<SourceTopic> topics, Dictionary<TopicPartition, PartitionRange> ranges)
+    {
+        var current = topics.Select(topic => (topic.Name, Id: topic.Id.ToString())).ToHashSet();
+        return (Latest?.Topics ?? [])
+            .Where(topic => current.Contains((topic.Name, topic.Id)))
+            .Any(topic => topic.Partitions.Index().Any(copy =>
+                copy.Item.EndOffset > ranges.GetValueOrDefault(new(topic.Name, copy.Index))?.EndOffset));
+    }
+
     /// <summary>Lets the next round of this run continue a copy.</summary>
     public void Remember(PartitionCopy copy) =>
         _partitions[(copy.Topic.Name, copy.Topic.Id.ToString(), copy.Partition.Partition)] = copy.Entry;
@@ -33,12 +46,16 @@ internal sealed class EarlierRuns
         if (latest is not null && latest.ClusterId != clusterId)
             throw new BackupException($"{store} contains backups of cluster {latest.ClusterId}, but this is cluster {clusterId}. Use another destination");
         runs.Latest = latest;
+        runs.LastTruncation = latest?.LastTruncation;
         var checkpoint = await ReadIfValidAsync(catalog, BackupLayout.Checkpoint, progress, cancellation);
         var stored = await store.ListAsync(BackupLayout.Records, cancellation);
         if (latest is not null && !isFull)
             runs.Add(latest, stored, oldestBackup: 0, progress);
         if (checkpoint is not null && checkpoint.Number == runs.NextNumber && checkpoint.ClusterId == clusterId)
+        {
             runs.Add(checkpoint, stored, oldestBackup: isFull ? runs.NextNumber : 0, progress);
+            runs.LastTruncation = checkpoint.LastTruncation ?? runs.LastTruncation;
+        }
         // The space of what this run does not continue may be all that the destination has left.
         var continued = runs._partitions.Values.SelectMany(partition => partition.Files).Select(file => file.Name);
         foreach (var name in stored.Keys.Where(name => BackupLayout.BackupOfRecordFile(name) == runs.NextNumber).Except(continued))

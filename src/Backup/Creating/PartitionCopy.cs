@@ -27,6 +27,7 @@ internal sealed class PartitionCopy
     private bool _mayLackTombstones;
 
     private volatile PartitionEntry _entry;
+    private volatile bool _isTruncated;
 
     public PartitionCopy(CopyContext context, SourceTopic topic, TopicPartition partition, PartitionRange range, PartitionEntry? previous)
     {
@@ -37,7 +38,7 @@ internal sealed class PartitionCopy
         _endOffset = range.EndOffset;
         Topic = topic;
         if (previous?.EndOffset > range.EndOffset)
-            WarnOfTruncation();
+            OnTruncation();
         if (previous is null || previous.EndOffset <= range.StartOffset || previous.EndOffset > range.EndOffset)
         {
             _entry = Empty(range.StartOffset, range.CommitOffset);
@@ -58,6 +59,9 @@ internal sealed class PartitionCopy
 
     /// <summary>The part of the cut that the brokers removed before it was copied, or null.</summary>
     public string? Loss { get; private set; }
+
+    /// <summary>Whether the log has lost records that were copied earlier. Any thread can read it.</summary>
+    public bool IsTruncated => _isTruncated;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -88,7 +92,7 @@ internal sealed class PartitionCopy
         var start = await OffsetAsync(OffsetSpec.Earliest, cancellation);
         var end = await OffsetAsync(OffsetSpec.Latest, cancellation);
         if (reason is { IsPositionLost: true } && start <= reason.Offset)
-            WarnOfTruncation();
+            OnTruncation();
         if (reason is { IsPositionLost: true } || start > _entry.StartOffset)
             Loss = $"records of topic {Topic.Name} that were deleted during the run (raise its retention)";
         _endOffset = Math.Min(_endOffset, end);
@@ -170,8 +174,12 @@ internal sealed class PartitionCopy
 
     private PartitionEntry Empty(long startOffset, long commitOffset) => new(startOffset, commitOffset, startOffset, -1, _context.StartedMs, []);
 
-    private void WarnOfTruncation() =>
-        _context.Progress.Warn($"{_partition} was truncated and is copied again. Earlier backups can contain records that the cluster has lost");
+    private void OnTruncation()
+    {
+        _isTruncated = true;
+        _context.Progress.Warn($"{_partition} was truncated and is copied again. Earlier backups can contain records "
+            + "that the cluster has lost, so --keep does not delete them");
+    }
 
     private sealed record Restart(long Offset, bool IsPositionLost);
 }

@@ -4,7 +4,7 @@ namespace Platform.Backup.Creating;
 
 /// <summary>
 /// Decides which backups <c>--keep</c> deletes. A backup replaces only those with its selection and from its cluster,
-/// and an incomplete one replaces no complete one.
+/// and none from before a truncation. An incomplete one replaces no complete one.
 /// </summary>
 /// <param name="keep">The number of complete backups to keep of each series.</param>
 /// <param name="onlyFirstSeries">Limits the deletions to the series of the latest backup.</param>
@@ -17,10 +17,11 @@ internal sealed class RetentionCounter(int keep, bool onlyFirstSeries)
     {
         var ids = backup.KnownTopicIds().ToList();
         var series = _series.Find(one =>
-            one.Selection == backup.Selection && (ids.Count == 0 || one.TopicIds.Overlaps(ids)));
+            one.Selection == backup.Selection && one.LastTruncation == backup.LastTruncation
+            && (ids.Count == 0 || one.TopicIds.Overlaps(ids)));
         if (series is null)
         {
-            series = new Series(backup.Selection);
+            series = new Series(backup.Selection, backup.LastTruncation);
             _series.Add(series);
         }
         series.TopicIds.UnionWith(ids);
@@ -30,9 +31,11 @@ internal sealed class RetentionCounter(int keep, bool onlyFirstSeries)
         return backup.Missing is null ? ++series.Complete > keep : series.All > keep;
     }
 
-    private sealed class Series(string? selection)
+    private sealed class Series(string? selection, int? lastTruncation)
     {
         public string? Selection => selection;
+
+        public int? LastTruncation => lastTruncation;
 
         public HashSet<string> TopicIds { get; } = [];
 

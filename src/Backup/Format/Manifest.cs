@@ -21,6 +21,10 @@ internal sealed record Manifest(
     /// <summary>The dynamic configs of all brokers.</summary>
     public IReadOnlyDictionary<string, string>? ClusterConfigs { get; init; }
 
+    /// <summary>The last backup whose run found a truncated log. Earlier ones have records that the cluster lost.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? LastTruncation { get; init; }
+
     public string DescribeMissing() => $"backup {Number} is incomplete. It can lack {string.Join("; ", Missing ?? [])}";
 
     /// <summary>A reinstalled cluster can have the old cluster id, but it has none of these random ids.</summary>
@@ -35,6 +39,10 @@ internal sealed record TopicEntry(
 {
     /// <summary>The <see cref="InheritedConfigs"/> that the topic got from the configs of its brokers.</summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; init; }
+
+    public bool IsCompacted() =>
+        (Configs.GetValueOrDefault("cleanup.policy") ?? Inherited?.GetValueOrDefault("cleanup.policy") ?? "")
+        .Contains("compact", StringComparison.Ordinal);
 
     public IEnumerable<RecordFile> Files() => Partitions.SelectMany(partition => partition.Files);
 }

@@ -10,6 +10,8 @@ internal sealed class BackupSelector(BackupCatalog catalog, RestoreOptions optio
         var latest = await catalog.ReadAsync(options.Number, cancellation);
         if (latest.Missing is not null)
             progress.Warn(latest.DescribeMissing());
+        if (options.Number is null && latest.LastTruncation is { } truncation)
+            await WarnOfTruncationAsync(truncation, cancellation);
         var selected = latest.Missing is null ? latest : null;
         if (options.Number is not null || (selected is not null && !IsAfterUntil(selected)))
             return latest;
@@ -30,6 +32,16 @@ internal sealed class BackupSelector(BackupCatalog catalog, RestoreOptions optio
         }
         return selected ?? throw new BackupException(
             $"there is no complete backup. To restore the incomplete one, pass --backup {latest.Number}");
+    }
+
+    private async Task WarnOfTruncationAsync(int truncation, CancellationToken cancellation)
+    {
+        var before = (await catalog.NumbersAsync(cancellation)).LastOrDefault(number => number < truncation);
+        if (before > 0)
+        {
+            progress.Warn($"a log was truncated before backup {truncation}. --backup {before} can have records that "
+                + "the later backups lack");
+        }
     }
 
     private bool IsAfterUntil(Manifest backup) => backup.Time.ToUnixTimeMilliseconds() >= options.UntilMs;

@@ -13,6 +13,8 @@ internal sealed class PartitionScan(PartitionEntry entry, long? untilMs)
 {
     private readonly Dictionary<long, TransactionPart> _open = [];
     private bool _hasFoundEnd;
+    private bool _hasGaps;
+    private long _nextOffset = entry.StartOffset;
 
     public PartitionEntry Entry => entry;
 
@@ -27,6 +29,9 @@ internal sealed class PartitionScan(PartitionEntry entry, long? untilMs)
     /// be missing.
     /// </summary>
     public bool HasUnprovenCommit { get; private set; }
+
+    /// <summary>Whether compaction can have removed a restored key's value for one that is after the time.</summary>
+    public bool MayLackKeys => _hasFoundEnd && _hasGaps;
 
     /// <summary>The smallest maximum timestamp of the restored batches, or null if there is none.</summary>
     public long? OldestTimestamp { get; private set; }
@@ -51,6 +56,9 @@ internal sealed class PartitionScan(PartitionEntry entry, long? untilMs)
         var header = batch.Header;
         if (!_hasFoundEnd && header.MaxTimestamp > untilMs && header.NextOffset > entry.StartOffset)
             FindEnd(batch);
+        if (_nextOffset < EndOffset && header.NextOffset > entry.StartOffset)
+            _hasGaps |= header.BaseOffset > _nextOffset || header.RecordCount <= header.LastOffsetDelta;
+        _nextOffset = Math.Max(_nextOffset, header.NextOffset);
         if (header.IsControl)
         {
             if (_open.Remove(header.ProducerId, out var ended))

@@ -32,6 +32,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         var users = await MissingUsersAsync(manifest, cancellation);
 
         var committed = await VerifyAsync(all, cancellation);
+        CheckCompaction(manifest, missing);
         var groups = Groups(manifest, plans).ExceptBy(activeGroups, group => group.Id).ToList();
         var schemas = merged is null ? null : new SchemaMerge(admin, merged, _scope, progress);
         if (schemas is not null)
@@ -131,6 +132,20 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             scan.Add(batch);
         progress.Advance(batches.Length, batches.Length);
         return ValueTask.CompletedTask;
+    }
+
+    // The backup does not show when a record was compacted, so only the user can choose.
+    private void CheckCompaction(Manifest manifest, List<TopicPlan> plans)
+    {
+        var affected = plans.FindAll(plan => plan.Source.IsCompacted() && plan.Scans.Any(scan => scan.MayLackKeys));
+        if (affected.Count == 0)
+            return;
+        var problem = $"backup {manifest.Number} can lack keys that were updated after the time of --until, because "
+            + $"compaction has removed older records of {TargetChecks.Join(affected.ConvertAll(plan => plan.Name))}. "
+            + "A backup from before that time has all keys, with older values";
+        if (options.Number is null && _scope.HasChosenTopics)
+            throw new BackupException($"{problem}. Choose one with --backup");
+        progress.Warn(problem);
     }
 
     private void Warn(Manifest manifest, List<TopicPlan> plans, Dictionary<string, long> retentions)

@@ -72,11 +72,75 @@ public sealed class HistoryTests(CliCluster cli, ClusterPair clusters) : BackupT
         Assert.Equal("0:a", await Target.ValuesAsync(Topic));
     }
 
-    private async Task SetClusterIdAsync(string clusterId)
+    [Theory]
+    [InlineData("")]
+    [InlineData("--full")]
+    public async Task The_backup_from_before_a_truncation_is_kept(string options)
+    {
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("a");
+        await CreateAsync();
+        await ChangeFirstManifestAsync(manifest => manifest with
+        {
+            Topics = [manifest.Topics[0] with { Partitions = [manifest.Topics[0].Partitions[0] with { EndOffset = 9 }] }],
+        });
+
+        await CreateAsync($"--keep 1 {options}");
+        await CreateAsync("--keep 1");
+        await SucceedAsync($"backup prune {Folder} --keep 1");
+
+        var manifests = Directory.GetFiles(Path.Combine(Folder, "manifests")).Select(Path.GetFileName).Order();
+        Assert.Equal(["000001.json", "000003.json"], manifests);
+        Assert.Contains("truncated before backup 2. --backup 1 can have records", (await RestoreAsync()).Errors);
+    }
+
+    [Fact]
+    public async Task A_topic_whose_restore_is_unfinished_keeps_its_backup()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await SendAsync("a");
+        await CreateAsync();
+        await SucceedAsync($"configs alter --topic {Topic} --set platform.restore.id=open -b {Source.Servers}");
+        await Eventually.TrueAsync(async () => (await TryCreateAsync("--keep 9")).ExitCode == 1);
+
+        var result = await TryCreateAsync("--keep 1");
+        await RestoreAsync();
+
+        Assert.Contains($"topic {Topic}, because its restore has not finished", result.Errors);
+        Assert.Equal("0:a", await Target.ValuesAsync(Topic));
+    }
+
+    [Fact]
+    public async Task Until_asks_for_a_backup_if_compaction_has_removed_values_of_that_time()
+    {
+        await Source.CreateTopicAsync(Topic, 1, "cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0");
+        await Source.SendAsync(Record(Topic, 0, "1", "kept"), Record(Topic, 0, "old", "updated"));
+        await CreateAsync();
+        var until = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        await Eventually.TrueAsync(async () =>
+        {
+            await Source.SendAsync(Record(Topic, 0, "new", "updated", timestamp: until + 1));
+            await Source.SendAsync(Record(Topic, 0, "x", "other"));
+            return !(await Source.ReadAsync(Topic)).Exists(record => record.Value == "old");
+        });
+        await CreateAsync("--full");
+
+        var ambiguous = await TryRestoreAsync($"--topic {Topic} --until {until}");
+        await RestoreAsync($"--topic {Topic} --until {until} --backup 1");
+
+        Assert.Equal(1, ambiguous.ExitCode);
+        Assert.Contains("backup 2 can lack keys that were updated after the time of --until", ambiguous.Errors);
+        Assert.Equal("0:1 1:old", await Target.ValuesAsync(Topic));
+    }
+
+    private Task SetClusterIdAsync(string clusterId) =>
+        ChangeFirstManifestAsync(manifest => manifest with { ClusterId = clusterId });
+
+    private async Task ChangeFirstManifestAsync(Func<Backup.Format.Manifest, Backup.Format.Manifest> change)
     {
         using var store = new Backup.Stores.DirectoryStore(Folder);
         var catalog = new Backup.Format.BackupCatalog(store);
         var manifest = await catalog.ReadAsync(1, default);
-        await catalog.WriteFileAsync("manifests/000001.json", manifest with { ClusterId = clusterId }, default);
+        await catalog.WriteFileAsync("manifests/000001.json", change(manifest), default);
     }
 }
