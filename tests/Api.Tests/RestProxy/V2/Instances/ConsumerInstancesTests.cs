@@ -7,6 +7,7 @@ using Platform.Api.RestProxy.V2.Instances;
 using Platform.Api.Security;
 using Platform.Client.Consuming;
 using Platform.Protocol;
+using TopicPattern = Platform.Api.RestProxy.V2.Instances.TopicPattern;
 
 namespace Platform.Api.Tests.RestProxy.V2.Instances;
 
