@@ -108,17 +108,7 @@ internal sealed class ResultWriter : IAsyncDisposable
             HasUncommittedRecords = false;
             return;
         }
-        var request = OffsetCommits.Request(member.GroupId, offsets);
-        request.MemberId = member.MemberId;
-        request.GenerationIdOrMemberEpoch = member.Generation;
-        var coordinator = Destination.GroupCoordinator(member.GroupId);
-        var response =
-            await _app.Admin.Cluster.SendAsync(request, coordinator, new RequestSettings(MaxVersion: OffsetCommits.LastVersionWithNames), cancellation);
-        foreach (var partition in response.Topics.SelectMany(static topic => topic.Partitions).Where(static partition => partition.ErrorCode != ErrorCode.None))
-        {
-            _app.Admin.Cluster.ForgetCoordinator(coordinator);
-            throw KafkaException.For(partition.ErrorCode, $"committing the offsets of the group {member.GroupId}");
-        }
+        await CommitOffsetsAsync(offsets, member, cancellation);
         // The coordinator has confirmed that this member owns the tasks.
         await PostAsync(positions, cancellation);
         await FlushAsync(cancellation);
@@ -132,6 +122,31 @@ internal sealed class ResultWriter : IAsyncDisposable
         if (_app.Options.IsExactlyOnce && HasUncommittedRecords)
             await Background.WhenEnded(_producer.AbortTransactionAsync(limit.Token));
         await _producer.CloseAsync(TimeSpan.Zero);
+    }
+
+    // The changelogs already have the new state, so a commit that fails makes the tasks count its records twice.
+    private async Task CommitOffsetsAsync(
+        Dictionary<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata member,
+        CancellationToken cancellation)
+    {
+        var request = OffsetCommits.Request(member.GroupId, offsets);
+        request.MemberId = member.MemberId;
+        request.GenerationIdOrMemberEpoch = member.Generation;
+        var cluster = _app.Admin.Cluster;
+        var coordinator = Destination.GroupCoordinator(member.GroupId);
+        var settings = new RequestSettings(MaxVersion: OffsetCommits.LastVersionWithNames);
+        var action = $"committing the offsets of the group {member.GroupId}";
+        var finalError = await cluster.RetryAsync(async token =>
+        {
+            var response = await cluster.SendAsync(request, coordinator, settings, token);
+            var error = response.Topics.SelectMany(static topic => topic.Partitions)
+                .Select(static partition => partition.ErrorCode).FirstOrDefault(static code => code != ErrorCode.None);
+            // A retry would only delay the report of a deleted topic.
+            if (error != ErrorCode.UnknownTopicOrPartition)
+                KafkaException.ThrowIfError(error, action);
+            return error;
+        }, cancellation, _ => cluster.ForgetCoordinator(coordinator));
+        KafkaException.ThrowIfError(finalError, action);
     }
 
     private async Task PostAsync(List<ProducerRecord> records, CancellationToken cancellation)
