@@ -11,6 +11,7 @@ public sealed class StartResolverTests
 
     private LogRange _log = new("input", 0, 20);
     private PositionTopic _positions = new("positions", new Uuid(1, 1));
+    private RecordFingerprint _compared = LastRecord;
     private FoundRecord? _found;
     private bool _hasPosition = true;
 
@@ -77,6 +78,20 @@ public sealed class StartResolverTests
         Assert.Equal(20, Resolve(reset: null));
     }
 
+    [Theory]
+    [InlineData(3, 10)]
+    [InlineData(4, 9)]
+    public void The_offset_of_a_transaction_marker_is_read_again_after_a_leader_change(int epoch, long expected)
+    {
+        _compared = LastRecord with { Offset = 8 };
+        _found = new(_compared);
+        _log = _log with { LeaderEpoch = epoch };
+
+        Assert.Equal(expected, Resolve(reset: null));
+        Assert.Equal(15, Resolve(reset: 15));
+        Assert.Null(StartOf(reset: 15).RecordOf(Input));
+    }
+
     private string FailureOf(long? reset) => Assert.Throws<StreamsException>(() => Resolve(reset)).Message;
 
     private long Resolve(long? reset) => StartOf(reset).Inputs[Input];
@@ -88,7 +103,7 @@ public sealed class StartResolverTests
         var part = topology.Plan.Subtopologies[0];
         var position = new TaskPosition(sequence: 1, isTransactional: true);
         position.SetInputOffset(Input.Topic, 10);
-        position.SetFingerprint(Input.Topic, LastRecord);
+        position.SetFingerprint(Input.Topic, _compared);
         position.SetId(Input.Topic, "input");
         position.SetId(_positions.Name, new Uuid(1, 1).ToString());
         var logs = new Dictionary<TopicPartition, LogRange>

@@ -1,4 +1,5 @@
 using Platform.Client.Consuming;
+using Platform.Streams.Records;
 using Platform.Streams.State;
 
 namespace Platform.Streams.Runtime;
@@ -18,7 +19,7 @@ internal sealed class ChangelogReader(ConsumerOptions options) : IAsyncDisposabl
         _consumer ??= new KafkaConsumer(options);
         _changelogs[changelog.Partition] = changelog;
         _consumer.Assign(_changelogs.Keys);
-        _consumer.Seek(changelog.Partition, changelog.Position);
+        _consumer.SeekInEpoch(changelog.Partition, changelog.Position, changelog.LeaderEpoch);
     }
 
     public void Remove(Changelog changelog)
@@ -55,6 +56,12 @@ internal sealed class ChangelogReader(ConsumerOptions options) : IAsyncDisposabl
             {
                 writes.Add(new(record.Key!.Value.ToArray(), record.Value?.ToArray()));
                 recordsEnd = record.Offset + 1;
+            }
+            if (writes.Count > 0)
+            {
+                var newest = byPartition[partition].Last();
+                var fingerprint = RecordFingerprint.Of(newest.Offset, newest.Timestamp, newest.Key, newest.Value);
+                changelog.LastRecord = fingerprint with { LeaderEpoch = newest.LeaderEpoch };
             }
             changelog.Apply(writes, position, recordsEnd);
         }

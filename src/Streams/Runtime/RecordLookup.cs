@@ -12,9 +12,13 @@ namespace Platform.Streams.Runtime;
 /// <param name="IsInAnotherEpoch">Whether the offset no longer belongs to the record's leader epoch.</param>
 internal sealed record FoundRecord(RecordFingerprint? Fingerprint, bool IsInAnotherEpoch = false)
 {
+    /// <summary>Whether the offset belongs to an aborted transaction, as after the loss of a commit marker.</summary>
+    public bool IsAborted { get; init; }
+
     /// <summary>Whether the log has lost the record by other means than compaction.</summary>
-    public bool Contradicts(RecordFingerprint expected) =>
-        Fingerprint is { } found ? found.Hash != expected.Hash : IsInAnotherEpoch || expected.SurvivesCompaction;
+    public bool Contradicts(RecordFingerprint expected) => Fingerprint is { } found
+        ? found.Hash != expected.Hash
+        : IsAborted || IsInAnotherEpoch || expected.SurvivesCompaction;
 }
 
 /// <summary>Fetches single records. Lookups take turns, because each holds a whole batch.</summary>
@@ -46,8 +50,8 @@ internal sealed class RecordLookup(KafkaCluster cluster)
             var stableEnd = fetched.Partitions[partition].LastStableOffset;
             if (isolation == IsolationLevel.ReadCommitted && stableEnd >= 0 && stableEnd <= offset)
                 throw KafkaException.For(ErrorCode.OffsetNotAvailable, $"waiting for a transaction in {partition}");
-            if (Find(fetched, partition, offset) is { } record)
-                return new(record);
+            if (Find(fetched, partition, offset) is { } found)
+                return found;
             if (expected.LeaderEpoch < 0)
                 return new(Fingerprint: null);
             // Leader epochs never decrease along a log, and the fetched batch does not end before the offset.
@@ -66,13 +70,13 @@ internal sealed class RecordLookup(KafkaCluster cluster)
         }
     }
 
-    private static RecordFingerprint? Find(FetchedBatches fetched, TopicPartition partition, long offset)
+    private static FoundRecord? Find(FetchedBatches fetched, TopicPartition partition, long offset)
     {
         var committed = fetched.CommittedOf(partition).Select(static batch => batch.Header.BaseOffset).ToHashSet();
         foreach (var batch in RecordBatches.In(fetched.Partitions[partition].Records.Memory))
         {
             // A restore puts a marker without a producer in the place of a last record that compaction had removed.
-            if (batch.Header.IsControl ? !batch.Header.HasProducerId : !committed.Contains(batch.Header.BaseOffset))
+            if (batch.Header is { IsControl: true, HasProducerId: false })
                 continue;
             using var records = batch.Records(FetchedData.MaxDecompressedBatchBytes);
             while (records.MoveNext())
@@ -80,8 +84,10 @@ internal sealed class RecordLookup(KafkaCluster cluster)
                 var record = records.Current;
                 if (record.Offset != offset)
                     continue;
+                if (!batch.Header.IsControl && !committed.Contains(batch.Header.BaseOffset))
+                    return new(Fingerprint: null) { IsAborted = true };
                 var fingerprint = RecordFingerprint.Of(offset, record.Timestamp, record.Key, record.Value);
-                return fingerprint with { LeaderEpoch = batch.Header.PartitionLeaderEpoch };
+                return new(fingerprint with { LeaderEpoch = batch.Header.PartitionLeaderEpoch });
             }
         }
         return null;

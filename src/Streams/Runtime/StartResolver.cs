@@ -95,7 +95,7 @@ internal sealed class StartResolver
         CheckInternalTopics();
         return new(_task.Logs)
         {
-            Inputs = _task.Inputs.Keys.ToDictionary(static input => input, OffsetOf),
+            Inputs = _task.Inputs.Keys.ToDictionary(static input => input, StartOffsetOf),
             Records = _records,
             Sequence = _last?.Sequence ?? 0,
             ExactPosition = IsExact ? _last : null,
@@ -120,6 +120,20 @@ internal sealed class StartResolver
             if (IsInternal(partition) && IsReplaced(partition))
                 throw Failure($"The internal topic {partition.Topic} was deleted, and its records are lost.");
         }
+    }
+
+    // The offsets between the compared record and the position had only transaction markers and aborted records.
+    // A new leader may have lost those and written records in their place, so the task reads them again.
+    private long StartOffsetOf(TopicPartition input)
+    {
+        var offset = OffsetOf(input);
+        if (!_records.TryGetValue(input, out var record) || record.Offset >= offset)
+            return offset;
+        if (offset == _last!.InputOffsetOf(input.Topic))
+            return record.LeaderEpoch == _task.Logs[input].LeaderEpoch ? offset : record.Offset + 1;
+        // After a reset, records lie between the two.
+        _records.Remove(input);
+        return offset;
     }
 
     private long OffsetOf(TopicPartition input)

@@ -109,7 +109,8 @@ internal sealed class StreamTask
         foreach (var changelog in Changelogs)
         {
             position.SetChangelogOffset(changelog.Partition.Topic, changelog.WrittenUpTo);
-            position.SetFingerprint(changelog.Partition.Topic, changelog.LastRecord);
+            var topicId = Start!.Logs[changelog.Partition].TopicId;
+            position.SetChangelogFingerprint(changelog.Partition.Topic, topicId, changelog.LastRecord);
         }
         foreach (var input in Inputs)
         {

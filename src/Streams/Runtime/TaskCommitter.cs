@@ -37,6 +37,7 @@ internal sealed class TaskCommitter(AppRuntime app, TaskEnvironment environment,
         await writer.FlushAsync(cancellation);
         foreach (var (_, changelog, writes) in changes)
             changelog.OnFlushed(writes, app.Options.IsExactlyOnce);
+        await AddLeaderEpochsAsync(changes, cancellation);
 
         // The results of a timer need a commit of offsets too, because it fences a member that has lost its tasks.
         await CommitPositionsAsync(advanced.Count > 0 ? advanced : tasks, member, cancellation);
@@ -69,6 +70,23 @@ internal sealed class TaskCommitter(AppRuntime app, TaskEnvironment environment,
         if (updates >= MaxPendingUpdates || (updates > 0 && elapsedMs > TargetFlushMs))
             MaxPendingUpdates = Math.Max(1, updates * TargetFlushMs / elapsedMs);
         return changes;
+    }
+
+    // Only the leader epoch exposes a truncation after compaction has removed the last record.
+    private async Task AddLeaderEpochsAsync(List<StoreChange> changes, CancellationToken cancellation)
+    {
+        var changelogs = changes.Select(static change => change.Changelog)
+            .Where(static changelog => changelog.LastRecord is { SurvivesCompaction: false }).ToList();
+        if (changelogs.Count == 0)
+            return;
+        var partitions = changelogs.Select(static changelog => changelog.Partition);
+        var ends = await app.Admin.ListOffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
+        foreach (var changelog in changelogs)
+        {
+            var end = ends[changelog.Partition];
+            KafkaException.ThrowIfError(end.Error, $"listing the offsets of {changelog.Partition}");
+            await changelog.AddLeaderEpochAsync(end, app.Records, cancellation);
+        }
     }
 
     private async Task CommitPositionsAsync(

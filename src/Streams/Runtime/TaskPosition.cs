@@ -84,7 +84,8 @@ internal sealed class TaskPosition
         var parts = _entries.GetValueOrDefault(RecordPrefix + HashOf(topic), "").Split('/');
         if (NumberIn(parts[0]) is not { } offset || NumberIn(parts.ElementAtOrDefault(1)) is not { } hash)
             return null;
-        var epoch = IdOf(topic) == topicId ? NumberIn(parts.ElementAtOrDefault(2)) : null;
+        var isSameTopic = IdOf(topic) == topicId || parts.ElementAtOrDefault(4) == HashOf(topicId);
+        var epoch = isSameTopic ? NumberIn(parts.ElementAtOrDefault(2)) : null;
         return new(offset, (uint)hash)
         {
             LeaderEpoch = (int)(epoch ?? -1),
@@ -107,6 +108,10 @@ internal sealed class TaskPosition
     /// <summary>Null is stored too, so that the fingerprint of an older copy does not apply.</summary>
     public void SetFingerprint(string topic, RecordFingerprint? record) =>
         _entries[RecordPrefix + HashOf(topic)] = record is { } known ? TextOf(known) : "";
+
+    /// <summary>A changelog has no id entry, so its fingerprint names the topic of its leader epoch.</summary>
+    public void SetChangelogFingerprint(string topic, string topicId, RecordFingerprint? record) =>
+        _entries[RecordPrefix + HashOf(topic)] = record is { } known ? $"{TextOf(known)}/{HashOf(topicId)}" : "";
 
     /// <summary>
     /// The metadata of each input's offset. If a broker would reject it, it omits the other inputs and the fingerprints

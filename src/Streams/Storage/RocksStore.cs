@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Platform.Streams.Records;
 using Platform.Streams.State;
 using RocksDbSharp;
 
@@ -9,7 +10,11 @@ namespace Platform.Streams.Storage;
 /// <param name="Offset">The offset of the first record that is not applied.</param>
 /// <param name="WrittenAt">When the checkpoint was written.</param>
 /// <param name="RecordsEnd">The offset after the last applied record, without the markers that follow it.</param>
-internal sealed record Checkpoint(string TopicId, long Offset, DateTimeOffset WrittenAt, long RecordsEnd = 0);
+internal sealed record Checkpoint(string TopicId, long Offset, DateTimeOffset WrittenAt, long RecordsEnd = 0)
+{
+    /// <summary>The last applied record, if known. It exposes a log that was truncated and has grown back.</summary>
+    public RecordFingerprint? LastRecord { get; init; }
+}
 
 /// <summary>The keys of the shared database that start with one prefix. After the prefix, a 0 marks a checkpoint and a 1 marks an entry.</summary>
 internal sealed class RocksStore(StateDirectory directory, byte[] prefix) : IByteStore

@@ -1,7 +1,9 @@
 using Platform.Client.Consuming;
 using Platform.Client.Producing;
 using Platform.Protocol.Records;
+using Platform.Streams.Records;
 using Platform.Streams.Runtime;
+using Platform.Streams.Storage;
 
 namespace Platform.Streams.Tests.Cluster;
 
@@ -74,6 +76,93 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
         Assert.Contains("no longer has the record that was committed at offset 0", await Start().FailureAsync());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_compacted_changelog_stops_an_at_least_once_count_only_if_it_was_truncated(bool isTruncated)
+    {
+        await (await CountAsync("a")).StopAsync();
+        var key = await FirstKeyOfAsync(Changelog);
+        await broker.RestartAsync(Changelog, keptOffsets: isTruncated ? 0 : long.MaxValue);
+
+        await CompactAsync(Changelog, removedOffset: 0, () => SendAsync(new(Changelog, value: null, key)));
+
+        if (isTruncated)
+            Assert.Contains("no longer has the record that was committed at offset 0", await Start().FailureAsync());
+        else
+            Assert.Null((await CountAsync("end")).App.LastError);
+    }
+
+    [Fact]
+    public async Task A_write_after_a_leader_change_gets_the_new_leader_epoch()
+    {
+        await ProduceAsync("a");
+        await broker.RestartAsync(_input, keptOffsets: long.MaxValue);
+        using var directory = new TemporaryDirectory();
+        using var state = StateDirectory.Open(directory.Path);
+        var partition = new TopicPartition(_input, 0);
+        var changelog = new Changelog(partition, state.OpenStore("app", "store"), TimeProvider.System);
+        var log = (await LogRange.ReadAsync(_deployment.Admin, [partition], default))[partition];
+        changelog.Open(log with { LeaderEpoch = 0 });
+        var written = await SendAsync(new(_input, value: null, new byte[1]));
+        changelog.OnAcknowledged(written, isLastWrite: true);
+        changelog.OnFlushed([new(new byte[1], null)], isTransactional: false);
+
+        var end = new ListOffsetsResult(written.Offset + 1, Timestamp: -1, log.LeaderEpoch);
+        await changelog.AddLeaderEpochAsync(end, new RecordLookup(_deployment.Admin.Cluster), default);
+
+        Assert.NotEqual(0, log.LeaderEpoch);
+        Assert.Equal(log.LeaderEpoch, changelog.LastRecord!.Value.LeaderEpoch);
+    }
+
+    [Fact]
+    public async Task An_aborted_record_contradicts_a_committed_tombstone()
+    {
+        await WriteAbortedAsync(_input);
+        var tombstone = new RecordFingerprint(Offset: 0, Hash: 0) { LeaderEpoch = 0 };
+
+        var found = await new RecordLookup(_deployment.Admin.Cluster)
+            .FindAsync(new(_input, 0), new("", 0, 2), tombstone, IsolationLevel.ReadCommitted, default);
+
+        Assert.True(found!.Contradicts(tombstone));
+    }
+
+    [Theory]
+    [InlineData("truncation")]
+    [InlineData("retention")]
+    [InlineData("compaction")]
+    public async Task A_global_table_is_loaded_again_if_its_topic_lost_records_while_it_was_stopped(string loss)
+    {
+        var table = await _deployment.CreateTopicAsync("table", partitions: 1);
+        _topology = new Topology(_deployment.Id);
+        _topology.Stream<string, string>(_input)
+            .LeftJoin(_topology.GlobalTable<string, string>(table), static (key, _) => key, static (_, row) => $"{row}")
+            .To(_output);
+        await _deployment.ProduceAsync(table, [("a", "stale", null)]);
+        Assert.Equal("stale", await JoinAsync(index: 0));
+
+        if (loss == "truncation")
+            await broker.RestartAsync(table, keptOffsets: 0);
+        else
+            await SendAsync(new(table, value: null, "a"u8.ToArray()));
+        await _deployment.ProduceAsync(table, keys: 2, count: 1);
+        if (loss == "retention")
+            await _deployment.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(table, 0)] = 2 });
+        if (loss == "compaction")
+            await CompactAsync(table, removedOffset: 1, () => _deployment.ProduceAsync(table, 1, 1), tombstoneMs: 1);
+
+        Assert.Equal("", await JoinAsync(index: 1));
+
+        async Task<string> JoinAsync(int index)
+        {
+            await ProduceAsync("a");
+            var instance = Start();
+            var results = await _deployment.ReadUntilAsync<string>(_output, records => records.Count > index);
+            await instance.StopAsync();
+            return results[index].Value;
+        }
+    }
+
     [Fact]
     public async Task A_truncated_input_stops_the_count_after_compaction_has_removed_the_compared_offset()
     {
@@ -115,6 +204,19 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
             await _deployment.ProduceAsync(_input, [(key, "", null)]);
     }
 
+    private async Task<RecordMetadata> SendAsync(ProducerRecord record)
+    {
+        await using var producer = new KafkaProducer(ProducerOptions.From(_deployment.Options.Client));
+        return await producer.SendAsync(record);
+    }
+
+    private async Task<byte[]> FirstKeyOfAsync(string topic)
+    {
+        await using var consumer = new KafkaConsumer(_deployment.Options.ConsumerOptionsFor("test"));
+        consumer.Assign([new(topic, 0)]);
+        return (await consumer.PollAsync(Eventually.Timeout))[0].Key!.Value.ToArray();
+    }
+
     private async Task WriteAbortedAsync(string topic)
     {
         await using var producer = new KafkaProducer(
@@ -127,9 +229,11 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
     }
 
     // The cleaner needs later records, because it leaves the active segment alone.
-    private async Task CompactAsync(string topic, long removedOffset, Func<Task> append)
+    private async Task CompactAsync(string topic, long removedOffset, Func<Task> append, int? tombstoneMs = null)
     {
         AlterConfig[] configs = [AlterConfig.Set("cleanup.policy", "compact"), AlterConfig.Set("segment.ms", "1")];
+        if (tombstoneMs is not null)
+            configs = [.. configs, AlterConfig.Set("delete.retention.ms", $"{tombstoneMs}")];
         await _deployment.Admin.IncrementalAlterConfigsAsync(
             new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>> { [ConfigResource.Topic(topic)] = configs })
             .ThrowIfAnyFailed();
