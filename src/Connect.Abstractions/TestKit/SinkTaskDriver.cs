@@ -37,6 +37,9 @@ public sealed class SinkTaskDriver : IAsyncDisposable
     /// <summary>The records that the task has reported with <c>errors.tolerance=all</c>.</summary>
     public IReadOnlyList<(SinkRecord Record, Exception Error)> Errors => _errors;
 
+    /// <summary>The configs of the other connectors of the Connect cluster.</summary>
+    internal List<IReadOnlyDictionary<string, string>> OtherConnectors { get; } = [];
+
     private SinkTask Running => _task ?? throw new InvalidOperationException($"Call {nameof(StartAsync)} first.");
 
     /// <summary>Validates the configs and starts a task. A running task is stopped first without a commit, as in a crash.</summary>
@@ -121,6 +124,8 @@ public sealed class SinkTaskDriver : IAsyncDisposable
 
     private sealed class Context(SinkTaskDriver driver, PluginContext plugin) : SinkTaskContext(plugin)
     {
+        internal override IEnumerable<IReadOnlyDictionary<string, string>> ConnectorConfigs => driver.OtherConnectors;
+
         public override ValueTask ReportErrorAsync(SinkRecord record, Exception error, CancellationToken cancellation)
         {
             TaskDriver.ThrowUnlessTolerated(Config, error);

@@ -13,10 +13,13 @@ internal enum FieldFact
 
     /// <summary>A value of the field was not an encoding of bytes, so its other values are not either.</summary>
     IsText,
+
+    /// <summary>A value of the field for a numeric column was base64 with padding.</summary>
+    IsBase64,
 }
 
 /// <summary>
-/// The facts that earlier schemaless records have shown about their fields. Their hashes are the metadata of the
+/// The facts that earlier records have shown about their fields. Their hashes are the metadata of the
 /// committed offsets, so they outlast restarts and rebalances.
 /// </summary>
 internal sealed class FieldHistory
@@ -29,7 +32,7 @@ internal sealed class FieldHistory
 
     private readonly HashSet<string> _facts = [];
 
-    /// <summary>Empty until a schemaless record was mapped.</summary>
+    /// <summary>Empty until a fact is known.</summary>
     public string Metadata { get; private set; } = "";
 
     public static string Fact(FieldFact kind, TableId table, string field = "")

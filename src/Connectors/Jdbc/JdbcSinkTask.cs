@@ -7,6 +7,7 @@ namespace Platform.Connectors.Jdbc;
 internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
 {
     private const int StatementTimeoutSeconds = 120;
+    private const string SkipAdvice = "To skip such records, set errors.deadletterqueue.topic.name.";
 
     private readonly SinkSettings _settings = new(context.Plugin);
     private readonly FieldHistory _history = new();
@@ -117,7 +118,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
     private static async Task LearnFieldsAsync(
         RowMapper mapper, IReadOnlyList<SinkRecord> records, CancellationToken cancellation)
     {
-        foreach (var record in records.Where(record => record.Value.Value.Kind == ValueKind.Map))
+        foreach (var record in records.Where(record => record.Value.Value.Kind is ValueKind.Map or ValueKind.Struct))
         {
             try
             {
@@ -127,6 +128,21 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
             {
                 // The caller maps the record again, and handles the error if it remains.
             }
+        }
+    }
+
+    // If all later records had the new field too, the task would discard the rest of the topic.
+    private static void ThrowIfSchemaMayHaveChanged(List<(SinkRecord Record, RowRun? Row, DataException? Error)> steps)
+    {
+        var continuing = new HashSet<TopicPartition>();
+        foreach (var (record, row, error) in Enumerable.Reverse(steps))
+        {
+            if (record.Value.Value.Kind != ValueKind.Struct)
+                continue;
+            if (row is not null)
+                continuing.Add(record.Origin);
+            else if (TableDefinitions.IsStrayField(error) && !continuing.Contains(record.Origin))
+                throw new ConnectException($"{error!.Message} {SkipAdvice}");
         }
     }
 
@@ -150,6 +166,8 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
                 steps.Add((record, null, error));
             }
         }
+        if (!_settings.HasDeadLetterTopic)
+            ThrowIfSchemaMayHaveChanged(steps);
         var search = new RejectionSearch(_settings.Dialect, connection, cancellation);
         var rejections = await search.WriteAsync([.. steps.Select(step => step.Row).OfType<RowRun>()]);
         foreach (var (record, row, mappingError) in steps)

@@ -13,6 +13,10 @@ internal sealed class RecordLayout(string[] names, Schema?[] schemas)
 
     public Schema?[] Schemas { get; } = schemas;
 
+    /// <summary>Whether it has a field that <c>ExtractNewRecordState</c> adds under its default name.</summary>
+    public bool HasEventMetadata { get; } = Array.Exists(names, name =>
+        name is "__deleted" or "__op" or "__table" or "__lsn" or "__ts_ms" or "__source_ts_ms");
+
     public bool IsPrimitive => Names is [""];
 
     /// <summary>Gets a field by its place in the layout.</summary>

@@ -10,6 +10,7 @@ internal sealed class RowMapper(
     private const int MaxPlans = 1000;
 
     private readonly TableDefinitions _definitions = new(settings, connection, history, context.Plugin.Logger);
+    private readonly EventSources _sources = new(context);
     private readonly RecordLayouts _keys = new();
     private readonly RecordLayouts _values = new();
     private readonly Dictionary<string, TableId> _tables = [];
@@ -35,8 +36,10 @@ internal sealed class RowMapper(
         {
             // A schema, or the table behind a change event, gives the following records the same fields.
             var isUniform = operation is not null || data.Value.Kind == ValueKind.Struct;
+            // A topic can have several schemas, but a change event's new field is in all later events.
+            var mayBeStray = !isUniform || (operation is null && settings.IsTolerant);
             var created = await CreatePlanAsync(
-                record.Topic, table, identity.Kind, keyLayout, identity.Value, isUniform, cancellation);
+                record.Topic, table, identity.Kind, keyLayout, identity.Value, isUniform, mayBeStray, cancellation);
             if (created is null)
                 return null;
             if (_plans.Count >= MaxPlans)
@@ -44,7 +47,9 @@ internal sealed class RowMapper(
             _plans[identity] = plan = created;
         }
         var isNewRow = operation == "c" || HasOldKey(record);
-        return plan.CreateRow(record, data.Value, isNewRow, isChangeEvent: operation is not null);
+        var isChangeEvent = operation is not null
+            || (record.Value.Schema is null && _sources.IsUnwrapped(record, identity.Value));
+        return plan.CreateRow(record, data.Value, isNewRow, isChangeEvent);
     }
 
     private static bool HasOldKey(SinkRecord record) => record.Headers.Count > 0 && record.Headers.Any(header => header.Name == DebeziumTypes.OldKeyHeader);
@@ -85,7 +90,7 @@ internal sealed class RowMapper(
         new(settings.Dialect.Quote(table), kind, columns, keyCount);
 
     private async Task<RowPlan?> CreatePlanAsync(string topic, TableId table, WriteKind kind, RecordLayout key,
-        RecordLayout value, bool isUniform, CancellationToken cancellation)
+        RecordLayout value, bool isUniform, bool mayBeStray, CancellationToken cancellation)
     {
         if (value.IsPrimitive)
             throw new DataException("The record's value has no fields. Use a converter that reads structs or JSON objects, or the HoistField transformation.");
@@ -98,7 +103,7 @@ internal sealed class RowMapper(
         if (fields.Count == 0)
             throw new DataException($"The record has no field to write. Check {SinkKeys.IncludeFields.Name}.");
         var columns = await _definitions.PrepareAsync(
-            table, fields, keys.Count, mayCreate: kind != WriteKind.Delete, isUniform, cancellation);
+            table, fields, keys.Count, mayCreate: kind != WriteKind.Delete, mayBeStray, cancellation);
         if (columns is null)
             return null;
         if (columns.DistinctBy(column => column.Name).Count() < columns.Count)
@@ -114,7 +119,7 @@ internal sealed class RowMapper(
         column is { IsNullable: false, HasDefault: false, IsAutoIncrement: false, IsGenerated: false };
 
     private SinkField WithInterpreter(SinkField field, TableId table) =>
-        field.Schema is null ? field with { Schemaless = new(context, history, table, field.Name) } : field;
+        field.Schema is null ? field with { Schemaless = new(context, _sources, history, table, field.Name) } : field;
 
     private List<SinkField> KeyFields(RecordLayout key, RecordLayout value)
     {

@@ -34,7 +34,7 @@ internal sealed class RowPlan
     /// <param name="record">The record.</param>
     /// <param name="value">Its value, or the row of its change event.</param>
     /// <param name="isNewRow">Whether the record is known to create its row, which then has no value to keep.</param>
-    /// <param name="isChangeEvent">Whether the record has Debezium's envelope.</param>
+    /// <param name="isChangeEvent">Whether the record is a change event, with or without Debezium's envelope.</param>
     public (RowShape Shape, object?[] Values) CreateRow(
         SinkRecord record, Value value, bool isNewRow, bool isChangeEvent)
     {

@@ -11,11 +11,13 @@ internal enum BinaryText { Unknown, Base64, Hex, Text }
 /// Interprets one field of JSON without schemas, in which bytes and decimals are base64 by default. It rejects a value
 /// that has several meanings, unless a config, the column, the field's other values or the source selects one.
 /// </summary>
-internal sealed class SchemalessField(SinkTaskContext context, FieldHistory history, TableId table, string name)
+internal sealed class SchemalessField(
+    SinkTaskContext context, EventSources sources, FieldHistory history, TableId table, string name)
 {
     private readonly BinaryText _binary = context.Config.Get(SinkKeys.SchemalessBinary);
     private readonly Value _placeholder = UnavailableValue.For(Schema.String, context.Config.Get(SinkKeys.Placeholder));
     private readonly string _textFact = FieldHistory.Fact(FieldFact.IsText, table, name);
+    private readonly string _base64Fact = FieldHistory.Fact(FieldFact.IsBase64, table, name);
     private bool _hasDecimalStrings = context.Config.Get(SinkKeys.SchemalessDecimals) == "string";
     private bool _isText;
 
@@ -32,12 +34,12 @@ internal sealed class SchemalessField(SinkTaskContext context, FieldHistory hist
         var text = value.AsString();
         if (column.Kind == SqlKind.Bytes)
             return value == _placeholder ? Encoding.UTF8.GetBytes(text) : BytesOf(text, column, changeEvent);
-        if (changeEvent is null)
-            return value;
-        if (column.Kind == SqlKind.Bits && !IsBitString(text, column))
+        if (column.Kind == SqlKind.Bits && changeEvent is not null && !IsBitString(text, column))
             throw Rejection(column, "base64 text", "exclude the field");
         var isNumeric = column.IsInteger || column.Kind is SqlKind.Decimal or SqlKind.Float32 or SqlKind.Float64;
-        if (!isNumeric || _hasDecimalStrings || text == "Infinity" || IsDecimalString(text, column, changeEvent))
+        if (!isNumeric || _hasDecimalStrings || text == "Infinity")
+            return value;
+        if (changeEvent is null ? IsPlainNumber(text, column) : IsDecimalString(text, column, changeEvent))
             return value;
         throw Rejection(column, "text that may be a decimal in base64", "set decimal.handling.mode=string in the "
             + $"source and {SinkKeys.SchemalessDecimals.Name}=string here");
@@ -80,6 +82,24 @@ internal sealed class SchemalessField(SinkTaskContext context, FieldHistory hist
         ? text.Length == column.Precision && text.All(digit => digit is '0' or '1')
         : text.Length > 0;
 
+    // The digits of a record of unknown origin are a number, unless another value of the field was a decimal in base64.
+    private bool IsPlainNumber(string text, SqlColumn column)
+    {
+        if (!MayBeBase64(text))
+        {
+            if (!_isText && BigDecimal.TryParse(text, out _))
+                RememberText();
+            return true;
+        }
+        // Without padding, it could also be a word in a bad record.
+        if (text.EndsWith('='))
+        {
+            history.Add(_base64Fact);
+            return false;
+        }
+        return !history.Has(_base64Fact) || IsKnownText() || OverflowsAsBase64(text, column);
+    }
+
     private bool IsDecimalString(string text, SqlColumn column, SinkRecord changeEvent)
     {
         if (!MayBeBase64(text))
@@ -95,18 +115,8 @@ internal sealed class SchemalessField(SinkTaskContext context, FieldHistory hist
         // A source prints the fraction of such a column, so the record may be older than the source's config.
         if (column.Scale > 0)
             return false;
-        _hasDecimalStrings = SourceAvoidsBase64(changeEvent);
+        _hasDecimalStrings = sources.AvoidsBase64(changeEvent);
         return _hasDecimalStrings;
-    }
-
-    private bool SourceAvoidsBase64(SinkRecord changeEvent)
-    {
-        var prefix = RecordLayout.FieldOf(RecordLayout.FieldOf(changeEvent.Value, "source"), "name").Value;
-        var modes = context.ConnectorConfigs
-            .Where(config => config.TryGetValue("topic.prefix", out var own) && prefix == own)
-            .Select(config => config.GetValueOrDefault("decimal.handling.mode")?.ToLowerInvariant())
-            .ToList();
-        return modes.Count > 0 && modes.TrueForAll(mode => mode is "string" or "double");
     }
 
     private Value BytesOf(string text, SqlColumn column, SinkRecord? changeEvent)

@@ -31,6 +31,10 @@ internal sealed partial class SinkSettings
         _keepsCase = config.IsSet(SinkKeys.KeepCase) ? config.Get(SinkKeys.KeepCase) : !IsDebezium;
         _include = config.Get(SinkKeys.IncludeFields);
         _exclude = config.Get(SinkKeys.ExcludeFields);
+        var tolerance = config.Values.GetValueOrDefault("errors.tolerance")?.Trim();
+        IsTolerant = string.Equals(tolerance, "all", StringComparison.OrdinalIgnoreCase);
+        HasDeadLetterTopic =
+            !string.IsNullOrWhiteSpace(config.Values.GetValueOrDefault("errors.deadletterqueue.topic.name"));
         UsesSource = SourceVariable().IsMatch(_tableFormat);
 
         if (InsertMode != WriteKind.Insert && KeyMode == KeyMode.None)
@@ -62,6 +66,10 @@ internal sealed partial class SinkSettings
     public bool Deletes { get; }
 
     public bool Truncates { get; }
+
+    public bool IsTolerant { get; }
+
+    public bool HasDeadLetterTopic { get; }
 
     public string Placeholder { get; }
 

@@ -8,9 +8,13 @@ namespace Platform.Connectors.Jdbc;
 internal sealed class TableDefinitions(
     SinkSettings settings, DbConnection connection, FieldHistory history, ILogger logger)
 {
+    private const string StrayField = "stray field";
     private const string NoSchema = "the record has no schema. Create it, or use a converter with schemas.";
 
     private readonly SqlDialect _dialect = settings.Dialect;
+
+    /// <summary>Whether the error is about a field that has never had a column, while other records fit.</summary>
+    public static bool IsStrayField(DataException? error) => error?.Data.Contains(StrayField) == true;
 
     /// <summary>Returns one column for each field, followed by the table's other columns. Returns null if a table that
     /// would be created later has no row to delete yet.</summary>
@@ -18,10 +22,10 @@ internal sealed class TableDefinitions(
     /// <param name="fields">The key fields, followed by the others.</param>
     /// <param name="keyCount">The number of key fields.</param>
     /// <param name="mayCreate">False for a delete.</param>
-    /// <param name="isUniform">Whether the topic's other records have these fields too.</param>
+    /// <param name="mayBeStray">Whether a field without a column may be the fault of this record alone.</param>
     /// <param name="cancellation">Cancels the statements.</param>
     public async Task<List<SqlColumn>?> PrepareAsync(TableId table, List<SinkField> fields, int keyCount,
-        bool mayCreate, bool isUniform, CancellationToken cancellation)
+        bool mayCreate, bool mayBeStray, CancellationToken cancellation)
     {
         var columns = await _dialect.DescribeAsync(connection, table, cancellation);
         if (columns.Count == 0)
@@ -47,8 +51,9 @@ internal sealed class TableDefinitions(
             {
                 // Only one record's extra field may be skipped. Otherwise errors.tolerance=all would skip the topic.
                 var problem = DescribeMissing(table, field, isKey);
-                var isBadRecord = !isUniform && history.IsStray(table, field.Name);
-                throw isBadRecord ? new DataException(problem) : new ConnectException(problem);
+                if (!mayBeStray || !history.IsStray(table, field.Name))
+                    throw new ConnectException(problem);
+                throw new DataException(problem) { Data = { [StrayField] = field.Name } };
             }
             var definition = Define(field, isKey: false, isNewTable: false);
             var alter = $"ALTER TABLE {_dialect.Quote(table)} ADD COLUMN {definition}";
@@ -56,7 +61,7 @@ internal sealed class TableDefinitions(
         }
         var mapped = fields.ConvertAll(field => SqlColumn.Find(columns, field.Name)
             ?? throw new DataException($"The database shortened the name of the column {field.Name}. Rename the field with the ReplaceField transformation."));
-        if (!isUniform && mayCreate)
+        if (mayBeStray && mayCreate)
             RememberFit(table, fields);
         return [.. mapped, .. columns.Except(mapped)];
     }

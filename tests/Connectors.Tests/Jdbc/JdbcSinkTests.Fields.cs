@@ -79,6 +79,61 @@ public sealed partial class JdbcSinkTests
         Assert.Equal(2, (await target.RunAsync("table items")).Count(row => row == expected));
     }
 
+    [Theory]
+    [InlineData("precise", "items", "{'v':'1234'}", false)]
+    [InlineData("string", "items", "{'v':'1234'}", true)]
+    [InlineData("precise", "other", "{'v':'1234'}", true)]
+    [InlineData("precise", "other", "{'v':'1234','__deleted':'false'}", false)]
+    public async Task The_digits_of_an_unwrapped_change_event_may_be_base64(
+        string mode, string prefix, string json, bool isStored)
+    {
+        using var target =
+            await JdbcTarget.CreateAsync(servers, "postgres", "create table items (v numeric, __deleted text)");
+        await using var sink = await StartAsync(target.Config(Tolerant, ("table.name.format", "items")));
+        sink.OtherConnectors.Add(new Dictionary<string, string>
+        {
+            ["topic.prefix"] = prefix,
+            ["decimal.handling.mode"] = mode,
+            ["transforms.unwrap.type"] = "io.debezium.transforms.ExtractNewRecordState",
+        });
+
+        await sink.PutAsync("items.public.t", Json(json.Replace('\'', '"')));
+
+        Assert.Equal(isStored ? ["1234"] : [], await target.RunAsync("select v from items"));
+        Assert.Equal(isStored ? 0 : 1, sink.Errors.Count(one => one.Error.Message.Contains("decimal.handling.mode")));
+    }
+
+    [Theory]
+    [InlineData("AeI=", 0)]
+    [InlineData("test", 1)]
+    public async Task Digits_of_unknown_origin_are_rejected_once_their_field_had_base64(string other, int stored)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "postgres", "create table items (v numeric)");
+        await using var sink = await StartAsync(target.Config(Tolerant));
+
+        await sink.PutAsync("items", Json("""{"v":"1234"}"""), Json($$"""{"v":"{{other}}"}"""));
+
+        Assert.Equal([$"{stored}"], await target.RunAsync("select count(*) from items"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("rejected")]
+    public async Task A_record_whose_schema_has_an_unknown_field_is_skipped_unless_that_may_lose_the_topic(string queue)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "sqlite", "create table items (id int, name text)");
+        await using var sink = await StartAsync(target.Config(Tolerant, ("errors.deadletterqueue.topic.name", queue)));
+        var wider = Schema.Struct("item", [.. Item.Fields, new("more", Schema.Int32)]);
+        var stray = (SchemaAndValue.Null, new SchemaAndValue(wider, wider.NewStruct(9, "z", 9)));
+
+        await sink.PutAsync("items", stray, Row(1, "a"));
+        var failure = await Record.ExceptionAsync(() => sink.PutAsync("items", stray));
+
+        Assert.Equal(["1|a"], await target.RunAsync("select * from items"));
+        Assert.Equal(queue == "" ? 1 : 2, sink.Errors.Count);
+        Assert.Equal(queue == "", failure is ConnectException);
+    }
+
     private static async Task AssertFailsAcrossRestartAsync(
         SinkTaskDriver sink, string cause, params (SchemaAndValue, SchemaAndValue)[] records)
     {
