@@ -24,9 +24,14 @@ internal sealed partial class MySqlAccess(MySqlConnection connection, CaptureSet
     public async Task StartAsync(MySqlOffset? stored, CancellationToken cancellation)
     {
         Added = stored?.Text(MySqlOffset.Added) is { } json ? new AddedNames(json) : null;
-        if (stored is { IsInSnapshot: false } || settings.Snapshot == SnapshotMode.NoData)
+        if (settings.Snapshot == SnapshotMode.NoData)
             return;
-        if (await IsDeniedAsync(new TableId(AnyName, AnyName), "1", cancellation))
+        var isLimited = await IsDeniedAsync(new TableId(AnyName, AnyName), "1", cancellation);
+        var revoked = await ReadPartialRevokesAsync(cancellation);
+        await WarnOfHiddenTablesAsync(isLimited, revoked, cancellation);
+        if (stored is { IsInSnapshot: false })
+            return;
+        if (isLimited || revoked.Count > 0)
             Added ??= new AddedNames();
         await CheckIncludeListsAsync(cancellation);
     }
@@ -75,14 +80,60 @@ internal sealed partial class MySqlAccess(MySqlConnection connection, CaptureSet
 
     private static string PlainDots(string entry) => EscapedDot().Replace(entry, ".");
 
+    // Returns the databases that a global privilege leaves out. The catalog may omit them.
+    private async Task<List<string>> ReadPartialRevokesAsync(CancellationToken cancellation)
+    {
+        var grants = await connection.QueryAsync("SHOW GRANTS", row => row.GetString(0), cancellation);
+        return [.. grants.Select(grant => PartialRevoke().Match(grant)).Where(match => match.Success)
+            .Select(match => match.Groups["name"].Value.Replace("``", "`", StringComparison.Ordinal))];
+    }
+
+    // This is no failure, because many users hide tables on purpose and the server does not say whether any exist.
+    private async Task WarnOfHiddenTablesAsync(bool isLimited, List<string> revoked, CancellationToken cancellation)
+    {
+        if (!isLimited && revoked.Count == 0)
+            return;
+        var known = (await ReadDatabasesAsync(cancellation)).Union(revoked).ToList();
+        var named = DatabasesWithUnnamedTables()?.ConvertAll(name =>
+            known.Find(database => database.Equals(name, StringComparison.OrdinalIgnoreCase)) ?? name);
+        List<string> denied = named is null && isLimited ? ["*.*"] : [];
+        foreach (var database in (named ?? (isLimited ? known : revoked)).Distinct().Where(catalog.CapturesDatabase))
+        {
+            if (await IsDeniedAsync(new TableId(database, AnyName), "1", cancellation))
+                denied.Add($"{database}.*");
+        }
+        settings.Plugin.SetWarning("hidden tables", denied.Count == 0 ? null
+            : "Snapshots omit the tables that the user may not read, and the user lacks SELECT on "
+            + $"{string.Join(", ", denied)}. Name the tables in {CaptureKeys.IncludeTables.Name} without wildcards, "
+            + $"or grant SELECT on each database and name those in {MySqlKeys.IncludeDatabases.Name}. Then restart "
+            + $"the task, and run 'platform connectors snapshot {settings.Plugin.ConnectorName}' for omitted tables.");
+    }
+
+    // Lists the databases in which tables are captured without their exact names. Null stands for any database.
+    private List<string>? DatabasesWithUnnamedTables()
+    {
+        if (Config.IsSet(CaptureKeys.IncludeTables))
+        {
+            var databases = CaptureKeys.EntriesOf(Config, CaptureKeys.IncludeTables)
+                .Where(entry => LiteralOf(entry) is null).Select(entry => PlainDots(entry).Split('.', 2)[0]).ToList();
+            if (databases.TrueForAll(database => LiteralOf(database) is not null))
+                return databases;
+        }
+        var entries = CaptureKeys.EntriesOf(Config, MySqlKeys.IncludeDatabases).ToList();
+        var areNames = entries.TrueForAll(entry => LiteralOf(entry) is not null);
+        return areNames && Config.IsSet(MySqlKeys.IncludeDatabases) ? entries : null;
+    }
+
+    private async Task<List<string>> ReadDatabasesAsync(CancellationToken cancellation) => await connection.QueryAsync(
+        "SELECT schema_name FROM information_schema.schemata", row => row.GetString(0), cancellation);
+
     // Throws if an entry matches no visible table, and may match a hidden one.
     private async Task CheckIncludeListsAsync(CancellationToken cancellation)
     {
         var visible = await catalog.ListAsync(cancellation);
         var hasTableList = Config.IsSet(CaptureKeys.IncludeTables);
         var key = hasTableList ? CaptureKeys.IncludeTables : MySqlKeys.IncludeDatabases;
-        var databases = await connection.QueryAsync(
-            "SELECT schema_name FROM information_schema.schemata", row => row.GetString(0), cancellation);
+        var databases = await ReadDatabasesAsync(cancellation);
         foreach (var entry in CaptureKeys.EntriesOf(Config, key))
         {
             var pattern = CaptureKeys.NamePattern(entry);
@@ -152,6 +203,10 @@ internal sealed partial class MySqlAccess(MySqlConnection connection, CaptureSet
             return false;
         }
     }
+
+    // The identifier has double quotes with ANSI_QUOTES, and may have none without sql_quote_show_create.
+    [GeneratedRegex("""^REVOKE .*\bSELECT\b.* ON (?<quote>[`"]?)(?<name>.+)\k<quote>\.\* FROM """)]
+    private static partial Regex PartialRevoke();
 
     [GeneratedRegex(@"^[\w.-]+$")]
     private static partial Regex Literal();

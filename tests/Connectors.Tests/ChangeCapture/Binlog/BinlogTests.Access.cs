@@ -75,7 +75,27 @@ public abstract partial class BinlogTests
         Assert.Contains($"Snapshots omit rows or columns of {database.Name}.t,", driver.Notices.Warning);
     }
 
-    private async Task<(TestDatabase, (string Name, string Value) User)> CreateLimitedAsync(string grant)
+    [Theory]
+    [InlineData("database.include.list", "DB", "select on t", "DB.*")]
+    [InlineData("table.include.list", @"DB\..*", "select on t", "DB.*")]
+    [InlineData("database.include.list", "DB.*", "select on DB.*", "*.*")]
+    [InlineData("table.include.list", "DB.t", "select on t", null)]
+    [InlineData("database.include.list", "DB", "select on DB.*", null)]
+    [InlineData("database.include.list", "DB.*", "select on *.*", null)]
+    public async Task The_status_has_a_warning_if_the_privileges_may_hide_a_captured_table(
+        string name, string value, string grant, string? missing)
+    {
+        var (database, user) = await CreateLimitedAsync(grant);
+        await using var driver = await StartAsync(database, user, (name, value.Replace("DB", database.Name)));
+        await driver.ReadWithKillsAsync(1);
+
+        if (missing is null)
+            Assert.Null(driver.Notices.Warning);
+        else
+            Assert.Contains($"lacks SELECT on {missing.Replace("DB", database.Name)}. ", driver.Notices.Warning);
+    }
+
+    protected async Task<(TestDatabase, (string Name, string Value) User)> CreateLimitedAsync(string grant)
     {
         var database = await CreateAsync(Items + Columns);
         var user = $"u{Guid.NewGuid():N}"[..16];

@@ -12,6 +12,28 @@ public sealed class MySqlBinlogTests(DatabaseServers servers) : BinlogTests
     protected override string ResetBinlog => "reset binary logs and gtids";
 
     [Fact]
+    public async Task A_partial_revoke_in_a_role_causes_the_warning_about_hidden_tables()
+    {
+        var (database, user) = await CreateLimitedAsync("select on t");
+        var role = $"r{user.Value}";
+        await database.RunAsync($"""
+            set global partial_revokes = on; create role {role}; grant select on *.* to {role};
+            revoke select on {database.Name}.* from {role}; grant {role} to {user.Value};
+            set default role all to {user.Value}
+            """);
+        try
+        {
+            await using var driver = await StartAsync(database, user, ("database.include.list", $"{database.Name}.*"));
+
+            Assert.Contains($"lacks SELECT on {database.Name}.*. ", driver.Notices.Warning);
+        }
+        finally
+        {
+            await database.RunAsync($"drop role {role}; drop user {user.Value}; set global partial_revokes = off");
+        }
+    }
+
+    [Fact]
     public async Task JSON_vectors_and_generated_keys_are_the_same_in_the_snapshot_and_in_the_binlog()
     {
         var doubles = Enumerable.Range(-20, 45).Select(power => $"1e{power}, -1.2345678901234567e{power}");
