@@ -8,9 +8,8 @@ namespace Platform.Sql.Formats;
 /// <summary>Reads the two members of <c>{"schema":…,"payload":…}</c>, which Connect's JsonConverter writes.</summary>
 internal static class EmbeddedSchema
 {
-    /// <summary>In the order of <see cref="SchemaType"/>.</summary>
-    private static readonly string[] TypeNames =
-        ["int8", "int16", "int32", "int64", "float", "double", "boolean", "string", "bytes", "array", "map", "struct"];
+    /// <summary>A missing value is NULL, so defaults are not read.</summary>
+    private static readonly EnvelopeSchemaReader Reader = new(static (_, _) => Value.Null);
 
     /// <summary>Returns null unless the record has only a payload and the schema of a struct.</summary>
     public static Schema? TryRead(ReadOnlySpan<byte> record)
@@ -39,25 +38,8 @@ internal static class EmbeddedSchema
         return (envelope.GetProperty("schema"), envelope.GetProperty("payload"));
     }
 
-    public static Schema SchemaOf(JsonElement json)
-    {
-        var type = (SchemaType)Array.IndexOf(TypeNames, json.GetProperty("type").GetString());
-        var schema = type switch
-        {
-            < 0 => throw new DataMismatchException("the embedded schema has an unknown type"),
-            SchemaType.Array => Schema.Array(SchemaOf(json.GetProperty("items"))),
-            SchemaType.Map => Schema.Map(SchemaOf(json.GetProperty("keys")), SchemaOf(json.GetProperty("values"))),
-            SchemaType.Struct => Schema.Struct(null, json.GetProperty("fields").EnumerateArray().Select(FieldOf)),
-            _ => new Schema(type),
-        };
-        if (json.TryGetProperty("name", out var name))
-            schema = schema with { Name = name.GetString() };
-        if (!json.TryGetProperty("parameters", out var parameters))
-            return schema;
-        foreach (var parameter in parameters.EnumerateObject())
-            schema = schema.WithParameter(parameter.Name, parameter.Value.ToString());
-        return schema;
-    }
+    public static Schema SchemaOf(JsonElement json) =>
+        Reader.Read(json) ?? throw new DataMismatchException("the embedded schema is null");
 
     public static Value ValueOf(JsonElement json, Schema schema)
     {
@@ -80,8 +62,6 @@ internal static class EmbeddedSchema
             _ => (Value)json.GetString(),
         };
     }
-
-    private static SchemaField FieldOf(JsonElement json) => new(json.GetProperty("field").ToString(), SchemaOf(json));
 
     private static Value MemberOf(JsonElement json, SchemaField field) =>
         json.TryGetProperty(field.Name, out var member) ? ValueOf(member, field.Schema) : Value.Null;
