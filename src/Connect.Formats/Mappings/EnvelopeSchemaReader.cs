@@ -20,7 +20,8 @@ internal sealed class EnvelopeSchemaReader(Func<JsonElement, Schema, Value> read
         {
             IsOptional = Member(json, "optional").ValueKind == JsonValueKind.True,
             Name = Text(json, "name"),
-            Version = Member(json, "version") is { ValueKind: JsonValueKind.Number } number && number.TryGetInt32(out var version) ? version : null,
+            Version = Member(json, "version") is { ValueKind: JsonValueKind.Number } number
+                && number.TryGetInt32(out var version) ? version : null,
             Doc = Text(json, "doc"),
             Parameters = Member(json, "parameters") is { ValueKind: JsonValueKind.Object } parameters
                 ? [.. parameters.EnumerateObject().Select(Parameter)]
@@ -37,24 +38,30 @@ internal sealed class EnvelopeSchemaReader(Func<JsonElement, Schema, Value> read
         var type = (SchemaType)Array.IndexOf(TypeNames, name);
         return type switch
         {
-            < 0 => throw new DataException($"Unknown schema type: {DataMismatchException.Excerpt(name)}. Use one of: {string.Join(", ", TypeNames)}."),
+            < 0 => throw new DataException($"Unknown schema type: {DataMismatchException.Excerpt(name)}. "
+                + $"Use one of: {string.Join(", ", TypeNames)}."),
             SchemaType.Array => Schema.Array(Required(json, "items")),
             SchemaType.Map => Schema.Map(Required(json, "keys"), Required(json, "values")),
-            SchemaType.Struct when Member(json, "fields") is { ValueKind: JsonValueKind.Array } fields => Schema.Struct(null, fields.EnumerateArray()
-                .Select(field => new SchemaField(Text(field, "field") ?? throw new DataException("Struct schema's field name not specified"), Read(field)!))),
+            SchemaType.Struct when Member(json, "fields") is { ValueKind: JsonValueKind.Array } fields =>
+                Schema.Struct(null, fields.EnumerateArray().Select(ReadField)),
             SchemaType.Struct => throw new DataException("Struct schema's \"fields\" argument is not an array."),
             _ => new Schema(type),
         };
     }
 
-    private static KeyValuePair<string, string> Parameter(JsonProperty parameter) => parameter.Value.ValueKind == JsonValueKind.String
-        ? new(parameter.Name, parameter.Value.GetString()!)
-        : throw new DataException("Schema parameters must have string values.");
+    private SchemaField ReadField(JsonElement json) =>
+        new(Text(json, "field") ?? throw new DataException("Struct schema's field name not specified"), Read(json)!);
 
-    private Schema Required(JsonElement json, string name) =>
-        Read(Member(json, name)) ?? throw new DataException($"The schema of an array or map does not specify \"{name}\".");
+    private static KeyValuePair<string, string> Parameter(JsonProperty parameter) =>
+        parameter.Value.ValueKind == JsonValueKind.String
+            ? new(parameter.Name, parameter.Value.GetString()!)
+            : throw new DataException("Schema parameters must have string values.");
 
-    private static string? Text(JsonElement json, string name) => Member(json, name) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
+    private Schema Required(JsonElement json, string name) => Read(Member(json, name))
+        ?? throw new DataException($"The schema of an array or map does not specify \"{name}\".");
+
+    private static string? Text(JsonElement json, string name) =>
+        Member(json, name) is { ValueKind: JsonValueKind.String } text ? text.GetString() : null;
 
     private static JsonElement Member(JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var member) ? member : default;

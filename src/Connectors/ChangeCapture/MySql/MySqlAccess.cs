@@ -88,7 +88,7 @@ internal sealed partial class MySqlAccess(MySqlConnection connection, CaptureSet
             .Select(match => match.Groups["name"].Value.Replace("``", "`", StringComparison.Ordinal))];
     }
 
-    // This is no failure, because many users hide tables on purpose and the server does not say whether any exist.
+    // The task continues, because many users hide tables on purpose and the server does not say whether any exist.
     private async Task WarnOfHiddenTablesAsync(bool isLimited, List<string> revoked, CancellationToken cancellation)
     {
         if (!isLimited && revoked.Count == 0)
