@@ -6,8 +6,16 @@ namespace Platform.Backup.Creating;
 /// <summary>One run of <c>platform backup create</c>.</summary>
 internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOptions options, IBackupProgress progress)
 {
-    /// <summary>Each round copies only what was written during the previous one, so two usually suffice.</summary>
-    public const int MaxRounds = 10;
+    /// <summary>
+    /// Each round copies only what was written during the previous one, so two usually suffice. If many partitions are
+    /// compacted often, a round must be lucky to fall between their compactions.
+    /// </summary>
+    public const int MaxRounds = 40;
+
+    /// <summary>Rounds that stay slow do not catch up with the producers, so the run stops sooner.</summary>
+    private const int MaxSlowRounds = 10;
+
+    private static readonly TimeSpan SlowRound = TimeSpan.FromSeconds(10);
 
     private readonly BackupCatalog _catalog = new(store);
 
@@ -53,11 +61,16 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
             await CheckReplacementAsync(latest, cancellation);
         var startedMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
         var context = new CopyContext(admin, store, progress, earlier.NextNumber, startedMs);
+        var time = admin.Cluster.Options.TimeProvider;
+        var slowRounds = 0;
         for (var count = 1; ; count++)
         {
+            var started = time.GetTimestamp();
             var round = new CopyRound(context, options, earlier);
             var manifest = await round.RunAsync(clusterId, cancellation);
-            if (!round.NeedsLaterCut || count == MaxRounds)
+            if (time.GetElapsedTime(started) > SlowRound)
+                slowRounds++;
+            if (!round.NeedsLaterCut || count == MaxRounds || slowRounds == MaxSlowRounds)
                 return manifest with { ClusterTopicIds = identity.Sample };
         }
     }

@@ -10,7 +10,7 @@ internal sealed record SourceTopic(string Name, Uuid Id, int PartitionCount, int
         ? long.Parse(Configs.ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture)
         : null;
 
-    /// <summary>Whether the records are input offsets of Platform.Streams or SQL, which refer to other topics.</summary>
+    /// <summary>Whether the records are the input offsets of Platform.Streams or SQL tasks.</summary>
     public bool HasTaskPositions => Name.EndsWith("-task-positions-changelog", StringComparison.Ordinal);
 
     /// <summary>
@@ -33,6 +33,6 @@ internal sealed record PartitionRange(long StartOffset, long CommitOffset, long 
 {
     public long? ProgressOffset { get; init; }
 
-    /// <summary>In a compacted topic, the cut includes every transaction that has its marker below this offset.</summary>
+    /// <summary>In a compacted topic, the cut includes each transaction with a marker below this offset.</summary>
     public required long SettledOffset { get; init; }
 }

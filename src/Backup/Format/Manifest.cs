@@ -46,7 +46,8 @@ internal sealed record TopicEntry(
 /// <param name="LeaderEpoch">The leader epoch of that batch, or -1. The next run detects truncation with it.</param>
 /// <param name="CopiedAtMs">The files contain every tombstone that a record in them needs, if it was written before this time.</param>
 /// <param name="Files">The record files, in offset order.</param>
-internal sealed record PartitionEntry(long StartOffset, long CommitOffset, long EndOffset, int LeaderEpoch, long CopiedAtMs, IReadOnlyList<RecordFile> Files)
+internal sealed record PartitionEntry(
+    long StartOffset, long CommitOffset, long EndOffset, int LeaderEpoch, long CopiedAtMs, IReadOnlyList<RecordFile> Files)
 {
     /// <summary>
     /// Only in a topic with the progress of applications. The backup can lack the input or the output of the records
