@@ -143,6 +143,8 @@ internal sealed class RestoreCampaign(
         Console.WriteLine($"  the slot is ahead; repair with {(usesSlotCopy ? "its copy" : "a snapshot")}");
         await (usesSlotCopy ? _repair.UseCopyAsync() : _repair.SnapshotAsync(lastRestoredEntry));
         await Eventually.TrueAsync(async () => (await pipeline.FailuresAsync()).Count == 0);
+        // Writes stay paused until then, because a snapshot would also read the new rows that the log delivers.
+        await UntilEqualAsync(bank.DifferencesAsync, pipeline.FailuresAsync);
     }
 
     private async Task CheckDatabaseAsync()
