@@ -3,7 +3,8 @@ namespace Platform.Cluster.Configuration;
 /// <content>Self-healing and balancing.</content>
 public static partial class BrokerConfigs
 {
-    private const string BalancerStatePrefix = "platform.balancer.current.";
+    private const string BalancerPrefix = "platform.balancer.";
+    private const string BalancerStatePrefix = BalancerPrefix + "current.";
 
     /// <summary>What the balancer may do.</summary>
     public static readonly ConfigKey<string> BalancerMode = Group.String("platform.balancer.mode", "advise",
@@ -45,6 +46,8 @@ public static partial class BrokerConfigs
     public static readonly ConfigKey<IReadOnlyList<string>> BalancerCurrentReassignments = Group.List(
         BalancerStatePrefix + "reassignments", "", update: ConfigUpdateMode.ClusterWide,
         doc: "Set by the balancer while it runs a plan, so that another broker can finish or cancel it.");
+
+    internal static bool IsBalancerConfig(string name) => name.StartsWith(BalancerPrefix, StringComparison.Ordinal);
 
     internal static bool IsBalancerState(string name) => name.StartsWith(BalancerStatePrefix, StringComparison.Ordinal);
 }

@@ -84,6 +84,9 @@ public sealed class AlterConfigsTests
         + "replicas in the following format: [partitionId]:[brokerId],[partitionId]:[brokerId],...")]
     [InlineData(2, "none", "flush.ms", Set, "1", "The topic 'none' does not exist.")]
     [InlineData(4, "1", "node.id", Set, "2", "Cannot update these configs dynamically: [node.id]")]
+    [InlineData(4, "1", "platform.balancer.maintenance.brokers", Set, "1",
+        "Cannot update platform.balancer.maintenance.brokers for a single broker, because it applies to the whole "
+        + "cluster. Run 'platform configs alter --broker default --set platform.balancer.maintenance.brokers=1'")]
     [InlineData(4, "1", "log.retention.ms", Set, "0", "Invalid value 0 for configuration log.retention.ms: "
         + "log.retention.ms must be unlimited (-1) or, greater than or equal to 1")]
     [InlineData(32, "g", "x.y", Set, "1", "Unknown group config name: x.y")]

@@ -24,6 +24,7 @@ internal static class BrokerConfigCheck
         Refuse(settings, key => key.UpdateMode == ConfigUpdateMode.ReadOnly, "Cannot update these configs dynamically")
         ?? Refuse(settings, key => forAll && key.UpdateMode == ConfigUpdateMode.PerBroker,
             "Cannot update these configs at default cluster level, broker id must be specified")
+        ?? (forAll ? null : RejectBalancerConfigs(settings))
         ?? Refuse(settings, key => key.Name.StartsWith("ssl.", StringComparison.Ordinal),
             "These security configs can be dynamically updated only per-listener using the listener prefix")
         ?? settings.Select(setting => Value(setting.Key, setting.Value)).FirstOrDefault(error => error is not null);
@@ -34,6 +35,18 @@ internal static class BrokerConfigCheck
         var names = settings.Select(setting => setting.Key)
             .Where(name => (BrokerConfigs.Find(name) ?? KnownKafkaKeys.Find(name)) is { } key && isWrong(key)).ToList();
         return names.Count == 0 ? null : new ApiError(ErrorCode.InvalidRequest, $"{why}: [{string.Join(", ", names)}]");
+    }
+
+    // Any broker may run the balancer, and it reads only its own configs.
+    private static ApiError? RejectBalancerConfigs(IReadOnlyList<KeyValuePair<string, string>> settings)
+    {
+        var (name, value) = settings.FirstOrDefault(
+            setting => BrokerConfigs.IsBalancerConfig(setting.Key) && BrokerConfigs.Find(setting.Key) is not null);
+        if (name is null)
+            return null;
+        return new ApiError(ErrorCode.InvalidRequest,
+            $"Cannot update {name} for a single broker, because it applies to the whole cluster. "
+            + $"Run 'platform configs alter --broker default --set {name}={value}'");
     }
 
     private static ApiError? Value(string name, string value)
