@@ -17,10 +17,19 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
 {
     private const long CheckIntervalMs = 30_000;
     private const long AdviseIntervalMs = 300_000;
+    private const long MinStallMs = 10_000;
+    private const long MaxStallMs = 120_000;
+
+    /// <summary>With one more plan, the entries must still fit into a config value of 32 KB.</summary>
+    private const int MaxInProgress = 400;
+
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
+    private readonly StallDetector _stalls = new();
     private long _lastCheckMs = time.SteadyMs();
-    private bool _wasExecuting;
+
+    /// <summary>Whether the mode allowed plans to run at the last tick. Null forces a check if there is work.</summary>
+    private bool? _wasExecuting;
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -34,7 +43,7 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
             }
             catch (PlanInterruptedException)
             {
-                _wasExecuting = false;
+                _wasExecuting = null;
             }
             catch (Exception error) when (!stopping.IsCancellationRequested)
             {
@@ -59,20 +68,23 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
     {
         if (!IsResponsible(image))
         {
-            _wasExecuting = false;
+            _wasExecuting = null;
             return false;
         }
-        if (OwnedReassignment.IsAnyIn(image))
-            return true;
-        if (image.Cluster.Brokers.Count == 1)
-            return false;
         var settings = advisor.SettingsOf(image);
-        var hasStartedExecuting = settings.Executes && !_wasExecuting;
+        var hasModeChanged = settings.Executes != _wasExecuting;
         _wasExecuting = settings.Executes;
-        var intervalMs = Math.Min(settings.HealAfterMs, settings.Executes ? CheckIntervalMs : AdviseIntervalMs);
-        return settings.Mode != BalancerMode.Off
-            && (hasStartedExecuting || time.SteadyMs() - _lastCheckMs >= intervalMs);
+        var hasIntervalPassed = time.SteadyMs() - _lastCheckMs >= IntervalMsOf(settings);
+        // Reassignments without a leader stay in the stored plan, and need no attention until they have one.
+        if (OwnedReassignment.IsAnyIn(image))
+            return hasModeChanged || hasIntervalPassed || !OwnedReassignment.AreAllOfflineIn(image);
+        if (image.Cluster.Brokers.Count == 1 || settings.Mode == BalancerMode.Off)
+            return false;
+        return (hasModeChanged && settings.Executes) || hasIntervalPassed;
     }
+
+    private static long IntervalMsOf(BalancerSettings settings) =>
+        Math.Min(settings.HealAfterMs, settings.Executes ? CheckIntervalMs : AdviseIntervalMs);
 
     private async Task CheckAsync(CancellationToken stopping)
     {
@@ -86,20 +98,44 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
         if (OwnedReassignment.IsAnyIn(start))
         {
             await CancelUnwantedAsync(cluster, start, settings, stopping);
-            await runner.RunAsync(BalancerAdvice.EmptyPlan, stopping);
+            await cluster.UnthrottleAsync(stopping);
         }
         while (true)
         {
-            var advice = await advisor.AdviseAsync(admin, await LatestImageAsync(start, stopping), stopping);
-            events.OnAdvice(advice);
-            if (!settings.Executes || advice.Goal == BalancerGoal.None)
+            if (await NextPlanAsync(admin, start, stopping) is { } advice)
+            {
+                events.OnPlanStarted(advice);
+                var supervisor = SupervisorOf(advice);
+                var end = await runner.RunAsync(advice.Plan, supervisor, stopping);
+                events.OnPlanEnded(end);
+                if (end.Done > 0 || supervisor.IsSuperseded)
+                    continue;
+            }
+            if (!OwnedReassignment.IsAnyOnlineIn(await LatestImageAsync(start, stopping)))
                 return;
-            events.OnPlanStarted(advice);
-            var end = await runner.RunAsync(advice.Plan, stopping);
-            events.OnPlanEnded(end);
-            if (end.Done == 0)
-                return;
+            // The throttle must keep adapting for the reassignments that earlier plans have left.
+            await runner.RunAsync(BalancerAdvice.EmptyPlan, SupervisorOf(null), stopping);
         }
+
+        PlanSupervisor SupervisorOf(BalancerAdvice? running) =>
+            new(running, token => NextPlanAsync(admin, start, token), IntervalMsOf(settings), _stalls, metadata, time);
+    }
+
+    /// <summary>Reports the state of the cluster as events, and returns a plan that may start, or null.</summary>
+    private async Task<BalancerAdvice?> NextPlanAsync(
+        AdminClient admin, MetadataImage start, CancellationToken stopping)
+    {
+        var image = await LatestImageAsync(start, stopping);
+        var settings = advisor.SettingsOf(image);
+        var facts = await advisor.FactsAsync(admin, image, stopping);
+        var inProgress = OwnedReassignment.InProgressIn(image).Select(owned => owned.Partition).ToHashSet();
+        var watched = facts.Partitions.Where(one => one.HasLeader && inProgress.Contains(one.Partition));
+        var stallMs = Math.Clamp(settings.HealAfterMs, MinStallMs, MaxStallMs);
+        events.OnStalled(_stalls.Observe(watched, time.SteadyMs(), stallMs));
+        var advice = BalancerPolicy.Advise(facts, settings);
+        events.OnAdvice(advice);
+        var mayStart = settings.Executes && advice.Goal != BalancerGoal.None && inProgress.Count <= MaxInProgress;
+        return mayStart ? advice : null;
     }
 
     private async Task CancelUnwantedAsync(
@@ -112,7 +148,8 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
             return;
         }
         events.OnCanceled(await cluster.CancelAsync(HasLostTarget, stopping), "a new replica is offline");
-        events.OnResumed();
+        if (OwnedReassignment.IsAnyOnlineIn(await LatestImageAsync(image, stopping)))
+            events.OnResumed();
 
         bool HasLostTarget(OwnedReassignment owned) =>
             owned.State.AddingReplicas.Any(broker => !image.Cluster.IsOnline(owned.State, broker));

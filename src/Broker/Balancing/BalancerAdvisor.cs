@@ -34,15 +34,17 @@ internal sealed class BalancerAdvisor(
     }
 
     public async Task<BalancerAdvice> AdviseAsync(
-        AdminClient admin, MetadataImage image, CancellationToken cancellation)
+        AdminClient admin, MetadataImage image, CancellationToken cancellation) =>
+        BalancerPolicy.Advise(await FactsAsync(admin, image, cancellation), SettingsOf(image));
+
+    public async Task<BalancerFacts> FactsAsync(AdminClient admin, MetadataImage image, CancellationToken cancellation)
     {
-        var settings = SettingsOf(image);
-        if (settings.Mode == BalancerMode.Off)
-            return BalancerPolicy.Advise(new BalancerFacts([], []), settings);
+        if (SettingsOf(image).Mode == BalancerMode.Off)
+            return new BalancerFacts([], []);
         var active = image.Cluster.Brokers.Keys.Where(image.Cluster.IsActive).ToList();
         var described = await Task.WhenAll(active.Select(id => DescribeLogDirsAsync(admin, id, cancellation)));
         var directories = active.Zip(described).ToDictionary();
-        return BalancerPolicy.Advise(FactsOf(image, directories), settings);
+        return FactsOf(image, directories);
     }
 
     // A broker that does not respond gets no replicas, and does not keep the others from healing.
@@ -68,8 +70,16 @@ internal sealed class BalancerAdvisor(
     private BalancerFacts FactsOf(MetadataImage image, Dictionary<int, IReadOnlyList<LogDirDescription>> directories)
     {
         var sizes = new Dictionary<TopicPartition, long>();
-        foreach (var replica in directories.Values.SelectMany(all => all).SelectMany(directory => directory.Replicas))
-            sizes[replica.Partition] = Math.Max(sizes.GetValueOrDefault(replica.Partition), replica.SizeInBytes);
+        var replicaSizes = new Dictionary<(TopicPartition, int Broker), long>();
+        foreach (var (broker, described) in directories)
+        {
+            foreach (var replica in described.SelectMany(directory => directory.Replicas))
+            {
+                sizes[replica.Partition] = Math.Max(sizes.GetValueOrDefault(replica.Partition), replica.SizeInBytes);
+                if (!replica.IsFuture && image.Topics.Find(replica.Partition) is { IsReassigning: true })
+                    replicaSizes[(replica.Partition, broker)] = replica.SizeInBytes;
+            }
+        }
         var partitions = new List<PartitionFacts>();
         var brokerIds = new SortedSet<int>(image.Cluster.Brokers.Keys);
         foreach (var (id, state) in image.Topics.AllPartitions())
@@ -81,6 +91,9 @@ internal sealed class BalancerAdvisor(
                 HasLeader = state.HasLeader,
                 Adding = state.AddingReplicas,
                 Removing = state.RemovingReplicas,
+                LagBytes = state.AddingReplicas
+                    .Select(broker => size - replicaSizes.GetValueOrDefault((id.TopicPartition, broker)))
+                    .DefaultIfEmpty().Max(),
                 InFailedDirectory =
                     [.. state.Replicas.Where(broker => !image.Cluster.HasOnlineDirectory(state, broker))],
             });
@@ -88,7 +101,7 @@ internal sealed class BalancerAdvisor(
         var brokers = brokerIds.Select(id => new BrokerFacts(id, image.Cluster.Broker(id)?.Rack,
             image.Cluster.IsActive(id), history.UnchangedMs(id), DisksOf(directories.GetValueOrDefault(id, []))));
         // A broker deletes the files of a removed replica after this delay.
-        var isFresh = history.MsSinceLastPlan > 2.0 * ConfigOf(image)[BrokerConfigs.LogSegmentDeleteDelayMs];
+        var isFresh = history.MsSinceLastRemoval > 2.0 * ConfigOf(image)[BrokerConfigs.LogSegmentDeleteDelayMs];
         return new BalancerFacts([.. brokers], partitions, isFresh);
     }
 

@@ -32,11 +32,9 @@ internal sealed class BalancerCluster(
         return [.. results, .. outdated];
     }
 
-    // Without a leader, a reassignment can neither finish nor be canceled, and must not block the others.
     public async Task<IReadOnlyList<PartitionReassignment>> UnderWayAsync(CancellationToken cancellation) =>
     [
-        .. from owned in OwnedReassignment.AllIn(await latestImage(cancellation))
-           where owned.IsInProgress && owned.State.HasLeader
+        .. from owned in OwnedReassignment.InProgressIn(await latestImage(cancellation))
            select new PartitionReassignment(
                owned.Partition, owned.State.Replicas, owned.State.AddingReplicas, owned.State.RemovingReplicas),
     ];
@@ -69,19 +67,20 @@ internal sealed class BalancerCluster(
         await AlterAsync(changes, cancellation);
     }
 
+    /// <summary>Removes the stored plan and its throttle, except for the reassignments in progress.</summary>
     public async Task UnthrottleAsync(CancellationToken cancellation)
     {
         var image = await latestImage(cancellation);
+        var planName = BrokerConfigs.BalancerCurrentReassignments.Name;
+        var remaining = OwnedReassignment.ConfigValueOf([], image);
         var changes = new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
         {
-            [ConfigResource.BrokerDefaults] =
-            [
-                AlterConfig.Delete(BrokerConfigs.BalancerCurrentRate.Name),
-                AlterConfig.Delete(BrokerConfigs.BalancerCurrentReassignments.Name),
-            ],
+            [ConfigResource.BrokerDefaults] = remaining.Length > 0
+                ? [AlterConfig.Set(planName, remaining)]
+                : [AlterConfig.Delete(BrokerConfigs.BalancerCurrentRate.Name), AlterConfig.Delete(planName)],
         };
         // An operator who has taken over a partition may have throttled it too.
-        var finished = OwnedReassignment.AllIn(image).Where(owned => owned.IsInProgress || !owned.State.IsReassigning);
+        var finished = OwnedReassignment.AllIn(image).Where(owned => !owned.State.IsReassigning);
         foreach (var topic in finished.GroupBy(owned => owned.Partition.Topic, owned => $"{owned.Partition.Partition}"))
             changes[ConfigResource.Topic(topic.Key)] = [.. WithoutPartitions(image, topic.Key, [.. topic])];
         await AlterAsync(changes, cancellation);

@@ -43,7 +43,18 @@ internal sealed partial class BalancerEvents(ClusterEventRing events, int nodeId
     public void OnPlanEnded(RebalanceProgress end)
     {
         var skipped = end.Failed.Count == 0 ? "" : $", and skipped {end.Failed.Count}, such as {end.Failed[0]}";
-        Report($"The balancer finished {Reassignments(end.Done)}{skipped}.");
+        var unfinished = end.UnderWay.Count == 0 ? "" : $" Still in progress: {Reassignments(end.UnderWay.Count)}.";
+        Report($"The balancer finished {Reassignments(end.Done)}{skipped}.{unfinished}");
+    }
+
+    public void OnStalled(IReadOnlyList<PartitionFacts> stalled)
+    {
+        if (stalled is not [var first, ..])
+            return;
+        var others = stalled.Count > 1 ? $" The same applies to {stalled.Count - 1} more." : "";
+        Report($"The balancer's reassignment of {first.Partition} is stalled: its lag of "
+            + $"{Sizes.InWords(first.LagBytes)} is not shrinking.{others} If producers write faster than the throttle, "
+            + "raise platform.balancer.throttle.bytes.per.second, or your own replication throttle rate.");
     }
 
     public void OnCanceled(int count, string why)
@@ -53,7 +64,7 @@ internal sealed partial class BalancerEvents(ClusterEventRing events, int nodeId
     }
 
     public void OnResumed() =>
-        Report($"The balancer on broker {nodeId} waits for the reassignments of an interrupted plan.");
+        Report($"The balancer on broker {nodeId} continues the reassignments of an interrupted plan.");
 
     public void OnFailure(Exception error)
     {

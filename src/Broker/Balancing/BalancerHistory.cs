@@ -13,10 +13,11 @@ internal sealed class BalancerHistory(TimeProvider time) : IMetadataPublisher
     private readonly ConcurrentDictionary<int, BrokerState> _brokers = [];
     private ClusterImage _cluster = ClusterImage.Empty;
     private bool _hadPlan;
-    private long _planEndedMs = time.SteadyMs();
+    private HashSet<TopicPartition> _inProgress = [];
+    private long _lastRemovalMs = time.SteadyMs();
 
-    /// <summary>The time since the balancer's last plan ended.</summary>
-    public long MsSinceLastPlan => time.SteadyMs() - Volatile.Read(ref _planEndedMs);
+    /// <summary>The time since a plan or a reassignment of the balancer ended, which removes replicas.</summary>
+    public long MsSinceLastRemoval => time.SteadyMs() - Volatile.Read(ref _lastRemovalMs);
 
     /// <summary>The time since a broker came up, went down, or changed its online log directories.</summary>
     public long UnchangedMs(int brokerId) =>
@@ -24,15 +25,24 @@ internal sealed class BalancerHistory(TimeProvider time) : IMetadataPublisher
 
     public void Publish(MetadataDelta delta, MetadataImage image)
     {
-        var hasPlan = OwnedReassignment.IsAnyIn(image);
-        if (_hadPlan && !hasPlan)
-            Volatile.Write(ref _planEndedMs, time.SteadyMs());
-        _hadPlan = hasPlan;
+        ObservePlan(image);
         if (ReferenceEquals(image.Cluster, _cluster))
             return;
         foreach (var id in image.Cluster.Brokers.Keys.Union(_cluster.Brokers.Keys))
             Observe(id, image.Cluster.Broker(id));
         _cluster = image.Cluster;
+    }
+
+    private void ObservePlan(MetadataImage image)
+    {
+        var hasPlan = OwnedReassignment.IsAnyIn(image);
+        if (!hasPlan && !_hadPlan)
+            return;
+        var inProgress = OwnedReassignment.InProgressIn(image).Select(owned => owned.Partition).ToHashSet();
+        if (!hasPlan || !_inProgress.IsSubsetOf(inProgress))
+            Volatile.Write(ref _lastRemovalMs, time.SteadyMs());
+        _hadPlan = hasPlan;
+        _inProgress = inProgress;
     }
 
     private void Observe(int id, BrokerRegistration? broker)

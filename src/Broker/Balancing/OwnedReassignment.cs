@@ -17,6 +17,15 @@ internal sealed record OwnedReassignment(TopicPartition Partition, PartitionRegi
     public static bool IsAnyIn(MetadataImage image) =>
         image.Configurations.Of(ConfigResource.ClusterDefault).ContainsKey(ConfigName);
 
+    /// <summary>True if a reassignment of the balancer is in progress and has a leader to fetch from.</summary>
+    public static bool IsAnyOnlineIn(MetadataImage image) => InProgressIn(image).Any(owned => owned.State.HasLeader);
+
+    /// <summary>True if reassignments of the balancer are in progress, and each of them waits for a leader.</summary>
+    public static bool AreAllOfflineIn(MetadataImage image) => InProgressIn(image).Any() && !IsAnyOnlineIn(image);
+
+    public static IEnumerable<OwnedReassignment> InProgressIn(MetadataImage image) =>
+        AllIn(image).Where(owned => owned.IsInProgress);
+
     /// <summary>Skips the entries of deleted topics.</summary>
     public static IEnumerable<OwnedReassignment> AllIn(MetadataImage image)
     {
@@ -31,11 +40,16 @@ internal sealed record OwnedReassignment(TopicPartition Partition, PartitionRegi
         }
     }
 
-    public static string ConfigValueOf(IEnumerable<PlannedMove> moves, MetadataImage image) =>
-        string.Join(',', moves.Select(move => EntryOf(move, image.Topics.Find(move.Partition.Topic)?.Id)));
+    /// <summary>The entries of the reassignments in progress, followed by those of a new plan.</summary>
+    public static string ConfigValueOf(IEnumerable<PlannedMove> moves, MetadataImage image)
+    {
+        var inProgress = InProgressIn(image).Select(owned => EntryOf(owned.Partition, owned.Target, image));
+        var planned = moves.Select(move => EntryOf(move.Partition, Format(move.To), image));
+        return string.Join(',', inProgress.Union(planned));
+    }
 
-    private static string EntryOf(PlannedMove move, Uuid? topicId) =>
-        $"{topicId}:{move.Partition.Partition}:{Format(move.To)}";
+    private static string EntryOf(TopicPartition partition, string target, MetadataImage image) =>
+        $"{image.Topics.Find(partition.Topic)?.Id}:{partition.Partition}:{target}";
 
     private static string Format(IEnumerable<int> replicas) => string.Join('.', replicas);
 }

@@ -8,7 +8,8 @@ internal sealed record RebalanceStep(
     IReadOnlyList<PlannedMove> Begin, IReadOnlyList<TopicPartition> Elect, bool IsDone);
 
 /// <summary>Decides which moves of a plan run when: few at a time, none while the cluster suffers.</summary>
-internal sealed class RebalanceRun(RebalancePlan plan, RebalanceRunSettings settings, AdaptiveThrottle throttle)
+internal sealed class RebalanceRun(
+    RebalancePlan plan, RebalanceRunSettings settings, AdaptiveThrottle throttle, IRunSupervisor? supervisor = null)
 {
     // Moves that copy nothing are over at once, and as many fit into one request.
     private const int MaxLeaderMovesPerStep = 1_000;
@@ -45,7 +46,7 @@ internal sealed class RebalanceRun(RebalancePlan plan, RebalanceRunSettings sett
     private List<PlannedMove> Begin(IReadOnlyCollection<TopicPartition> underWay)
     {
         var begin = new List<PlannedMove>();
-        var copies = underWay.Count;
+        var copies = CountConcurrent(underWay);
         while (_waiting.TryPeek(out var move) && begin.Count < MaxLeaderMovesPerStep)
         {
             if (!move.IsLeaderOnly && (throttle.Complaint is not null || copies >= settings.MaxConcurrentMoves))
@@ -56,5 +57,16 @@ internal sealed class RebalanceRun(RebalancePlan plan, RebalanceRunSettings sett
             begin.Add(move);
         }
         return begin;
+    }
+
+    private int CountConcurrent(IReadOnlyCollection<TopicPartition> underWay)
+    {
+        if (supervisor is null)
+            return underWay.Count;
+        var advancing = underWay.Where(partition => !supervisor.IsStalled(partition)).ToList();
+        if (advancing.Exists(_begun.ContainsKey))
+            return advancing.Count;
+        // The reassignments of earlier plans may be less urgent, so they leave room for one of this plan.
+        return Math.Min(advancing.Count, settings.MaxConcurrentMoves - 1);
     }
 }

@@ -22,9 +22,14 @@ public sealed class RebalanceRunner(
 
     /// <summary>Runs the plan to its end. When it is cancelled the moves under way go on, at the throttle.</summary>
     /// <returns>How it ended.</returns>
-    public async Task<RebalanceProgress> RunAsync(RebalancePlan plan, CancellationToken cancellation = default)
+    public Task<RebalanceProgress> RunAsync(RebalancePlan plan, CancellationToken cancellation = default) =>
+        RunAsync(plan, supervisor: null, cancellation);
+
+    /// <summary>With a supervisor, the cluster must keep the throttle of the reassignments in progress.</summary>
+    internal async Task<RebalanceProgress> RunAsync(
+        RebalancePlan plan, IRunSupervisor? supervisor, CancellationToken cancellation)
     {
-        var run = new RebalanceRun(plan, settings, _throttle);
+        var run = new RebalanceRun(plan, settings, _throttle, supervisor);
         if (plan.Moves.Any(move => !move.IsLeaderOnly))
             await ListenAsync(cancellation);
         IsThrottling = true;
@@ -33,7 +38,7 @@ public sealed class RebalanceRunner(
         {
             var step = await StepAsync(run, cancellation);
             report(run.Progress);
-            if (step.IsDone)
+            if (step.IsDone || (supervisor is not null && await supervisor.ShouldEndAsync(run.Progress, cancellation)))
                 break;
             // What was only put into another order is done by now: look at once.
             if (!step.Begin.Any(move => move.IsLeaderOnly))

@@ -87,6 +87,20 @@ public sealed class BalancerPolicyTests
     }
 
     [Fact]
+    public void A_replica_that_is_being_replaced_neither_holds_nor_delays_the_healing_of_others()
+    {
+        Add([1, 3, 4]);
+        _partitions[0] = _partitions[0] with { Adding = [3], Removing = [4], Isr = [1] };
+        Add([1, 4]);
+        Stop(4);
+
+        var advice = Advise();
+
+        Assert.Equal(1, Assert.Single(advice.Plan.Moves).Partition.Partition);
+        Assert.Empty(advice.Holds);
+    }
+
+    [Fact]
     public void A_partition_without_a_leader_or_without_another_broker_is_reported()
     {
         Add([4]);

@@ -105,6 +105,22 @@ public sealed class RebalanceRunnerTests
         Assert.Equal(2, begun.Begin.Count);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void Earlier_reassignments_leave_room_for_a_supervised_plan(bool areStalled, int started)
+    {
+        var run = new RebalanceRun(
+            Plan(Move(0), Move(1), Move(2)), Settings, new AdaptiveThrottle(1000, 100), new Supervisor(areStalled));
+        TopicPartition[] earlier = [new("earlier", 0), new("earlier", 1)];
+
+        var first = run.Next(earlier);
+        var second = run.Next([.. earlier, .. first.Begin.Select(move => move.Partition)]);
+
+        Assert.Equal(started, first.Begin.Count);
+        Assert.Empty(second.Begin);
+    }
+
     [Fact]
     public async Task Before_the_first_copy_the_cluster_is_watched_and_not_again_for_the_next_plan()
     {
@@ -117,5 +133,13 @@ public sealed class RebalanceRunnerTests
 
         Assert.Equal(AdaptiveThrottle.LooksToLearn, first);
         Assert.Equal(first, cluster.LooksAtRest);
+    }
+
+    private sealed class Supervisor(bool areEarlierStalled) : IRunSupervisor
+    {
+        public bool IsStalled(TopicPartition partition) => areEarlierStalled && partition.Topic == "earlier";
+
+        public Task<bool> ShouldEndAsync(RebalanceProgress progress, CancellationToken cancellation) =>
+            Task.FromResult(false);
     }
 }

@@ -1,6 +1,6 @@
 namespace Platform.Client.Balancing.Policy;
 
-/// <summary>The purpose of a plan. The numbers are part of the DescribeBalancer API.</summary>
+/// <summary>The purpose of a plan, the most urgent first. The numbers are part of the DescribeBalancer API.</summary>
 internal enum BalancerGoal : sbyte
 {
     None = 0,

@@ -39,6 +39,9 @@ internal sealed record PartitionFacts(
 
     public IReadOnlyList<int> Removing { get; init; } = [];
 
+    /// <summary>The bytes that the smallest of the <see cref="Adding"/> replicas lacks.</summary>
+    public long LagBytes { get; init; }
+
     /// <summary>The replicas whose log directory is offline.</summary>
     public IReadOnlyList<int> InFailedDirectory { get; init; } = [];
 

@@ -13,6 +13,9 @@ internal static class Healing
         foreach (var replica in lost.OrderBy(replica => replica.Partition.Isr.Count))
         {
             var partition = replica.Partition.Partition;
+            var isBeingReplaced = replica.Partition.HasLeader && replica.Partition.Removing.Contains(replica.Broker.Id);
+            if (isBeingReplaced)
+                continue;
             if (!replica.Partition.IsMovable)
             {
                 blocked.Add((WhyNotMovable(replica.Partition), replica));
