@@ -23,6 +23,8 @@ public sealed class AdminRebalanceCluster(AdminClient admin, TimeProvider time) 
     /// <summary>Setting of a broker: directories that take no new replicas (KIP-1066); * for all drains it.</summary>
     public const string CordonedLogDirs = "cordoned.log.dirs";
 
+    private const string BalancerRate = "platform.balancer.current.rate";
+
     private readonly ProduceLatency _produceLatency = new(admin);
 
     /// <summary>Reads what a plan is made of.</summary>
@@ -91,17 +93,15 @@ public sealed class AdminRebalanceCluster(AdminClient admin, TimeProvider time) 
     /// <inheritdoc/>
     public async Task UnthrottleAsync(CancellationToken cancellation)
     {
-        var topics = await admin.ListTopicsAsync(includeInternal: true, cancellation);
-        var described = await admin.DescribeConfigsAsync(
-            topics.Select(topic => ConfigResource.Topic(topic.Name)), cancellation: cancellation);
+        var throttled = await ThrottledTopicsAsync(cancellation);
         var changes = await ForEachBrokerAsync(
             [AlterConfig.Delete(LeaderRate), AlterConfig.Delete(FollowerRate)], cancellation);
-        foreach (var topic in described.Where(topic => topic.Entries.Any(IsThrottle)))
-            changes[topic.Resource] = [AlterConfig.Delete(LeaderReplicas), AlterConfig.Delete(FollowerReplicas)];
+        foreach (var topic in throttled.Select(ConfigResource.Topic))
+            changes[topic] = [AlterConfig.Delete(LeaderReplicas), AlterConfig.Delete(FollowerReplicas)];
         await admin.IncrementalAlterConfigsAsync(changes, cancellation: cancellation).ThrowIfAnyFailed();
     }
 
-    /// <summary>Brokers at which a rate is set, be it by a run under way or by one that was broken off.</summary>
+    /// <summary>Brokers with a throttle rate: their own, the cluster's default, or the balancer's.</summary>
     public async Task<IReadOnlyList<BrokerThrottle>> ThrottlesAsync(CancellationToken cancellation) =>
         await ThrottlesAsync((await admin.DescribeClusterAsync(cancellation)).Brokers.Select(broker => broker.Id), cancellation);
 
@@ -109,11 +109,16 @@ public sealed class AdminRebalanceCluster(AdminClient admin, TimeProvider time) 
     public async Task<IReadOnlyList<BrokerThrottle>> ThrottlesAsync(IEnumerable<int> brokers, CancellationToken cancellation)
     {
         var described = await admin.DescribeConfigsAsync(brokers.Select(ConfigResource.Broker), cancellation: cancellation);
-        return [.. from broker in described
-                   from entry in broker.Entries
-                   where entry is { Name: LeaderRate or FollowerRate, Source: ConfigSource.DynamicBroker, Value: not null }
-                   group long.Parse(entry.Value!, CultureInfo.InvariantCulture) by broker.Resource.Name into rates
-                   select new BrokerThrottle(int.Parse(rates.Key, CultureInfo.InvariantCulture), rates.Min())];
+        return [.. described.Select(broker => ThrottleOf(broker.Resource, broker.Entries)).OfType<BrokerThrottle>()];
+    }
+
+    /// <summary>The topics that list throttled replicas.</summary>
+    internal async Task<IReadOnlyList<string>> ThrottledTopicsAsync(CancellationToken cancellation)
+    {
+        var topics = await admin.ListTopicsAsync(includeInternal: true, cancellation);
+        var described = await admin.DescribeConfigsAsync(
+            topics.Select(topic => ConfigResource.Topic(topic.Name)), cancellation: cancellation);
+        return [.. described.Where(topic => topic.Entries.Any(IsThrottle)).Select(topic => topic.Resource.Name)];
     }
 
     /// <summary>What is moving, and how much of it is copied.</summary>
@@ -190,6 +195,27 @@ public sealed class AdminRebalanceCluster(AdminClient admin, TimeProvider time) 
         IReadOnlyList<AlterConfig> change, CancellationToken cancellation) =>
         (await admin.DescribeClusterAsync(cancellation)).Brokers
             .ToDictionary(broker => ConfigResource.Broker(broker.Id), _ => change);
+
+    private static BrokerThrottle? ThrottleOf(ConfigResource broker, IReadOnlyList<ConfigEntry> entries)
+    {
+        // A broker uses the balancer's rate in each direction for which no other rate is set.
+        var leaderRate = RateOf(LeaderRate) ?? RateOf(BalancerRate) ?? long.MaxValue;
+        var followerRate = RateOf(FollowerRate) ?? RateOf(BalancerRate) ?? long.MaxValue;
+        var rate = Math.Min(leaderRate, followerRate);
+        var hasOwnRate = entries.Any(
+            entry => entry is { Name: LeaderRate or FollowerRate, Source: ConfigSource.DynamicBroker });
+        if (rate == long.MaxValue && !hasOwnRate)
+            return null;
+        var id = int.Parse(broker.Name, CultureInfo.InvariantCulture);
+        return new BrokerThrottle(id, rate) { IsInherited = !hasOwnRate };
+
+        long? RateOf(string name)
+        {
+            var text = entries.FirstOrDefault(entry => entry.Name == name)?.Value;
+            var isSet = long.TryParse(text, CultureInfo.InvariantCulture, out var value) && value != long.MaxValue;
+            return isSet ? value : null;
+        }
+    }
 
     private static bool IsThrottle(ConfigEntry entry) => !entry.IsDefault && entry.Name is LeaderReplicas or FollowerReplicas
         && !string.IsNullOrEmpty(entry.Value);

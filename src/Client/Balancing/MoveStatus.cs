@@ -12,4 +12,8 @@ public sealed record MoveStatus(
 /// <summary>How fast a broker copies what is throttled.</summary>
 /// <param name="Broker">Its id.</param>
 /// <param name="BytesPerSecond">The lower one of its rates as leader and as follower.</param>
-public sealed record BrokerThrottle(int Broker, long BytesPerSecond);
+public sealed record BrokerThrottle(int Broker, long BytesPerSecond)
+{
+    /// <summary>True for a default or the balancer's rate, which <c>platform rebalance stop</c> leaves.</summary>
+    internal bool IsInherited { get; init; }
+}

@@ -30,6 +30,7 @@ internal static class HealthRules
         var since = before.ToDictionary(
             active => active.Finding.Key, active => active.SinceMs, StringComparer.Ordinal);
         return [.. All.Select(rule => rule(snapshot)).OfType<Finding>()
+            .Concat(OfflineLogDirRule.Evaluate(snapshot))
             .Concat(WaitingBrokerRule.Evaluate(snapshot))
             .Concat(LaggingGroupsRule.Evaluate(snapshot, lag ?? ImmutableDictionary<string, LagDetails>.Empty, before))
             .Concat(OffsetOutOfRangeRule.Evaluate(snapshot))

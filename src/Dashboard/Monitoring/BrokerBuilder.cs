@@ -19,6 +19,7 @@ internal static class BrokerBuilder
                 state.Logs.GetValueOrDefault(id)?.TotalBytes)
             {
                 Disk = state.Logs.GetValueOrDefault(id)?.Disk,
+                OfflineLogDirs = state.Logs.GetValueOrDefault(id)?.OfflineLogDirs ?? [],
                 IsSilent = facts.Unresponsive.Contains(id),
                 Rates = state.BrokerPaces.GetValueOrDefault(id)?.Rates,
                 Wait = state.BrokerPaces.GetValueOrDefault(id)?.Counters.Wait,

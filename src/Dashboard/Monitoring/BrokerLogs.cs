@@ -5,6 +5,9 @@ namespace Platform.Dashboard.Monitoring;
 /// <param name="Disk">Its fullest disk; null where brokers are too old to tell.</param>
 internal sealed record BrokerLogs(IReadOnlyDictionary<TopicPartition, long> Sizes, DiskRoom? Disk)
 {
+    /// <summary>The paths of its log directories that have failed.</summary>
+    public IReadOnlyList<string> OfflineLogDirs { get; init; } = [];
+
     /// <summary>Bytes of all copies.</summary>
     public long TotalBytes { get; } = Sizes.Values.Sum();
 }

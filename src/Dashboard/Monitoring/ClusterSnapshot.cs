@@ -120,6 +120,9 @@ public sealed record BrokerState(
     /// <summary>Its fullest disk; null when it does not tell.</summary>
     public DiskRoom? Disk { get; init; }
 
+    /// <summary>The paths of its log directories that have failed.</summary>
+    public IReadOnlyList<string> OfflineLogDirs { get; init; } = [];
+
     /// <summary>What it serves a second; null when it does not tell, or has only begun to.</summary>
     public BrokerRates? Rates { get; init; }
 

@@ -171,8 +171,12 @@ internal sealed class KafkaClusterSource : IClusterSource
         foreach (var topic in response.Results.SelectMany(directory => directory.Topics))
             foreach (var partition in topic.Partitions.Where(partition => !partition.IsFutureKey))
                 sizes[new TopicPartition(topic.Name, partition.PartitionIndex)] = partition.PartitionSize;
-        return new BrokerLogs(sizes, response.Results.Where(static directory => directory is { TotalBytes: > 0, UsableBytes: >= 0 })
-            .Select(static directory => new DiskRoom(directory.TotalBytes, directory.UsableBytes)).MaxBy(static disk => disk.Used));
+        var fullest = response.Results.Where(static directory => directory is { TotalBytes: > 0, UsableBytes: >= 0 })
+            .Select(static directory => new DiskRoom(directory.TotalBytes, directory.UsableBytes))
+            .MaxBy(static disk => disk.Used);
+        var offline = response.Results.Where(static directory => directory.ErrorCode != ErrorCode.None)
+            .Select(static directory => directory.LogDir);
+        return new BrokerLogs(sizes, fullest) { OfflineLogDirs = [.. offline] };
     }
 
     private async Task<IReadOnlyList<GroupFacts>> GroupsAsync(SamplePlan plan, long pause, CancellationToken cancellation)

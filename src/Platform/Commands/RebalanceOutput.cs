@@ -50,7 +50,8 @@ internal sealed class RebalanceOutput(Output output, int moves)
         if (throttles.Count > 0)
             Console.WriteLine($"replication is throttled to {Sizes.InWords(throttles.Min(throttle => throttle.BytesPerSecond))}/s on brokers "
                 + string.Join(", ", throttles.Select(throttle => throttle.Broker))
-                + (moves.Count > 0 ? "" : "; unless a run is in progress, remove the throttle with 'platform rebalance stop'"));
+                + (moves.Count > 0 || throttles.All(throttle => throttle.IsInherited) ? ""
+                    : "; unless a run is in progress, remove the throttle with 'platform rebalance stop'"));
         Loads(output, plan);
         Console.WriteLine(plan.Moves.Count == 0 ? "the brokers are balanced"
             : $"{Output.Count(plan.Moves.Count, "reassignment")} would balance the brokers: platform rebalance plan");

@@ -113,6 +113,72 @@ public sealed class SelfHealingTests
     }
 
     [Fact]
+    public async Task Reassignments_that_cannot_catch_up_are_reported_and_do_not_block_other_healing()
+    {
+        await using var cluster = await StartAsync([Combined, "broker", "broker", "broker", "broker"]);
+        await using var admin = cluster.Admin();
+        // Six partitions are more than the balancer reassigns at once. The last two are empty and need no bandwidth.
+        var topic = await CreateAsync(cluster, [1, 4], [1, 4], [1, 4], [1, 4], [1, 4], [1, 4], [1, 5], [1, 5]);
+        await using var producer = cluster.Producer();
+        await FillAsync(topic, producer, partitions: 6);
+        await SetAsync(admin, ("platform.balancer.maintenance.brokers", "5"), (Mode, "heal"), (Throttle, "1"));
+        await cluster.StopAsync(4);
+        await WhenReportedAsync(cluster, "is not shrinking");
+        await Eventually.EqualAsync(6, async () => (await admin.ListPartitionReassignmentsAsync()).Count);
+
+        await cluster.StopAsync(5);
+        await SetAsync(admin, ("platform.balancer.maintenance.brokers", ""));
+
+        await topic.WhenAsync(now => now.Replicas.Any(broker => broker is 2 or 3), partition: 6);
+        await topic.WhenAsync(now => now.Replicas.Any(broker => broker is 2 or 3), partition: 7);
+        await WhenReportedAsync(cluster, "to re-create lost replicas: broker 5 is down.");
+        // The balancer still owns the reassignments of the first plan.
+        await SetAsync(admin, (Mode, "off"));
+        await Eventually.TrueAsync(async () => (await admin.ListPartitionReassignmentsAsync()).Count == 0);
+        await WhenCleanedUpAsync(admin);
+    }
+
+    [Fact]
+    public async Task A_reassignment_keeps_its_throttle_and_its_owner_while_its_source_restarts()
+    {
+        await using var cluster = await StartAsync([Combined, "broker", "broker", "broker", "broker"]);
+        await using var admin = cluster.Admin();
+        var topic = await CreateAsync(cluster, [3, 4], [1, 2]);
+        await using var producer = cluster.Producer();
+        await FillAsync(topic, producer, partitions: 1);
+        await SetAsync(admin, (Mode, "heal"), (Throttle, "1"));
+        await cluster.StopAsync(4);
+        await topic.WhenAsync(now => now.Replicas.Count == 3);
+        var throttled = await Eventually.MatchAsync(
+            () => ThrottleConfigsAsync(admin), configs => configs.Contains("leader.replication"));
+        var throttles = await new AdminRebalanceCluster(admin, TimeProvider.System).ThrottlesAsync([1], default);
+        Assert.Equal(1, Assert.Single(throttles).BytesPerSecond);
+
+        await cluster.StopAsync(3);
+        await WhenReportedAsync(cluster, "the partition has no leader");
+        Assert.Equal(throttled, await ThrottleConfigsAsync(admin));
+        await SetAsync(admin, (Mode, "off"));
+        await cluster.StartAsync(3);
+
+        await WhenReportedAsync(cluster, "canceled 1 reassignment, because platform.balancer.mode is off");
+        await topic.WhenAsync(now => now.Replicas.Order().SequenceEqual([3, 4]));
+        await WhenCleanedUpAsync(admin);
+    }
+
+    [Fact]
+    public async Task A_default_throttle_rate_is_reported_for_each_broker()
+    {
+        await using var cluster = await StartAsync([Combined]);
+        await using var admin = cluster.Admin();
+
+        await SetAsync(admin, (AdminRebalanceCluster.FollowerRate, "1000"));
+
+        var operators = new AdminRebalanceCluster(admin, TimeProvider.System);
+        var throttles = await Eventually.MatchAsync(() => operators.ThrottlesAsync(default), all => all.Count > 0);
+        Assert.Equal([new BrokerThrottle(1, 1000) { IsInherited = true }], throttles);
+    }
+
+    [Fact]
     public async Task A_disk_that_fills_up_is_freed()
     {
         await using var cluster = await StartAsync(["controller", "broker", "broker"]);

@@ -22,4 +22,23 @@ public sealed class ClusterDoctorTests
 
         Assert.Empty((await examining).Complaints);
     }
+
+    [Fact]
+    public async Task An_offline_log_directory_is_reported_although_it_has_no_replicas()
+    {
+        var disk = new MemoryFileSystem();
+        await using var cluster = await TestCluster.StartAsync(["broker,controller"],
+            new() { ["log.dirs"] = "/first,/second", ["metadata.log.dir"] = "/metadata" }, files: _ => disk);
+        await cluster.StopAsync(1);
+        disk.Fault = (_, path) => path.StartsWith("/second", StringComparison.Ordinal) ? new IOException("EIO") : null;
+        await cluster.StartAsync(1);
+        var options = new DashboardOptions { BootstrapServers = cluster.BootstrapServers };
+
+        await Eventually.AssertAsync(async () =>
+        {
+            await using var doctor = new ClusterDoctor(options);
+            var examination = await doctor.ExamineAsync(TimeSpan.Zero, group: null, default);
+            Assert.Contains("The log directory /second of broker 1 is offline.", examination.Summary);
+        });
+    }
 }

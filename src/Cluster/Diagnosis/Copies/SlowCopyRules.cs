@@ -32,7 +32,9 @@ internal static class SlowCopyRules
         var rest = owed.LeftBytes > 0 && rate > 0
             ? $". The remaining {Bytes(owed.LeftBytes)} will take {Time(TimeSpan.FromSeconds(owed.LeftBytes / (double)rate))}." : ".";
         return new("throttled-copy", $"Replication of {owed.What} to {owed.Who} is throttled to {Bytes(rate)}/s{rest}",
-            "Wait, or remove the throttle on the Reassignments page.", facts.Share(owed.Partitions))
+            "Wait, or remove the throttle on the Reassignments page. "
+            + "If the balancer started the reassignment, raise platform.balancer.throttle.bytes.per.second instead.",
+            facts.Share(owed.Partitions))
         {
             Evidence = [new("Throttle", $"{Bytes(rate)}/s", "none"), .. owed.Progress],
         };
