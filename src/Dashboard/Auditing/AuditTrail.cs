@@ -24,6 +24,7 @@ public sealed class AuditTrail
     {
         (_options, _before, _topic) = (options, before, topic);
         topic?.Read<OcsfEvent>(Kind, Take);
+        topic?.OnReset(() => ImmutableInterlocked.Update(ref _entries, static all => all.Clear()));
     }
 
     /// <summary>The entries, the newest first; of the same millisecond, those that consoles without a sign-in kept come last.</summary>

@@ -29,6 +29,7 @@ public sealed class AuditLog
     {
         (_time, _topic) = (options.TimeProvider, topic);
         topic?.Read<AuditEntry>(Kind, Take);
+        topic?.OnReset(() => ImmutableInterlocked.Update(ref _entries, static all => all.Clear()));
     }
 
     /// <summary>The entries, the newest first.</summary>

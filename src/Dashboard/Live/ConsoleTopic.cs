@@ -25,6 +25,7 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
         new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest });
 
     private readonly ConcurrentDictionary<string, Action<string, byte[]?>> _readers = new();
+    private readonly ConcurrentQueue<Action> _resets = new();
 
     // Taken from the queue, and not known to be written.
     private (string Key, byte[]? Value)? _unwritten;
@@ -44,15 +45,22 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
     public void Read<T>(string kind, Action<string, T?> take)
         where T : class => _readers[kind] = (id, value) => take(id, value is null ? null : JsonSerializer.Deserialize<T>(value, JsonSerializerOptions.Web));
 
+    /// <summary>Registers an action that clears what was read, before the topic is read from its start again.</summary>
+    public void OnReset(Action reset) => _resets.Enqueue(reset);
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (options.ConsoleTopic is not { } topic)
             return;
+        // One reader for all attempts, because only it remembers which topic the state came from.
+        await using var reader = new StateTopicReader(
+            topic, () => ConsumerOptions.From(options.Client), options.TimeProvider);
+        reader.Follow(partition: 0);
         try
         {
             for (; ; await Task.Delay(Pause, options.TimeProvider, stoppingToken))
-                await TryAsync(topic, stoppingToken);
+                await TryAsync(topic, reader, stoppingToken);
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
@@ -60,14 +68,17 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
         }
     }
 
-    private async Task TryAsync(string topic, CancellationToken stopping)
+    private async Task TryAsync(string topic, StateTopicReader reader, CancellationToken stopping)
     {
         try
         {
             await CreateAsync(topic, stopping);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-            var ended = await Task.WhenAny(FollowAsync(topic, either.Token), WriteAsync(topic, either.Token));
+            var following = FollowAsync(reader, either.Token);
+            var ended = await Task.WhenAny(following, WriteAsync(topic, either.Token));
             await either.CancelAsync();
+            await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await reader.DisconnectAsync();
             await ended;
         }
         catch (KafkaException error)
@@ -86,12 +97,15 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
             throw refused;
     }
 
-    private async Task FollowAsync(string topic, CancellationToken stopping)
+    private async Task FollowAsync(StateTopicReader reader, CancellationToken stopping)
     {
-        await using var reader = new StateTopicReader(topic, () => ConsumerOptions.From(options.Client), options.TimeProvider);
-        reader.Follow(partition: 0);
         while (!stopping.IsCancellationRequested)
-            await reader.PollAsync(Take, Poll, stopping);
+        {
+            if (await reader.PollAsync(Take, Poll, stopping) is not (StatePoll.Replaced or StatePoll.Rewound))
+                continue;
+            foreach (var reset in _resets)
+                reset();
+        }
     }
 
     private void Take(ConsumeResult record)

@@ -16,6 +16,7 @@ internal sealed class MuteBook
     {
         (_time, _topic) = (options.TimeProvider, topic);
         topic?.Read<Mute>(Kind, Take);
+        topic?.OnReset(() => ImmutableInterlocked.Update(ref _mutes, static all => all.Clear()));
     }
 
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();

@@ -1,3 +1,5 @@
+using Platform.Dashboard.Accounts;
+using Platform.Dashboard.Auditing;
 using Platform.Dashboard.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Live;
@@ -30,6 +32,31 @@ public sealed class ConsoleTopicTests : KeepingConsoles
         var (_, heard) = await OpenAsync();
 
         Assert.Null(await heard.Task.WaitAsync(Patience));
+    }
+
+    [Fact]
+    public async Task Mutes_and_audit_entries_of_a_replaced_topic_are_dropped()
+    {
+        MuteBook mutes = null!;
+        AuditTrail trail = null!;
+        await OpenTopicAsync(topic =>
+        {
+            mutes = new MuteBook(Options, topic);
+            trail = new AuditTrail(Options, new AuditLog(Options, topic), topic);
+        });
+        ActiveFinding[] findings = [new(new Finding("full-disk", HealthLevel.Degraded, "", "", ""), 0)];
+        var first = await OpenTopicAsync();
+        first.Keep("mute", Disk.Key, Disk);
+        new AuditLog(Options, first).Add("ann", "delete the topic", "old", null);
+        new AuditTrail(Options, new AuditLog(Options), first).Add(Actor.Unknown, "delete the topic", "old", null);
+        await Eventually.TrueAsync(() => trail.Entries.Count() == 2 && mutes.Mark(findings)[0].Mute is not null);
+
+        await Admin.DeleteTopicsAsync([Options.ConsoleTopic!]).ThrowIfAnyFailed();
+        new AuditLog(Options, await OpenTopicAsync()).Add("ann", "delete the topic", "new", null);
+
+        await Eventually.TrueAsync(() => trail.Entries.Any(entry => entry.Name == "new"));
+        Assert.Single(trail.Entries);
+        Assert.Null(mutes.Mark(findings)[0].Mute);
     }
 
     private async Task<(ConsoleTopic Console, TaskCompletionSource<Mute?> Heard)> OpenAsync()

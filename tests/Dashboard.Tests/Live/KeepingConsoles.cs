@@ -13,6 +13,8 @@ public abstract class KeepingConsoles : IAsyncLifetime
     protected DashboardOptions Options =>
         new() { BootstrapServers = _broker.BootstrapServers, ConsoleTopic = "_console", ClusterName = "shop" };
 
+    protected AdminClient Admin => new(_cluster);
+
     public async Task InitializeAsync()
     {
         _broker = await TestCluster.StartAsync(["broker,controller"]);
