@@ -1,3 +1,4 @@
+using Platform.Client.Balancing;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
@@ -28,6 +29,14 @@ public sealed class SelfHealingPageTests(Chromium chromium) : PlatformPage(chrom
         await using var doctor = new ClusterDoctor(new DashboardOptions { BootstrapServers = BootstrapServers });
         var examination = await doctor.ExamineAsync(TimeSpan.Zero, group: null, default);
         Assert.EndsWith("--set platform.balancer.mode=heal'.", examination.Balancer[^1]);
+
+        var operators = new AdminRebalanceCluster(Admin, TimeProvider.System);
+        await operators.ThrottleAsync([], 1000, default);
+        await Eventually.TrueAsync(async () => (await operators.ThrottlesAsync(default)).Count > 0);
+        await Button("Run this plan").ClickAsync();
+        await Expect(Page.GetByText("has a replication throttle rate")).ToBeVisibleAsync();
+        await operators.UnthrottleAsync(default);
+        await Eventually.TrueAsync(async () => (await operators.ThrottlesAsync(default)).Count == 0);
 
         await Button("Run this plan").ClickAsync();
 

@@ -48,6 +48,11 @@ internal static class MoveCommands
             return Task.CompletedTask;
         });
 
+    public static Task<string?> StartBalancerPlanAsync(
+        this ClusterCommands commands, BalanceRun run, RebalancePlan plan) =>
+        commands.ChangeAsync(Change.Cluster, Told(plan.Moves.Count), "start the reassignment",
+            (_, cancellation) => run.StartBalancerPlanAsync(plan, cancellation));
+
     public static Task<string?> StopAsync(this ClusterCommands commands, BalanceRun run) =>
         commands.ChangeAsync(Change.Cluster, "", "cancel all reassignments", (_, cancellation) => run.StopAsync(cancellation));
 
