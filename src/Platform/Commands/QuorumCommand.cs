@@ -68,7 +68,9 @@ internal static class QuorumCommand
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var (id, directory) = (VoterId(parsed), VoterDirectory(parsed));
-        await admin.RemoveRaftVoterAsync(id, directory, cancellation);
+        var before = await admin.DescribeQuorumAsync(cancellation);
+        var wasVoter = before.Voters.Any(voter => voter.Id == id && voter.DirectoryId == directory);
+        await VoterRemoval.RunAsync(() => admin.RemoveRaftVoterAsync(id, directory, cancellation), wasVoter);
         output.Done($"controller {id} is no longer a voter", new { Id = id, DirectoryId = directory.ToString() });
     }
 
