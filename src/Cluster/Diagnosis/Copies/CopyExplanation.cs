@@ -14,7 +14,7 @@ public static class CopyExplanation
         new(LostCopyRules.DiskFailed, "no disk has failed"),
         new(SlowCopyRules.DiskFull, "no disk is full"),
         new(SlowCopyRules.Throttled, "no throttle limits replication"),
-        new(SlowCopyRules.BeingMade, "no reassignment is in progress"),
+        new(SlowCopyRules.BeingMade, "no reassignment runs without a throttle"),
         new(SlowCopyRules.Behind, ""),
     ];
 
