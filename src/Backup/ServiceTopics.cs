@@ -3,6 +3,9 @@ namespace Platform.Backup;
 /// <summary>Recognizes by their default names the topics that servers such as Connect and SQL create.</summary>
 internal static class ServiceTopics
 {
+    /// <summary>Follows the application id, which is also the group id.</summary>
+    public const string TaskPositionsSuffix = "-task-positions-changelog";
+
     public static bool Contains(string topic) =>
         topic.StartsWith('_') || topic.EndsWith("ksql_processing_log", StringComparison.Ordinal);
 

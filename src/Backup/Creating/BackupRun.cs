@@ -82,7 +82,8 @@ internal sealed class BackupRun(AdminClient admin, IBackupStore store, BackupOpt
         if (!options.IsNewCluster && await ClusterIdentity.FindShorterAsync(admin, latest, cancellation) is { } shorter)
         {
             throw new BackupException($"{finding}, and it lacks records of {shorter}. If it replaces a lost cluster, "
-                + "run 'platform backup restore' first. To back it up as it is, pass --new-cluster once");
+                + "run 'platform backup restore' first. To back it up as it is, or after the restore of an earlier "
+                + "backup, pass --new-cluster once");
         }
         progress.Warn($"{finding}. --keep does not delete the backups of the earlier cluster");
     }

@@ -3,6 +3,11 @@ using Platform.Protocol.Messages;
 
 namespace Platform.Backup.Creating;
 
+internal readonly record struct ListedGroup(string Id, bool IsShareGroup)
+{
+    public bool HasMembers { get; init; }
+}
+
 /// <summary>
 /// Lists groups and transactions completely. A broker lists only those that it coordinates at that moment, so a list
 /// is valid only if each partition of the coordinators' topic had one leader throughout.
@@ -13,12 +18,16 @@ internal sealed class Coordinators(AdminClient admin, IBackupProgress progress)
     private const string GroupsTopic = "__consumer_offsets";
     private const string TransactionsTopic = "__transaction_state";
 
-    public Task<HashSet<(string Id, bool IsShareGroup)>> ListGroupsAsync(CancellationToken cancellation) =>
-        ListAsync<(string, bool)>(GroupsTopic, async (connection, token) =>
+    public Task<HashSet<ListedGroup>> ListGroupsAsync(CancellationToken cancellation) =>
+        ListAsync<ListedGroup>(GroupsTopic, async (connection, token) =>
         {
             var response = await connection.SendAsync(new ListGroupsRequest(), default, token);
             KafkaException.ThrowIfError(response.ErrorCode, $"groups of {connection.Endpoint}");
-            return response.Groups.Select(group => (group.GroupId, group.ProtocolType == GroupDescription.Share));
+            return response.Groups.Select(group =>
+                new ListedGroup(group.GroupId, group.ProtocolType == GroupDescription.Share)
+                {
+                    HasMembers = group.GroupState is not ("" or "Empty" or "Dead"),
+                });
         }, cancellation);
 
     /// <summary>The transactional ids whose commit is decided, but whose markers are not all written.</summary>
@@ -54,7 +63,10 @@ internal sealed class Coordinators(AdminClient admin, IBackupProgress progress)
     {
         var described = (await admin.DescribeTopicsAsync([topic], cancellation))[0];
         if (described.Error == ErrorCode.TopicAuthorizationFailed)
-            progress.Warn($"cannot check that all coordinators are available; allow Describe on the topic {topic}");
+        {
+            progress.Warn($"cannot check that all coordinators are available; allow Describe on the topic {topic}. "
+                + "The backup also lacks any topic or group that its principal cannot describe");
+        }
         if (described.Error is ErrorCode.TopicAuthorizationFailed or ErrorCode.UnknownTopicOrPartition)
             return [.. (await admin.DescribeClusterAsync(cancellation)).Brokers.Select(one => (one.Id, -1)).Order()];
         KafkaException.ThrowIfError(described.Error, $"topic {topic}");

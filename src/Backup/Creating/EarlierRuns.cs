@@ -17,7 +17,7 @@ internal sealed class EarlierRuns
     /// <inheritdoc cref="Manifest.LastTruncation"/>
     public int? LastTruncation { get; set; }
 
-    /// <summary>Whether a log ends before its copy in the previous backup, which a run with --full does not continue.</summary>
+    /// <summary>Whether a log ends before its copy in the previous backup. It also works with --full.</summary>
     public bool HasLongerCopy(List<SourceTopic> topics, Dictionary<TopicPartition, PartitionRange> ranges)
     {
         var current = topics.Select(topic => (topic.Name, Id: topic.Id.ToString())).ToHashSet();

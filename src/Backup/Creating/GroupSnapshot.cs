@@ -28,7 +28,10 @@ internal sealed class GroupSnapshot(
                 return;
             var hasConfigs = group.IsShareGroup || configured.Contains(group.Id);
             var configs = hasConfigs ? await _configs.ReadAsync(group.Id, token) : null;
-            groups[group.Id] = new GroupEntry(group.Id, group.IsShareGroup, offsets, configs);
+            groups[group.Id] = new GroupEntry(group.Id, group.IsShareGroup, offsets, configs)
+            {
+                HadMembers = group.HasMembers,
+            };
         });
         foreach (var id in scope.HasChosenTopics ? [] : configured.Except(groups.Keys))
         {
@@ -38,7 +41,7 @@ internal sealed class GroupSnapshot(
         return [.. groups.Values.OrderBy(group => group.Id, StringComparer.Ordinal)];
     }
 
-    private async Task<IEnumerable<(string Id, bool IsShareGroup)>> ListAsync(CancellationToken cancellation)
+    private async Task<IEnumerable<ListedGroup>> ListAsync(CancellationToken cancellation)
     {
         try
         {
@@ -48,7 +51,8 @@ internal sealed class GroupSnapshot(
         {
             missing.Add($"the groups of an unavailable coordinator ({error.Message.TrimEnd('.')})");
             var available = await admin.ListGroupsAsync(cancellation);
-            return available.Select(group => (group.GroupId, group.ProtocolType == GroupDescription.Share));
+            return available.Select(group =>
+                new ListedGroup(group.GroupId, group.ProtocolType == GroupDescription.Share));
         }
     }
 

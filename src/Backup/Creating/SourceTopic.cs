@@ -11,7 +11,7 @@ internal sealed record SourceTopic(string Name, Uuid Id, int PartitionCount, int
         : null;
 
     /// <summary>Whether the records are the input offsets of Platform.Streams or SQL tasks.</summary>
-    public bool HasTaskPositions => Name.EndsWith("-task-positions-changelog", StringComparison.Ordinal);
+    public bool HasTaskPositions => Name.EndsWith(ServiceTopics.TaskPositionsSuffix, StringComparison.Ordinal);
 
     /// <summary>
     /// Whether the records tell an application where to continue. The name of Connect's offsets topic is configurable.

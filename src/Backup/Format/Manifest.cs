@@ -21,7 +21,7 @@ internal sealed record Manifest(
     /// <summary>The dynamic configs of all brokers.</summary>
     public IReadOnlyDictionary<string, string>? ClusterConfigs { get; init; }
 
-    /// <summary>The last backup whose run found a truncated log. Earlier ones have records that the cluster lost.</summary>
+    /// <summary>The last backup that found a truncated log. Earlier ones have the lost records.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? LastTruncation { get; init; }
 
@@ -55,7 +55,8 @@ internal sealed record TopicEntry(
 /// <param name="CopiedAtMs">The files contain every tombstone that a record in them needs, if it was written before this time.</param>
 /// <param name="Files">The record files, in offset order.</param>
 internal sealed record PartitionEntry(
-    long StartOffset, long CommitOffset, long EndOffset, int LeaderEpoch, long CopiedAtMs, IReadOnlyList<RecordFile> Files)
+    long StartOffset, long CommitOffset, long EndOffset, int LeaderEpoch, long CopiedAtMs,
+    IReadOnlyList<RecordFile> Files)
 {
     /// <summary>
     /// Only in a topic with the progress of applications. The backup can lack the input or the output of the records
@@ -70,7 +71,12 @@ internal sealed record RecordFile(string Name, long EndOffset, long Bytes, strin
 
 internal sealed record GroupEntry(
     string Id, bool IsShareGroup, IReadOnlyList<OffsetEntry> Offsets,
-    IReadOnlyDictionary<string, string>? Configs = null);
+    IReadOnlyDictionary<string, string>? Configs = null)
+{
+    /// <summary>If true, the backup can have results of the records after the offsets.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HadMembers { get; init; }
+}
 
 internal sealed record OffsetEntry(string Topic, int Partition, long Offset, string? Metadata);
 

@@ -30,6 +30,8 @@ internal sealed class PartitionScan(PartitionEntry entry, long? untilMs)
     /// </summary>
     public bool HasUnprovenCommit { get; private set; }
 
+    public bool HasTransactions { get; private set; }
+
     /// <summary>Whether compaction can have removed a restored key's value for one that is after the time.</summary>
     public bool MayLackKeys => _hasFoundEnd && _hasGaps;
 
@@ -69,6 +71,7 @@ internal sealed class PartitionScan(PartitionEntry entry, long? untilMs)
             OldestTimestamp = Math.Min(OldestTimestamp ?? long.MaxValue, header.MaxTimestamp);
         if (!header.IsTransactional || header.RecordCount == 0)
             return;
+        HasTransactions = true;
         var first = _open.TryGetValue(header.ProducerId, out var part) ? part.FirstOffset : header.BaseOffset;
         _open[header.ProducerId] = new TransactionPart(header.ProducerId, header.ProducerEpoch, first, header.LastOffset);
     }

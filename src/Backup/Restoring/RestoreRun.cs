@@ -38,6 +38,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         if (schemas is not null)
             await schemas.PrepareAsync(store, committed, cancellation);
         Warn(manifest, missing, retentions);
+        WarnOfRepeatedTransactions(groups, plans);
 
         var restored = plans.Select(plan =>
             new RestoredTopic(plan.Name, plan.Source.Name, plan.Scans.Count, plan.ReplicationFactor, plan.Source.Files().Sum(file => file.Bytes)));
@@ -146,6 +147,21 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         if (options.Number is null && _scope.HasChosenTopics)
             throw new BackupException($"{problem}. Choose one with --backup");
         progress.Warn(problem);
+    }
+
+    // The log does not show which group's offsets a transaction has committed.
+    private void WarnOfRepeatedTransactions(List<GroupEntry> groups, List<TopicPlan> plans)
+    {
+        if (!plans.Exists(plan => plan.Scans.Any(scan => scan.HasTransactions)))
+            return;
+        var topics = plans.Select(plan => plan.Name).ToHashSet();
+        var running = groups.FindAll(group => group is { HadMembers: true, IsShareGroup: false }
+            && !topics.Contains(group.Id + ServiceTopics.TaskPositionsSuffix));
+        if (running.Count == 0)
+            return;
+        progress.Warn("these groups were consuming during the backup, and can read some records again: "
+            + $"{TargetChecks.Join(running.ConvertAll(group => group.Id))}. If one belongs to an exactly-once "
+            + "application, check its last results for duplicates, and stop it for future backups");
     }
 
     private void Warn(Manifest manifest, List<TopicPlan> plans, Dictionary<string, long> retentions)

@@ -2,6 +2,7 @@ using Platform.Backup;
 using Platform.Backup.Creating;
 using Platform.Backup.Format;
 using Platform.Client.Admin;
+using Platform.Client.Consuming;
 using Platform.Protocol;
 using Platform.Tests.Cli;
 using static Platform.Tests.Backups.BackupCluster;
@@ -137,6 +138,29 @@ public sealed class CompletenessTests(CliCluster cli, ClusterPair clusters) : Ba
         await SendAsync("covered by the offsets");
 
         Assert.Equal([Topic], await snapshot.FindAddedAsync(topics, default));
+    }
+
+    [Fact]
+    public async Task A_restore_with_transactions_names_the_groups_that_were_running()
+    {
+        await Source.CreateTopicAsync(Topic);
+        await CommitAsync(Source, 0);
+        await using var producer = Source.Producer(Topic);
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        await producer.SendAsync(Record(Topic, 0, "result"));
+        await producer.CommitTransactionAsync();
+        await CreateAsync();
+        await using var consumer = new KafkaConsumer(ConsumerOptions.From(Source.Client) with { GroupId = Topic });
+        consumer.Subscribe([Topic]);
+        await Eventually.TrueAsync(async () => (await consumer.PollAsync(TimeSpan.FromMilliseconds(50))).Count > 0);
+        await CreateAsync();
+
+        var stopped = await RestoreAsync("--backup 1 --dry-run");
+        var running = await RestoreAsync();
+
+        Assert.DoesNotContain("were consuming", stopped.Errors);
+        Assert.Contains($"can read some records again: {Topic}.", running.Errors);
     }
 
     private Task CompactAsync(Predicate<StoredRecord> untilGone) => Eventually.TrueAsync(async () =>

@@ -80,9 +80,10 @@ public sealed class HistoryTests(CliCluster cli, ClusterPair clusters) : BackupT
         await Source.CreateTopicAsync(Topic);
         await SendAsync("a");
         await CreateAsync();
-        await ChangeFirstManifestAsync(manifest => manifest with
+        await ChangeFirstManifestAsync(manifest =>
         {
-            Topics = [manifest.Topics[0] with { Partitions = [manifest.Topics[0].Partitions[0] with { EndOffset = 9 }] }],
+            var longer = manifest.Topics[0].Partitions[0] with { EndOffset = 9 };
+            return manifest with { Topics = [manifest.Topics[0] with { Partitions = [longer] }] };
         });
 
         await CreateAsync($"--keep 1 {options}");
@@ -113,7 +114,8 @@ public sealed class HistoryTests(CliCluster cli, ClusterPair clusters) : BackupT
     [Fact]
     public async Task Until_asks_for_a_backup_if_compaction_has_removed_values_of_that_time()
     {
-        await Source.CreateTopicAsync(Topic, 1, "cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0");
+        await Source.CreateTopicAsync(
+            Topic, 1, "cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0");
         await Source.SendAsync(Record(Topic, 0, "1", "kept"), Record(Topic, 0, "old", "updated"));
         await CreateAsync();
         var until = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
