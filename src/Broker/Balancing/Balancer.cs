@@ -20,9 +20,6 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
     private const long MinStallMs = 10_000;
     private const long MaxStallMs = 120_000;
 
-    /// <summary>With one more plan, the entries must still fit into a config value of 32 KB.</summary>
-    private const int MaxInProgress = 400;
-
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     private readonly StallDetector _stalls = new();
@@ -134,8 +131,7 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
         events.OnStalled(_stalls.Observe(watched, time.SteadyMs(), stallMs));
         var advice = BalancerPolicy.Advise(facts, settings);
         events.OnAdvice(advice);
-        var mayStart = settings.Executes && advice.Goal != BalancerGoal.None && inProgress.Count <= MaxInProgress;
-        return mayStart ? advice : null;
+        return settings.Executes && advice.Goal != BalancerGoal.None ? advice : null;
     }
 
     private async Task CancelUnwantedAsync(

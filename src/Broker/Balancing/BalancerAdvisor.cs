@@ -102,7 +102,10 @@ internal sealed class BalancerAdvisor(
             image.Cluster.IsActive(id), history.UnchangedMs(id), DisksOf(directories.GetValueOrDefault(id, []))));
         // A broker deletes the files of a removed replica after this delay.
         var isFresh = history.MsSinceLastRemoval > 2.0 * ConfigOf(image)[BrokerConfigs.LogSegmentDeleteDelayMs];
-        return new BalancerFacts([.. brokers], partitions, isFresh);
+        return new BalancerFacts([.. brokers], partitions, isFresh)
+        {
+            OwnedReassignments = OwnedReassignment.InProgressIn(image).Count(),
+        };
     }
 
     private static List<DiskFacts> DisksOf(IEnumerable<LogDirDescription> directories) =>

@@ -15,6 +15,7 @@ internal static class HealthRules
         SilentBrokerRule.Evaluate,
         UnderReplicatedRule.Evaluate,
         UnreachableBrokerRule.Evaluate,
+        VoterDownRule.Evaluate,
         FullDiskRule.Evaluate,
         RefusedWritesRule.Evaluate,
         UnevenLeadersRule.Evaluate,

@@ -118,6 +118,8 @@ public sealed class ClusterDoctor : IAsyncDisposable
 
     private async Task<Examination> ExamineWithBalancerAsync(string? group, CancellationToken cancellation)
     {
+        if (group is null)
+            await WatchUndecidedVotersAsync(cancellation);
         var examination = await ExamineAsync(group, cancellation);
         if (group is not null || _monitor.Current.Snapshot is not { Brokers.Count: > 1 })
             return examination;
@@ -132,6 +134,15 @@ public sealed class ClusterDoctor : IAsyncDisposable
         {
             return examination with { Balancer = [$"The balancer's plan is unknown: {error.Message}"] };
         }
+    }
+
+    // After an election, a dead voter looks like one that is starting. A short watch would call the cluster healthy.
+    private async Task WatchUndecidedVotersAsync(CancellationToken cancellation)
+    {
+        var begin = _options.TimeProvider.GetTimestamp();
+        while (_monitor.Current.Snapshot is { } snapshot && snapshot.Voters.Any(static voter => voter.IsUndecided)
+            && _options.TimeProvider.GetElapsedTime(begin).TotalMilliseconds <= VoterState.DownAfterMs)
+            await WatchAsync(Interval, cancellation);
     }
 
     private static IEnumerable<string> Sentences(BalancerAdvice advice)

@@ -11,6 +11,9 @@ internal sealed record ClusterFacts
     /// <summary>Node that leads the controllers; -1 when none does, null when the cluster does not tell.</summary>
     public required int? ControllerId { get; init; }
 
+    /// <summary>Null if the quorum has no leader, or the principal may not describe it.</summary>
+    public QuorumDescription? Quorum { get; init; }
+
     public required IReadOnlyList<TopicMetadata> Topics { get; init; }
 
     /// <summary>Brokers that the cluster lists as alive and that do not answer.</summary>

@@ -22,6 +22,9 @@ public sealed record ClusterSnapshot(
     /// <summary>What counts as wrong in this cluster.</summary>
     public AlertLimits Limits { get; init; } = new();
 
+    /// <summary>The voters of the controller quorum; empty if the cluster does not describe them.</summary>
+    internal IReadOnlyList<VoterState> Voters { get; init; } = [];
+
     /// <summary>The topic of this name, or null.</summary>
     public TopicState? Topic(string name) => Find(Topics, static topic => topic.Name, name);
 

@@ -71,10 +71,12 @@ internal sealed class KafkaClusterSource : IClusterSource
         await missing;
         if (ends is not null && await ends is null)
             _news.Forget(nameof(plan.Offsets));
+        var (controllerId, quorum) = await controller;
         return new ClusterFacts
         {
             Cluster = cluster,
-            ControllerId = ConfirmedController(await controller),
+            ControllerId = ConfirmedController(controllerId),
+            Quorum = quorum,
             Topics = topics,
             Silent = _groups.Silent,
             Unresponsive = _groups.Unresponsive,
@@ -132,25 +134,27 @@ internal sealed class KafkaClusterSource : IClusterSource
     }
 
     // With KRaft the metadata names any live broker, since each of them forwards: only the quorum knows who leads.
-    private async Task<int?> ActiveControllerAsync(int inMetadata, CancellationToken cancellation)
+    private async Task<(int? Id, QuorumDescription? Quorum)> ActiveControllerAsync(
+        int inMetadata, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(QuorumPatience);
         try
         {
-            return (await _controller.Admin.DescribeQuorumAsync(limit.Token)).LeaderId;
+            var quorum = await _controller.Admin.DescribeQuorumAsync(limit.Token);
+            return (quorum.LeaderId, quorum);
         }
         catch (KafkaException error) when (error.Code == ErrorCode.UnsupportedVersion)
         {
-            return inMetadata;
+            return (inMetadata, null);
         }
         catch (KafkaException error) when (error.Code is ErrorCode.ClusterAuthorizationFailed or ErrorCode.TopicAuthorizationFailed)
         {
-            return null;                                // who may not ask does not know; the quorum may be well
+            return (null, null);                        // who may not ask does not know; the quorum may be well
         }
         catch (Exception error) when (error is KafkaException || !cancellation.IsCancellationRequested)
         {
-            return NoController;
+            return (NoController, null);
         }
     }
 

@@ -24,7 +24,10 @@ internal static class SnapshotBuilder
         var snapshot = new ClusterSnapshot(
             facts.Cluster.ClusterId, nowMs, facts.ControllerId,
             BrokerBuilder.Build(facts, topics, state, previous.Snapshot), topics, groups.States,
-            Totals(topics, groups.States, state, facts));
+            Totals(topics, groups.States, state, facts))
+        {
+            Voters = VoterState.AllOf(facts.Quorum, previous.Snapshot, nowMs),
+        };
         return state with { Snapshot = snapshot };
     }
 

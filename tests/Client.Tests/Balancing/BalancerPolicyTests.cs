@@ -229,6 +229,76 @@ public sealed class BalancerPolicyTests
         Assert.Equal(moves, Advise().Plan.Moves.Count(move => move.Adding.Contains(4)));
     }
 
+    [Theory]
+    [InlineData(740, 1)]
+    [InlineData(600, 100)]
+    public void A_new_broker_that_stays_empty_because_of_the_disk_limit_is_reported(long usedBytes, long bytes)
+    {
+        for (var i = 0; i < 4; i++)
+            Add([1, 2, 3], bytes);
+
+        var advice = AdviseWithDisk(4, disk => disk with { UsedBytes = usedBytes });
+
+        Assert.Empty(advice.Plan.Moves);
+        var hold = Assert.Single(advice.Holds);
+        Assert.Equal((HoldReason.NoDiskSpaceToBalance, 4), (hold.Reason, hold.Broker));
+        Assert.Contains($"is {usedBytes / 10}% full, and balancing fills a disk only up to 65%", hold.Message);
+    }
+
+    [Fact]
+    public void The_disk_limit_is_not_reported_for_a_balanced_cluster()
+    {
+        Add([1, 2, 3, 4], bytes: 740);
+
+        AssertHolds();
+    }
+
+    [Fact]
+    public void The_disk_limit_is_not_reported_for_a_drained_broker()
+    {
+        for (var i = 0; i < 4; i++)
+            Add([1, 2, 3], bytes: 180);
+
+        Assert.Empty(AdviseWithDisk(4, disk => disk with { UsedBytes = 740, IsCordoned = true }).Holds);
+    }
+
+    [Theory]
+    [InlineData(true, "broker 3 is drained", "'platform brokers undrain 3'")]
+    [InlineData(false, "broker 3 is in maintenance", "platform.balancer.maintenance.brokers")]
+    public void Healing_names_the_only_target_if_an_operator_has_excluded_it(bool isDrained, string why, string remedy)
+    {
+        Add([1, 2, 4]);
+        Stop(4);
+        if (!isDrained)
+            _settings = _settings with { InMaintenance = new HashSet<int> { 3 } };
+
+        var hold = Assert.Single(AdviseWithDisk(3, disk => disk with { IsCordoned = isDrained }).Holds);
+
+        Assert.Equal(isDrained ? HoldReason.TargetDrained : HoldReason.TargetInMaintenance, hold.Reason);
+        Assert.Contains(why, hold.Message);
+        Assert.Contains(remedy, hold.Message);
+    }
+
+    [Fact]
+    public void A_plan_waits_with_a_reason_while_too_many_reassignments_are_in_progress()
+    {
+        Add([1, 4]);
+        Stop(4);
+
+        var atLimit = BalancerPolicy.Advise(Facts() with { OwnedReassignments = 400 }, _settings);
+        var above = BalancerPolicy.Advise(Facts() with { OwnedReassignments = 401 }, _settings);
+
+        Assert.Equal((BalancerGoal.Heal, BalancerGoal.None), (atLimit.Goal, above.Goal));
+        Assert.Equal(HoldReason.TooManyReassignments, Assert.Single(above.Holds).Reason);
+    }
+
+    private BalancerAdvice AdviseWithDisk(int id, Func<DiskFacts, DiskFacts> change)
+    {
+        var facts = Facts();
+        var brokers = facts.Brokers.Select(one => one.Id == id ? one with { Disks = [change(one.Disks[0])] } : one);
+        return BalancerPolicy.Advise(facts with { Brokers = [.. brokers] }, _settings);
+    }
+
     private static IEnumerable<int[]> Targets(BalancerAdvice advice) =>
         advice.Plan.Moves.Select(move => move.To.ToArray());
 

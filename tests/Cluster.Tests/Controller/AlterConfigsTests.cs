@@ -87,6 +87,10 @@ public sealed class AlterConfigsTests
     [InlineData(4, "1", "platform.balancer.maintenance.brokers", Set, "1",
         "Cannot update platform.balancer.maintenance.brokers for a single broker, because it applies to the whole "
         + "cluster. Run 'platform configs alter --broker default --set platform.balancer.maintenance.brokers=1'")]
+    [InlineData(4, "", "platform.balancer.heal.after", Set, "1",
+        "Unknown config name: platform.balancer.heal.after. The balancer's configs are: platform.balancer.mode, "
+        + "platform.balancer.heal.after.ms, platform.balancer.disk.max.percent, platform.balancer.maintenance.brokers, "
+        + "platform.balancer.throttle.bytes.per.second")]
     [InlineData(4, "1", "log.retention.ms", Set, "0", "Invalid value 0 for configuration log.retention.ms: "
         + "log.retention.ms must be unlimited (-1) or, greater than or equal to 1")]
     [InlineData(32, "g", "x.y", Set, "1", "Unknown group config name: x.y")]
@@ -131,6 +135,18 @@ public sealed class AlterConfigsTests
         }], true));
 
         Assert.Equal(ErrorCode.None, Alter(2, "orders", ("flush.ms", Set, "5")));
+    }
+
+    [Fact]
+    public void A_stored_unknown_balancer_config_blocks_no_change_and_can_be_deleted()
+    {
+        const string Typo = "platform.balancer.heal.after";
+        _controller.Run(_ => new ControllerResult<bool>(
+            [new ConfigRecord { ResourceType = 4, ResourceName = "", Name = Typo, Value = "1" }], true));
+
+        Assert.Equal(ErrorCode.None, Alter(4, "", ("platform.balancer.mode", Set, "heal")));
+        Assert.Equal(ErrorCode.None, Alter(4, "", (Typo, Delete, null)));
+        Assert.DoesNotContain(Typo, _controller.Image.Configurations.Of(new(ConfigResourceType.Broker, "")).Keys);
     }
 
     [Fact]

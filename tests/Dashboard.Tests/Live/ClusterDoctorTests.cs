@@ -24,6 +24,26 @@ public sealed class ClusterDoctorTests
     }
 
     [Fact]
+    [Trait("Suite", "Slow")]
+    public async Task A_former_quorum_leader_that_is_down_is_reported_although_it_has_no_replicas()
+    {
+        await using var cluster = await TestCluster.StartAsync([.. Enumerable.Repeat("broker,controller", 3)]);
+        var options = new DashboardOptions { BootstrapServers = cluster.BootstrapServers };
+        await using (var first = new ClusterDoctor(options))
+            Assert.DoesNotContain((await first.ExamineAsync(TimeSpan.Zero, group: null, default)).Complaints,
+                complaint => complaint.Finding.RuleId == "voter-down");
+        await using var admin = cluster.Admin();
+        var leader = (await admin.DescribeQuorumAsync()).LeaderId;
+        await cluster.StopAsync(leader);
+        await Eventually.TrueAsync(async () => (await admin.DescribeQuorumAsync()).LeaderId != leader);
+
+        await using var doctor = new ClusterDoctor(options);
+        var examination = await doctor.ExamineAsync(TimeSpan.Zero, group: null, default);
+
+        Assert.StartsWith($"Controller {leader} is down or unreachable: 2 of 3", examination.Summary);
+    }
+
+    [Fact]
     public async Task An_offline_log_directory_is_reported_although_it_has_no_replicas()
     {
         var disk = new MemoryFileSystem();

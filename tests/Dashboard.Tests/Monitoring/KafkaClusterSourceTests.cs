@@ -136,7 +136,10 @@ public sealed class KafkaClusterSourceTests : IAsyncLifetime
         _instead = exchange => exchange.Request is DescribeQuorumRequest
             ? new Reaction.Respond(new DescribeQuorumResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed }) : null;
 
-        Assert.Null((await SampleAsync()).ControllerId);
+        var facts = await SampleAsync();
+
+        Assert.Null(facts.ControllerId);
+        Assert.Null(facts.Quorum);
     }
 
     [Fact]

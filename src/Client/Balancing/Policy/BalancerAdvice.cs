@@ -23,6 +23,10 @@ internal enum HoldReason : short
     UnknownSize = 9,
     UnderReplicated = 10,
     StaleDiskUsage = 11,
+    TargetDrained = 12,
+    TargetInMaintenance = 13,
+    NoDiskSpaceToBalance = 14,
+    TooManyReassignments = 15,
 }
 
 /// <param name="Reason">The reason as a code.</param>

@@ -5,14 +5,22 @@ namespace Platform.Client.Balancing.Policy;
 /// <param name="Partitions">All partitions.</param>
 /// <param name="IsDiskUsageFresh">False while removed replicas may still occupy their disks.</param>
 internal sealed record BalancerFacts(
-    IReadOnlyList<BrokerFacts> Brokers, IReadOnlyList<PartitionFacts> Partitions, bool IsDiskUsageFresh = true);
+    IReadOnlyList<BrokerFacts> Brokers, IReadOnlyList<PartitionFacts> Partitions, bool IsDiskUsageFresh = true)
+{
+    /// <summary>The number of reassignments in progress that the balancer has started.</summary>
+    public int OwnedReassignments { get; init; }
+}
 
 /// <param name="Id">The broker's id.</param>
 /// <param name="Rack">The broker's rack, or null.</param>
 /// <param name="IsUp">False if the broker is fenced, shutting down or not registered.</param>
 /// <param name="UnchangedMs">The time since the broker came up, went down or lost a log directory.</param>
 /// <param name="Disks">Its online log directories. Empty if the broker did not describe them.</param>
-internal sealed record BrokerFacts(int Id, string? Rack, bool IsUp, long UnchangedMs, IReadOnlyList<DiskFacts> Disks);
+internal sealed record BrokerFacts(int Id, string? Rack, bool IsUp, long UnchangedMs, IReadOnlyList<DiskFacts> Disks)
+{
+    /// <summary>True if all its log directories are cordoned, as after <c>platform brokers drain</c>.</summary>
+    public bool IsDrained => Disks.Count > 0 && Disks.All(disk => disk.IsCordoned);
+}
 
 /// <param name="Path">The path of the log directory.</param>
 /// <param name="TotalBytes">The size of its volume, which is positive.</param>
@@ -22,6 +30,8 @@ internal sealed record BrokerFacts(int Id, string? Rack, bool IsUp, long Unchang
 internal sealed record DiskFacts(
     string Path, long TotalBytes, long UsedBytes, bool IsCordoned, IReadOnlyList<TopicPartition> Partitions)
 {
+    public long UsedPercent => UsedBytes * 100 / TotalBytes;
+
     /// <summary>The bytes that are left until the volume is that full. Negative if it is fuller.</summary>
     public long BytesBelow(int percent) => TotalBytes / 100 * percent - UsedBytes;
 }

@@ -12,6 +12,9 @@ internal sealed class BalancerPolicy
     private const int MinMissingReplicas = 2;
     private const double MinMissingShare = 0.1;
 
+    /// <summary>With one more plan, the stored entries must still fit into a config value of 32 KB.</summary>
+    private const int MaxInProgress = 400;
+
     private readonly BalancerFacts _facts;
     private readonly BalancerSettings _settings;
     private readonly List<BalancerHold> _holds = [];
@@ -38,7 +41,14 @@ internal sealed class BalancerPolicy
             return NoPlan();
         }
         _holds.AddRange(failures.Holds);
-        return Heal(failures.Overdue) ?? FreeDisks() ?? Balance() ?? NoPlan();
+        if ((Heal(failures.Overdue) ?? FreeDisks() ?? Balance()) is not { } advice)
+            return NoPlan();
+        if (_facts.OwnedReassignments <= MaxInProgress)
+            return advice;
+        _holds.Add(new BalancerHold(HoldReason.TooManyReassignments, BalancerHold.NoBroker,
+            $"The balancer starts no plan while more than {MaxInProgress} of its reassignments are in progress. "
+            + "See 'platform rebalance status', and raise the throttle if they are stalled."));
+        return NoPlan();
     }
 
     private BalancerAdvice? Heal(List<LostReplica> lost)
@@ -46,7 +56,7 @@ internal sealed class BalancerPolicy
         if (lost.Count == 0)
             return null;
         var draft = NewDraft(_settings.HealedDiskPercent);
-        _holds.AddRange(Healing.Plan(draft, lost));
+        _holds.AddRange(Healing.Plan(draft, lost, _facts, _settings));
         return AdviceOf(BalancerGoal.Heal, draft);
     }
 
@@ -83,11 +93,13 @@ internal sealed class BalancerPolicy
         if (_settings.Mode == BalancerMode.Heal || _holds.Any(hold => hold.Reason == HoldReason.HealDelay))
             return null;
         var draft = NewDraft(_settings.BalancedDiskPercent);
-        new RackGoal().Improve(draft);
-        if (HasUnderfilledBroker(draft))
-            new ReplicaCountGoal().Improve(draft);
+        ImproveBalance(draft);
         if (draft.Moves().Count == 0)
+        {
+            if (WhyNoSpaceToBalance(draft) is { } noSpace)
+                _holds.Add(noSpace);
             return null;
+        }
         if (WhyNotBalanceNow() is { } hold)
         {
             _holds.Add(hold);
@@ -95,6 +107,35 @@ internal sealed class BalancerPolicy
         }
         new LeaderGoal().Improve(draft);
         return AdviceOf(BalancerGoal.Balance, draft);
+    }
+
+    private static void ImproveBalance(PlacementDraft draft)
+    {
+        new RackGoal().Improve(draft);
+        if (HasUnderfilledBroker(draft))
+            new ReplicaCountGoal().Improve(draft);
+    }
+
+    // The disk limit is the reason for an empty plan only if the same goals find a reassignment without that limit.
+    private BalancerHold? WhyNoSpaceToBalance(PlacementDraft limited)
+    {
+        var open = AvailableBrokers.Where(broker => broker.Disks.Any(disk => !disk.IsCordoned))
+            .ToDictionary(broker => broker.Id);
+        var largestBytes = _facts.Partitions.Max(partition => partition.Bytes) ?? 0;
+        if (open.Keys.All(broker => limited.FreeBytesOf(broker) >= largestBytes))
+            return null;
+        var unlimited = NewDraft(broker => open.ContainsKey(broker.Id) ? long.MaxValue : -1);
+        ImproveBalance(unlimited);
+        var blocked = unlimited.Moves()
+            .SelectMany(move => move.Adding.Where(broker => !limited.FitsDisk(move.Partition, broker))).ToList();
+        if (blocked is not [var id, ..])
+            return null;
+        var percent = _settings.BalancedDiskPercent;
+        var fullest = open[id].Disks.Where(disk => !disk.IsCordoned).MinBy(disk => disk.BytesBelow(percent))!;
+        return new BalancerHold(HoldReason.NoDiskSpaceToBalance, id,
+            $"The balancer cannot reassign replicas to broker {id}: {fullest.Path} is {fullest.UsedPercent}% full, "
+            + $"and balancing fills a disk only up to {percent}%. Free or enlarge the disk, or raise "
+            + $"platform.balancer.disk.max.percent, which is {_settings.MaxDiskPercent - percent} points higher.");
     }
 
     private static bool HasUnderfilledBroker(PlacementDraft draft)
@@ -125,7 +166,9 @@ internal sealed class BalancerPolicy
 
     private bool IsAvailable(BrokerFacts broker) => broker.IsUp && !_settings.InMaintenance.Contains(broker.Id);
 
-    private PlacementDraft NewDraft(int maxDiskPercent)
+    private PlacementDraft NewDraft(int maxDiskPercent) => NewDraft(broker => FreeBytesOf(broker, maxDiskPercent));
+
+    private PlacementDraft NewDraft(Func<BrokerFacts, long> freeBytesOf)
     {
         var incoming = new Dictionary<int, long>();
         var partitions = new List<BalancedPartition>(_facts.Partitions.Count);
@@ -142,7 +185,7 @@ internal sealed class BalancerPolicy
         var brokers = _facts.Brokers.Select(broker => new BalancedBroker(broker.Id, broker.Rack)
         {
             IsOnline = IsAvailable(broker),
-            FreeBytes = FreeBytesOf(broker, maxDiskPercent) - incoming.GetValueOrDefault(broker.Id),
+            FreeBytes = freeBytesOf(broker) - incoming.GetValueOrDefault(broker.Id),
         });
         return new PlacementDraft(new BalanceState([.. brokers], partitions), new RebalanceSettings());
     }

@@ -17,7 +17,7 @@ internal sealed class DiskRelief(PlacementDraft draft, BalancerFacts facts, Bala
         var excess = -disk.BytesBelow(settings.FreedDiskPercent);
         var candidates = hosted.Where(partition => partition.IsMovable && SizeOf(partition) > 0)
             .OrderBy(SizeOf).ToList();
-        var reason = $"{disk.Path} of broker {broker.Id} is {disk.UsedBytes * 100 / disk.TotalBytes}% full";
+        var reason = $"{disk.Path} of broker {broker.Id} is {disk.UsedPercent}% full";
         while (freed < excess && candidates.Count > 0)
         {
             var partition = TakeBest(candidates, excess - freed);

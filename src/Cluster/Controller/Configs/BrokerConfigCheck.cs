@@ -53,6 +53,8 @@ internal static class BrokerConfigCheck
     {
         if (BrokerConfigs.Find(name) is { } key)
             return key.Validate(value, out _) ? null : new ApiError(ErrorCode.InvalidRequest, key.Refusal(value));
+        if (BrokerConfigs.IsBalancerConfig(name))
+            return UnknownBalancerConfig(name);
         // Everybody who may read the metadata log could read it.
         if (ListenerSettings.KeyOf(name) is { IsSensitive: true })
             return new ApiError(ErrorCode.InvalidRequest, $"{name} is a secret and cannot be stored in the cluster metadata. Set it in the node's config file");
@@ -68,6 +70,15 @@ internal static class BrokerConfigCheck
         var meant = KeySuggestion.For(name, BrokerConfigs.All.Select(known => known.Name), SlipDistance);
         return meant is null ? null
             : new ApiError(ErrorCode.InvalidConfig, $"Unknown config name: {name}; did you mean {meant}?");
+    }
+
+    // No plug-in uses this prefix, so the name is a mistake however far it is from a known one.
+    private static ApiError UnknownBalancerConfig(string name)
+    {
+        var known = BrokerConfigs.All.Select(key => key.Name)
+            .Where(other => BrokerConfigs.IsBalancerConfig(other) && !BrokerConfigs.IsBalancerState(other));
+        return new ApiError(ErrorCode.InvalidConfig,
+            $"Unknown config name: {name}. The balancer's configs are: {string.Join(", ", known)}");
     }
 
     // A running listener reloads its TLS configs and its connection limits, but not how it authenticates with SASL.
