@@ -98,7 +98,7 @@ tls:
 # SCRAM-SHA-512 and ACLs. Requires TLS.
 auth:
   enabled: false
-  # The subject of the certificate, such as CN=platform. The nodes authenticate to each other with it.
+  # The subject of the certificate, such as CN=platform, without "User:". The nodes authenticate to each other with it.
   nodePrincipal: ""
   # A Secret with one key per user, whose value is the password.
   secretName: ""
@@ -168,8 +168,9 @@ networkPolicy:
 # A CronJob. It also accepts the pod values of `brokers`, such as `env` and `serviceAccountName` for S3.
 backup:
   enabled: false
+  # Five cron fields, or a macro such as "@daily".
   schedule: "0 2 * * *"
-  # An s3:// URL, or a directory. The default is /backups/cluster.
+  # An s3:// URL, or a directory under /backups or one of `volumeMounts`. The default is /backups/cluster.
   destination: ""
   # An existing PersistentVolumeClaim, which is mounted at /backups.
   claimName: ""
@@ -191,7 +192,7 @@ restore:
   enabled: false
   # Empty restores the whole cluster, and stops the HTTP APIs, the dashboard, Connect and SQL.
   topics: []
-  # Further arguments of `platform backup restore`.
+  # Further arguments of `platform backup restore`. Use `topics` instead of --topic.
   args: []
 
 # Stops all brokers and controllers, and keeps their volumes.

@@ -58,6 +58,10 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- if and (kindIs "float64" $value) (ge (maxf $value (mulf $value -1)) 9007199254740992.0) }}
 {{- fail (printf "Helm cannot read the number of the config %s exactly. Put it in quotes" $key) }}
 {{- end }}
+{{- /* YAML reads an unquoted `off` as false. No other config has such a value. */}}
+{{- if and (eq $key "platform.balancer.mode") (kindIs "bool" $value) (not $value) }}
+{{- $value = "off" }}
+{{- end }}
 {{ $key }}={{ if kindIs "string" $value }}{{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}{{ else }}{{ toJson $value }}{{ end }}
 {{- end }}
 {{- end }}

@@ -68,7 +68,7 @@ spec:
 -b {{ include "platform.bootstrapHost" . }}:9091 --command-config /etc/platform/config/admin.properties
 {{- end }}
 
-{{/* Quotes a list of arguments for the shell. */}}
+{{/* Quotes a list of arguments for the shell. toJson keeps large numbers out of scientific notation. */}}
 {{- define "platform.shellWords" -}}
-{{- range . }} '{{ toString . | replace "'" `'\''` }}'{{ end }}
+{{- range . }} '{{ kindIs "string" . | ternary . (toJson .) | replace "'" `'\''` }}'{{ end }}
 {{- end }}

@@ -25,6 +25,9 @@
   {{- if not $values.auth.nodePrincipal }}
     {{- fail "auth.enabled requires auth.nodePrincipal, the subject of the certificate, such as CN=platform" }}
   {{- end }}
+  {{- if and (include "platform.nodePrincipalProblem" .) (not (include "platform.hasCustomAuthorization" .)) }}
+    {{- fail (include "platform.nodePrincipalProblem" .) }}
+  {{- end }}
   {{- if and $values.dashboard.enabled (not $values.dashboard.usersSecretName) (not (get $values.dashboard.config "dashboard.oidc.issuer")) }}
     {{- fail "With auth.enabled, the dashboard needs sign-in. Set dashboard.usersSecretName, configure OpenID Connect, or set dashboard.enabled=false" }}
   {{- end }}
@@ -57,6 +60,64 @@
   {{- end }}
   {{- if and (hasPrefix "/" ($backup.destination | default "")) (not $backup.claimName) (not $backup.volumeMounts) }}
     {{- fail "backup.destination is a directory, but the pod has no volume for it. Set backup.claimName" }}
+  {{- end }}
+  {{- if hasPrefix "/" ($backup.destination | default "") }}
+    {{- $mounts := ternary (list) (list "/backups") (not $backup.claimName) }}
+    {{- range $backup.volumeMounts }}
+      {{- $mounts = append $mounts (printf "/%v" .mountPath | clean) }}
+    {{- end }}
+    {{- $isMounted := false }}
+    {{- range $mounts }}
+      {{- $isMounted = or $isMounted (hasPrefix (printf "%s/" .) (printf "%s/" (clean $backup.destination))) }}
+    {{- end }}
+    {{- if not $isMounted }}
+      {{- $problem := printf "backup.destination %s is not on a volume, so it cannot keep data" $backup.destination }}
+      {{- fail (printf "%s. Use a directory under %s" $problem (join " or " $mounts)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if and $backup.enabled $backup.schedule }}
+  {{- $fields := `[-0-9A-Za-z*?,/]+(\s+[-0-9A-Za-z*?,/]+){4}` }}
+  {{- $macros := `@(yearly|annually|monthly|weekly|daily|midnight|hourly|every \S+)` }}
+  {{- if not (regexMatch (printf `^(\s*%s\s*|%s)$` $fields $macros) $backup.schedule) }}
+    {{- $problem := printf "backup.schedule '%s' is not a cron schedule" $backup.schedule }}
+    {{- fail (printf "%s. Use five fields, such as '0 2 * * *', or a macro, such as @daily" $problem) }}
+  {{- end }}
+{{- end }}
+
+{{- $restore := $values.restore | default dict }}
+{{- $lists := dict "backup.args" $backup.args "restore.args" $restore.args "restore.topics" $restore.topics }}
+{{- range $path, $words := $lists }}
+  {{- range $words }}
+    {{- if and (kindIs "float64" .) (ge (maxf . (mulf . -1)) 9007199254740992.0) }}
+      {{- fail (printf "Helm cannot read a number in %s exactly, because it is too large. Put it in quotes" $path) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if and $restore.enabled (not $restore.topics) }}
+  {{- range $restore.args }}
+    {{- if regexMatch "^--topic($|[=:])" (toString .) }}
+      {{- $problem := "restore.args contains --topic, but restore.topics is empty" }}
+      {{- $effect := "the chart would stop the HTTP APIs, the dashboard, Connect and SQL" }}
+      {{- fail (printf "%s, so %s. List the topics in restore.topics instead" $problem $effect) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- range $name := include "platform.activeComponents" . | splitList "," }}
+  {{- $resources := (get $values $name | default dict).resources }}
+  {{- $limit := (($resources).limits).memory }}
+  {{- $request := (($resources).requests).memory }}
+  {{- $path := printf "%s.resources.limits.memory" $name }}
+  {{- if include "platform.isMillibytes" $limit }}
+    {{- $problem := printf "%s is %s, which is too small, because m means thousandths of a byte" $path $limit }}
+    {{- fail (printf "%s. Use %sMi" $problem (trimSuffix "m" $limit)) }}
+  {{- end }}
+  {{- $limitBytes := include "platform.bytes" $limit }}
+  {{- if and $limitBytes (lt (float64 $limitBytes) (include "platform.bytes" $request | float64)) }}
+    {{- $problem := printf "%s %s is below the request %s" $path (toJson $limit) (toJson $request) }}
+    {{- $remedy := printf "Raise the limit, or lower %s.resources.requests.memory" $name }}
+    {{- fail (printf "%s, so Kubernetes would reject the pods. %s" $problem $remedy) }}
   {{- end }}
 {{- end }}
 
