@@ -27,6 +27,11 @@ internal static partial class TimeText
         hasZone = false;
         if (text.Length > MaxLength)
             return false;
+        if (TryParseUtc(text, out time))
+        {
+            hasZone = true;
+            return time.IsInCalendar;
+        }
         var match = IsoTimestamp().Match(text);
         if (!match.Success)
             return TryParseSpelledOut(text, out time, out hasZone);
@@ -81,6 +86,31 @@ internal static partial class TimeText
         return true;
     }
 
+    // Most programs write 2026-03-01T09:30:00.123Z. The named groups of the general parser take many times as long.
+    private static bool TryParseUtc(ReadOnlySpan<char> text, out Timestamp time)
+    {
+        const int SecondsEnd = 19;
+        time = default;
+        if (!UtcTimestamp().IsMatch(text))
+            return false;
+        var year = Digits(text[..4]);
+        var month = Digits(text[5..7]);
+        var day = Digits(text[8..10]);
+        if (year == 0 || day > DateTime.DaysInMonth(year, month))
+            return false;
+        var whole = new DateTimeOffset(
+            year, month, day, Digits(text[11..13]), Digits(text[14..16]), Digits(text[17..SecondsEnd]), TimeSpan.Zero);
+        var fraction = text[SecondsEnd..^1].TrimStart('.');
+        var nanos = fraction.IsEmpty ? 0 : Digits(fraction);
+        for (var count = fraction.Length; count < NanoDigits; count++)
+            nanos *= 10;
+        time = new Timestamp(whole.ToUnixTimeSeconds(), nanos);
+        return true;
+    }
+
+    private static int Digits(ReadOnlySpan<char> text) =>
+        int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
+
     // .NET parses formats such as RFC 1123, but it guesses at 01.02.2026 and supplies a missing date. It only gets text without such gaps.
     private static bool TryParseSpelledOut(string text, out Timestamp time, out bool hasZone)
     {
@@ -105,6 +135,12 @@ internal static partial class TimeText
 
     private static int Number(Match match, string group) =>
         match.Groups[group] is { Success: true } digits ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : 0;
+
+    [GeneratedRegex("""
+        ^ [0-9]{4} - (0[1-9]|1[0-2]) - (0[1-9]|[12][0-9]|3[01])
+        T ([01][0-9]|2[0-3]) : [0-5][0-9] : [0-5][0-9] (\.[0-9]{1,9})? Z \z
+        """, RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture)]
+    private static partial Regex UtcTimestamp();
 
     [GeneratedRegex("""
         ^\s* (?<year>[0-9]{4}) [-/.] (?<month>[0-9]{1,2}) [-/.] (?<day>[0-9]{1,2})

@@ -53,4 +53,22 @@ public sealed class TimeTextTests
     [InlineData("0001-01-01T00:00:00+01:00")]
     [InlineData("")]
     public void A_time_that_needs_a_guess_or_rounding_is_rejected(string text) => Assert.False(TimeText.TryParseTimestamp(text, out _));
+
+    [Fact]
+    public void The_usual_UTC_form_has_the_same_result_as_one_with_an_offset()
+    {
+        var random = new Random(1);
+        for (var count = 0; count < 20_000; count++)
+        {
+            var date = $"{random.Next(count % 2 == 0 ? 10_000 : 3):D4}-{random.Next(14):D2}-{random.Next(33):D2}";
+            var clock = $"{random.Next(25):D2}:{random.Next(61):D2}:{random.Next(61):D2}";
+            var digits = $"{random.NextInt64(10_000_000_000):D10}"[..random.Next(11)];
+            var local = digits.Length == 0 ? $"{date}T{clock}" : $"{date}T{clock}.{digits}";
+
+            var isValid = TimeText.TryParseTimestamp($"{local}+00:00", out var expected, out var hasZone);
+
+            var actual = (TimeText.TryParseTimestamp($"{local}Z", out var time, out var hasZ), time, hasZ);
+            Assert.Equal((isValid, expected, hasZone), actual);
+        }
+    }
 }
