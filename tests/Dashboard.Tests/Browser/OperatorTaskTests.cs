@@ -11,8 +11,9 @@ namespace Platform.Dashboard.Tests.Browser;
 [Trait("Suite", "Slow")]
 public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixture<Shop>, IAsyncLifetime
 {
+    // Playwright stops a click at the window and repeats it if its target has moved. The page never gets that one.
     private const string Count = """
-        addEventListener("click", event => event.detail > 0 && countClicks(1), true);
+        document.addEventListener("click", event => event.detail > 0 && countClicks(1), true);
         """;
 
     private static readonly LocatorAssertionsToContainTextOptions Patient = new() { Timeout = 30_000 };
