@@ -173,7 +173,7 @@ public static class DashboardHost
         services.AddSingleton<ControllerClient>();
         services.AddSingleton<IClusterSource, KafkaClusterSource>();
         services.AddSingleton<ConsoleTopic>();
-        services.AddHostedService<DayKeeper>();
+        services.AddHistory();
         services.AddHostedService(provider => provider.GetRequiredService<ConsoleTopic>());
         services.AddSingleton<MuteBook>();
         services.AddSingleton<AuditLog>();
