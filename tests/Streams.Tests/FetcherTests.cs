@@ -1,3 +1,4 @@
+using System.Text;
 using Platform.Client.Consuming;
 using Platform.Protocol.Messages;
 using Platform.Streams.Records;
@@ -52,6 +53,33 @@ public sealed class FetcherTests : IAsyncLifetime
             await fetcher.PollAsync(TimeSpan.FromMilliseconds(10), default);
             return input.LastFetched?.Offset == offset;
         });
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3_000)]
+    [InlineData(10_000)]
+    public async Task Queued_records_keep_their_bytes_when_later_fetches_reuse_the_memory(int length)
+    {
+        var processed = new List<string>();
+        var input = NewInput((in record) => processed.Add(Encoding.UTF8.GetString(record.Value!.Value.Span)));
+        await using var fetcher = new InputFetcher(new StreamsOptions { Client = Client }.ConsumerOptionsFor("test"));
+        fetcher.Add(input, 2);
+        var values = Enumerable.Range(0, 20).Select(number => new string((char)('a' + number), length)).ToList();
+
+        foreach (var (index, value) in values.Index())
+        {
+            _cluster.Change(() => Log.Append(value));
+            await Eventually.TrueAsync(async () =>
+            {
+                await fetcher.PollAsync(TimeSpan.FromMilliseconds(10), default);
+                return input.LastFetched?.Offset == index + 2;
+            });
+        }
+        while (!input.IsEmpty)
+            input.ProcessNext();
+
+        Assert.Equal(values, processed);
     }
 
     [Fact]
@@ -160,13 +188,13 @@ public sealed class FetcherTests : IAsyncLifetime
         Log.Append("new", "newer");
     });
 
-    private static InputPartition NewInput()
+    private static InputPartition NewInput(RecordObserver? observer = null)
     {
         var topology = new Topology("app");
         topology.Stream<string, string>(Input.Topic);
         var environment = new TaskEnvironment { OpenGlobalStore = static _ => new MemoryByteStore() };
         var graph = new TaskGraph(topology.Plan.Subtopologies[0], environment, environment.OpenGlobalStore);
-        return new(Input, graph) { FeedsState = true };
+        return new(Input, graph) { FeedsState = true, Observer = observer };
     }
 
     private static Task<FoundRecord?> LookUpAsync(AdminClient admin, RecordFingerprint record) =>

@@ -46,7 +46,7 @@ internal sealed class FetchedData
 
     public PartitionState State { get; }
 
-    /// <summary>The pooled memory of the response, if this is the last of its partitions.</summary>
+    /// <summary>The pooled memory of the response, if this data must release it.</summary>
     public IDisposable? Buffer { get; set; }
 
     /// <summary>The partition's seek count when the data was asked for.</summary>

@@ -110,7 +110,8 @@ internal sealed class Fetcher(
         {
             var connection = await cluster.ConnectAsync(Destination.Node(nodeId), ConnectionUse.Fetch, _closing.Token);
             var settings = FetchExchange.Settings(request, options);
-            var pooled = ReusesBuffers ? await connection.SendPooledAsync(request, settings, _closing.Token) : null;
+            var isPooled = ReusesBuffers || HoldsBatches;
+            var pooled = isPooled ? await connection.SendPooledAsync(request, settings, _closing.Token) : null;
             var response = pooled?.Response ?? await connection.SendAsync(request, settings, _closing.Token);
             answer = new FetchAnswer(nodeId, targets, response, null) { Buffer = pooled };
         }
@@ -217,11 +218,26 @@ internal sealed class Fetcher(
         }
         var before = _newest;
         AcceptPartitions(answer.Targets, answer.Response!);
+        if (HoldsBatches)
+            ShareAmongHeld(answer);
         // Partitions are consumed in order, so the last one of a response releases its memory.
-        if (_newest != before)
+        else if (_newest != before)
             _newest!.Buffer = answer.Buffer;
         else
             answer.Buffer?.Dispose();
+    }
+
+    // A partition is not fetched while it holds data, so whatever a target holds now is from this response.
+    private static void ShareAmongHeld(FetchAnswer answer)
+    {
+        if (answer.Buffer is null)
+            return;
+        using var frame = new SharedFrame(answer.Buffer);
+        foreach (var target in answer.Targets)
+        {
+            if (target.State.Held is { Buffer: null } held)
+                held.Buffer = frame.Share();
+        }
     }
 
     // One that cannot be read must not take the records of the others along.

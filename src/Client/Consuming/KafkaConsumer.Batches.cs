@@ -27,7 +27,10 @@ public sealed partial class KafkaConsumer
     /// <summary>The size of a partition's last fetch until all its batches are taken, and then 0.</summary>
     internal int HeldBytes(TopicPartition partition) => _states[partition].Held?.FetchedBytes ?? 0;
 
-    /// <summary>Returns the records of the next held batch, or none. The span is valid until the next call.</summary>
+    /// <summary>
+    /// Returns the records of the next held batch, or none. The span and the records' bytes are valid only until the
+    /// next call.
+    /// </summary>
     internal ReadOnlySpan<ConsumeResult> TakeBatch(TopicPartition partition)
     {
         var state = _states[partition];
@@ -36,6 +39,7 @@ public sealed partial class KafkaConsumer
         var records = held.SeekCount == state.SeekCount ? held.TakeBatch() : [];
         if (records.IsEmpty)
         {
+            held.Buffer?.Dispose();
             state.Held = null;
             state.IsBusy = false;
         }

@@ -12,13 +12,15 @@ namespace Platform.Streams.Runtime;
 /// <param name="maxIdle">How long records wait for another partition that has been read to its end.</param>
 internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = default) : IAsyncDisposable
 {
-    private const int MaxQueuedBytesPerPartition = 3 << 20;
+    /// <summary>Queued records are copies, which each garbage collection must move.</summary>
+    private const int MaxQueuedBytesPerPartition = 1 << 20;
 
     /// <summary>A resumed partition waits for the fetch that is in flight, so that fetch must not wait long for the other partitions.</summary>
     private const int MergingFetchMaxWaitMs = 100;
 
     private readonly KafkaConsumer _consumer = new(options);
     private readonly long _budget = Math.Max(1, 2L * options.FetchMaxBytes);
+    private readonly RecordCopier _copier = new();
     private readonly List<InputPartition> _inputs = [];
     private readonly HashSet<TopicPartition> _paused = [];
     private readonly Dictionary<TopicPartition, long> _awaitedSinceMs = [];
@@ -100,11 +102,7 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
     {
         var records = _consumer.TakeBatch(input.Partition);
         foreach (ref readonly var record in records)
-        {
-            var headers = record.Headers.Count == 0 ? [] : record.Headers.ToArray();
-            input.Add(new RawRecord(
-                record.TopicPartition, record.Offset, record.Timestamp, record.Key, record.Value, headers));
-        }
+            input.Add(_copier.Copy(record));
         if (records is [.., var last])
         {
             var fingerprint = RecordFingerprint.Of(last.Offset, last.Timestamp, last.Key, last.Value);

@@ -137,7 +137,8 @@ public sealed record StreamsOptions
         {
             ClientId = clientId,
             IsolationLevel = IsolationLevel.ReadCommitted,
-            FetchMaxBytes = 8 << 20,
+            // With its headers, a response still fits a pooled buffer of 8 MiB.
+            FetchMaxBytes = (8 << 20) - (64 << 10),
             AllowAutoCreateTopics = false,
         };
         options = ConfigureConsumer?.Invoke(options) ?? options;
