@@ -13,6 +13,7 @@ public sealed class MessageCopy
 
     private readonly List<RecordHeader> _unmaskedHeaders;
     private readonly bool _hasHeaderMask;
+    private readonly TopicPartition _origin;
 
     private MessageCopy(RecordView record)
     {
@@ -21,6 +22,7 @@ public sealed class MessageCopy
         Headers = string.Join('\n', record.Headers().Select(header => HeaderLines.Line(header.Key, header.Value)));
         _unmaskedHeaders = [.. record.UnmaskedHeaders()];
         _hasHeaderMask = record.HasHeaderMask;
+        _origin = new TopicPartition(record.Topic, record.Partition);
     }
 
     internal ContentCopy Key { get; }
@@ -45,6 +47,20 @@ public sealed class MessageCopy
 
     /// <summary>Returns null if the message is larger than <see cref="MaxBytes"/>.</summary>
     internal static MessageCopy? Of(RecordView record) => record.Size > MaxBytes ? null : new MessageCopy(record);
+
+    /// <summary>
+    /// The partition of the original if the copy has the same topic and key; otherwise null. The original's producer
+    /// may use another partitioner, and compaction replaces a value only within its partition.
+    /// </summary>
+    /// <exception cref="DraftException">The key is masked, so it is unknown whether it has changed.</exception>
+    internal int? PartitionFor(string topic, TypedContent key)
+    {
+        if (topic != _origin.Topic || key.Text is null)
+            return null;
+        if (Key.IsMasked)
+            throw new DraftException($"The key is masked, so select a partition. The original is in {_origin}.");
+        return Key.HasSameBytes(key) ? _origin.Partition : null;
+    }
 
     /// <summary>Builds the record to produce. Parts that were not edited keep their original bytes.</summary>
     /// <exception cref="DraftException">A field is invalid or still contains a mask.</exception>

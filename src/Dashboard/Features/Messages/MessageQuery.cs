@@ -14,12 +14,15 @@ public sealed record MessageQuery
     /// <summary>Value of <see cref="From"/> for messages as they come.</summary>
     public const string Live = "tail";
 
+    /// <summary>Value of <see cref="From"/> for the latest value of each key.</summary>
+    public const string LatestValues = "keys";
+
     /// <summary>Value of <see cref="In"/> for an expression instead of a text.</summary>
     public const string Expression = "expression";
 
     private static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(30);
 
-    /// <summary>newest, oldest, offset, time or tail.</summary>
+    /// <summary>newest, oldest, offset, time, tail or keys.</summary>
     public string From { get; private init; } = "newest";
 
     /// <summary>The offset, or the time in UTC.</summary>
@@ -56,7 +59,7 @@ public sealed record MessageQuery
         string Field(string name) => fields.TryGetValue(name, out var value) ? value.ToString() : "";
         return new MessageQuery
         {
-            From = Field("from") is "oldest" or "offset" or "time" or Live ? Field("from") : "newest",
+            From = Field("from") is "oldest" or "offset" or "time" or Live or LatestValues ? Field("from") : "newest",
             At = Field("at"),
             Partitions = Field("p"),
             Find = Field("q"),
@@ -64,7 +67,8 @@ public sealed record MessageQuery
             Columns = Field("cols"),
             CommittedOnly = Field("committed") == "1",
             Formats = new ContentFormats(FormatOf(Field("kf")), FormatOf(Field("vf"))),
-            Next = Field("next"),
+            // A position alone cannot continue a scan for latest values, which must know the keys of earlier pages.
+            Next = Field("from") == LatestValues ? "" : Field("next"),
         };
     }
 
@@ -75,6 +79,7 @@ public sealed record MessageQuery
         Partitions = PartitionNumbers(),
         Filter = Filter(),
         CommittedOnly = CommittedOnly,
+        LatestValues = From == LatestValues ? new LatestValueScan() : null,
         Formats = Formats,
         MaxTime = MaxTime,
     };

@@ -12,17 +12,23 @@ internal sealed class MessageWriter(ClusterCommands commands, RecordWriter write
     public Task<(IReadOnlyList<RecordMetadata> Written, string? Error)> WriteAsync(string topic, Func<IReadOnlyList<RecordDraft>> read) =>
         TryAsync(topic, cancellation => writer.WriteAsync(topic, read(), cancellation));
 
+    /// <summary>As <see cref="WriteAsync"/>, with an audit entry for an import.</summary>
+    public Task<(IReadOnlyList<RecordMetadata> Written, string? Error)> ImportAsync(
+        string topic, Func<IReadOnlyList<RecordDraft>> read) =>
+        TryAsync(topic, cancellation => writer.WriteAsync(topic, read(), cancellation), "import the file");
+
     /// <summary>Writes a message that is there once more. Returns where it is, or what went wrong.</summary>
     public Task<(IReadOnlyList<RecordMetadata> Written, string? Error)> WriteAgainAsync(string topic, int partition, long offset) =>
         TryAsync(topic, async cancellation => [await writer.WriteAgainAsync(topic, partition, offset, cancellation)]);
 
     private async Task<(IReadOnlyList<RecordMetadata> Written, string? Error)> TryAsync(
-        string topic, Func<CancellationToken, Task<IReadOnlyList<RecordMetadata>>> write)
+        string topic, Func<CancellationToken, Task<IReadOnlyList<RecordMetadata>>> write,
+        string action = "produce the message")
     {
         IReadOnlyList<RecordMetadata> written = [];
         try
         {
-            var error = await commands.ChangeAsync(Change.Records, topic, "produce the message",
+            var error = await commands.ChangeAsync(Change.Records, topic, action,
                 async (_, cancellation) => written = await ToldApartAsync(write, cancellation));
             return (written, error);
         }

@@ -43,4 +43,7 @@ internal readonly record struct Decoded(ContentKind Kind, ReadOnlyMemory<byte> B
 {
     /// <summary>The schema that it was decoded with, if any.</summary>
     public RecordSchema? Schema { get; init; }
+
+    /// <summary>The type of a number or a UUID; null for other content.</summary>
+    public ContentFormat? PlainType { get; init; }
 }

@@ -35,7 +35,14 @@ internal static class PlainContent
     }
 
     /// <summary>Reads bytes as one type; those that are none are shown as bytes, with the reason.</summary>
-    public static Decoded Read(ContentFormat format, ReadOnlyMemory<byte> bytes) => (format, bytes.Length) switch
+    public static Decoded Read(ContentFormat format, ReadOnlyMemory<byte> bytes)
+    {
+        var read = Parse(format, bytes);
+        var isTyped = read.Kind != ContentKind.Binary && format != ContentFormat.Text;
+        return isTyped ? read with { PlainType = format } : read;
+    }
+
+    private static Decoded Parse(ContentFormat format, ReadOnlyMemory<byte> bytes) => (format, bytes.Length) switch
     {
         (ContentFormat.Text, _) => Utf8.IsValid(bytes.Span) ? Text(bytes) : Binary(bytes, "the data is not valid UTF-8"),
         (ContentFormat.Int32, sizeof(int)) => Number(BinaryPrimitives.ReadInt32BigEndian(bytes.Span), "int32"),

@@ -38,6 +38,24 @@ internal sealed class RecordDecoder(SchemaCache? schemas)
             return PlainContent.Read(format, bytes);
         if (InternalTopics.IsInternal(topic))
             return DecodeInternal(topic, part, record, bytes, to);
+        var decoded = DecodeBytes(part, record, bytes, format, to, out missing);
+        return part == RecordPart.Key && missing is null && decoded.Kind == ContentKind.Binary
+            ? DecodeWindowed(record, bytes, format, to) ?? decoded
+            : decoded;
+    }
+
+    private Decoded? DecodeWindowed(
+        Record record, ReadOnlyMemory<byte> bytes, ContentFormat format, ArrayBufferWriter<byte> to)
+    {
+        to.ResetWrittenCount();
+        return WindowedKey.TryRead(bytes, key => DecodeBytes(RecordPart.Key, record, key, format, to, out _));
+    }
+
+    private Decoded DecodeBytes(
+        RecordPart part, in Record record, ReadOnlyMemory<byte> bytes, ContentFormat format, ArrayBufferWriter<byte> to,
+        out SchemaTag? missing)
+    {
+        missing = null;
         var header = part == RecordPart.Key ? SchemaTag.KeyHeader : SchemaTag.ValueHeader;
         if (SchemaTag.Read(bytes.Span, record.Headers, header, out var headBytes) is not { } tag || tag.Id <= 0)
             return format == ContentFormat.Auto ? PlainContent.Guess(bytes) : PlainContent.Binary(bytes, "the data has no schema id");

@@ -19,6 +19,15 @@ internal sealed class RecordScanner(IRecordSource source, RecordDecoder decoder,
     public async Task<ScanPage<T>> ReadAsync<T>(
         ScanRequest request, Func<RecordView, T> shape, Action<ScanReport>? progress = null, CancellationToken cancellation = default)
     {
+        if (request.LatestValues is { } latest)
+            return await latest.ReadAsync(this, request, shape, progress, cancellation);
+        return await ReadLogAsync(request, shape, progress, cancellation);
+    }
+
+    /// <summary>As <see cref="ReadAsync"/>, but ignores <see cref="ScanRequest.LatestValues"/>.</summary>
+    public async Task<ScanPage<T>> ReadLogAsync<T>(
+        ScanRequest request, Func<RecordView, T> shape, Action<ScanReport>? progress, CancellationToken cancellation)
+    {
         var ranges = await source.RangesAsync(request.Topic, request.Partitions, cancellation);
         var begins = await BeginsAsync(request, ranges, cancellation);
         var isNewestFirst = request.Start is ScanStart.AtNewest or ScanStart.AtPosition { Position.IsNewestFirst: true };

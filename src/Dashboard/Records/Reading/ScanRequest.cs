@@ -51,6 +51,9 @@ internal sealed record ScanRequest(string Topic, ScanStart Start)
     /// <summary>Leave out what consumers that read committed records do not get.</summary>
     public bool CommittedOnly { get; init; }
 
+    /// <summary>Set to read only the latest value of each key. The start must then be the log end.</summary>
+    public LatestValueScan? LatestValues { get; init; }
+
     /// <summary>How keys and values are read.</summary>
     public ContentFormats Formats { get; init; }
 

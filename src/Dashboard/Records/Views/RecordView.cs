@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Text;
 using Platform.Dashboard.Records.Decoding;
 using Platform.Dashboard.Records.Masking;
@@ -54,6 +55,11 @@ internal sealed class RecordView : IDisposable
 
     /// <summary>Whether a masking rule for headers applies to the record.</summary>
     public bool HasHeaderMask => _mask?.Covers(RecordPart.Header) == true;
+
+    public bool IsTombstone => _record.Value is null;
+
+    /// <summary>Identifies the key within its partition without revealing a masked key; null without a key.</summary>
+    public UInt128? KeyHash() => _record.Key is { } key ? XxHash128.HashToUInt128(key.Span, seed: Partition) : null;
 
     public void MoveTo(int partition, in Record record, TransactionMark transaction)
     {

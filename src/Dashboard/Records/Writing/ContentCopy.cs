@@ -71,6 +71,10 @@ internal sealed class ContentCopy
         return typed.As == WriteAs.OriginalSchema ? TypedContent.Of(Encode(text, typed.As)) : typed;
     }
 
+    /// <summary>Whether a result of <see cref="Resolve"/> has the original bytes.</summary>
+    public bool HasSameBytes(TypedContent resolved) => _original is not null
+        && resolved is { Text: { } text, As: not WriteAs.Schema } && Reproduces(text, resolved.As);
+
     /// <exception cref="DraftException">The text contains the placeholder of a masked field.</exception>
     public static void RejectMask(string part, string text)
     {

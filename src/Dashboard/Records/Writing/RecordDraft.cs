@@ -46,4 +46,7 @@ public sealed record RecordDraft(TypedContent Key, TypedContent Value)
 
     /// <summary>Partition; chosen by the key when null.</summary>
     public int? Partition { get; init; }
+
+    /// <summary>The timestamp in ms since 1970; null for the current time.</summary>
+    public long? TimestampMs { get; init; }
 }

@@ -72,7 +72,12 @@ internal sealed class RecordWriter(ClientOptions client, ContentEncoder encoder,
     {
         var key = await encoder.EncodeAsync("key", draft.Key, cancellation);
         var value = await encoder.EncodeAsync("value", draft.Value, cancellation);
-        return new ProducerRecord(topic, value, key) { Partition = draft.Partition, Headers = draft.Headers.ToArray() };
+        return new ProducerRecord(topic, value, key)
+        {
+            Partition = draft.Partition,
+            Timestamp = draft.TimestampMs,
+            Headers = draft.Headers.ToArray(),
+        };
     }
 
     private async Task<IReadOnlyList<RecordMetadata>> WriteAllAsync(List<ProducerRecord> records, CancellationToken cancellation)

@@ -75,6 +75,24 @@ public sealed class PlainContentTests
         Assert.Contains("\"offset\":9007199254740993", page.Items[0].Value.Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("4445" + "0000019c1310e400", "DE @ 2026-01-31T08:00:00Z", "text, time window")]
+    [InlineData("0000002a" + "0000019c1310e400", "42 @ 2026-01-31T08:00:00Z", "int32, time window")]
+    [InlineData("4445" + "0000019c1310e400" + "00000000", "DE @ 2026-01-31T08:00:00Z", "text, time window")]
+    [InlineData("4445" + "0000019c1310e5f4" + "0000019c1310e400",
+        "DE @ 2026-01-31T08:00:00Z/2026-01-31T08:00:00.5Z", "text, session window")]
+    [InlineData("0000019c1310e400", "1769846400000", "int64")]
+    [InlineData("4445" + "0000000000000001", "44450000000000000001", "binary")]
+    public async Task A_windowed_key_is_shown_with_its_window(string hex, string text, string format)
+    {
+        var topic = new FakeTopic(partitions: 1);
+        topic[0].Append(batch => batch.Append(0, Convert.FromHexString(hex), null));
+
+        var page = await topic.Scanner().ReadAsync(new ScanRequest("orders", ScanStart.Newest), RecordRow.With());
+
+        Assert.Equal((text, format), (page.Items[0].Key.Text, page.Items[0].Key.Format));
+    }
+
     private static async Task<RecordRow> ReadAsync(byte[] value, ContentFormat format = ContentFormat.Auto)
     {
         var topic = new FakeTopic(partitions: 1);

@@ -90,7 +90,9 @@ public sealed class ExportTests
     {
         Append(null, new RecordHeader("original", Convert.FromHexString(hex)));
 
-        Assert.Contains($$"""{"name":"original","value":"{{shown}}"}""", await ExportAsync("json"), StringComparison.Ordinal);
+        using var export = JsonDocument.Parse(await ExportAsync("json"));
+
+        Assert.Equal(shown, export.RootElement[0].GetProperty("headers")[0].GetProperty("value").GetString());
     }
 
     [Theory]

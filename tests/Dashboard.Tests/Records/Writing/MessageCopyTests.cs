@@ -143,6 +143,19 @@ public sealed class MessageCopyTests : IAsyncLifetime
         Assert.Equal(KeyValuePair.Create(1, "2026-01-31T08:00:00Z"), Assert.Single(detail.Value.Times!));
     }
 
+    [Theory]
+    [InlineData("orders", "customer-7", 0)]
+    [InlineData("orders", "customer-8", null)]
+    [InlineData("retries", "customer-7", null)]
+    public async Task A_copy_with_the_same_topic_and_key_keeps_its_partition(string topic, string key, int? partition)
+    {
+        var copy = await CopyAsync("customer-7"u8.ToArray(), "original"u8.ToArray());
+
+        var draft = copy.Resolve(new TypedContent(key), new TypedContent("corrected"), "");
+
+        Assert.Equal(partition, copy.PartitionFor(topic, draft.Key));
+    }
+
     // As the form does: an empty key field is a null key.
     private static RecordDraft Submit(MessageCopy copy, string? value = null, string? headers = null) => copy.Resolve(
         new(copy.Key.Text is "" ? null : copy.Key.Text, copy.Key.Format), new(value ?? copy.Value.Text, copy.Value.Format), headers ?? copy.Headers);

@@ -1,0 +1,115 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using Platform.Dashboard.Records.Decoding;
+using Platform.Dashboard.Records.Export;
+using Platform.Protocol.Records;
+
+namespace Platform.Dashboard.Records.Writing;
+
+/// <summary>One record in the format of <see cref="JsonExport"/>.</summary>
+/// <param name="Draft">Its content, with the original partition and timestamp.</param>
+/// <param name="Offset">Its original offset; null if the file has none.</param>
+/// <param name="IsCommitted">False if its transaction was aborted or still open.</param>
+internal sealed record ExportedRecord(RecordDraft Draft, long? Offset, bool IsCommitted)
+{
+    /// <exception cref="DraftException">The record is incomplete, masked or ambiguous.</exception>
+    public static ExportedRecord Read(JsonElement record, string topic)
+    {
+        if (record.ValueKind != JsonValueKind.Object
+            || (Field(record, "value") ?? Field(record, "valueBase64")) is null)
+            throw new DraftException("expected an object with a value or valueBase64 field, as in an export.");
+        if (Field(record, JsonExport.MaskedField) is not null)
+            throw new DraftException("it was exported with masked data, so the original is not in the file.");
+
+        var key = Content(record, "key", topic);
+        var value = Content(record, "value", topic);
+        var headers = Field(record, "headers")?.EnumerateArray().Select(Header).ToList() ?? [];
+        // Deserializers prefer a schema id in a header, and the import writes a new id in front of the data.
+        headers.RemoveAll(header => (header.Key == SchemaTag.KeyHeader && key.As == WriteAs.Schema)
+            || (header.Key == SchemaTag.ValueHeader && value.As == WriteAs.Schema));
+        var draft = new RecordDraft(key, value)
+        {
+            Headers = headers,
+            Partition = (int?)Number(record, "partition", int.MaxValue),
+            TimestampMs = Number(record, "timestamp", long.MaxValue),
+        };
+        return new ExportedRecord(draft, Number(record, "offset", long.MaxValue), Field(record, "transaction") is null);
+    }
+
+    private static TypedContent Content(JsonElement record, string part, string topic)
+    {
+        if (Bytes(record, $"{part}Base64") is { } bytes)
+            return TypedContent.Of(bytes);
+        if (Field(record, part) is not { } content)
+            return new TypedContent(null);
+        // With a format, null is the content of a nullable schema and not a tombstone.
+        if (content.ValueKind == JsonValueKind.Null && Field(record, $"{part}Format") is null)
+            return new TypedContent(null);
+
+        var format = Format(record, part, content.ValueKind);
+        var isText = content.ValueKind == JsonValueKind.String && format is not (WriteAs.Schema or WriteAs.Json);
+        var text = isText ? content.GetString()! : Compact(content);
+        ContentCopy.RejectMask(part, text);
+        return new TypedContent(text, format, $"{topic}-{part}");
+    }
+
+    private static WriteAs Format(JsonElement record, string part, JsonValueKind kind)
+    {
+        const string Choices = "Json, Schema, Int32, Int64, Double or Uuid";
+        if (Field(record, $"{part}Format")?.GetString() is not { } name)
+        {
+            return kind switch
+            {
+                JsonValueKind.String => WriteAs.Text,
+                JsonValueKind.Object or JsonValueKind.Array => WriteAs.Json,
+                _ => throw new DraftException($"the type of the {part} is ambiguous. Set {part}Format to {Choices}."),
+            };
+        }
+        if (Enum.TryParse<WriteAs>(name, ignoreCase: true, out var format) && format <= WriteAs.Uuid && format >= 0)
+            return format;
+        throw new DraftException($"a {part} with the format '{name}' cannot be imported. Supported are {Choices}.");
+    }
+
+    private static RecordHeader Header(JsonElement header)
+    {
+        var name = Field(header, "name")?.GetString() ?? throw new DraftException("a header has no name.");
+        if (Bytes(header, "valueBase64") is { } bytes)
+            return new RecordHeader(name, bytes);
+        if (Field(header, "value")?.GetString() is not { } text)
+            return new RecordHeader(name, null);
+        ContentCopy.RejectMask($"header {name}", text);
+        return new RecordHeader(name, Encoding.UTF8.GetBytes(text));
+    }
+
+    // A record without a timestamp is exported with -1.
+    private static long? Number(JsonElement record, string name, long max)
+    {
+        if (Field(record, name) is not { ValueKind: not JsonValueKind.Null } field)
+            return null;
+        if (field.ValueKind != JsonValueKind.Number || !field.TryGetInt64(out var number)
+            || number < -1 || number > max)
+            throw new DraftException($"the {name} must be a non-negative integer.");
+        return number < 0 ? null : number;
+    }
+
+    private static byte[]? Bytes(JsonElement owner, string name)
+    {
+        if (Field(owner, name) is not { } field)
+            return null;
+        return field.ValueKind == JsonValueKind.String && field.TryGetBytesFromBase64(out var bytes)
+            ? bytes
+            : throw new DraftException($"{name} is not valid Base64.");
+    }
+
+    private static string Compact(JsonElement content)
+    {
+        var compact = new ArrayBufferWriter<byte>();
+        JsonLayout.Compact(JsonMarshal.GetRawUtf8Value(content), compact);
+        return Encoding.UTF8.GetString(compact.WrittenSpan);
+    }
+
+    private static JsonElement? Field(JsonElement owner, string name) =>
+        owner.TryGetProperty(name, out var field) ? field : null;
+}

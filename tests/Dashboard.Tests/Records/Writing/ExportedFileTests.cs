@@ -1,0 +1,128 @@
+using Platform.Dashboard.Records.Decoding;
+using Platform.Dashboard.Records.Export;
+using Platform.Dashboard.Records.Masking;
+using Platform.Dashboard.Records.Reading;
+using Platform.Dashboard.Records.Writing;
+using Platform.Dashboard.Tests.Records.Decoding;
+using Platform.Protocol.Records;
+
+namespace Platform.Dashboard.Tests.Records.Writing;
+
+/// <summary>An export is imported with the bytes of the original records, or rejected with the reason.</summary>
+public sealed class ExportedFileTests
+{
+    private const string Line = """{"key":"ä","value":{"id":1}}""";
+
+    private readonly FakeTopic _topic = new(partitions: 1);
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("3432")]
+    [InlineData("7b2261223a22f09f9880227d")]
+    [InlineData("7b6f6f7073")]
+    [InlineData("0000002a")]
+    [InlineData("000000000000002a")]
+    [InlineData("3ff8000000000000")]
+    [InlineData("123e4567e89b42d3a456426614174000")]
+    [InlineData("ff00fe")]
+    [InlineData("44450000019c13107400")]
+    [InlineData("00000000010e")]
+    public async Task Keys_values_and_headers_keep_their_bytes(string hex)
+    {
+        const string Order = """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""";
+        await using var registry = await RegistryStub.StartAsync();
+        registry.Add(1, "orders-value", "AVRO", Order).Add(1, "orders-key", "AVRO", Order);
+        using var schemas = new SchemaCache(registry.Options) { Timeout = TimeSpan.FromSeconds(30) };
+        var bytes = Convert.FromHexString(hex);
+        _topic[0].Append(batch => batch.Append(7, bytes, bytes, [new RecordHeader("h", bytes)]));
+
+        var draft = Assert.Single(ExportedFile.Read(await ExportAsync("json", schemas), "orders").Records);
+
+        var encoder = new ContentEncoder(schemas);
+        Assert.Equal(bytes, await encoder.EncodeAsync("key", draft.Key, default));
+        Assert.Equal(bytes, await encoder.EncodeAsync("value", draft.Value, default));
+        Assert.Equal(bytes, Assert.Single(draft.Headers).Value!.Value.ToArray());
+        Assert.Equal((0, 7L), (draft.Partition, draft.TimestampMs));
+    }
+
+    [Fact]
+    public async Task A_JSON_key_keeps_its_spaces()
+    {
+        _topic[0].Append(batch => batch.Append(7, """{"id": 1}"""u8.ToArray(), null));
+
+        var draft = Assert.Single(ExportedFile.Read(await ExportAsync("ndjson"), "orders").Records);
+
+        Assert.Equal(TypedContent.Of("""{"id": 1}"""u8.ToArray()), draft.Key);
+    }
+
+    [Fact]
+    public async Task An_export_with_the_latest_record_first_is_imported_in_the_order_of_the_log()
+    {
+        _topic.Append(0, 1, "first", "second", null);
+
+        var file = ExportedFile.Read(await ExportAsync("ndjson"), "orders");
+
+        Assert.Equal(["first", "second", null], file.Records.Select(record => record.Value.Text));
+    }
+
+    [Fact]
+    public async Task A_record_that_lost_a_field_to_a_masking_rule_is_rejected()
+    {
+        _topic.Append(0, 1, """{"id":1,"card":"4111"}""");
+        var file = await ExportAsync("json", schemas: null, MaskingRule.Parse("* value.card remove"));
+
+        Assert.Contains("masked data", Assert.Throws<DraftException>(() => ExportedFile.Read(file, "orders")).Message);
+    }
+
+    [Fact]
+    public void Records_of_aborted_transactions_are_left_out_and_counted()
+    {
+        const string Aborted = """{"transaction":"aborted","value":"x"}""";
+
+        var file = ExportedFile.Read(Encoding.UTF8.GetBytes(Line + Aborted), "orders");
+
+        Assert.Equal((1, 1), (file.Records.Count, file.Uncommitted));
+    }
+
+    [Theory]
+    [InlineData("utf-8", $"{Line}\r\n\r\n{Line}\r\n")]
+    [InlineData("utf-16", $"[{Line},\n{Line}]")]
+    [InlineData("utf-8", $"[{Line}]\n{{\n  \"key\": \"ä\",\n  \"value\": {{\n    \"id\": 1\n  }}\n}}")]
+    public void A_file_that_an_editor_has_saved_gives_the_same_records(string encodingName, string text)
+    {
+        var encoding = Encoding.GetEncoding(encodingName);
+
+        var file = ExportedFile.Read([.. encoding.GetPreamble(), .. encoding.GetBytes(text)], "orders");
+
+        Assert.Equal([("ä", """{"id":1}"""), ("ä", """{"id":1}""")],
+            file.Records.Select(one => (one.Key.Text, one.Value.Text)));
+    }
+
+    [Theory]
+    [InlineData("", "The file has 0 committed records")]
+    [InlineData("partition,offset", "CSV cannot be imported")]
+    [InlineData("{\"value\":\"ä\"}", "not valid UTF-8")]
+    [InlineData("{\"value\":\"a\"}\n{\"value\":", "Line 2 is not valid JSON")]
+    [InlineData("{\"id\":1}", "Record 1: expected an object with a value")]
+    [InlineData("{\"value\":\"a\"}{\"value\":42}", "Record 2: the type of the value is ambiguous")]
+    [InlineData("{\"value\":{},\"valueFormat\":\"Protobuf Second\"}", "cannot be imported")]
+    [InlineData("{\"valueBase64\":\"?\"}", "valueBase64 is not valid Base64")]
+    [InlineData("{\"value\":\"a\",\"partition\":\"0\"}", "the partition must be")]
+    [InlineData("{\"value\":\"a\",\"headers\":{}}", "Record 1:")]
+    [InlineData("{\"value\":\"a\",\"offset\":1}{\"value\":\"b\"}", "their order is unknown")]
+    public void A_file_that_cannot_be_imported_is_rejected_with_the_reason(string text, string reason)
+    {
+        var error = Assert.Throws<DraftException>(() => ExportedFile.Read(Encoding.Latin1.GetBytes(text), "orders"));
+
+        Assert.Contains(reason, error.Message);
+    }
+
+    private async Task<byte[]> ExportAsync(string format, SchemaCache? schemas = null, params MaskingRule[] masks)
+    {
+        var file = new MemoryStream();
+        var scanner = new RecordScanner(_topic, new RecordDecoder(schemas), masks, TimeProvider.System);
+        await new RecordExport(scanner).WriteAsync(
+            new ScanRequest("orders", ScanStart.Newest), ExportFormat.Find(format, [])!, long.MaxValue, file, default);
+        return file.ToArray();
+    }
+}
