@@ -46,6 +46,8 @@ public enum ClusterEventKind
     LogDirectoryStall,
     /// <summary>The balancer acted, or has a new reason not to.</summary>
     Balancer,
+    /// <summary>A deleted topic was restored.</summary>
+    TopicUndeleted,
 }
 
 /// <summary>Something that an operator should know of, with its cause in words.</summary>

@@ -26,7 +26,8 @@ public static class MetadataExplainer
                          where before is not null
                          from told in new PartitionExplainer($"{topic.Name}-{changed.Key}", before, changed.Value, causes, nowMs).Explain()
                          select told;
-        var all = TopicExplainer.Explain(delta.Topics, nowMs).Concat(SettingExplainer.Explain(delta, nowMs)).Concat(partitions);
+        var all = TopicExplainer.Explain(delta.Topics, after, nowMs)
+            .Concat(SettingExplainer.Explain(delta, nowMs)).Concat(partitions);
         var byKind = all.AggregateBy(told => told.Kind, _ => new AlikeEvents(), (alike, told) => alike.Add(told.Tell));
         return [.. brokers, .. byKind.SelectMany(alike => alike.Value.Summarise(after.Offset))];
     }

@@ -10,8 +10,11 @@ internal static class SettingExplainer
 
     internal static IEnumerable<(ClusterEventKind Kind, Func<ClusterEvent> Tell)> Explain(MetadataDelta delta, long nowMs)
     {
-        var deleted = delta.Topics.Deleted.Values.Select(topic => ConfigResource.Topic(topic.Name)).ToHashSet();
-        foreach (var (resource, now) in delta.Configurations.Changes.Where(change => !deleted.Contains(change.Key)))
+        // The event of a created or deleted topic covers its configs.
+        var covered = delta.Topics.Changes.Values.Where(topic => delta.Topics.Image.Find(topic.Id) is null)
+            .Select(topic => topic.Name).Concat(delta.Topics.Deleted.Values.Select(topic => topic.Name))
+            .Select(ConfigResource.Topic).ToHashSet();
+        foreach (var (resource, now) in delta.Configurations.Changes.Where(change => !covered.Contains(change.Key)))
         {
             var before = delta.Configurations.Image.Of(resource);
             var at = delta.Configurations.ChangedAt.GetValueOrDefault(resource, -1);

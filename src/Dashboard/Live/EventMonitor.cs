@@ -11,7 +11,7 @@ internal sealed class EventMonitor : BackgroundService
 
     // Most events that are kept, and for how long.
     private const int Capacity = 5_000;
-    private static readonly TimeSpan Kept = TimeSpan.FromDays(1);
+    private static readonly TimeSpan Kept = TimeSpan.FromDays(7);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();

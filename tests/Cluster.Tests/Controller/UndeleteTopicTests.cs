@@ -1,3 +1,4 @@
+using Platform.Cluster.Diagnosis;
 using Replica = Platform.Protocol.Messages.DescribeDeletedReplicasResponse.Replica;
 
 namespace Platform.Cluster.Tests.Controller;
@@ -49,6 +50,24 @@ public sealed class UndeleteTopicTests
         Assert.Equal([1, 2, 3], partition.Isr);
         Assert.Equal("5", _controller.Image.Configurations.OfTopic("orders")["retention.ms"]);
         Assert.Empty(List().Topics);
+    }
+
+    [Fact]
+    public void Each_deletion_and_undelete_is_an_event_of_its_own()
+    {
+        var events = new List<ClusterEvent>();
+        Action undelete = () => Undelete("orders", (1, Log(10)), (2, Log(10)), (3, Log(10)));
+
+        foreach (var change in new[] { () => Delete(), undelete, () => Delete(), undelete })
+        {
+            var before = _controller.Image;
+            change();
+            var delta = MetadataDelta.Between(before, _controller.Image);
+            events.AddRange(MetadataExplainer.Explain(delta, _controller.Image, nowMs: 0));
+        }
+
+        Assert.Equal("topic orders was undeleted, with 1 partition", events[^1].Text);
+        Assert.Equal(4, events.DistinctBy(one => one.Key).Count());
     }
 
     [Fact]

@@ -208,6 +208,18 @@ public sealed class ExplainerTests
     }
 
     [Fact]
+    public void The_configs_of_a_new_topic_are_part_of_its_creation()
+    {
+        var texts = Texts(() =>
+        {
+            _controller.CreateTopic("orders", [1]);
+            Set(ConfigResourceType.Topic, "orders", "retention.ms", "1000");
+        });
+
+        Assert.Equal(["topic orders was created with 1 partition and replication factor 1 (retention.ms=1000)"], texts);
+    }
+
+    [Fact]
     public void Settings_are_told_with_what_they_were_and_secrets_are_not()
     {
         _controller.CreateTopic("orders", [1]);
