@@ -64,7 +64,8 @@ internal static class GroupEvents
         if (DescribeOffsetJump(before, now) is { } jump)
             yield return Event(Reset, now, now.SampledAtMs, jump);
         else if (IsStalled(now, snapshot.Limits) && !IsStalled(before, snapshot.Limits))
-            yield return Event(Stuck, now, now.SampledAtMs, $"Group {now.GroupId} is stalled with a lag of {Words.Count(now.TotalLag, "record")}.");
+            yield return Event(Stuck, now, now.SampledAtMs,
+                $"Group {now.GroupId} is stalled with a lag of {Words.Count(now.MinLag, "record")}.");
     }
 
     private static string? DescribeOffsetJump(GroupState before, GroupState now)

@@ -28,7 +28,7 @@ public sealed record LagDetails(
 /// <summary>Puts together what is known of a group's lag, for the rules that explain it.</summary>
 public static class GroupLag
 {
-    // Points of the lag, each of ten seconds: a consumer that came back must not pass for slow because it was away before.
+    // Only recent points count: a consumer that came back must not pass for slow because it was away before.
     private const int LastMinute = 6;
 
     /// <summary>Explains the lag of a group.</summary>
@@ -44,15 +44,13 @@ public static class GroupLag
             GroupId = group.GroupId,
             State = group.State,
             StateAge = Since(group.Story.SinceMs, snapshot),
-            Rebalances = group.Story.Rebalances.Length,
+            Rebalances = group.Story.Rebalances.Count(atMs => snapshot.TakenAtMs - atMs < GroupStory.MemoryMs),
+            StallLimit = group.StallLimit(snapshot.Limits.Standstill),
+            Backlog = group.HasConsumers ? group.Backlog : null,
+            IsBatchJob = group.Run.IsBatchJob,
             LagGrowth = LagTrend.Slope(group.LagHistory.AsSpan()[^Math.Min(LastMinute, group.LagHistory.Length)..]),
             Watched = TimeSpan.FromMilliseconds(GroupStory.MemoryMs),
-            Timeline = [.. (details?.Rebalances ?? []).SelectMany(rebalance => rebalance.Causes.Select(cause =>
-                new MemberEvent(cause.ClientId, cause.What, Since(rebalance.StartedAt.ToUnixTimeMilliseconds(), snapshot))
-                {
-                    MemberId = cause.MemberId,
-                    Kind = cause.Kind,
-                }))],
+            Timeline = [.. Timeline(snapshot, group, details)],
             IsTimelineMissing = details is { Rebalances: null },
             AreTransactionsKnown = details?.AreTransactionsKnown == true,
             IsRetentionKnown = details?.IsRetentionKnown == true && group.Partitions.All(static row => row is not { Lag: > 0, BehindMs: null }),
@@ -63,20 +61,45 @@ public static class GroupLag
                 SinceHeartbeat = details?.Activity?.GetValueOrDefault(member.MemberId)?.SinceHeartbeat,
                 SinceCommit = details?.Activity?.GetValueOrDefault(member.MemberId)?.SinceCommit,
             })],
-            Partitions = [.. group.Partitions.Where(partition => partition is { Lag: not null, Committed: not null })
+            Partitions = [.. group.Partitions.Where(partition => partition is { Lag: not null, Committed: not null }
+                    or { ArrivedRecords: > 0 })
                 .Select(partition => Partition(partition, states.GetValueOrDefault(partition.Partition), group.SampledAtMs, details))],
         };
+    }
+
+    private static IEnumerable<MemberEvent> Timeline(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
+    {
+        if (details?.Rebalances is not { } rebalances)
+        {
+            return group.Story.MemberChanges.Select(change => new MemberEvent(
+                change.ClientId, change.Kind == RebalanceCauseKind.Left ? "left" : "joined",
+                Since(change.AtMs, snapshot))
+            {
+                MemberId = change.MemberId,
+                Kind = change.Kind,
+            });
+        }
+        return rebalances.SelectMany(rebalance => rebalance.Causes.Select(cause =>
+            new MemberEvent(cause.ClientId, cause.What, Since(rebalance.StartedAt.ToUnixTimeMilliseconds(), snapshot))
+            {
+                MemberId = cause.MemberId,
+                Kind = cause.Kind,
+            }));
     }
 
     private static LagPartition Partition(GroupPartition partition, PartitionState? state, long sampledAtMs, LagDetails? details)
     {
         var id = partition.Partition;
+        var committed = partition.Committed ?? partition.EndOffset - partition.ArrivedRecords;
         return new LagPartition
         {
             Name = id.ToString(),
-            Committed = partition.Committed!.Value,
+            Id = id,
+            Committed = committed,
+            HasCommit = partition.Committed is not null,
+            NextOffset = partition.NextOffset,
             // As old as the commit, so that newer records do not count as lag. Neither do trailing transaction markers.
-            End = partition.Lag == 0 ? Math.Min(partition.EndOffset, partition.Committed.Value) : partition.EndOffset,
+            End = partition.Lag == 0 ? Math.Min(partition.EndOffset, committed) : partition.EndOffset,
             LogSize = state?.Messages ?? 0,
             IsNextRecordKeyed = partition.IsNextRecordKeyed,
             Start = Math.Max(0, state?.StartOffset ?? 0),

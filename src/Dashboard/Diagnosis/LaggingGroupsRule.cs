@@ -10,7 +10,7 @@ internal static class LaggingGroupsRule
     private const string Expiring = "expiring";
 
     /// <summary>Every lagging group gets a finding, but only this many get a cause, because the rules run every second.</summary>
-    private const int MaxExplainedGroups = 10;
+    public const int MaxExplainedGroups = 100;
 
     /// <summary>Unused groups raise no alert, so only those with the most lag are listed.</summary>
     private const int MaxUnusedGroups = 10;
@@ -28,7 +28,7 @@ internal static class LaggingGroupsRule
             .Select(static finding => finding.Subject).ToHashSet(StringComparer.Ordinal);
         var lagging = new List<GroupState>();
         var unused = new List<GroupState>();
-        foreach (var group in snapshot.Groups.Where(static group => group.TotalLag > 0))
+        foreach (var group in snapshot.Groups.Where(static group => group.MinLag > 0))
         {
             // The lag has not gone when the last consumer stops, so neither does the finding.
             if (IsLagging(group, snapshot.Limits) || (!group.HasConsumers && reported.Contains(group.GroupId)))
@@ -38,27 +38,42 @@ internal static class LaggingGroupsRule
         }
 
         var rank = 0;
-        foreach (var group in lagging.OrderByDescending(static group => group.TotalLag))
+        foreach (var group in lagging.OrderByDescending(static group => group.MinLag))
             yield return rank++ < MaxExplainedGroups ? Explained(snapshot, group, details.GetValueOrDefault(group.GroupId)) : Unexplained(group);
         foreach (var group in unused.OrderByDescending(static group => group.TotalLag).Take(MaxUnusedGroups))
             yield return Explained(snapshot, group, details: null) with { Level = HealthLevel.Healthy };
     }
 
-    /// <summary>Groups whose lag needs an explanation, the one with the most lag first.</summary>
-    public static IEnumerable<GroupState> Troubled(ClusterSnapshot snapshot) =>
-        snapshot.Groups.Where(group => group.TotalLag > 0 && IsLagging(group, snapshot.Limits)).OrderByDescending(static group => group.TotalLag);
+    /// <summary>
+    /// Whether a short watch cannot tell yet if the group lags: its lag is older than a commit interval and no commit
+    /// was seen, or its commits leave a lag whose trend is not known.
+    /// </summary>
+    public static bool IsUndecided(GroupState group, AlertLimits limits)
+    {
+        if (group.Members.Count == 0 || group.MinLag == 0 || IsLagging(group, limits))
+            return false;
+        var unseen = group.Partitions.Where(static partition => partition is { MinLag: > 0, Backlog: null }).ToList();
+        var limitMs = group.StallLimit(limits.Standstill).TotalMilliseconds;
+        if (unseen.Count > 0)
+            return unseen.Exists(partition => !(partition.BehindMs <= limitMs));
+        return group.IsLagUnusual && group.LagSlope is null;
+    }
 
     private static bool IsLagging(GroupState group, AlertLimits limits)
     {
         if (!group.Activity.WasActive)
             return false;
-        // Between infrequent commits the lag always grows, so the trend says nothing about consumers that use assign().
+        var isLate = group.BehindMs > limits.Lag.TotalMilliseconds && group.IsLagUnusual;
+        if (group is { Run.IsBatchJob: true, HasConsumers: false })
+            return isLate;
+        // Consumers that use assign() may commit only every few minutes, and then their lag grows in between.
         if (group.IsFallingBehind && group.Activity.HadMembers)
             return true;
-        return group.IsStalled(limits.Standstill) || (group.BehindMs > limits.Lag.TotalMilliseconds && group.IsLagUnusual);
+        return isLate || group.IsStalled(limits.Standstill);
     }
 
-    private static bool IsUnused(GroupState group) => group is { State: "Empty", HasConsumers: false } && !(group.BehindMs < MinUnusedLagMs);
+    private static bool IsUnused(GroupState group) =>
+        group is { State: "Empty", HasConsumers: false, Run.IsBatchJob: false } && !(group.BehindMs < MinUnusedLagMs);
 
     private static Finding Explained(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
     {
@@ -76,7 +91,8 @@ internal static class LaggingGroupsRule
     private static Finding Unexplained(GroupState group)
     {
         var time = group.BehindMs >= 60_000 ? $" ({Words.Time(TimeSpan.FromMilliseconds(group.BehindMs.Value))})" : "";
-        var summary = $"Group {group.GroupId} has a lag of {Words.Count(group.TotalLag, "record")}{time}.";
+        var bound = group.MinLag > group.TotalLag ? "at least " : "";
+        var summary = $"Group {group.GroupId} has a lag of {bound}{Words.Count(group.MinLag, "record")}{time}.";
         return new Finding(Id, HealthLevel.Degraded, summary, "Check its partitions and members on the group's page.", ClusterPath.Group(group.GroupId))
         {
             Subject = group.GroupId,

@@ -14,6 +14,7 @@ internal sealed class LagInquiry(AdminClient admin)
     private const int MaxPartitions = 50;
 
     private const string Retention = "retention.ms";
+    private const string CleanupPolicy = "cleanup.policy";
 
     private readonly LimitedQuestions _questions = new(admin.Cluster.Options.TimeProvider);
     private readonly BrokerMetricsReader _throttles = new(admin, "kafka_server_fetch_throttle_time", "kafka_server_request_throttle_time");
@@ -21,14 +22,15 @@ internal sealed class LagInquiry(AdminClient admin)
     /// <summary>Looks at a group.</summary>
     public async Task<LagDetails> AskAsync(ClusterSnapshot snapshot, GroupState group, CancellationToken cancellation)
     {
-        TopicPartition[] behind = [.. group.Partitions.Where(partition => partition.Lag > 0)
-            .OrderByDescending(partition => partition.Lag).Take(MaxPartitions).Select(partition => partition.Partition)];
+        TopicPartition[] behind = [.. group.Partitions.Where(partition => partition.MinLag > 0)
+            .OrderByDescending(partition => partition.MinLag).Take(MaxPartitions)
+            .Select(partition => partition.Partition)];
         var transactions = _questions.TryAsync(limited => TransactionsAsync(behind, snapshot.TakenAtMs, limited), cancellation);
         var retention = _questions.TryAsync(limited => RetentionAsync(behind, limited), cancellation);
         var throttles = _questions.TryAsync(limited => ThrottlesAsync(snapshot.Brokers, limited), cancellation);
         var activity = _questions.TryAsync(limited => admin.DescribeMemberActivityAsync(group.GroupId, limited), cancellation);
         var rebalances = _questions.TryAsync(limited => admin.DescribeRebalancesAsync(group.GroupId, limited), cancellation);
-        var isEveryPartitionAsked = group.Partitions.Count(partition => partition.Lag > 0) == behind.Length;
+        var isEveryPartitionAsked = group.Partitions.Count(partition => partition.MinLag > 0) == behind.Length;
         return new LagDetails((await transactions)?.Open ?? [], await retention ?? [], await throttles)
         {
             Activity = await activity,
@@ -71,9 +73,17 @@ internal sealed class LagInquiry(AdminClient admin)
     {
         var topics = partitions.Select(partition => partition.Topic).Distinct().Select(ConfigResource.Topic).ToList();
         var described = await admin.DescribeConfigsAsync(topics, cancellation: cancellation);
-        return described.Select(topic => (topic.Resource.Name, Value: topic.Entries.FirstOrDefault(entry => entry.Name == Retention)?.Value))
-            .Where(topic => long.TryParse(topic.Value, CultureInfo.InvariantCulture, out var keptMs) && keptMs > 0)
-            .ToDictionary(topic => topic.Name, topic => long.Parse(topic.Value!, CultureInfo.InvariantCulture));
+        var retention = new Dictionary<string, long>(StringComparer.Ordinal);
+        foreach (var topic in described)
+        {
+            string? ValueOf(string name) => topic.Entries.FirstOrDefault(entry => entry.Name == name)?.Value;
+            // Retention does not apply to a topic that is only compacted.
+            if (ValueOf(CleanupPolicy)?.Contains("delete", StringComparison.OrdinalIgnoreCase) == false)
+                continue;
+            if (long.TryParse(ValueOf(Retention), CultureInfo.InvariantCulture, out var keptMs) && keptMs > 0)
+                retention[topic.Resource.Name] = keptMs;
+        }
+        return retention;
     }
 
     private async Task<Dictionary<string, double>> ThrottlesAsync(IReadOnlyList<BrokerState> brokers, CancellationToken cancellation)

@@ -1,15 +1,20 @@
 using Microsoft.Extensions.Hosting;
 using Platform.Dashboard.Diagnosis;
+using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Live;
 
 /// <summary>Looks into the groups that lag most, so that the overview names the cause and not only the lag.</summary>
 internal sealed class LagWatch(ClusterMonitor monitor, LagInquiry inquiry, DashboardOptions options) : BackgroundService
 {
-    /// <summary>Groups that are looked into each time, however many lag.</summary>
-    private const int MaxGroups = 5;
+    /// <summary>Bounds the load on the brokers. Further groups wait for the next second.</summary>
+    private const int MaxGroupsPerSecond = 10;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private const long RefreshMs = 5_000;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private Dictionary<string, (LagDetails Details, long AtMs)> _found = [];
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -25,15 +30,30 @@ internal sealed class LagWatch(ClusterMonitor monitor, LagInquiry inquiry, Dashb
         }
     }
 
-    /// <summary>Looks once.</summary>
-    public async Task LookAsync(CancellationToken cancellation)
+    /// <summary>Updates the details of the groups that have a finding, the oldest details first.</summary>
+    /// <returns>Whether every such group has details now.</returns>
+    public async Task<bool> LookAsync(CancellationToken cancellation)
     {
-        if (monitor.Current.Snapshot is not { } snapshot)
-            return;
-        var groups = LaggingGroupsRule.Troubled(snapshot).Where(group => group.HasConsumers).Take(MaxGroups);
-        var found = new Dictionary<string, LagDetails>(StringComparer.Ordinal);
-        foreach (var group in groups)
-            found[group.GroupId] = await inquiry.AskAsync(snapshot, group, cancellation);
-        monitor.LagDetails = found;
+        var view = monitor.Current;
+        if (view.Snapshot is not { } snapshot)
+            return true;
+        var groups = view.Findings.Select(static active => active.Finding)
+            .Where(static finding => finding is { RuleId: LaggingGroupsRule.Id, Level: > HealthLevel.Healthy })
+            .Select(finding => snapshot.Group(finding.Subject)).OfType<GroupState>()
+            .OrderByDescending(static group => group.MinLag).Take(LaggingGroupsRule.MaxExplainedGroups).ToList();
+        var ids = groups.Select(static group => group.GroupId).ToHashSet(StringComparer.Ordinal);
+        var found = _found.Where(entry => ids.Contains(entry.Key)).ToDictionary(StringComparer.Ordinal);
+
+        var nowMs = monitor.NowMs;
+        long FoundAtMs(GroupState group) => found.GetValueOrDefault(group.GroupId).AtMs;
+        var due = groups.Where(group => nowMs - FoundAtMs(group) >= RefreshMs)
+            .OrderBy(FoundAtMs).Take(MaxGroupsPerSecond).ToList();
+        var details = await Task.WhenAll(due.Select(group => inquiry.AskAsync(snapshot, group, cancellation)));
+        foreach (var (group, fresh) in due.Zip(details))
+            found[group.GroupId] = (fresh, nowMs);
+
+        _found = found;
+        monitor.LagDetails = found.ToDictionary(static entry => entry.Key, static entry => entry.Value.Details);
+        return found.Count == groups.Count;
     }
 }

@@ -1,11 +1,10 @@
+using System.Collections.Immutable;
+
 namespace Platform.Dashboard.Monitoring;
 
 /// <summary>Groups with their lag, from what this round asked and what earlier ones remember.</summary>
 internal static class GroupBuilder
 {
-    /// <summary>Commits come in bursts; consumption is averaged over this time, in ms.</summary>
-    private const long ConsumedWindowMs = 10_000;
-
     public static (IReadOnlyList<GroupState> States, IReadOnlyDictionary<string, GroupMemory> Memory) Build(
         SampleState state, ClusterFacts facts, long nowMs)
     {
@@ -22,75 +21,101 @@ internal static class GroupBuilder
                 states.Add(shown.State);
                 continue;
             }
-            var remembered = Update(before, found.GetValueOrDefault(listing.GroupId), state, facts, nowMs);
-            remembered = remembered with { Story = before.Story.Next(listing.State, before.Description, remembered.Description, nowMs) };
-            if (listing.State is "Empty" or "Dead")
-                remembered = WithoutMembers(remembered);
-            remembered = remembered with { Activity = Activity(before, remembered, nowMs) };
+            var remembered = Update(listing, before, found.GetValueOrDefault(listing.GroupId), state, facts, nowMs);
             var partitions = Partitions(remembered, state);
+            remembered = WithActivity(before, remembered, partitions, nowMs);
             if (remembered.CommittedAtMs == nowMs)
-                remembered = WithLag(remembered, partitions.Sum(partition => partition.Lag ?? 0), nowMs);
+                remembered = WithLagPoint(remembered, partitions, nowMs);
             states.Add(State(listing, remembered, partitions));
             memory[listing.GroupId] = remembered with { Shown = (listing, states[^1]) };
         }
         return (states, memory);
     }
 
-    private static GroupMemory Update(GroupMemory memory, GroupFacts? found, SampleState state, ClusterFacts facts, long nowMs)
+    private static GroupMemory Update(
+        GroupListing listing, GroupMemory before, GroupFacts? found, SampleState state, ClusterFacts facts, long nowMs)
     {
-        if (found is null)
-            return memory;
-        memory = memory with { Description = found.Description ?? memory.Description };
-        if (found.Committed is not { } committed)
-            return memory;
-        var advanced = committed.Sum(entry =>
-            memory.Paces.TryGetValue(entry.Key, out var before) ? Math.Max(0, entry.Value.Offset - before.Committed) : 0);
-        var consumed = memory.Consumed;
-        while (consumed.Length > 1 && nowMs - consumed[1].AtMs >= ConsumedWindowMs)
-            consumed = consumed.RemoveAt(0);
-        consumed = consumed.Add(new ConsumedPoint(nowMs, advanced + (consumed.Length == 0 ? 0 : consumed[^1].Total)));
-        return memory with
-        {
-            CommittedAtMs = nowMs,
-            Consumed = consumed,
-            Paces = committed.ToDictionary(entry => entry.Key, entry => memory.Paces.GetValueOrDefault(entry.Key, PartitionPace.Unseen)
-                .Next(entry.Value.Offset, state.StartOffsets.GetValueOrDefault(entry.Key), state.EndOffsets.GetValueOrDefault(entry.Key, -1), nowMs)
-                .CheckRange(state.EndOffsetAtMs(entry.Key), nowMs)
-                .With(entry.Key, facts.NextRecords, nowMs)),
-        };
+        var memory = before with { Description = found?.Description ?? before.Description };
+        if (before.Shown is null)
+            memory = memory with { Cadence = CommitCadence.Initial(listing.GroupId) };
+        if (listing.State is "Empty" or "Dead")
+            memory = WithoutMembers(memory);
+        var story = before.Story.Next(listing.State, before.Description, memory.Description, nowMs);
+        memory = memory with { Story = story };
+        return found?.Committed is { } committed ? WithOffsets(memory, committed, state, facts, nowMs) : memory;
     }
 
-    private static GroupActivity Activity(GroupMemory before, GroupMemory now, long nowMs)
+    private static GroupMemory WithOffsets(
+        GroupMemory memory, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata> committed, SampleState state,
+        ClusterFacts facts, long nowMs)
     {
-        var hasCommitted = before.Consumed is [.., var last] && now.Consumed[^1].Total > last.Total;
+        var paces = new Dictionary<TopicPartition, PartitionPace>(committed.Count);
+        long? longestWaitMs = null;
+        foreach (var (partition, commit) in committed)
+        {
+            var before = memory.Paces.GetValueOrDefault(partition, PartitionPace.Unseen);
+            var start = state.StartOffsets.GetValueOrDefault(partition);
+            paces[partition] = before
+                .Next(commit.Offset, start, state.EndOffsets.GetValueOrDefault(partition, -1), nowMs)
+                .CheckRange(state.EndOffsetAtMs(partition), nowMs)
+                .With(partition, facts.NextRecords, nowMs);
+            // The wait ends at the previous sample, so that infrequent samples do not look like infrequent commits.
+            if (before.Committed >= 0 && commit.Offset > before.Committed)
+                longestWaitMs = Math.Max(longestWaitMs ?? 0, memory.CommittedAtMs - before.MovedAtMs);
+        }
+        memory = memory with { CommittedAtMs = nowMs, Paces = paces };
+        if (longestWaitMs is { } waitMs)
+            memory = memory with { AdvancedAtMs = nowMs, Cadence = memory.Cadence.After(waitMs) };
+        return memory with { Uncommitted = Uncommitted(memory, state, nowMs) };
+    }
+
+    private static IReadOnlyDictionary<TopicPartition, FirstCommitWait> Uncommitted(
+        GroupMemory memory, SampleState state, long nowMs)
+    {
+        var waits = ImmutableDictionary<TopicPartition, FirstCommitWait>.Empty;
+        foreach (var partition in (memory.Description?.Members ?? []).SelectMany(static member => member.Assignment))
+        {
+            if (memory.Paces.ContainsKey(partition) || !state.EndOffsets.TryGetValue(partition, out var end) || end < 0)
+                continue;
+            var isKnown = memory.Uncommitted.TryGetValue(partition, out var wait);
+            waits = waits.SetItem(partition, isKnown ? wait.Next(end, nowMs) : FirstCommitWait.Start(end, nowMs));
+        }
+        return waits;
+    }
+
+    private static GroupMemory WithActivity(
+        GroupMemory before, GroupMemory now, IReadOnlyList<GroupPartition> partitions, long nowMs)
+    {
         // A consumer commits once more when it closes, and the sample that sees this commit no longer sees the member.
         var hasMembers = now.Description?.Members.Count > 0 || before.Description?.Members.Count > 0;
-        return before.Activity.Next(hasMembers, hasCommitted, nowMs);
+        var run = hasMembers
+            ? before.Run.WithMembers(partitions, isFirstSample: before.Shown is null, nowMs)
+            : before.Run.WithoutMembers(nowMs);
+        now = now with { Activity = before.Activity.Next(hasMembers, now.AdvancedAtMs == nowMs, nowMs), Run = run };
+        // The lag that accumulated before the consumers started says nothing about their speed.
+        return run.ResumedAtMs == nowMs ? now with { LagHistory = [], LagSlope = null } : now;
     }
-
-    private static double ConsumedPerSecond(GroupMemory memory) => memory.Consumed is [var first, .., var last]
-        ? SnapshotBuilder.PerSecond(last.Total - first.Total, last.AtMs - first.AtMs) : 0;
 
     // Groups are listed more often than described: what is listed as empty has no members any longer.
     private static GroupMemory WithoutMembers(GroupMemory memory) =>
         memory with { Description = memory.Description is { } last ? last with { Members = [] } : null };
 
-    private static GroupMemory WithLag(GroupMemory memory, long lag, long nowMs)
+    private static GroupMemory WithLagPoint(GroupMemory memory, IReadOnlyList<GroupPartition> partitions, long nowMs)
     {
-        var window = memory.Window.SinceMs == 0 ? new LagWindow(nowMs, lag)
-            : memory.Window with { Least = Math.Min(memory.Window.Least, lag) };
-        if (nowMs - window.SinceMs < LagTrend.WindowMs)
-            return memory with { Window = window };
-        var history = memory.LagHistory;
-        if (history.Length >= LagTrend.MaxPoints)
-            history = history.RemoveRange(0, history.Length - LagTrend.MaxPoints + 1);
-        history = history.Add(new LagPoint(nowMs, window.Least));
-        return memory with
+        if (memory.LagHistory is [.., var last] && nowMs - last.AtMs < LagTrend.WindowMs)
+            return memory;
+        var isCommitPending = false;
+        foreach (var partition in partitions.Where(static partition => partition.Lag > 0))
         {
-            Window = new LagWindow(nowMs, lag),
-            LagHistory = history,
-            LagSlope = LagTrend.Slope(history.AsSpan()),
-        };
+            if (partition.Backlog is null)
+                return memory;
+            isCommitPending |= nowMs - partition.MovedAtMs <= memory.Cadence.OverdueMs;
+        }
+        if (isCommitPending && memory.AdvancedAtMs != nowMs)
+            return memory;
+        var point = new LagPoint(nowMs, partitions.Sum(static partition => partition.Backlog ?? 0));
+        var history = LagTrend.Append(memory.LagHistory, point);
+        return memory with { LagHistory = history, LagSlope = LagTrend.Slope(history.AsSpan()) };
     }
 
     private static IReadOnlyList<GroupPartition> Partitions(GroupMemory memory, SampleState state)
@@ -111,16 +136,15 @@ internal static class GroupBuilder
     private static GroupPartition Partition(TopicPartition partition, GroupMemory memory, SampleState state, bool isRead)
     {
         if (!memory.Paces.TryGetValue(partition, out var pace))
-        {
-            // Without a commit, the lag is known only if the partition is empty.
-            var end = state.EndOffsets.GetValueOrDefault(partition, -1);
-            long? lag = end >= 0 && end == state.StartOffsets.GetValueOrDefault(partition) ? 0 : null;
-            return new GroupPartition(partition, Committed: null, end, lag, Owner: null) { BehindMs = lag };
-        }
+            return PartitionWithoutCommit(partition, memory, state);
         // The commits for a topic stay for days after the members have unsubscribed from it.
-        return new GroupPartition(partition, pace.Committed, pace.End, isRead ? pace.Lag : null, Owner: null)
+        var lag = isRead ? pace.Lag : null;
+        var waitMs = memory.CommittedAtMs - pace.MovedAtMs;
+        return new GroupPartition(partition, pace.Committed, pace.End, lag, Owner: null)
         {
-            ReadPerSecond = pace.Consumed.PerSecond,
+            Backlog = lag is null or 0 || waitMs > memory.Cadence.OverdueMs ? lag : pace.LagAtCommit,
+            NextOffset = pace.FirstUnconsumed,
+            ReadPerSecond = waitMs > memory.Cadence.IdleMs ? 0 : pace.Consumed.PerSecond,
             WrittenPerSecond = pace.Produced.PerSecond,
             MovedAtMs = pace.MovedAtMs,
             BehindMs = isRead ? pace.TimeLagMs(memory.CommittedAtMs) : null,
@@ -129,15 +153,30 @@ internal static class GroupBuilder
         };
     }
 
+    private static GroupPartition PartitionWithoutCommit(
+        TopicPartition partition, GroupMemory memory, SampleState state)
+    {
+        // Without a commit, the lag is known only if the partition is empty.
+        var end = state.EndOffsets.GetValueOrDefault(partition, -1);
+        long? lag = end >= 0 && end == state.StartOffsets.GetValueOrDefault(partition) ? 0 : null;
+        var row = new GroupPartition(partition, Committed: null, end, lag, Owner: null) { BehindMs = lag };
+        if (lag == 0 || !memory.Uncommitted.TryGetValue(partition, out var wait))
+            return row;
+        return row with { ArrivedRecords = wait.ArrivedRecords, MovedAtMs = wait.SinceMs };
+    }
+
     private static GroupState State(
         GroupListing listing, GroupMemory memory, IReadOnlyList<GroupPartition> partitions) => new(
         listing.GroupId, listing.State.Length > 0 ? listing.State : memory.Description?.State ?? "", listing.Type,
         memory.Description?.Assignor ?? "", memory.Description?.CoordinatorId ?? -1,
-        [.. (memory.Description?.Members ?? []).Select(Member)], partitions, ConsumedPerSecond(memory),
+        [.. (memory.Description?.Members ?? []).Select(Member)], partitions,
+        partitions.Sum(static partition => partition.ReadPerSecond),
         memory.LagHistory, memory.LagSlope, memory.CommittedAtMs)
         {
             Story = memory.Story,
             Activity = memory.Activity,
+            Cadence = memory.Cadence,
+            Run = memory.Run,
         };
 
     private static GroupMemberState Member(GroupMember member) =>

@@ -10,8 +10,8 @@ namespace Platform.Dashboard.Monitoring;
 /// <param name="CoordinatorId">Broker that coordinates it, or -1.</param>
 /// <param name="Members">Its members.</param>
 /// <param name="Partitions">What it has committed or is assigned, ordered by topic and number.</param>
-/// <param name="ConsumedPerSecond">Growth of the committed offsets.</param>
-/// <param name="LagHistory">Lag over the last minutes, oldest first.</param>
+/// <param name="ConsumedPerSecond">The consume rate, measured from commit to commit.</param>
+/// <param name="LagHistory">The lag that recent commits left, oldest first.</param>
 /// <param name="LagSlope">How fast the lag changes, in records per second; null while too little is known.</param>
 /// <param name="SampledAtMs">When its offsets were asked for, in ms since 1970.</param>
 public sealed record GroupState(
@@ -49,13 +49,41 @@ public sealed record GroupState(
     public bool HasConsumers => Members.Count > 0 || Activity.IsCommitting(SampledAtMs);
 
     /// <summary>Whether the lag is more than accumulates between two commits.</summary>
-    public bool IsLagUnusual => TotalLag > NormalLag;
+    public bool IsLagUnusual => (HasConsumers ? Backlog : MinLag) > NormalLag;
 
-    /// <summary>Whether a partition with lag has had no commit for longer than <paramref name="limit"/> and than two commit intervals.</summary>
+    /// <summary>The sum of <see cref="GroupPartition.Backlog"/>, with the whole lag where that is unknown.</summary>
+    internal long Backlog => Partitions.Sum(static partition => partition.Backlog ?? partition.MinLag);
+
+    /// <summary>The sum of <see cref="GroupPartition.MinLag"/>.</summary>
+    internal long MinLag => Partitions.Sum(static partition => partition.MinLag);
+
+    internal CommitCadence Cadence { get; init; } = CommitCadence.Unknown;
+
+    internal GroupRun Run { get; init; }
+
+    /// <summary>Whether a partition with lag has had no commit for longer than <see cref="StallLimit"/>.</summary>
     public bool IsStalled(TimeSpan limit)
     {
-        var limitMs = Math.Max(limit.TotalMilliseconds, 2 * Activity.CommitIntervalMs ?? 0);
-        return Partitions.Any(partition => partition.Lag > 0 && SampledAtMs - partition.MovedAtMs > limitMs);
+        var limitMs = (long)StallLimit(limit).TotalMilliseconds;
+        return Partitions.Any(partition => partition is { MinLag: > 0, MovedAtMs: { } movedAtMs }
+            && SampledAtMs - movedAtMs > limitMs && SampledAtMs - StallStartMs(movedAtMs, limitMs) > limitMs);
+    }
+
+    /// <summary>The configured limit, or more for a group that usually commits less often.</summary>
+    internal TimeSpan StallLimit(TimeSpan limit)
+    {
+        var usualMs = Math.Max(Cadence.MinStallMs, 2 * Activity.CommitIntervalMs ?? 0);
+        return TimeSpan.FromMilliseconds(Math.Max(limit.TotalMilliseconds, usualMs));
+    }
+
+    // A consumer that takes over a partition needs one commit interval. Only an early rebalance extends the limit,
+    // because a group that keeps rebalancing would otherwise never count as stalled.
+    private long StallStartMs(long movedAtMs, long limitMs)
+    {
+        var startMs = Math.Max(movedAtMs, Run.ResumedAtMs);
+        if (Members.Count == 0)
+            return startMs;
+        return Math.Max(startMs, Story.Rebalances.LastOrDefault(atMs => atMs <= startMs + limitMs));
     }
 
     /// <summary>True when the lag grows, and is more than what lies between two commits.</summary>
@@ -99,6 +127,21 @@ public sealed record GroupMemberState(
 public sealed record GroupPartition(
     TopicPartition Partition, long? Committed, long EndOffset, long? Lag, GroupMemberState? Owner)
 {
+    /// <summary>
+    /// The lag that the latest commit left, which is what the consumer has not processed. It equals the lag once the
+    /// next commit is overdue, and is null until one of the two is seen.
+    /// </summary>
+    internal long? Backlog { get; init; }
+
+    /// <summary>Without a committed offset, the number of records that arrived since the assignment.</summary>
+    internal long ArrivedRecords { get; init; }
+
+    /// <summary>The lag, or a lower bound if it is unknown.</summary>
+    internal long MinLag => Lag ?? ArrivedRecords;
+
+    /// <summary>The offset of the next record that the group would receive; null without a committed offset.</summary>
+    internal long? NextOffset { get; init; }
+
     /// <summary>Records that the group reads of it per second.</summary>
     public double ReadPerSecond { get; init; }
 
@@ -129,6 +172,6 @@ public sealed record GroupPartition(
         return sum == 0 && isSomeUnknown ? null : sum;
     }
 
-    /// <summary>When the group moved there last, or had read all, in ms since 1970; null when it has committed nothing.</summary>
+    /// <summary>When the group last committed a new offset or had no lag, in ms since 1970.</summary>
     public long? MovedAtMs { get; init; }
 }

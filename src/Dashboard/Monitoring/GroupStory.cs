@@ -15,17 +15,31 @@ public sealed record GroupStory(string State, long SinceMs, ImmutableArray<long>
 
     internal static GroupStory Unknown { get; } = new("", 0, []);
 
+    /// <summary>The members that were seen to join and leave, for coordinators without a history.</summary>
+    internal ImmutableArray<MemberChange> MemberChanges { get; init; } = [];
+
     internal GroupStory Next(string state, GroupDescription? before, GroupDescription? now, long nowMs)
     {
         var next = state == State ? this : this with { State = state, SinceMs = nowMs };
         if (before is null || now is null || HaveSameWork(before, now))
             return next;
         var kept = next.Rebalances.Where(at => nowMs - at < MemoryMs).TakeLast(MaxRebalances - 1);
-        return next with { Rebalances = [.. kept, nowMs] };
+        var changes = MemberChanges.Where(change => nowMs - change.AtMs < MemoryMs)
+            .Concat(Changes(before, now, RebalanceCauseKind.Left, nowMs))
+            .Concat(Changes(now, before, RebalanceCauseKind.Joined, nowMs));
+        return next with { Rebalances = [.. kept, nowMs], MemberChanges = [.. changes.TakeLast(MaxRebalances)] };
     }
+
+    private static IEnumerable<MemberChange> Changes(
+        GroupDescription with, GroupDescription without, RebalanceCauseKind kind, long nowMs) => with.Members
+        .ExceptBy(without.Members.Select(static member => member.MemberId), static member => member.MemberId)
+        .Select(member => new MemberChange(nowMs, kind, member.MemberId, member.ClientId));
 
     private static bool HaveSameWork(GroupDescription before, GroupDescription now) => ReferenceEquals(before, now)
         || (before.Members.Count == now.Members.Count && before.Members.All(member => now.Members.Any(other =>
             other.MemberId == member.MemberId && other.Assignment.Count == member.Assignment.Count
             && member.Assignment.All(other.Assignment.Contains))));
 }
+
+/// <summary>A member that joined or left between two samples.</summary>
+internal readonly record struct MemberChange(long AtMs, RebalanceCauseKind Kind, string MemberId, string ClientId);

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Platform.Dashboard.Monitoring;
 
 /// <summary>
@@ -8,10 +10,7 @@ public static class LagTrend
     /// <summary>Points that are kept of a group.</summary>
     public const int MaxPoints = 60;
 
-    /// <summary>
-    /// Time that a point stands for, in ms. It is the least lag in that time: consumers commit every few seconds, and
-    /// between two commits lag only seems to grow.
-    /// </summary>
+    /// <summary>The shortest time between two points, in ms. Rare commits give one point each.</summary>
     public const long WindowMs = 10_000;
 
     /// <summary>Lag of up to this many seconds of reading is what commits every few seconds look like.</summary>
@@ -24,6 +23,14 @@ public static class LagTrend
     public const double MinShare = 0.01;
 
     private const int MinPoints = 5;
+
+    /// <summary>Appends a point, and drops those that are too old to describe the current trend.</summary>
+    internal static ImmutableArray<LagPoint> Append(ImmutableArray<LagPoint> points, LagPoint point)
+    {
+        var expired = points.Count(earlier => point.AtMs - earlier.AtMs >= MaxPoints * WindowMs);
+        var dropped = Math.Min(expired, Math.Max(0, points.Length + 1 - MinPoints));
+        return points.RemoveRange(0, dropped).Add(point);
+    }
 
     /// <summary>
     /// Records per second by which the lag changes (Theil-Sen); null when there are fewer than five points.

@@ -16,6 +16,13 @@ internal readonly record struct PartitionPace
     /// <summary>When the group last committed a new offset or had no lag.</summary>
     public long MovedAtMs { get; private init; }
 
+    /// <summary>
+    /// The lag that the latest commit left, or null if no commit was seen. It counts only records that existed at the
+    /// previous sample, because the commit can be as old as that sample.
+    /// </summary>
+    public long? LagAtCommit { get; private init; }
+
+    /// <summary>The consume rate, measured from commit to commit.</summary>
     public OffsetRate Consumed { get; private init; }
 
     public OffsetRate Produced { get; private init; }
@@ -41,10 +48,11 @@ internal readonly record struct PartitionPace
         }
     }
 
+    /// <summary>The offset of the next record that the group would receive, as far as it is known.</summary>
+    public long FirstUnconsumed => NextRecord?.Offset ?? Position;
+
     /// <summary>The committed offset, or the log start offset if retention has deleted the records before it.</summary>
     private long Position { get; init; }
-
-    private long FirstUnconsumed => NextRecord?.Offset ?? Position;
 
     /// <summary>The first log end offset that was seen. The age of records before it cannot be derived from <see cref="Age"/>.</summary>
     private long FirstEnd { get; init; }
@@ -67,13 +75,21 @@ internal readonly record struct PartitionPace
             End = end,
             FirstEnd = isSameLog ? FirstEnd : end,
             NextRecord = isSameLog && position == Position ? NextRecord : null,
-            Consumed = Committed < 0 ? OffsetRate.Start(committed, nowMs) : Consumed.Next(committed, nowMs),
             Produced = isSameLog ? Produced.Next(end, nowMs) : OffsetRate.Start(end, nowMs),
             MovedAtMs = committed == Committed ? MovedAtMs : nowMs,
         };
         if (committed < Committed || !isSameLog)
             next = next with { FirstEnd = end, Age = LagAge.None };
-        return next.WithAge(nowMs);
+        next = next.WithAge(nowMs);
+        var hasCommitted = Committed >= 0 && committed != Committed;
+        if (!hasCommitted && next.Lag != 0)
+            return next;
+        // Only now is the consumer's position known. Between two commits, it can be anywhere up to the log end offset.
+        return next with
+        {
+            LagAtCommit = hasCommitted ? Math.Max(0, Math.Min(End, end) - position) : 0,
+            Consumed = LagAtCommit is null ? OffsetRate.Start(committed, nowMs) : Consumed.Next(committed, nowMs),
+        };
     }
 
     /// <summary>Checks the committed offset against a log end offset that was fetched at <paramref name="endAtMs"/>. A consumer that keeps up often

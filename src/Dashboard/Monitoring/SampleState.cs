@@ -40,30 +40,33 @@ internal sealed record SampleState
 /// <param name="Description">Its members, as described last.</param>
 /// <param name="Paces">Where it was in each partition when it was asked last.</param>
 /// <param name="CommittedAtMs">When that was, in ms since 1970; 0 before.</param>
-/// <param name="Consumed">How much it had consumed at some moments.</param>
-/// <param name="Window">The least lag since the last point of the history.</param>
 /// <param name="LagHistory">Lag over the last minutes.</param>
 /// <param name="LagSlope">How fast it changes.</param>
 internal sealed record GroupMemory(
     GroupDescription? Description, IReadOnlyDictionary<TopicPartition, PartitionPace> Paces, long CommittedAtMs,
-    ImmutableArray<ConsumedPoint> Consumed, LagWindow Window, ImmutableArray<LagPoint> LagHistory, double? LagSlope)
+    ImmutableArray<LagPoint> LagHistory, double? LagSlope)
 {
     public GroupStory Story { get; init; } = GroupStory.Unknown;
 
     public GroupActivity Activity { get; init; }
 
+    public CommitCadence Cadence { get; init; } = CommitCadence.Unknown;
+
+    public GroupRun Run { get; init; }
+
+    /// <summary>When a committed offset was last seen to advance, in ms since 1970; 0 if never.</summary>
+    public long AdvancedAtMs { get; init; }
+
+    /// <summary>The assigned partitions that have no committed offset.</summary>
+    public IReadOnlyDictionary<TopicPartition, FirstCommitWait> Uncommitted { get; init; } =
+        ImmutableDictionary<TopicPartition, FirstCommitWait>.Empty;
+
     /// <summary>What was shown of it last, and how it was listed then; null before.</summary>
     public (GroupListing Listing, GroupState State)? Shown { get; init; }
 
     public static GroupMemory None { get; } =
-        new(null, ImmutableDictionary<TopicPartition, PartitionPace>.Empty, 0, [], default, [], null);
+        new(null, ImmutableDictionary<TopicPartition, PartitionPace>.Empty, 0, [], null);
 }
-
-/// <summary>How much a group had consumed since it is watched.</summary>
-internal readonly record struct ConsumedPoint(long AtMs, long Total);
-
-/// <summary>The least lag since a moment.</summary>
-internal readonly record struct LagWindow(long SinceMs, long Least);
 
 /// <summary>All that the topics of a snapshot are made of. Two are equal when each part is the same object.</summary>
 internal sealed record TopicSources(

@@ -1,4 +1,5 @@
 using Platform.Cluster.Diagnosis.Lag;
+using Platform.Cluster.Diagnosis.Reasons;
 
 namespace Platform.Cluster.Tests.Diagnosis;
 
@@ -284,6 +285,87 @@ public sealed class LagExplanationTests
         Assert.Equal(4, LagExplanation.Of(unknown with { AreTransactionsKnown = true, IsRetentionKnown = true }).RuledOut.Count);
     }
 
+    [Theory]
+    [InlineData("Stable")]
+    [InlineData("Empty")]
+    public void A_poison_record_is_the_first_cause_whether_or_not_the_consumer_is_running(string state)
+    {
+        var poisoned = Partition(1, lag: 45) with { StandsStill = TimeSpan.FromSeconds(75), NextOffset = 1_001 };
+        var starved = Partition(2, lag: 45) with { StandsStill = TimeSpan.FromSeconds(12) };
+        var facts = Group(state == "Empty" ? [] : [Ann], poisoned, starved) with { State = state };
+
+        var cause = LagExplanation.Of(facts with { Watched = Watched, Timeline = CrashLoop() }).Causes[0];
+
+        Assert.Equal("poison-record", cause.RuleId);
+        Assert.Equal([new Repair(RepairKind.SkipRecord, "orders") { Partition = 1, Offset = 1_001 }], cause.Repairs);
+    }
+
+    [Fact]
+    public void No_record_is_blamed_if_all_partitions_stopped_together()
+    {
+        var partitions = Enumerable.Range(0, 3)
+            .Select(static number => Partition(number, lag: 45) with { StandsStill = TimeSpan.FromSeconds(75) });
+        var facts = Group([Ann], [.. partitions]) with { Watched = Watched, Timeline = CrashLoop() };
+
+        Assert.DoesNotContain(LagExplanation.Of(facts).Causes, static cause => cause.Repairs.Count > 0);
+    }
+
+    [Fact]
+    public void A_consumer_that_is_killed_repeatedly_is_named_although_its_successor_joins_first()
+    {
+        var timeline = Enumerable.Range(0, 3).SelectMany(static index => new[]
+        {
+            Event($"m-{index}", RebalanceCauseKind.Joined, 100 - 20 * index),
+            Event($"m-{index}", RebalanceCauseKind.SessionExpired, 50 - 20 * index),
+        }).Append(Event("m-3", RebalanceCauseKind.Joined, 40)).OrderByDescending(static one => one.Age);
+        var facts = Group([Ann], Partition(0, lag: 0)) with { Watched = Watched, Timeline = [.. timeline] };
+
+        Assert.StartsWith("billing dropped out and came back 3 times", LagExplanation.Of(facts).Causes[0].Answer);
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public void Three_returns_of_static_members_are_flapping_only_if_they_are_one_consumer(int members, bool isFlapping)
+    {
+        var timeline = Enumerable.Range(0, 3)
+            .Select(static index => Event($"m-{index}", RebalanceCauseKind.StaticMemberReturned, 60 - 20 * index));
+        var facts = Group([.. Enumerable.Repeat(Ann, members)], Partition(0, lag: 0));
+
+        var causes = LagExplanation.Of(facts with { Watched = Watched, Timeline = [.. timeline] }).Causes;
+
+        Assert.Equal(isFlapping, causes.Count > 0);
+    }
+
+    [Fact]
+    public void Twenty_consumers_that_start_one_by_one_are_no_rebalance_storm()
+    {
+        var timeline = Enumerable.Range(0, 20)
+            .Select(static index => Event($"m-{index}", RebalanceCauseKind.Joined, 100 - 5 * index));
+        var facts = Group([Ann], Partition(0, lag: 5_000, written: 100, read: 50)) with { Rebalances = 40 };
+
+        var causes = LagExplanation.Of(facts with { Watched = Watched, Timeline = [.. timeline] }).Causes;
+
+        Assert.Equal("at-the-ceiling", Assert.Single(causes).RuleId);
+    }
+
+    [Theory]
+    [InlineData(1_000, null, "open-transaction")]
+    [InlineData(1_001, 1_001L, "open-transaction")]
+    [InlineData(1_500, 1_000L, "stalled")]
+    [InlineData(900, 1_000L, "stalled")]
+    public void An_open_transaction_is_the_cause_only_if_the_group_waits_at_it(long first, long? next, string rule)
+    {
+        var partition = Partition(0, lag: 5_000, written: 100) with
+        {
+            NextOffset = next,
+            StandsStill = TimeSpan.FromMinutes(10),
+            Transaction = new OpenTransaction(first, 12, "payments-7", TimeSpan.FromMinutes(10)),
+        };
+
+        Assert.Equal(rule, Assert.Single(LagExplanation.Of(Group([Ann], partition)).Causes).RuleId);
+    }
+
     private static TimeSpan Watched => TimeSpan.FromMinutes(10);
 
     private static List<MemberEvent> CrashLoop() => [.. Enumerable.Range(0, 4).SelectMany(static index => new[]
@@ -308,6 +390,7 @@ public sealed class LagExplanationTests
     private static LagPartition Partition(int number, long lag, double written = 0, double read = 0, string? owner = "m-1") => new()
     {
         Name = $"orders-{number}",
+        Id = new TopicPartition("orders", number),
         Committed = 1_000,
         End = 1_000 + lag,
         WrittenPerSecond = written,

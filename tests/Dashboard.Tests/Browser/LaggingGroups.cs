@@ -78,9 +78,10 @@ public sealed class LaggingGroups : IAsyncLifetime
         return traffic;
     }
 
-    private async Task LeaveAsync(string name)
+    private async Task LeaveAsync(string name, int backlog = 10)
     {
-        await using (await Traffic.StartAsync(_admin, _nodes.BootstrapServers, name, new([0], [0]) { Backlog = 10 }))
+        var pace = new Pace([0], [0]) { Backlog = backlog };
+        await using (await Traffic.StartAsync(_admin, _nodes.BootstrapServers, name, pace))
             return;
     }
 
@@ -121,7 +122,8 @@ public sealed class LaggingGroups : IAsyncLifetime
     /// <summary>Makes a group whose only consumer restarts again and again. That is forgotten after some minutes, so a test asks for it.</summary>
     public async Task FlapAsync(string name)
     {
-        await LeaveAsync(name);
+        // With a backlog that the consumer never passes, the first cause would be a poison record.
+        await LeaveAsync(name, backlog: 0);
         for (var restart = 0; restart < 3; restart++)
         {
             await using var consumer = Consumer(name);

@@ -31,7 +31,7 @@ public sealed class AlertLimitsTests
 
         var limits = new AlertLimits { Lag = TimeSpan.FromSeconds(lagSeconds) };
 
-        Assert.Equal(isLate, LaggingGroupsRule.Troubled(snapshot with { Limits = limits, Groups = [group] }).Any());
+        Assert.Equal(isLate, HealthRules.Evaluate(snapshot with { Limits = limits, Groups = [group] }, []).Any());
     }
 
     [Fact]

@@ -223,6 +223,101 @@ public sealed class ConsumerLagTests : IDisposable
         Assert.Equal(isHot, GroupLag.Explain(_monitor.Current.Snapshot!, Billing).Causes.Any(cause => cause.RuleId == "hot-partition"));
     }
 
+    [Theory]
+    [InlineData("billing", 30, 7)]
+    [InlineData("billing", 45, 44)]
+    [InlineData("connect-billing", 61, 0)]
+    public async Task A_group_that_commits_rarely_is_healthy_and_has_a_steady_rate(string id, int interval, int phase)
+    {
+        var rates = new List<double>();
+
+        await WatchAsync(seconds: 900, second =>
+        {
+            var committed = Math.Max(0, second - (second + phase) % interval) * 25;
+            _cluster.At("orders", 0, 0, second * 25).WithGroup(id, "Stable", 1, "orders", Math.Max(0, committed - 3));
+            if (second > 2 * interval + 1)
+                rates.Add(_monitor.Current.Snapshot!.Group(id)!.ConsumedPerSecond);
+        });
+
+        var group = _monitor.Current.Snapshot!.Group(id)!;
+        Assert.Empty(_everReported);
+        Assert.All(rates, rate => Assert.InRange(rate, 24.5, 25.5));
+        Assert.False(group.IsLagUnusual);
+        Assert.Equal("between-commits", GroupLag.Explain(_monitor.Current.Snapshot!, group).Causes[0].RuleId);
+    }
+
+    [Fact]
+    public async Task A_slow_group_is_found_although_it_commits_rarely()
+    {
+        await WatchAsync(seconds: 200, second => Flow(second * 100, members: 1, (second - second % 30) * 60));
+
+        Assert.Contains("1 consumer reads 60 records/s, but producers write 100 records/s", Verdict.Sentence);
+    }
+
+    [Theory]
+    [InlineData(0, HealthLevel.Healthy)]
+    [InlineData(20, HealthLevel.Degraded)]
+    public async Task A_member_without_a_first_commit_is_stalled_only_if_records_arrive(int rate, HealthLevel level)
+    {
+        await WatchAsync(seconds: 70, second => Flow(produced: 5_000 + second * rate, members: 1, committed: -1));
+
+        Assert.Equal(level, Verdict.Level);
+        Assert.Equal(rate > 0, Verdict.Sentence.Contains("at least 1,380 records. 1 consumer is connected but has"));
+    }
+
+    [Fact]
+    public async Task A_batch_job_is_no_finding_until_its_lag_is_older_than_the_threshold()
+    {
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs + position.Offset * 100);
+        var committed = 0;
+
+        await WatchAsync(seconds: 1_210, second =>
+        {
+            // Every five minutes the job joins, commits everything five seconds later, and leaves.
+            committed = second % 300 == 5 ? second * 10 : committed;
+            Flow(produced: second * 10, members: second % 300 < 8 ? 1 : 0, committed);
+        });
+        Assert.DoesNotContain(_everReported, finding => finding.Level > HealthLevel.Healthy);
+
+        await WatchAsync(seconds: 600, second => Flow(produced: second * 10, members: 0, committed));
+        Assert.Equal(HealthLevel.Degraded, Verdict.Level);
+    }
+
+    [Fact]
+    public async Task A_restart_that_waits_for_a_session_timeout_is_no_stall()
+    {
+        await WatchAsync(seconds: 120, second => Flow(second * 10, members: 2, (second - second % 30) * 10));
+
+        await WatchAsync(seconds: 45, second => Flow(second * 10, members: 2, committed: 1_200));
+        await WatchAsync(seconds: 30, second => Flow(second * 10, members: 1, committed: 1_200));
+        await WatchAsync(seconds: 1, second => Flow(second * 10, members: 1, committed: second * 10));
+
+        Assert.Empty(_everReported);
+    }
+
+    [Fact]
+    public async Task A_stall_that_has_ended_does_not_delay_the_next_finding()
+    {
+        await WatchAsync(seconds: 600, second => Flow(second * 10, members: 1, committed: 0));
+        await WatchAsync(seconds: 1, second => Flow(second * 10, members: 1, committed: 6_010));
+
+        await WatchAsync(seconds: 62, second => Flow(second * 10, members: 1, committed: 6_010));
+
+        Assert.True(Billing.IsStalled(TimeSpan.FromMinutes(1)));
+    }
+
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(480, true)]
+    public async Task A_short_watch_is_undecided_about_lag_older_than_a_commit_interval(int age, bool isOpen)
+    {
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs - age * 1_000);
+
+        await WatchAsync(seconds: 10, second => Flow(produced: 500 + second, members: 1, committed: 10));
+
+        Assert.Equal(isOpen, LaggingGroupsRule.IsUndecided(Billing, new AlertLimits()));
+    }
+
     private static NextRecord Record(LogPosition position, long timestampMs) => new(position.Offset, NextRecordKind.Record) { TimestampMs = timestampMs };
 
     private void Flow(long produced, int members, long committed) =>

@@ -38,12 +38,12 @@ public sealed class GroupLagTests
     }
 
     [Fact]
-    public void Consumers_that_come_and_go_are_counted()
+    public void A_consumer_that_comes_and_goes_is_named_without_a_history_from_the_coordinator()
     {
-        Watch(seconds: 20, second => _cluster
+        Watch(seconds: 30, second => _cluster
             .At("orders", 0, 0, second * 1_000).WithGroup("billing", "Stable", 1 + second / 4 % 2, "orders", second, second, second));
 
-        Assert.Equal("rebalancing", Explain().Causes[0].RuleId);
+        Assert.Equal("flapping-member", Explain().Causes[0].RuleId);
     }
 
     [Fact]

@@ -101,7 +101,7 @@ public sealed class GroupBuilderTests
     [Fact]
     public void A_lag_that_grows_steadily_has_its_growth_as_slope()
     {
-        for (var second = 1; second <= 100; second++)
+        for (var second = 1; second <= 120; second++)
         {
             _cluster.At("orders", 0, 0, second * 25).WithGroup("billing", "Stable", 1, "orders", 0);
             After(second * 1_000);

@@ -33,11 +33,10 @@ internal static class BlockedRules
         };
     }
 
-    // A reader of committed records stands at the first record of the open transaction, or just behind it by control records.
     public static Cause? OpenTransaction(LagFacts facts)
     {
         var held = facts.Partitions.Where(static partition => partition is { Transaction: { } open, Lag: > 0 }
-            && open.Age > LongTransaction && partition.Committed >= open.FirstOffset).ToList();
+            && open.Age > LongTransaction && partition.IsAtOpenTransaction).ToList();
         if (held.Count == 0)
             return null;
         var (worst, open) = held.Select(static partition => (partition, partition.Transaction!)).MaxBy(static pair => pair.Item2.Age);
@@ -51,6 +50,7 @@ internal static class BlockedRules
                 new("Oldest open transaction", Time(open.Age), $"under {Time(LongTransaction)}"),
                 new("Blocked partitions", $"{held.Count} of {facts.Partitions.Count}", "0"),
             ],
+            Repairs = [new(RepairKind.AbortTransaction, open.TransactionalId ?? "")],
         };
     }
 

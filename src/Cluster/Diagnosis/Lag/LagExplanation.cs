@@ -13,8 +13,8 @@ public static class LagExplanation
     private static readonly Rule<LagFacts>[] Instability =
     [
         new(TimelineRules.LatePoll, ""),
-        new(TimelineRules.Flapping, ""),
         new(TimelineRules.PoisonRecord, ""),
+        new(TimelineRules.Flapping, ""),
     ];
 
     private static readonly Rule<LagFacts> Rebalancing = new(MemberRules.Rebalancing, "the group is not rebalancing")
@@ -56,8 +56,11 @@ public static class LagExplanation
     {
         if (facts.Lag == 0)
             return OfInstability(facts);
-        if (SpeedRules.BetweenCommits(facts) is { } usual && !HasSeriousCause(facts))
+        if (SpeedRules.BetweenCommits(facts, facts.Lag) is { } usual && !HasSeriousCause(facts))
             return new([usual], []);
+        // A group that commits rarely has a larger lag, and keeps up if its last commit left little of it.
+        if (facts.Backlog is { } backlog && SpeedRules.BetweenCommits(facts, backlog) is { } rare && !IsBlocked(facts))
+            return new([rare], []);
         return Rules.Explain(facts, MinShare);
     }
 
@@ -72,5 +75,7 @@ public static class LagExplanation
         || (MemberRules.Rebalancing(facts) ?? SpeedRules.Expiring(facts) ?? BlockedRules.NoLeader(facts)) is not null;
 
     /// <summary>True while a partition stands still for no known reason, and too briefly to tell whether it is stuck.</summary>
-    public static bool NeedsLongerLook(LagFacts facts) => StandstillRule.MayBeStuck(facts) && Blocking.All(rule => rule.Explain(facts) is null);
+    public static bool NeedsLongerLook(LagFacts facts) => StandstillRule.MayBeStuck(facts) && !IsBlocked(facts);
+
+    private static bool IsBlocked(LagFacts facts) => Blocking.Any(rule => rule.Explain(facts) is not null);
 }

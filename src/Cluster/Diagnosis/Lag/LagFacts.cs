@@ -1,3 +1,5 @@
+using Platform.Cluster.Diagnosis.Reasons;
+
 namespace Platform.Cluster.Diagnosis.Lag;
 
 /// <summary>What is known of a group when somebody asks why it lags. What nobody could tell is null.</summary>
@@ -20,6 +22,15 @@ public sealed record LagFacts
     public IReadOnlyList<MemberEvent> Timeline { get; init; } = [];
 
     public IReadOnlyList<LagMember> Members { get; init; } = [];
+
+    /// <summary>How long a partition with lag may go without a commit before it counts as stalled.</summary>
+    public TimeSpan StallLimit { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The lag that the latest commits left; null if it is unknown.</summary>
+    public long? Backlog { get; init; }
+
+    /// <summary>Whether the consumers leave as soon as they have caught up, so that rejoining is no fault.</summary>
+    public bool IsBatchJob { get; init; }
 
     /// <summary>Whether consumers that use <c>assign()</c> commit offsets for this group without being members.</summary>
     public bool CommitsWithoutMembers { get; init; }
@@ -82,8 +93,16 @@ public sealed record LagPartition
     /// <summary>Such as <c>orders-3</c>.</summary>
     public required string Name { get; init; }
 
+    public TopicPartition Id { get; init; }
+
     /// <summary>Next offset that the group would read.</summary>
     public required long Committed { get; init; }
+
+    /// <summary>False before the first commit. <see cref="Committed"/> is then an upper bound.</summary>
+    public bool HasCommit { get; init; } = true;
+
+    /// <summary>The offset of the next record, after any transaction markers; null if it is unknown.</summary>
+    public long? NextOffset { get; init; }
 
     public required long End { get; init; }
 
@@ -114,6 +133,17 @@ public sealed record LagPartition
 
     /// <summary>The oldest transaction that is open there; null when none is, or nobody can tell.</summary>
     public OpenTransaction? Transaction { get; init; }
+
+    /// <summary>
+    /// Whether the group waits at the first record of the open transaction. A group before that record can still
+    /// fetch, and a group beyond it uses <c>read_uncommitted</c>.
+    /// </summary>
+    public bool IsAtOpenTransaction => Transaction is { } open
+        && (!HasCommit || (Committed <= open.FirstOffset && (NextOffset ?? Committed) >= open.FirstOffset));
+
+    /// <summary>The repair for a consumer that fails on its next record.</summary>
+    internal Repair SkipNextRecord =>
+        new(RepairKind.SkipRecord, Id.Topic) { Partition = Id.Partition, Offset = NextOffset ?? Committed };
 
     /// <summary>How old the next record is that the group would read; null when not known.</summary>
     public TimeSpan? OldestUnread { get; init; }

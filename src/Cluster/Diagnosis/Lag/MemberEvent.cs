@@ -17,6 +17,9 @@ public sealed record MemberEvent(string ClientId, string What, TimeSpan Age)
     internal bool IsDeparture =>
         IsLatePoll || Kind is RebalanceCauseKind.Left or RebalanceCauseKind.SessionExpired or RebalanceCauseKind.SyncTimeout;
 
+    /// <summary>A static member that restarts does not leave, so its return is the only sign of its exit.</summary>
+    internal bool IsExit => IsDeparture || Kind == RebalanceCauseKind.StaticMemberReturned;
+
     /// <summary>Clients use <c>max.poll.interval.ms</c> as their rebalance timeout, so missing that is a late poll too.</summary>
     internal bool IsLatePoll => Kind is RebalanceCauseKind.PollTimeout or RebalanceCauseKind.RebalanceTimeout;
 }

@@ -11,6 +11,9 @@ internal static class MemberRules
     /// <summary>This many recent rebalances are reported for a group of any size.</summary>
     private const int RebalanceStorm = 15;
 
+    /// <summary>A member that joins or leaves causes a revocation, an assignment, and sometimes a follow-up.</summary>
+    private const int RebalancesPerMemberChange = 3;
+
     private const double NoticeableThrottleMs = 10;
 
     /// <summary>A consumer this much slower than its peers is the one to look at.</summary>
@@ -29,20 +32,27 @@ internal static class MemberRules
             isStuck ? $"The group has been rebalancing for {Time(facts.StateAge)}, and does not consume during the rebalance."
                 : $"The group rebalanced {count} times in {Time(period)}. Each rebalance interrupts consumption.",
             isStuck ? "A consumer has not rejoined the group. Restart the consumer that has stopped polling."
-                : "Find the consumer that keeps leaving and rejoining. Raise its max.poll.interval.ms, lower max.poll.records, or set group.instance.id.",
+                : "Check the causes on the group's page, and that all consumers subscribe to the same topics.",
             Share: 1)
         {
             Evidence = [new("Rebalances", $"{count} in {Time(period)}", "0"), new("State", facts.State, "Stable")],
         };
     }
 
-    // The coordinator's timeline covers the time before the watch began. Starting every member and restarting it once
-    // takes up to three rebalances per member, which is not a fault.
+    // Scale-outs and rolling restarts are no fault, and a member that keeps dropping out has its own rule. So only the
+    // rebalances that no change of the members explains are counted.
     private static (int Count, TimeSpan Period) CountRebalances(LagFacts facts)
     {
+        int Explained(TimeSpan period) => RebalancesPerMemberChange
+            * facts.Timeline.Count(one => one.Age <= period && (one.IsArrival || one.IsDeparture));
+
+        // The coordinator's timeline also covers the time before the watch began.
         var recent = TimelineRules.RecentRebalances(facts);
-        var isUnusual = recent >= Math.Min(3 * Math.Max(1, facts.Members.Count) + 2, RebalanceStorm);
-        return isUnusual && recent > facts.Rebalances ? (recent, TimelineRules.Settled) : (facts.Rebalances, facts.Watched);
+        var limit = Math.Min(RebalancesPerMemberChange * Math.Max(1, facts.Members.Count) + 2, RebalanceStorm);
+        if (recent - Explained(TimelineRules.Settled) >= limit && recent > facts.Rebalances)
+            return (recent, TimelineRules.Settled);
+        var isUnusual = facts.Rebalances - Explained(facts.Watched) >= ManyRebalances;
+        return (isUnusual ? facts.Rebalances : 0, facts.Watched);
     }
 
     public static Cause? Throttled(LagFacts facts)
@@ -58,6 +68,7 @@ internal static class MemberRules
             facts.Share(facts.Partitions.Where(partition => partition.Owner is { } owner && ids.Contains(owner))))
         {
             Evidence = [new("Throttled consumers", $"{throttled.Count} of {facts.Members.Count}", "0")],
+            Repairs = [new(RepairKind.ChangeQuota, throttled[0].ClientId)],
         };
     }
 

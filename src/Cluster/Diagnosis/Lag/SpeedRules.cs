@@ -17,8 +17,6 @@ internal static class SpeedRules
     /// <summary>The part of retention.ms from which on records are in danger.</summary>
     private const double NearlyExpired = 0.8;
 
-    private static readonly TimeSpan LongStandstill = TimeSpan.FromSeconds(60);
-
     /// <summary>Differences below this part of what is written are chance.</summary>
     private const double Noise = 0.05;
 
@@ -81,13 +79,16 @@ internal static class SpeedRules
         && facts.Partitions.Max(static partition => partition.WrittenPerSecond)
             < Median(facts.Partitions.Select(static partition => partition.WrittenPerSecond)) * HotBy;
 
-    /// <summary>What was committed last is never all that was read.</summary>
-    public static Cause? BetweenCommits(LagFacts facts) =>
-        facts.Lag > facts.ReadPerSecond * NormalSeconds || facts.Partitions.Any(static partition => partition.StandsStill > LongStandstill) ? null : new(
-        "between-commits", $"This lag is normal: {Count(facts.Lag, "record")} arrived since the last commit.", "", Share: 1)
-        {
-            Evidence = Speeds(facts),
-        };
+    /// <summary>The group keeps up if <paramref name="unprocessed"/> records are a few seconds of its work.</summary>
+    public static Cause? BetweenCommits(LagFacts facts, long unprocessed)
+    {
+        if (unprocessed > facts.ReadPerSecond * NormalSeconds)
+            return null;
+        if (facts.Partitions.Any(partition => partition.StandsStill > facts.StallLimit))
+            return null;
+        var answer = $"This lag is normal: {Count(facts.Lag, "record")} arrived since the last commit.";
+        return new("between-commits", answer, "", Share: 1) { Evidence = Speeds(facts) };
+    }
 
     /// <summary>Retention deletes what the group has not read, or soon will.</summary>
     public static Cause? Expiring(LagFacts facts)
@@ -105,12 +106,16 @@ internal static class SpeedRules
             next, facts.Share(which))
         {
             Evidence = [new("Affected partitions", $"{which.Count} of {facts.Partitions.Count}", "0")],
+            Repairs = [new(RepairKind.RaiseRetention, which[0].Id.Topic)],
         };
     }
 
     public static Cause? TooSlow(LagFacts facts)
     {
         if (facts.WrittenPerSecond - facts.ReadPerSecond < Math.Max(1, facts.WrittenPerSecond * Noise))
+            return null;
+        // Without two commits, the consume rate is unknown. If they never come, the group is stalled and not slow.
+        if (facts.Partitions.All(static partition => partition.ReadPerSecond == 0))
             return null;
         if (facts.Members.Count == 0)
             return facts.CommitsWithoutMembers ? TooSlowWithoutMembers(facts) : null;

@@ -6,9 +6,6 @@ namespace Platform.Cluster.Diagnosis.Lag;
 /// <summary>Somebody reads a partition, and nothing is committed: all consumers, one of them, or one record is to blame.</summary>
 internal static class StandstillRule
 {
-    /// <summary>Consumers commit every few seconds: standing still for less says nothing.</summary>
-    private static readonly TimeSpan Long = TimeSpan.FromSeconds(60);
-
     /// <summary>More than the 5 s between the commits of most clients.</summary>
     private static readonly TimeSpan Suspicious = TimeSpan.FromSeconds(7);
 
@@ -22,14 +19,16 @@ internal static class StandstillRule
 
     public static Cause? Stuck(LagFacts facts)
     {
-        var stuck = StandingStill(facts, Long);
+        var stuck = StandingStill(facts, facts.StallLimit);
         // Consumers that use assign() may commit only every few minutes, for all partitions at once.
         if (stuck.Count == 0 || (facts.CommitsWithoutMembers && stuck.Count == facts.Partitions.Count(static partition => partition.Lag > 0)))
             return null;
         var first = stuck.MaxBy(static partition => partition.StandsStill)!;
         var reader = facts.Members.FirstOrDefault(member => member.Id == first.Owner);
+        var isMemberSilent = reader is { IsHeard: true } && !(reader.SinceCommit < facts.StallLimit);
         var (rule, answer, next) = stuck.Count == facts.Owned ? Everybody(facts, first)
-            : reader is { IsHeard: true } && !(reader.SinceCommit < Long) ? OneConsumer(reader, first) : OneRecord(reader, first);
+            : reader is not null && (isMemberSilent || !first.HasCommit) ? OneConsumer(reader, first)
+            : OneRecord(reader, first);
         return new(rule, answer, next, facts.Share(stuck))
         {
             Evidence =
@@ -38,12 +37,15 @@ internal static class StandstillRule
                 new("Stalled partitions", $"{stuck.Count} of {(facts.CommitsWithoutMembers ? facts.Partitions.Count : facts.Owned)}", "0"),
                 .. SignsOf(reader),
             ],
+            // When several partitions stop, one record is an unlikely cause.
+            Repairs = stuck is [{ HasCommit: true }] ? [first.SkipNextRecord] : [],
         };
     }
 
     private static List<LagPartition> StandingStill(LagFacts facts, TimeSpan longerThan) => [.. facts.Partitions.Where(partition =>
         (partition.Owner is not null || facts.CommitsWithoutMembers)
-        && partition is { HasLeader: true, Lag: > 0, Transaction: null } && partition.StandsStill > longerThan)];
+        && partition is { HasLeader: true, Lag: > 0, IsAtOpenTransaction: false }
+        && partition.StandsStill > longerThan)];
 
     private static (string Rule, string Answer, string Next) Everybody(LagFacts facts, LagPartition first) => ("stalled",
         $"{Count(facts.Members.Count, "consumer")} {(facts.Members.Count == 1 ? "is connected but has" : "are connected but have")} "

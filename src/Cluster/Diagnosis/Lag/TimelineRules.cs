@@ -7,9 +7,13 @@ namespace Platform.Cluster.Diagnosis.Lag;
 internal static class TimelineRules
 {
     private const int ManyReturns = 3;
+    private const int MaxSuspects = 5;
 
     /// <summary>A consumer that has stayed in, or away, for this long has stopped flapping.</summary>
     public static readonly TimeSpan Settled = TimeSpan.FromMinutes(2);
+
+    /// <summary>A commit is seen up to this much later than the exit of the consumer that made it.</summary>
+    private static readonly TimeSpan CommitDelay = TimeSpan.FromSeconds(5);
 
     // Once does not explain a lag, if the consumer is back.
     public static Cause? LatePoll(LagFacts facts)
@@ -33,8 +37,8 @@ internal static class TimelineRules
     {
         if (FlappingEvents(facts) is not { } events)
             return null;
-        var last = events.FindLast(static one => one.IsDeparture)!;
-        var returns = Returns(events);
+        var last = events.FindLast(static one => one.IsExit)!;
+        var returns = Restarts(facts, events);
         var name = events.TrueForAll(one => one.ClientId == last.ClientId) ? last.ClientId : $"A consumer (most recently {last.ClientId})";
         return new("flapping-member", $"{name} dropped out and came back {returns} times in {Time(facts.Watched)}, causing a rebalance each time.",
             "Check its log for restarts, crashes and slow polls. With group.instance.id, a short restart causes no rebalance.", Share: 1)
@@ -48,23 +52,42 @@ internal static class TimelineRules
     {
         if (FlappingEvents(facts) is not { } events)
             return null;
-        // A record that was written after the restarts cannot have caused them.
-        var previousExit = events.Where(static one => one.IsDeparture).SkipLast(1).Last();
-        var stalled = facts.Partitions
-            .Where(partition => partition is { Lag: > 0, ReadPerSecond: 0, HasLeader: true, Transaction: null })
-            .Where(partition => !(partition.OldestUnread < previousExit.Age))
-            .OrderByDescending(static partition => partition.OldestUnread).ToList();
-        // When no partition of several advances, nothing points to one record.
-        if (stalled.Count == 0 || (stalled.Count > 1 && stalled.Count == facts.Partitions.Count))
+        var stalled = SuspectPartitions(facts, [.. events.Where(static one => one.IsExit)]);
+        if (stalled.Count == 0)
             return null;
         var positions = Names(stalled.Select(static partition => $"{partition.Name} at offset {partition.Committed}"));
         return new("poison-record",
-            $"A record may be crashing the consumer: it restarted {Returns(events)} times and has not passed {positions}.",
+            $"A record may be crashing the consumer: it restarted {Restarts(facts, events)} times "
+            + $"and has not passed {positions}.",
             "Inspect the records from that offset and the consumer's log. To skip one, stop the group and shift the partition's offset by 1.",
             Share: 1)
         {
             Evidence = [new("Stalled partitions", $"{stalled.Count} of {facts.Partitions.Count}", "0")],
+            Repairs = [.. stalled.Take(MaxSuspects).Select(static partition => partition.SkipNextRecord)],
         };
+    }
+
+    // The partitions that did not advance during the last two runs of the consumer, the oldest record first.
+    private static List<LagPartition> SuspectPartitions(LagFacts facts, List<MemberEvent> exits)
+    {
+        var previousExit = exits[^2];
+        var stalled = facts.Partitions
+            .Where(static partition => partition is { Lag: > 0, HasCommit: true, HasLeader: true })
+            .Where(static partition => !partition.IsAtOpenTransaction)
+            .Where(partition => partition.ReadPerSecond == 0 || partition.StandsStill > previousExit.Age + CommitDelay)
+            // A record that was written after the restarts cannot have caused them.
+            .Where(partition => !(partition.OldestUnread < previousExit.Age))
+            .OrderByDescending(static partition => partition.OldestUnread).ToList();
+        if (stalled.Count < 2)
+            return stalled;
+
+        // A consumer that crashes at once may not get to its other partitions. The suspects are those that were
+        // already stalled at an exit after which another partition advanced.
+        var sinceAdvance = facts.Partitions.Min(static partition => partition.StandsStill);
+        var earlier = stalled.FindAll(partition => exits.Exists(exit =>
+            exit.Age <= partition.StandsStill + CommitDelay && exit.Age > sinceAdvance + CommitDelay));
+        // When all partitions stopped together, nothing points to one record.
+        return earlier.Count > 0 || stalled.Count == facts.Partitions.Count ? earlier : stalled;
     }
 
     public static bool HasDropouts(LagFacts facts) => (LatePoll(facts) ?? Flapping(facts)) is not null;
@@ -74,9 +97,35 @@ internal static class TimelineRules
         facts.Timeline.Where(static one => one.Age < Settled).DistinctBy(static one => one.Age).Count();
 
     // The whole group is the last candidate, because a restarted consumer may get a new client id, such as a pod name.
-    private static List<MemberEvent>? FlappingEvents(LagFacts facts) => ByClient(facts).OrderByDescending(Returns)
-        .Append([.. ArrivalsAndDepartures(facts)])
-        .FirstOrDefault(static events => Returns(events) >= ManyReturns && events[^1].Age < Settled);
+    private static List<MemberEvent>? FlappingEvents(LagFacts facts)
+    {
+        if (facts.IsBatchJob)
+            return null;
+        return ByClient(facts).OrderByDescending(events => Restarts(facts, events))
+            .Append([.. ArrivalsAndDepartures(facts)])
+            .FirstOrDefault(events => Restarts(facts, events) >= ManyReturns && events[^1].Age < Settled);
+    }
+
+    private static int Restarts(LagFacts facts, List<MemberEvent> events) =>
+        Math.Max(Returns(events), Math.Max(Crashes(events), StaticReturns(facts, events)));
+
+    // A killed consumer does not leave, so its successor joins before its session expires. This counts the members
+    // that expired soon after they had joined, provided that the consumer was started again after the first of them.
+    private static int Crashes(List<MemberEvent> events)
+    {
+        var expired = events.FindAll(one => one.Kind == RebalanceCauseKind.SessionExpired && events.Exists(arrival =>
+            arrival.IsArrival && arrival.MemberId == one.MemberId && arrival.Age - one.Age < Settled));
+        var isRestarted = expired.Count > 0 && events.Exists(one => one.IsArrival && one.Age <= expired[0].Age);
+        return isRestarted ? expired.DistinctBy(static one => one.Age).Count() : 0;
+    }
+
+    // In a rolling restart, each of the members that share a client id returns once.
+    private static int StaticReturns(LagFacts facts, List<MemberEvent> events)
+    {
+        var returns = events.FindAll(static one => one.Kind == RebalanceCauseKind.StaticMemberReturned);
+        var members = facts.Members.Count(member => returns.Exists(one => one.ClientId == member.ClientId));
+        return returns.Count / Math.Max(1, members);
+    }
 
     private static IEnumerable<MemberEvent> ArrivalsAndDepartures(LagFacts facts) =>
         facts.Timeline.Where(one => one.Age <= facts.Watched && (one.IsArrival || one.IsDeparture));

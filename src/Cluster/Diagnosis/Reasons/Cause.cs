@@ -9,6 +9,9 @@ public sealed record Cause(string RuleId, string Answer, string NextStep, double
 {
     /// <summary>What the answer rests on.</summary>
     public IReadOnlyList<Evidence> Evidence { get; init; } = [];
+
+    /// <summary>The actions that remove the cause; empty if the fix is in the application.</summary>
+    public IReadOnlyList<Repair> Repairs { get; init; } = [];
 }
 
 /// <summary>One fact behind an answer.</summary>
