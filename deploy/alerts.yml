@@ -77,3 +77,8 @@ groups:
         expr: time() - (max(platform_backup_last_complete_timestamp_seconds) > 0) > 26 * 3600
         labels: {severity: warning}
         annotations: {summary: "the last complete backup is {{ $value | humanizeDuration }} old"}
+      - alert: HealthUnknown
+        expr: platform_health_unknown > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "the dashboard cannot check this part of the cluster: {{ $labels.check }}"}

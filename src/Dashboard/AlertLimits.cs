@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Platform.Dashboard;
 
 /// <summary>From where on something counts as wrong, and for how long before people are told.</summary>
@@ -25,4 +27,19 @@ public sealed record AlertLimits
 
     /// <summary>How long it must be well before they are told so.</summary>
     public TimeSpan Calm { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>How old the last complete backup may be: a day, and two hours for the next run.</summary>
+    public TimeSpan BackupAge { get; init; } = TimeSpan.FromHours(26);
+
+    /// <summary>The WAL at which a replication slot is reported. This is PostgreSQL's default max_wal_size.</summary>
+    public long RetainedWalBytes { get; init; } = 1L << 30;
+
+    /// <summary>The number of recent dead letters at which a queue is reported.</summary>
+    public int NewDeadLetters { get; init; } = 10;
+
+    /// <summary>The groups that have their own value instead of <see cref="Lag"/>.</summary>
+    internal ImmutableDictionary<string, TimeSpan> LagByGroup { get; init; } = ImmutableDictionary<string, TimeSpan>.Empty;
+
+    /// <summary>The time lag above which a group raises an alert.</summary>
+    public TimeSpan LagOf(string groupId) => LagByGroup.GetValueOrDefault(groupId, Lag);
 }

@@ -13,13 +13,17 @@ internal static class ClusterPath
     /// <summary>The page of a group, below the cluster's address.</summary>
     public static string Group(string group) => Named("group", group);
 
-    public static string Queue(string clusterBase, string name) => $"{clusterBase}/queues/{Uri.EscapeDataString(name)}";
+    public static string Queue(string clusterBase, string name) => $"{clusterBase}/{Queue(name)}";
+
+    public static string Queue(string name) => $"queues/{Uri.EscapeDataString(name)}";
 
     public static string Transaction(string clusterBase, string id) => $"{clusterBase}/{Named("transaction", id)}";
 
+    public static string Connector(string clusterBase, string name) => $"{clusterBase}/{Connector(name)}";
+
     // The editor has the paths of two possible names, and routes ignore case.
-    public static string Connector(string clusterBase, string name) =>
-        name.ToUpperInvariant() is "NEW" or "EDIT" ? $"{clusterBase}/connector?id={name}" : $"{clusterBase}/{Named("connector", name)}";
+    public static string Connector(string name) =>
+        name.ToUpperInvariant() is "NEW" or "EDIT" ? $"connector?id={name}" : Named("connector", name);
 
     public static string ConnectorEditor(string clusterBase, string name) => $"{clusterBase}/connectors/edit?id={Uri.EscapeDataString(name)}";
 
@@ -27,7 +31,9 @@ internal static class ClusterPath
 
     public static string SqlSource(string clusterBase, string name) => $"{clusterBase}/sql/source?name={Uri.EscapeDataString(name)}";
 
-    public static string SqlQuery(string clusterBase, string id) => $"{clusterBase}/sql/query?id={Uri.EscapeDataString(id)}";
+    public static string SqlQuery(string clusterBase, string id) => $"{clusterBase}/{SqlQuery(id)}";
+
+    public static string SqlQuery(string id) => $"sql/query?id={Uri.EscapeDataString(id)}";
 
     public static string Message(string clusterBase, string topic, int partition, long offset) =>
         string.Create(CultureInfo.InvariantCulture, $"{Topic(clusterBase, topic)}/messages/{partition}/{offset}");

@@ -8,6 +8,9 @@ namespace Platform.Dashboard;
 /// <summary>What a dashboard is told at its start.</summary>
 public sealed record DashboardOptions
 {
+    /// <summary>The <see cref="ConsoleTopic"/> of <c>platform dev</c>, the compose file and the Helm chart.</summary>
+    public const string UsualConsoleTopic = "_dashboard";
+
     /// <summary>
     /// <c>bootstrap.servers</c>: one or more <c>host:port</c> of the cluster to show, separated by commas.
     /// </summary>
@@ -73,7 +76,7 @@ public sealed record DashboardOptions
     /// <summary>Fields of messages that nobody sees, such as <c>orders-* value.card.number last 4</c>.</summary>
     public IReadOnlyList<string> Masking { get; init; } = [];
 
-    /// <summary>Compacted topic of the cluster that keeps events, mutes and the audit log across restarts; null to forget them.</summary>
+    /// <summary>Compacted topic of the cluster that stores the dashboard's state; null to keep that in memory.</summary>
     public string? ConsoleTopic { get; init; }
 
     /// <summary>Where alerts are sent to, as Alertmanager sends them; null to only show them.</summary>

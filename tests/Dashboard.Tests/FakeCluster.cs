@@ -40,6 +40,14 @@ internal sealed class FakeCluster : IClusterSource
     /// <summary>Every position that was read.</summary>
     public List<LogPosition> Reads { get; } = [];
 
+    /// <summary>Groups whose offsets the dashboard may not read.</summary>
+    public HashSet<string> Denied { get; } = [];
+
+    public bool DescribesLogDirs { get; set; } = true;
+
+    /// <summary>0 without a backup; null if the dashboard may not read it.</summary>
+    public long? LastBackupMs { get; set; } = 0;
+
     public FakeCluster WithBrokers(params int[] ids)
     {
         _brokers.AddRange(ids.Select(id => new BrokerInfo(id, $"broker-{id}", 9092, $"rack-{id}")));
@@ -103,9 +111,12 @@ internal sealed class FakeCluster : IClusterSource
         MinInSync = MinInSync is { } least ? _topics.ToDictionary(topic => topic.Name, _ => least) : [],
         StartOffsets = new Dictionary<TopicPartition, long>(_starts),
         EndOffsets = new Dictionary<TopicPartition, long>(_ends),
-        Logs = _brokers.ToDictionary(broker => broker.Id, _ => new BrokerLogs(_ends.ToDictionary(end => end.Key, end => end.Value * 100), Disk)),
+        Backup = new BackupFacts(LastBackupMs),
+        Logs = _brokers.Where(_ => DescribesLogDirs)
+            .ToDictionary(broker => broker.Id, _ => new BrokerLogs(_ends.ToDictionary(end => end.Key, end => end.Value * 100), Disk)),
         GroupList = [.. _groupList],
-        Groups = [.. _groups.Values.Where(group => !Unanswered.Contains(group.GroupId))],
+        Groups = [.. _groups.Values.Where(group => !Unanswered.Contains(group.GroupId))
+            .Select(group => Denied.Contains(group.GroupId) ? new GroupFacts(group.GroupId, null, null) : group)],
         Counters = Counters.ToDictionary(),
     };
 

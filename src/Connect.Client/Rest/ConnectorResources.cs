@@ -54,6 +54,7 @@ internal sealed record ConnectorState(
 /// <param name="SkippedRecords">The bad records that it has skipped since it started. It is omitted if 0.</param>
 /// <param name="Warning">The problems that do not stop it, one on each line.</param>
 /// <param name="Snapshot">The progress of its incremental snapshot.</param>
+/// <param name="RetainedWalBytes">The WAL that its replication slot retains, rounded down. Omitted if 0.</param>
 internal sealed record TaskState(
     int Id,
     string State,
@@ -62,7 +63,8 @@ internal sealed record TaskState(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Trace,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long SkippedRecords = 0,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Warning = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Snapshot = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Snapshot = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long RetainedWalBytes = 0);
 
 /// <summary>The record that a sink task has failed on.</summary>
 /// <param name="Task">The number of the task.</param>

@@ -15,6 +15,7 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
     private const string SkippedMember = "skipped_records";
     private const string WarningMember = "warning";
     private const string SnapshotMember = "snapshot";
+    private const string WalMember = "retained_wal_bytes";
 
     public static ClusterStatus Empty { get; } = new([], []);
 
@@ -25,10 +26,11 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
             return new StateEntry(key, null);
         // Apache Kafka's workers ignore a member that they do not know.
         var skipped = status.SkippedRecords == 0 ? "" : $",\"{SkippedMember}\":{status.SkippedRecords}";
+        var wal = status.RetainedWalBytes == 0 ? "" : $",\"{WalMember}\":{status.RetainedWalBytes}";
         var value = $$"""
             {"state":"{{status.State.ToString().ToUpperInvariant()}}","trace":{{JavaJson.Quote(status.Trace)}},
             "worker_id":{{JavaJson.Quote(status.WorkerId)}},"generation":{{generation}},"version":{{JavaJson.Quote(status.Version)}}
-            {{skipped}}{{Optional(WarningMember, status.Warning)}}{{Optional(SnapshotMember, status.Snapshot)}}}
+            {{skipped}}{{wal}}{{Optional(WarningMember, status.Warning)}}{{Optional(SnapshotMember, status.Snapshot)}}}
             """;
         return new StateEntry(key, value.ReplaceLineEndings(""), status.FailedRecord is null ? null : JsonSerializer.Serialize(status.FailedRecord));
     }
@@ -82,6 +84,7 @@ internal sealed record ClusterStatus(ImmutableDictionary<WorkItem, WorkStatus> W
                 Warning = Text(WarningMember),
                 Snapshot = Text(SnapshotMember),
                 SkippedRecords = json.RootElement.TryGetProperty(SkippedMember, out var count) ? count.GetInt64() : 0,
+                RetainedWalBytes = json.RootElement.TryGetProperty(WalMember, out var wal) ? wal.GetInt64() : 0,
                 FailedRecord = entry.Annotation is null ? null : JsonSerializer.Deserialize<RecordPosition>(entry.Annotation),
             };
         }

@@ -36,4 +36,7 @@ internal sealed record WorkStatus(WorkState State, string WorkerId)
 
     /// <summary>The progress of a task's incremental snapshot.</summary>
     public string? Snapshot { get; init; }
+
+    /// <summary>The WAL that a task's replication slot retains, rounded down.</summary>
+    public long RetainedWalBytes { get; init; }
 }

@@ -13,7 +13,7 @@ internal sealed class ConnectorViews(Worker worker, ConnectorOperations operatio
 {
     public static TaskState TaskStateOf(WorkItem task, WorkStatus status) =>
         new(task.Task, NameOf(status.State), status.WorkerId, status.Version, status.Trace, status.SkippedRecords,
-            status.Warning, status.Snapshot);
+            status.Warning, status.Snapshot, status.RetainedWalBytes);
 
     public ConnectorInfo Info(ConnectorEntry connector) =>
         new(connector.Name, Shown(connector.Properties), [.. connector.TaskItems.Select(IdOf)], TypeOf(connector));

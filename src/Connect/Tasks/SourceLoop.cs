@@ -11,6 +11,9 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
     /// <summary>The shortest time between empty polls, so that a task that does not wait cannot occupy a core.</summary>
     private const int EmptyPollIntervalMs = 100;
 
+    // The WAL that a replication slot retains keeps growing during a pause.
+    private const int PausedReportIntervalMs = 10_000;
+
     private readonly ErrorHandler _errors = new(setup, control.Counters);
     private readonly ConnectorOffsets _offsets = new(setup, control.Services.Offsets);
     private readonly List<(OffsetMap Partition, OffsetMap Offset)> _advances = [];
@@ -106,7 +109,7 @@ internal sealed class SourceLoop(ConnectorSetup setup, IRunControl control, Retr
         while (control.Connector.Target != TargetState.Started && !control.Stopping.IsCancellationRequested)
         {
             control.Report(WorkState.Paused);
-            await control.WaitForChangeAsync(Timeout.Infinite);
+            await control.WaitForChangeAsync(PausedReportIntervalMs);
         }
     }
 

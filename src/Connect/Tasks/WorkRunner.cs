@@ -35,6 +35,9 @@ internal interface IRunControl
 /// lost one of its clients, it starts again from its committed offsets.</summary>
 internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServices services, string workerId, bool isRestart) : IRunControl
 {
+    // Each change of a status is a record in the status topic, so the retained WAL is reported in steps.
+    private const long WalStepBytes = 256 << 20;
+
     private const int MaxTraceLength = 32_000;
 
     /// <summary>Each new notice or count of skipped records is a record in the status topic.</summary>
@@ -193,6 +196,7 @@ internal sealed class WorkRunner(WorkItem item, ClusterConfig config, TaskServic
     private WorkStatus WithDetails(WorkStatus status) => status with
     {
         SkippedRecords = Counters.Skipped,
+        RetainedWalBytes = Counters.RetainedBytes / WalStepBytes * WalStepBytes,
         Warning = _notices.Warning is { } warning ? WithoutSecrets(warning) : null,
         Snapshot = _notices.Snapshot is { } snapshot ? WithoutSecrets(snapshot) : null,
     };

@@ -12,6 +12,18 @@ public sealed record Alert(Finding Finding, long SinceMs, long SeenMs)
     /// <summary>Since when it has not been found; null while it fires.</summary>
     public long? EndedMs { get; init; }
 
-    /// <summary>True when it has been sent: then its end is sent as well.</summary>
+    /// <summary>Whether its start is to be sent, or was. Then its end is sent as well.</summary>
     public bool IsTold { get; init; }
+
+    /// <summary>Whether the webhook has accepted the notification of its start.</summary>
+    public bool IsStartDelivered { get; init; }
+
+    /// <summary>Whether the webhook has accepted the notification of its end.</summary>
+    public bool IsEndDelivered { get; init; }
+
+    /// <summary>The finding, with its cause, at the moment when the alert fired; null before.</summary>
+    public Finding? FiredAs { get; init; }
+
+    /// <summary>Distinguishes it from earlier and later alerts about the same problem.</summary>
+    internal string Id => string.Create(CultureInfo.InvariantCulture, $"{SinceMs}/{Finding.Key}");
 }

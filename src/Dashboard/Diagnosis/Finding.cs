@@ -3,7 +3,7 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>How bad things are; the worst finding makes the verdict.</summary>
 public enum HealthLevel
 {
-    /// <summary>Nothing is known yet, or what is known is old.</summary>
+    /// <summary>Something could not be checked, or what is known is old.</summary>
     Unknown,
     /// <summary>Nothing is wrong.</summary>
     Healthy,
@@ -31,6 +31,15 @@ public sealed record Finding(string RuleId, HealthLevel Level, string Summary, s
     /// <summary>What explains it; null where the summary says all.</summary>
     public Question? Question { get; init; }
 
+    /// <summary>The key of another finding that causes this one; null if there is none.</summary>
+    internal string? CauseKey { get; init; }
+
+    /// <summary>Whether it becomes an alert if it lasts.</summary>
+    internal bool RaisesAlert => Level >= HealthLevel.Degraded || RuleId == UncheckedRule.ServiceId;
+
+    /// <summary>Orders findings for display: problems by their level, then unknowns, then notices.</summary>
+    internal int Urgency => Level == HealthLevel.Healthy ? -1 : (int)Level;
+
     /// <summary>How bad it is in the words of alerts.</summary>
     public string Severity => Level >= HealthLevel.Impaired ? "critical" : "warning";
 
@@ -45,4 +54,7 @@ public sealed record ActiveFinding(Finding Finding, long SinceMs)
 {
     /// <summary>Until when it is known and counts for nothing; null when nobody muted it.</summary>
     public Mute? Mute { get; init; }
+
+    /// <summary>Whether this is the last known state of a subject that cannot be checked now.</summary>
+    public bool IsUnconfirmed { get; init; }
 }

@@ -23,19 +23,30 @@ internal static class HealthRules
 
     /// <summary>What is wrong, the worst first; rules that fired before keep their time.</summary>
     /// <param name="snapshot">The cluster now.</param>
-    /// <param name="before">What was wrong a moment ago.</param>
+    /// <param name="before">The earlier findings. Of two with one key, the first counts.</param>
     /// <param name="lag">What was found out about groups that lag.</param>
     public static IReadOnlyList<ActiveFinding> Evaluate(
         ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> before, IReadOnlyDictionary<string, LagDetails>? lag = null)
     {
-        var since = before.ToDictionary(
-            active => active.Finding.Key, active => active.SinceMs, StringComparer.Ordinal);
-        return [.. All.Select(rule => rule(snapshot)).OfType<Finding>()
+        var earlier = before.DistinctBy(static active => active.Finding.Key)
+            .ToDictionary(static active => active.Finding.Key, StringComparer.Ordinal);
+        var lagging = LaggingGroupsRule.Evaluate(snapshot, lag ?? ImmutableDictionary<string, LagDetails>.Empty, before);
+        // Within a level this order holds, so a failed connector precedes the lag that it causes.
+        var found = All.Select(rule => rule(snapshot)).OfType<Finding>()
             .Concat(OfflineLogDirRule.Evaluate(snapshot))
             .Concat(WaitingBrokerRule.Evaluate(snapshot))
-            .Concat(LaggingGroupsRule.Evaluate(snapshot, lag ?? ImmutableDictionary<string, LagDetails>.Empty, before))
+            .Concat(ConnectorRule.Evaluate(snapshot))
+            .Concat(FailedQueryRule.Evaluate(snapshot))
+            .Concat(QueueRule.Evaluate(snapshot))
+            .Concat(lagging.Select(finding => GroupOwners.Attribute(snapshot, finding)))
             .Concat(OffsetOutOfRangeRule.Evaluate(snapshot))
-            .Select(finding => new ActiveFinding(finding, since.GetValueOrDefault(finding.Key, snapshot.TakenAtMs)))
-            .OrderByDescending(active => active.Finding.Level)];
+            .Append(BackupOverdueRule.Evaluate(snapshot)).OfType<Finding>()
+            .Concat(UncheckedRule.Evaluate(snapshot))
+            .Select(finding =>
+                new ActiveFinding(finding, earlier.GetValueOrDefault(finding.Key)?.SinceMs ?? snapshot.TakenAtMs));
+        var lasting = earlier.Values.Where(active => LastingFindings.Lasts(snapshot, active))
+            .Select(static active => active with { IsUnconfirmed = true });
+        return [.. found.Concat(lasting).DistinctBy(static active => active.Finding.Key)
+            .OrderByDescending(static active => active.Finding.Urgency)];
     }
 }

@@ -5,6 +5,8 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>Log directories that have failed. Once their replicas are reassigned, no partition shows that.</summary>
 internal static class OfflineLogDirRule
 {
+    public const string Id = "offline-log-dir";
+
     public static IEnumerable<Finding> Evaluate(ClusterSnapshot snapshot) =>
         snapshot.Brokers.Where(static broker => broker.IsUp && broker.OfflineLogDirs.Count > 0).Select(FindingOf);
 
@@ -15,7 +17,7 @@ internal static class OfflineLogDirRule
             ? $"The log directory {paths} of broker {broker.Id} is offline."
             : $"The log directories {paths} of broker {broker.Id} are offline.";
         var nextStep = "Find the cause in the broker's log. Replace the disk, and restart the broker.";
-        return new Finding("offline-log-dir", HealthLevel.Degraded, summary, nextStep, $"brokers/{broker.Id}")
+        return new Finding(Id, HealthLevel.Degraded, summary, nextStep, $"brokers/{broker.Id}")
         {
             Subject = $"{broker.Id}",
         };

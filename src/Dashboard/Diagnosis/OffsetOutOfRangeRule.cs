@@ -5,6 +5,8 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>Reports groups whose committed offset is beyond the log end offset, for example after an unclean leader election.</summary>
 internal static class OffsetOutOfRangeRule
 {
+    public const string Id = "offset-out-of-range";
+
     /// <summary>One truncated log can affect every group, and the group list marks the others.</summary>
     private const int MaxGroups = 10;
 
@@ -17,7 +19,7 @@ internal static class OffsetOutOfRangeRule
         var first = partitions[0];
         var others = partitions.Count > 1 ? $" The same applies to {Words.Count(partitions.Count - 1, "other partition")}." : "";
         return new Finding(
-            "offset-out-of-range", group.HasConsumers ? HealthLevel.Degraded : HealthLevel.Healthy,
+            Id, group.HasConsumers ? HealthLevel.Degraded : HealthLevel.Healthy,
             $"The committed offset of group {group.GroupId} is out of range: it is {first.Committed} in {first.Partition}, "
             + $"but the log end offset is {first.EndOffset}.{others}",
             "Stop the group's consumers and reset its offsets. Otherwise they apply auto.offset.reset, or skip the records up to that offset.",

@@ -7,8 +7,17 @@ internal static class RootCauses
 {
     private static readonly string[] ReplicationRules = [OfflinePartitionsRule.Id, WritesRefusedRule.Id, UnderReplicatedRule.Id];
 
+    /// <summary>Returns the findings, the worst first, without those that another finding explains.</summary>
+    public static IReadOnlyList<ActiveFinding> Fold(ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> findings) =>
+        FoldDownBrokers(snapshot, [.. findings.Where(active => !IsExplained(active.Finding, findings))]);
+
+    private static bool IsExplained(Finding effect, IReadOnlyList<ActiveFinding> findings) =>
+        effect.CauseKey is not null && findings.Any(cause =>
+            cause.Mute is null && cause.Finding.Level >= effect.Level && cause.Finding.Key == effect.CauseKey);
+
     /// <summary>Returns the findings, the worst first, with one finding for unavailable brokers and all of their effects on replication.</summary>
-    public static IReadOnlyList<ActiveFinding> Fold(ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> findings)
+    private static IReadOnlyList<ActiveFinding> FoldDownBrokers(
+        ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> findings)
     {
         var root = findings.FirstOrDefault(static active => active is { Finding.RuleId: UnreachableBrokerRule.Id, Mute: null });
         if (root is null || !AreOnlyDownBrokersOutOfSync(snapshot))
@@ -24,7 +33,7 @@ internal static class RootCauses
             Summary = $"{Words.Sentence(Words.Brokers(down))} {(down.Count == 1 ? "is" : "are")} down. {Effects(snapshot.Totals)}",
         };
         return [.. findings.Except(effects).Select(active => active == root ? root with { Finding = merged } : active)
-            .OrderBy(static active => active.Mute is not null).ThenByDescending(static active => active.Finding.Level)];
+            .OrderBy(static active => active.Mute is not null).ThenByDescending(static active => active.Finding.Urgency)];
     }
 
     private static bool AreOnlyDownBrokersOutOfSync(ClusterSnapshot snapshot) =>

@@ -22,7 +22,7 @@ public sealed record Verdict(HealthLevel Level, string Sentence, string NextStep
         HealthLevel.Unknown, trouble,
         $"Start the cluster, or check bootstrap.servers ({bootstrapServers}). The dashboard keeps retrying.", "", null);
 
-    /// <summary>The worst finding decides; without any the cluster is healthy.</summary>
+    /// <summary>The first finding decides. The cluster is healthy only if nothing is wrong or unknown.</summary>
     public static Verdict From(ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> findings) =>
         findings is [] or [{ Finding.Level: HealthLevel.Healthy }, ..] or [{ Mute: not null }, ..]
             ? Healthy(snapshot, findings)

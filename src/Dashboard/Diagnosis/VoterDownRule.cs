@@ -5,6 +5,8 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>Voters that do not fetch. No other rule reports a controller that hosts no replicas.</summary>
 internal static class VoterDownRule
 {
+    public const string Id = "voter-down";
+
     public static Finding? Evaluate(ClusterSnapshot snapshot)
     {
         var down = snapshot.Voters.Where(voter => voter.IsDown).Select(voter => voter.Id).ToList();
@@ -17,7 +19,7 @@ internal static class VoterDownRule
         var ids = string.Join(", ", down);
         var subject = down.Count == 1 ? $"Controller {ids} is" : $"Controllers {ids} are";
         var risk = isAtRisk ? ", and one more failure loses the quorum" : "";
-        return new Finding("voter-down", isAtRisk ? HealthLevel.AtRisk : HealthLevel.Degraded,
+        return new Finding(Id, isAtRisk ? HealthLevel.AtRisk : HealthLevel.Degraded,
             $"{subject} down or unreachable: {up} of {voters} quorum voters are up{risk}.",
             $"Start {(down.Count == 1 ? "node" : "nodes")} {ids}, or check the network. The balancer does not replace "
             + "a lost controller: see 'platform quorum describe', and \"Replaced disk\" in the runbook.",

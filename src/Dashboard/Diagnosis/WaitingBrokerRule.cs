@@ -6,6 +6,8 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>Brokers whose requests wait for a disk, for request memory or for threads.</summary>
 internal static class WaitingBrokerRule
 {
+    public const string Id = "waiting-broker";
+
     public static IEnumerable<Finding> Evaluate(ClusterSnapshot snapshot)
     {
         foreach (var broker in snapshot.Brokers)
@@ -15,7 +17,7 @@ internal static class WaitingBrokerRule
             var level = wait.Resource == Waits.StalledDisk ? HealthLevel.AtRisk : HealthLevel.Degraded;
             var duration = Words.Time(TimeSpan.FromSeconds(wait.Seconds));
             var summary = $"On broker {broker.Id}, {Waits.Describe(wait.Resource, wait.Name)} for {duration}.";
-            yield return new Finding("waiting-broker", level, summary, Waits.Remedy(wait.Resource), $"brokers/{broker.Id}")
+            yield return new Finding(Id, level, summary, Waits.Remedy(wait.Resource), $"brokers/{broker.Id}")
             {
                 Subject = $"{broker.Id}",
             };

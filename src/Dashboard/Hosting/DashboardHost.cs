@@ -176,18 +176,19 @@ public static class DashboardHost
         services.AddHistory();
         services.AddHostedService(provider => provider.GetRequiredService<ConsoleTopic>());
         services.AddSingleton<MuteBook>();
+        services.AddSingleton<LagThresholds>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<AuditTrail>();
         services.AddSingleton<ClusterMonitor>();
-        services.AddSingleton<GroupMetrics>();
+        services.AddSingleton<GroupMetrics>().AddSingleton<HealthMetrics>();
         services.AddHostedService(provider => provider.GetRequiredService<ClusterMonitor>());
         services.AddSingleton(provider => new ClusterDoctor(options, provider.GetRequiredService<KafkaCluster>(),
             provider.GetRequiredService<AdminClient>(), provider.GetRequiredService<ClusterMonitor>()));
         services.AddSingleton<LagInquiry>();
         services.AddSingleton<BrokerInquiry>();
         services.AddHostedService<LagWatch>();
-        services.AddSingleton<AlertWebhook>();
-        services.AddHostedService(provider => provider.GetRequiredService<AlertWebhook>());
+        services.AddSingleton<ServiceChecks>().AddHostedService<ServiceWatch>();
+        services.AddSingleton<AlertWebhook>().AddSingleton<AlertStore>();
         services.AddSingleton<AlertMonitor>();
         services.AddHostedService(provider => provider.GetRequiredService<AlertMonitor>());
         services.AddSingleton<EventMonitor>();
@@ -216,6 +217,7 @@ public static class DashboardHost
     {
         // Their instruments exist from the start, whoever listens to them.
         app.Services.GetRequiredService<GroupMetrics>();
+        app.Services.GetRequiredService<HealthMetrics>();
         app.Services.GetRequiredService<AlertMonitor>();
         // What is kept is read from the start.
         app.Services.GetRequiredService<AuditTrail>();

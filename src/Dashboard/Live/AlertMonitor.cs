@@ -15,29 +15,28 @@ internal sealed class AlertMonitor : BackgroundService
     private readonly Meter _meter = new(MeterName);
     private readonly ClusterMonitor _monitor;
     private readonly AlertWebhook _webhook;
+    private readonly AlertStore _store;
     private readonly DashboardOptions _options;
 
-    public AlertMonitor(ClusterMonitor monitor, AlertWebhook webhook, DashboardOptions options)
+    /// <summary>The notification in flight, with its backoff; null if there is none.</summary>
+    private Task<IReadOnlyList<Alert>>? _sending;
+
+    /// <summary>When stored alerts were last restored. Only a later snapshot has had them as earlier findings.</summary>
+    private long _restoredAtMs;
+
+    public AlertMonitor(ClusterMonitor monitor, AlertWebhook webhook, AlertStore store, DashboardOptions options)
     {
-        (_monitor, _webhook, _options) = (monitor, webhook, options);
-        Book = AlertBook.Empty with { Limits = options.Alerts };
+        _monitor = monitor;
+        _webhook = webhook;
+        _store = store;
+        _options = options;
+        Book = AlertBook.Empty with { Limits = options.Alerts, Notifies = options.AlertWebhook is not null };
         _meter.CreateObservableGauge("platform_alert_firing", Firing, null, "1 for each active alert of the dashboard.",
             PrometheusExporter.Labels([.. options.MetricLabels.Select(static label => label.Key), "alertname", "severity", "subject"]));
     }
 
     /// <summary>What fires and what did.</summary>
     public AlertBook Book { get; private set; }
-
-    /// <summary>Looks once.</summary>
-    public void Look()
-    {
-        if (_monitor.Current is { Snapshot: null, Trouble: null })
-            return;
-        var (book, toTell) = Book.Next(Findings(_monitor.Current), _monitor.NowMs);
-        Book = book;
-        if (toTell.Count > 0)
-            _webhook.Send(toTell);
-    }
 
     /// <inheritdoc/>
     public override void Dispose()
@@ -51,8 +50,13 @@ internal sealed class AlertMonitor : BackgroundService
     {
         try
         {
-            for (; ; await Task.Delay(Interval, _options.TimeProvider, stoppingToken))
-                Look();
+            while (true)
+            {
+                await UpdateAsync(stoppingToken);
+                // A delivery is stored at once, so that a restart does not repeat it.
+                var pause = Task.Delay(Interval, _options.TimeProvider, stoppingToken);
+                await await Task.WhenAny(pause, _sending ?? pause);
+            }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
@@ -60,11 +64,44 @@ internal sealed class AlertMonitor : BackgroundService
         }
     }
 
-    // What was found last holds until the cluster answers again.
-    private IEnumerable<ActiveFinding> Findings(ClusterView view) => view.Trouble is not { } trouble ? view.Findings
-        : view.Findings.Append(new ActiveFinding(
-            new Finding("unreachable", HealthLevel.Down, trouble, view.Verdict.NextStep, ""),
-            Book.Open.TryGetValue("unreachable/", out var known) ? known.SinceMs : _monitor.NowMs));
+    private async Task UpdateAsync(CancellationToken stopping)
+    {
+        var view = _monitor.Current;
+        var nowMs = _monitor.NowMs;
+        var book = Book;
+        if (_store.TakeForeignChanges() is { } stored)
+        {
+            book = book.Restore(stored, nowMs);
+            _restoredAtMs = nowMs;
+        }
+        if (_sending is { IsCompleted: true })
+        {
+            book = book.Delivered(await _sending);
+            _sending = null;
+        }
+        Book = book = book.Next(Findings(view, book), nowMs);
+        _monitor.Alerted = book.FiringFindings;
+        _store.Save(book, TopicAcceptsWrites(view));
+        if (_sending is null && book.Notifies && _store.MayNotify && book.Undelivered() is [_, ..] due)
+            _sending = _webhook.SendAsync(due, stopping);
+    }
+
+    // A topic that the snapshot lacks has just been created.
+    private bool TopicAcceptsWrites(ClusterView view) => view.IsLive
+        && view.Snapshot!.Topic(_options.ConsoleTopic ?? "") is null or { Offline: 0, UnderMinIsr: 0 };
+
+    private IEnumerable<ActiveFinding> Findings(ClusterView view, AlertBook book)
+    {
+        if (view.IsLive && view.Snapshot!.TakenAtMs > _restoredAtMs)
+            return view.Findings;
+        // No alert resolves without a current sample.
+        var findings = view.Findings.Concat(_monitor.Mutes.Mark(book.FiringFindings));
+        if (view.Trouble is not { } trouble)
+            return findings;
+        var unreachable = new Finding("unreachable", HealthLevel.Down, trouble, view.Verdict.NextStep, "");
+        var sinceMs = Book.Open.GetValueOrDefault(unreachable.Key)?.SinceMs ?? _monitor.NowMs;
+        return findings.Prepend(new ActiveFinding(unreachable, sinceMs));
+    }
 
     private IEnumerable<Measurement<int>> Firing() => Book.Firing.Select(alert => new Measurement<int>(1,
         [.. _options.MetricLabels, new("alertname", alert.Finding.RuleId), new("severity", alert.Finding.Severity), new("subject", alert.Finding.Subject)]));

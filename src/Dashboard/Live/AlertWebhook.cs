@@ -1,65 +1,46 @@
 using System.Net.Http.Json;
-using System.Threading.Channels;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Platform.Dashboard.Diagnosis;
 
 namespace Platform.Dashboard.Live;
 
-/// <summary>Tells alerts to an address, in the words of Prometheus' Alertmanager, which chat and paging services take.</summary>
-internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhook> logger) : BackgroundService
+/// <summary>Posts alerts in the format of Prometheus Alertmanager, which chat and paging services accept.</summary>
+internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhook> logger) : IDisposable
 {
-    private const int MaxWaiting = 100;
-    private const int MaxTries = 6;
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private const int MaxAlertsPerMessage = 100;
+    private const int MaxBackoffSeconds = 30;
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    private readonly HttpClient _http = new() { Timeout = Patience };
-    private readonly Channel<IReadOnlyList<Alert>> _waiting = Channel.CreateBounded<IReadOnlyList<Alert>>(
-        new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest });
+    private readonly HttpClient _http = new() { Timeout = Timeout };
+    private int _consecutiveFailures;
 
     /// <summary>Why the last alert was not delivered; null when it was.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Sends alerts that begin or end, after those before.</summary>
-    public void Send(IReadOnlyList<Alert> alerts)
+    /// <summary>
+    /// Posts one message with some of the due alerts, and returns those that were delivered. After a failure it returns
+    /// none, once the backoff has passed. Only one call may run at a time.
+    /// </summary>
+    public async Task<IReadOnlyList<Alert>> SendAsync(IReadOnlyList<Alert> due, CancellationToken stopping)
     {
-        if (options.AlertWebhook is not null)
-            _waiting.Writer.TryWrite(alerts);
+        // Retries take one alert at a time, in turn, so that one which the receiver rejects does not block the others.
+        IReadOnlyList<Alert> alerts = _consecutiveFailures == 0
+            ? [.. due.Take(MaxAlertsPerMessage)]
+            : [due[(_consecutiveFailures - 1) % due.Count]];
+        Failure = await TryAsync(AlertMessage.Of(alerts, options.ClusterName), stopping);
+        if (Failure is null)
+        {
+            _consecutiveFailures = 0;
+            return alerts;
+        }
+        if (_consecutiveFailures++ == 0)
+            logger.AlertNotDelivered(options.AlertWebhook!.Host, Failure);
+        var backoff = TimeSpan.FromSeconds(Math.Min(MaxBackoffSeconds, _consecutiveFailures));
+        await Task.Delay(backoff, options.TimeProvider, stopping);
+        return [];
     }
 
-    /// <inheritdoc/>
-    public override void Dispose()
-    {
-        _http.Dispose();
-        base.Dispose();
-    }
-
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        try
-        {
-            await foreach (var alerts in _waiting.Reader.ReadAllAsync(stoppingToken))
-                await DeliverAsync(AlertMessage.Of(alerts, options.ClusterName), stoppingToken);
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            return;
-        }
-    }
-
-    private async Task DeliverAsync(AlertMessage message, CancellationToken stopping)
-    {
-        for (var (tries, pause) = (1, FirstPause); tries <= MaxTries; tries++, pause *= 2)
-        {
-            Failure = await TryAsync(message, stopping);
-            if (Failure is null)
-                return;
-            await Task.Delay(pause, options.TimeProvider, stopping);
-        }
-        logger.AlertLost(options.AlertWebhook!.Host, Failure!);
-    }
+    public void Dispose() => _http.Dispose();
 
     // An address such as a chat service's is a secret as a whole: only its host is ever told.
     private async Task<string?> TryAsync(AlertMessage message, CancellationToken stopping)
@@ -75,7 +56,7 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {
-            return $"the webhook did not respond within {Patience.TotalSeconds:0} seconds";
+            return $"the webhook did not respond within {Timeout.TotalSeconds:0} seconds";
         }
     }
 }

@@ -19,6 +19,9 @@ public sealed record Complaint(Finding Finding, Explanation Explanation);
 /// <param name="Complaints">What is wrong, the worst first.</param>
 public sealed record Examination(string Summary, IReadOnlyList<Complaint> Complaints)
 {
+    /// <summary>The status that the dashboard's overview shows; null if only one group was examined.</summary>
+    public HealthLevel? Status { get; init; }
+
     /// <summary>The balancer's next plan and its reasons for not acting, as sentences.</summary>
     public IReadOnlyList<string> Balancer { get; init; } = [];
 }
@@ -42,6 +45,9 @@ public sealed class ClusterDoctor : IAsyncDisposable
     /// <summary>Null if the connections belong to a running dashboard.</summary>
     private readonly ControllerClient? _controller;
 
+    /// <summary>Null if the monitor belongs to a running dashboard, which supplies its other inputs.</summary>
+    private readonly StoredHealth? _stored;
+
     /// <summary>Prepares a look at the cluster that the options name.</summary>
     public ClusterDoctor(DashboardOptions options)
     {
@@ -49,7 +55,9 @@ public sealed class ClusterDoctor : IAsyncDisposable
         _cluster = new KafkaCluster(options.Client with { ClientId = "platform-doctor" });
         _admin = new AdminClient(_cluster);
         _controller = new ControllerClient(_admin);
-        _monitor = new ClusterMonitor(new KafkaClusterSource(_admin, _controller), options, NullLogger<ClusterMonitor>.Instance)
+        _stored = new StoredHealth(options, _admin);
+        _monitor = new ClusterMonitor(new KafkaClusterSource(_admin, _controller), options,
+            NullLogger<ClusterMonitor>.Instance, _stored.Mutes, _stored.Thresholds)
         {
             RoundTimeout = SampleTimeout,
         };
@@ -104,6 +112,8 @@ public sealed class ClusterDoctor : IAsyncDisposable
                 { Kind: Question.BalanceKind } => BrokerBalance.Explain(snapshot, brokers, stories),
                 var copies => CopyHealth.Explain(snapshot, copies, brokers, stories),
             }));
+        if (_stored?.Failure is { } failure)
+            complaints.Add(new Complaint(failure, Explanation.None));
         return await AddUnstableGroupsAsync(snapshot, complaints, cancellation);
     }
 
@@ -112,6 +122,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
     {
         if (_controller is null)
             return;
+        _stored?.Dispose();
         await _controller.DisposeAsync();
         await _cluster.DisposeAsync();
     }
@@ -167,7 +178,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
         var failures = 0;
         while (true)
         {
-            await _monitor.SampleAsync(cancellation);
+            await SampleAsync(cancellation);
             var trouble = _monitor.Current.Trouble;
             failures = trouble is null ? 0 : failures + 1;
             // A cluster that has never responded is reported at once: the address or the credentials are probably wrong.
@@ -177,6 +188,18 @@ public sealed class ClusterDoctor : IAsyncDisposable
                 return;
             await Task.Delay(Interval, _options.TimeProvider, cancellation);
         }
+    }
+
+    private async Task SampleAsync(CancellationToken cancellation)
+    {
+        var isFirst = _monitor.Current.Snapshot is null;
+        await _monitor.SampleAsync(cancellation);
+        if (!isFirst || _stored is null || !_monitor.Current.IsLive)
+            return;
+        using var checks = new ServiceChecks(_options, _admin);
+        _monitor.Services = await checks.CheckAsync(cancellation);
+        await _stored.LoadIntoAsync(_monitor, cancellation);
+        _monitor.Evaluate();
     }
 
     private async Task<Examination> ExamineAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)
@@ -203,18 +226,22 @@ public sealed class ClusterDoctor : IAsyncDisposable
             .Select(static complaint => complaint.Finding.Subject).ToHashSet(StringComparer.Ordinal);
         var others = snapshot.Groups.Where(group => !explained.Contains(group.GroupId));
         var unstable = await new UnstableGroups(_admin).FindAsync(snapshot, others, cancellation);
+        // The dashboard does not read the rebalance history of every group, so these are notices and change no verdict.
+        var notices = unstable.Select(static one => one with { Finding = one.Finding with { Level = HealthLevel.Healthy } });
         var verdict = _monitor.Current.Verdict;
-        if (unstable.Count > 0 && verdict.Level == HealthLevel.Healthy)
-            return new Examination(unstable[0].Finding.Summary, [.. unstable, .. complaints]);
-        return new Examination(verdict.Sentence, [.. complaints, .. unstable]);
+        return new Examination(verdict.Sentence, [.. complaints, .. notices]) { Status = verdict.Level };
     }
 
     private async Task<bool> NeedsLongerLookAsync(string? group, CancellationToken cancellation) =>
         group is not null && _monitor.Current.Snapshot is { } snapshot
         && await LagFactsAsync(snapshot, group, cancellation) is { } facts && LagExplanation.NeedsLongerLook(facts);
 
-    private async Task<Explanation> ExplainLagAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation) =>
-        await LagFactsAsync(snapshot, group, cancellation) is { } facts ? LagExplanation.Of(facts) : Explanation.None;
+    private async Task<Explanation> ExplainLagAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)
+    {
+        if (snapshot.Group(group) is { } state && GroupOwners.Explain(snapshot, state) is { } byOwner)
+            return byOwner;
+        return await LagFactsAsync(snapshot, group, cancellation) is { } facts ? LagExplanation.Of(facts) : Explanation.None;
+    }
 
     private async Task<LagFacts?> LagFactsAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)
     {

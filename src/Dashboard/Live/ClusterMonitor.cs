@@ -11,8 +11,9 @@ namespace Platform.Dashboard.Live;
 /// what is published and never ask themselves, so the cluster's work does not grow with the number of viewers. A large cluster
 /// that nobody looks at is asked less often (<see cref="SamplePlan.Pause"/>).
 /// </summary>
-internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions options, ILogger<ClusterMonitor> logger, MuteBook? mutes = null)
-    : BackgroundService
+internal sealed class ClusterMonitor(
+    IClusterSource source, DashboardOptions options, ILogger<ClusterMonitor> logger, MuteBook? mutes = null,
+    LagThresholds? thresholds = null) : BackgroundService
 {
     private ImmutableList<Action> _listeners = [];
     private SampleState _state = SampleState.Empty;
@@ -37,6 +38,15 @@ internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions opt
 
     /// <summary>What was found out about groups that lag, by group.</summary>
     public IReadOnlyDictionary<string, LagDetails> LagDetails { get; set; } = ImmutableDictionary<string, LagDetails>.Empty;
+
+    /// <summary>The latest checks of Connect, SQL and the REST proxy.</summary>
+    public ServiceFacts Services { get; set; } = ServiceFacts.Pending(options);
+
+    /// <summary>The findings of the firing alerts, which may be older than this process.</summary>
+    public IReadOnlyList<ActiveFinding> Alerted { get; set; } = [];
+
+    /// <summary>The thresholds, except those of single groups.</summary>
+    public AlertLimits Limits { get; set; } = options.Alerts;
 
     /// <summary>Milliseconds since the snapshot was taken; null when there is none.</summary>
     public long? AgeMs => Current.Snapshot is { } snapshot ? Math.Max(0, NowMs - snapshot.TakenAtMs) : null;
@@ -100,6 +110,21 @@ internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions opt
             listener();
     }
 
+    /// <summary>Applies the rules to the latest sample and the other inputs. It must not run during a sample.</summary>
+    public void Evaluate()
+    {
+        var limits = thresholds is null ? Limits : Limits with { LagByGroup = thresholds.ByGroup };
+        var snapshot = _state.Snapshot! with { Limits = limits, Services = Services };
+        // An alert knows since when its problem has lasted, and the previous sample has the latest text.
+        var alerted = Alerted.ToDictionary(static active => active.Finding.Key);
+        var earlier = Current.Findings.Select(active => alerted.TryGetValue(active.Finding.Key, out var alert)
+            ? new ActiveFinding(active.Finding.RaisesAlert ? active.Finding : alert.Finding, alert.SinceMs)
+            : active);
+        var findings = Mutes.Mark(HealthRules.Evaluate(snapshot, [.. earlier, .. alerted.Values], LagDetails));
+        var folded = RootCauses.Fold(snapshot, findings);
+        Current = new ClusterView(snapshot, Verdict.From(snapshot, folded), findings, null) { FoldedFindings = folded };
+    }
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -133,12 +158,10 @@ internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions opt
     private void Publish(ClusterFacts facts, long nowMs)
     {
         _state = SnapshotBuilder.Next(_state, facts, nowMs);
-        var snapshot = _state.Snapshot! with { Limits = options.Alerts };
-        var findings = Mutes.Mark(HealthRules.Evaluate(snapshot, Current.Findings, LagDetails));
+        var snapshot = _state.Snapshot!;
         if (History.Add(snapshot) is { } minute)
             MinuteEnded?.Invoke(minute);
-        var folded = RootCauses.Fold(snapshot, findings);
-        Current = new ClusterView(snapshot, Verdict.From(snapshot, folded), findings, null) { FoldedFindings = folded };
+        Evaluate();
     }
 
     private void PublishTrouble(string trouble)

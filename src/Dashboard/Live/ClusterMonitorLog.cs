@@ -13,6 +13,10 @@ internal static partial class ClusterMonitorLog
     [LoggerMessage(LogLevel.Warning, "Skipping the unreadable record {Key} in the dashboard's topic: {Failure}")]
     public static partial void ConsoleRecordUnreadable(this ILogger logger, string key, string failure);
 
-    [LoggerMessage(LogLevel.Error, "An alert was not delivered to {Host}: {Failure}. Check --alert-webhook. The alert is still listed on the Alerts page")]
-    public static partial void AlertLost(this ILogger logger, string host, string failure);
+    [LoggerMessage(LogLevel.Error,
+        "An alert was not delivered to {Host}: {Failure}. Check --alert-webhook. The dashboard keeps retrying")]
+    public static partial void AlertNotDelivered(this ILogger logger, string host, string failure);
+
+    [LoggerMessage(LogLevel.Warning, "The record {Key} is too large for the dashboard's topic, and is not stored")]
+    public static partial void ConsoleRecordTooLarge(this ILogger logger, string key);
 }

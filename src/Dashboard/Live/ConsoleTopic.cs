@@ -30,6 +30,12 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
     // Taken from the queue, and not known to be written.
     private (string Key, byte[]? Value)? _unwritten;
 
+    /// <summary>Whether the records that existed at the start have been read.</summary>
+    public bool IsLoaded { get; private set; }
+
+    /// <summary>Why the topic cannot be read or written; null if the last attempt succeeded.</summary>
+    public string? Failure { get; private set; }
+
     /// <summary>Keeps a value, or forgets it when it is null. Whoever keeps it has it already; others hear of it.</summary>
     /// <param name="kind">What kind of thing it is.</param>
     /// <param name="id">Tells it from others of its kind.</param>
@@ -48,15 +54,20 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
     /// <summary>Registers an action that clears what was read, before the topic is read from its start again.</summary>
     public void OnReset(Action reset) => _resets.Enqueue(reset);
 
+    /// <summary>Reads an existing topic once, for a process that does not start this service.</summary>
+    internal async Task ReadToEndAsync(string topic, CancellationToken cancellation)
+    {
+        await using var reader = NewReader(topic);
+        await LoadAsync(topic, reader, cancellation);
+    }
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (options.ConsoleTopic is not { } topic)
             return;
         // One reader for all attempts, because only it remembers which topic the state came from.
-        await using var reader = new StateTopicReader(
-            topic, () => ConsumerOptions.From(options.Client), options.TimeProvider);
-        reader.Follow(partition: 0);
+        await using var reader = NewReader(topic);
         try
         {
             for (; ; await Task.Delay(Pause, options.TimeProvider, stoppingToken))
@@ -68,13 +79,20 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
         }
     }
 
+    private StateTopicReader NewReader(string topic)
+    {
+        var reader = new StateTopicReader(topic, () => ConsumerOptions.From(options.Client), options.TimeProvider);
+        reader.Follow(partition: 0);
+        return reader;
+    }
+
     private async Task TryAsync(string topic, StateTopicReader reader, CancellationToken stopping)
     {
         try
         {
             await CreateAsync(topic, stopping);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-            var following = FollowAsync(reader, either.Token);
+            var following = FollowAsync(topic, reader, either.Token);
             var ended = await Task.WhenAny(following, WriteAsync(topic, either.Token));
             await either.CancelAsync();
             await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -83,6 +101,7 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
         }
         catch (KafkaException error)
         {
+            Failure = error.Message;
             logger.ConsoleTopicFailed(topic, error.Message);
         }
     }
@@ -97,15 +116,40 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
             throw refused;
     }
 
-    private async Task FollowAsync(StateTopicReader reader, CancellationToken stopping)
+    private async Task FollowAsync(string topic, StateTopicReader reader, CancellationToken stopping)
     {
+        if (!IsLoaded)
+            await LoadAsync(topic, reader, stopping);
         while (!stopping.IsCancellationRequested)
         {
-            if (await reader.PollAsync(Take, Poll, stopping) is not (StatePoll.Replaced or StatePoll.Rewound))
-                continue;
+            await PollAsync(reader, stopping);
+            if (_unwritten is null)
+                Failure = null;
+        }
+    }
+
+    private async Task LoadAsync(string topic, StateTopicReader reader, CancellationToken cancellation)
+    {
+        var partition = new TopicPartition(topic, 0);
+        var end = (await admin.ListOffsetsAsync([partition], OffsetSpec.Latest, cancellation))[partition];
+        KafkaException.ThrowIfError(end.Error, $"offsets of {partition}");
+        while (reader.Position(partition.Partition) < end.Offset)
+        {
+            if (await PollAsync(reader, cancellation) is StatePoll.Replaced or StatePoll.Rewound)
+                throw new KafkaException(ErrorCode.OffsetOutOfRange, "the topic was replaced while it was read");
+        }
+        IsLoaded = true;
+    }
+
+    private async Task<StatePoll> PollAsync(StateTopicReader reader, CancellationToken cancellation)
+    {
+        var outcome = await reader.PollAsync(Take, Poll, cancellation);
+        if (outcome is StatePoll.Replaced or StatePoll.Rewound)
+        {
             foreach (var reset in _resets)
                 reset();
         }
+        return outcome;
     }
 
     private void Take(ConsumeResult record)
@@ -135,7 +179,16 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
         while (true)
         {
             var next = _unwritten ??= await _waiting.Reader.ReadAsync(stopping);
-            await producer.SendAsync(new ProducerRecord(topic, next.Value, Encoding.UTF8.GetBytes(next.Key)), stopping);
+            var record = new ProducerRecord(topic, next.Value, Encoding.UTF8.GetBytes(next.Key));
+            try
+            {
+                await producer.SendAsync(record, stopping);
+            }
+            catch (KafkaException error) when (error.Code == ErrorCode.MessageTooLarge)
+            {
+                // A retry would fail too, and block all later records.
+                logger.ConsoleRecordTooLarge(next.Key);
+            }
             _unwritten = null;
         }
     }

@@ -35,6 +35,8 @@ internal sealed record ClusterFacts
     /// <summary>What brokers have on their disks; a broker that does not tell is not in it.</summary>
     public IReadOnlyDictionary<int, BrokerLogs>? Logs { get; init; }
 
+    public BackupFacts? Backup { get; init; }
+
     public IReadOnlyList<GroupListing>? GroupList { get; init; }
     public IReadOnlyList<GroupFacts> Groups { get; init; } = [];
 

@@ -25,6 +25,18 @@ public sealed record ClusterSnapshot(
     /// <summary>The voters of the controller quorum; empty if the cluster does not describe them.</summary>
     internal IReadOnlyList<VoterState> Voters { get; init; } = [];
 
+    /// <summary>The state of connectors, queries and queues.</summary>
+    internal ServiceFacts Services { get; init; } = ServiceFacts.None;
+
+    /// <summary>The requests that have failed, and whose subjects may therefore be unknown.</summary>
+    internal MissedChecks Missed { get; init; } = MissedChecks.None;
+
+    /// <summary>The time of the last complete backup, in ms since 1970; 0 if none is known.</summary>
+    internal long LastBackupMs { get; init; }
+
+    /// <summary>When this process took its first snapshot, in ms since 1970.</summary>
+    internal long WatchedSinceMs { get; init; }
+
     /// <summary>The topic of this name, or null.</summary>
     public TopicState? Topic(string name) => Find(Topics, static topic => topic.Name, name);
 

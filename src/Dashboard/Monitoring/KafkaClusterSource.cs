@@ -22,6 +22,7 @@ internal sealed class KafkaClusterSource : IClusterSource
     private readonly MissingCopies _missing;
     private readonly LeaderOffsets _offsets;
     private readonly NextRecordReader _nextRecords;
+    private readonly LastBackup _backup;
     private readonly ClusterNews _news = new();
     private string? _lastGroup;
     private long _lastSecond = -1;
@@ -39,6 +40,7 @@ internal sealed class KafkaClusterSource : IClusterSource
         _groups = new GroupLists(admin.Cluster, _questions);
         _missing = new MissingCopies(admin, controller, _questions);
         _offsets = new LeaderOffsets(admin, _questions);
+        _backup = new LastBackup(admin, _questions);
         _nextRecords = new NextRecordReader(new KafkaRecordSource(admin.Cluster, admin), _questions);
     }
 
@@ -59,6 +61,7 @@ internal sealed class KafkaClusterSource : IClusterSource
         var (cluster, topics) = await TopicsAsync(plan, cancellation);
         var controller = ActiveControllerAsync(cluster.ControllerId, cancellation);
         var missing = _missing.RefreshAsync(topics, cancellation);
+        var backup = _backup.ReadAsync(second, cancellation);
         counters ??= CountersAsync(cluster.Brokers, cancellation);
         if (plan.GroupList)
             await _groups.RefreshAsync(cluster.Brokers, cancellation);
@@ -87,6 +90,7 @@ internal sealed class KafkaClusterSource : IClusterSource
             Logs = sizes is null ? null : await sizes,
             GroupList = plan.GroupList ? _groups.All : null,
             Groups = groups,
+            Backup = await backup,
             Counters = await counters ?? new Dictionary<int, BrokerCounters>(),
         };
     }
@@ -171,6 +175,9 @@ internal sealed class KafkaClusterSource : IClusterSource
     {
         var request = new DescribeLogDirsRequest { Topics = null };
         var response = await _admin.Cluster.SendAsync(request, Destination.Node(id), default, cancellation);
+        // Before version 3, a denied request has no error code, only an empty list.
+        if (response.Results.Count == 0)
+            throw new KafkaException(ErrorCode.ClusterAuthorizationFailed);
         var sizes = new Dictionary<TopicPartition, long>();
         foreach (var topic in response.Results.SelectMany(directory => directory.Topics))
             foreach (var partition in topic.Partitions.Where(partition => !partition.IsFutureKey))

@@ -27,6 +27,9 @@ internal static class SnapshotBuilder
             Totals(topics, groups.States, state, facts))
         {
             Voters = VoterState.AllOf(facts.Quorum, previous.Snapshot, nowMs),
+            Missed = MissedChecks.Next(previous.Snapshot?.Missed, facts),
+            LastBackupMs = facts.Backup?.CompletedAtMs ?? previous.Snapshot?.LastBackupMs ?? 0,
+            WatchedSinceMs = previous.Snapshot?.WatchedSinceMs ?? nowMs,
         };
         return state with { Snapshot = snapshot };
     }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Platform.Api.Queues;
 using Platform.Client;
 using Platform.Client.Configuration;
@@ -6,6 +7,7 @@ using Platform.Connect.Rest;
 using Platform.Dashboard.Actions;
 using Platform.Hosting;
 using Platform.Serialization.Registry;
+using Platform.Sql.Remote;
 
 namespace Platform.Commands;
 
@@ -17,7 +19,7 @@ internal sealed class Connection
 
     private const string DefaultServers = "localhost:9092";
     private const string DefaultRegistry = "http://localhost:8081";
-    private const string DefaultConnect = "http://localhost:8083";
+    public const string DefaultConnect = "http://localhost:8083";
 
     private static readonly string[] RegistryPrefixes = ["schema.registry.", "basic.auth.", "bearer.auth.", "config.providers"];
 
@@ -33,7 +35,7 @@ internal sealed class Connection
         var store = ProfileStore.OfUser;
         // An address on the command line may be another cluster, which must not receive the credentials of the current profile.
         var isRegistryCommand = !parsed.CommandResult.Command.Options.Contains(BootstrapServer);
-        var hasAddress = parsed.Has(ConnectUrl) || parsed.Has(RestProxy)
+        var hasAddress = parsed.Has(ConnectUrl) || parsed.Has(RestProxy) || parsed.Has(SqlUrl)
             || (isRegistryCommand ? parsed.Has(SchemaRegistry) : parsed.Has(BootstrapServer));
         _profileName = parsed.GetValue(Profile) ?? (hasAddress ? null : store.Current);
         if (_profileName is not null)
@@ -77,6 +79,13 @@ internal sealed class Connection
     {
         Description = $"URL of a REST proxy. Default: {QueueClient.UrlProperty} of the profile or --command-config; "
             + $"{QueueClient.DefaultUrl} if no cluster is given.",
+        HelpName = "url",
+    };
+
+    public static Option<string?> SqlUrl { get; } = new("--sql")
+    {
+        Description = $"URL of a SQL server. Default: {SqlHttpClient.Prefix}url of the profile or --command-config; "
+            + $"{SqlHttpClient.DefaultUrl} if no cluster is given.",
         HelpName = "url",
     };
 
@@ -135,12 +144,40 @@ internal sealed class Connection
         return new ServiceConnection(properties, QueueClient.Prefix, QueueClient.DefaultUrl);
     }
 
+    /// <summary>The client properties of a service that the cluster need not have; null if it has none.</summary>
+    public async Task<IReadOnlyDictionary<string, string>?> FindServiceAsync(
+        Option<string?> option, string urlProperty, string defaultUrl, CancellationToken cancellation)
+    {
+        var properties = _propertiesFile is null ? [] : ClientProperties.Load(_propertiesFile);
+        var isConfigured = ConfiguredUrl(option, urlProperty, properties) is not null;
+        if (!isConfigured && (Servers != DefaultServers || !await IsListeningAsync(new Uri(defaultUrl), cancellation)))
+            return null;
+        return ServiceProperties(option.Name, option, urlProperty, defaultUrl);
+    }
+
+    private static async Task<bool> IsListeningAsync(Uri url, CancellationToken cancellation)
+    {
+        using var client = new TcpClient();
+        try
+        {
+            await client.ConnectAsync(url.Host, url.Port, cancellation);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    private string? ConfiguredUrl(Option<string?> option, string urlProperty, IDictionary<string, string> properties) =>
+        _parsed.GetValue(option)
+        ?? (properties.TryGetValue(urlProperty, out var url) ? url : _profile.GetValueOrDefault(urlProperty));
+
     private IReadOnlyDictionary<string, string> ServiceProperties(
         string service, Option<string?> option, string urlProperty, string defaultUrl)
     {
         var properties = _propertiesFile is null ? [] : ClientProperties.Load(_propertiesFile);
-        var url = _parsed.GetValue(option)
-            ?? properties.GetValueOrDefault(urlProperty) ?? _profile.GetValueOrDefault(urlProperty);
+        var url = ConfiguredUrl(option, urlProperty, properties);
         if (url is null && Servers != DefaultServers)
             throw new CommandException(
                 $"the {service} URL of this cluster is unknown. Specify {option.Name} URL, or save it in a profile");

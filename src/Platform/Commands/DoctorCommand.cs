@@ -1,7 +1,11 @@
+using Platform.Api.Queues;
 using Platform.Client;
 using Platform.Cluster.Diagnosis.Reasons;
+using Platform.Connect.Rest;
 using Platform.Dashboard;
+using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Live;
+using Platform.Sql.Remote;
 
 namespace Platform.Commands;
 
@@ -14,13 +18,20 @@ internal static class DoctorCommand
         Description = "How long to observe the cluster. Default: 10 seconds, or up to a minute if a partition of the group is stalled.",
     };
 
+    private static readonly Option<string> ConsoleTopic = new("--console-topic")
+    {
+        Description = "The dashboard's topic. If it exists, its thresholds, mutes and firing alerts apply.",
+        DefaultValueFactory = _ => DashboardOptions.UsualConsoleTopic,
+    };
+
     /// <summary>The verb.</summary>
     public static Command Create() =>
-        ClientCommand.For("doctor", "Diagnose problems in the cluster, and show their causes and remedies.", RunAsync, Group, Seconds);
+        ClientCommand.For("doctor", "Diagnose problems in the cluster, and show their causes and remedies.", RunAsync, Group, Seconds,
+            Connection.ConnectUrl, Connection.SqlUrl, Connection.RestProxy, ConsoleTopic);
 
     private static async Task RunAsync(ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        await using var doctor = new ClusterDoctor(new DashboardOptions { BootstrapServers = client.BootstrapServers, Security = client.Security });
+        await using var doctor = new ClusterDoctor(await OptionsAsync(client, parsed, cancellation));
         var found = await (parsed.GetValue(Seconds) is { } seconds
             ? doctor.ExamineAsync(TimeSpan.FromSeconds(seconds), parsed.GetValue(Group), cancellation)
             : doctor.ExamineAsync(parsed.GetValue(Group), SayItTakesLonger, cancellation));
@@ -29,7 +40,12 @@ internal static class DoctorCommand
             Output.Json(found);
             return;
         }
-        Output.Line(found.Summary);
+        Output.Line(found.Status switch
+        {
+            null => found.Summary,
+            HealthLevel.AtRisk => $"At risk. {found.Summary}",
+            var status => $"{status}. {found.Summary}",
+        });
         foreach (var complaint in found.Complaints)
             Print(complaint, found.Summary);
         foreach (var sentence in found.Balancer)
@@ -39,13 +55,31 @@ internal static class DoctorCommand
         }
     }
 
+    private static async Task<DashboardOptions> OptionsAsync(
+        ClientOptions client, ParseResult parsed, CancellationToken cancellation)
+    {
+        var connection = new Connection(parsed);
+        async Task<Func<IReadOnlyDictionary<string, string>?>?> FindAsync(Option<string?> option, string prefix, string url) =>
+            await connection.FindServiceAsync(option, prefix + "url", url, cancellation) is { } found ? () => found : null;
+
+        return new DashboardOptions
+        {
+            BootstrapServers = client.BootstrapServers,
+            Security = client.Security,
+            ConsoleTopic = parsed.GetValue(ConsoleTopic),
+            Connect = await FindAsync(Connection.ConnectUrl, ConnectHttp.Prefix, Connection.DefaultConnect),
+            Sql = await FindAsync(Connection.SqlUrl, SqlHttpClient.Prefix, SqlHttpClient.DefaultUrl),
+            RestProxy = await FindAsync(Connection.RestProxy, QueueClient.Prefix, QueueClient.DefaultUrl),
+        };
+    }
+
     private static void SayItTakesLonger() => Console.Error.WriteLine("A partition is stalled; observing it for up to a minute.");
 
     private static void Print(Complaint complaint, string summary)
     {
         Output.Line("");
         if (complaint.Finding.Summary != summary)
-            Output.Line(complaint.Finding.Summary);
+            Output.Line(LabelOf(complaint.Finding) + complaint.Finding.Summary);
         if (complaint.Explanation.Causes.Count == 0)
             Output.Line($"  Next step: {complaint.Finding.NextStep}");
         foreach (var cause in complaint.Explanation.Causes)
@@ -57,6 +91,13 @@ internal static class DoctorCommand
         if (complaint.Explanation.RuledOut.Count > 0)
             Output.Line($"  Ruled out: {string.Join("; ", complaint.Explanation.RuledOut)}.");
     }
+
+    private static string LabelOf(Finding finding) => finding.Level switch
+    {
+        HealthLevel.Unknown => "Unknown: ",
+        HealthLevel.Healthy => "Notice: ",
+        _ => "",
+    };
 
     private static void Print(Cause cause)
     {

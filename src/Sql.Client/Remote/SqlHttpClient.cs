@@ -43,6 +43,7 @@ internal sealed class SqlHttpClient
     /// <summary>The prefix of the client properties, such as <c>sql.url</c>.</summary>
     public const string Prefix = "sql.";
     public const string DefaultUrl = "http://localhost:8088";
+    public const string IfStartedParameter = "if_started";
 
     private readonly HttpClient _http;
     private readonly Func<HttpRequestException, string> _causeOf;
@@ -59,11 +60,12 @@ internal sealed class SqlHttpClient
     public string Url { get; }
 
     /// <summary>Runs statements other than SELECT and PRINT, and returns their entities.</summary>
-    public async Task<JsonArray> ExecuteAsync(string text, ClientSession session, CancellationToken cancellation)
-    {
-        using var response = await SendAsync("ksql", text, session, cancellation);
-        return await ReadJsonAsync(response, cancellation) as JsonArray ?? throw NotASqlServer(response);
-    }
+    public Task<JsonArray> ExecuteAsync(string text, ClientSession session, CancellationToken cancellation) =>
+        ExecuteAsync("ksql", text, session, cancellation);
+
+    /// <summary>For monitoring: a server whose engine has not been used returns no entities, and stays idle.</summary>
+    public Task<JsonArray> ExecuteIfStartedAsync(string text, CancellationToken cancellation) =>
+        ExecuteAsync($"ksql?{IfStartedParameter}=true", text, new ClientSession(), cancellation);
 
     /// <summary>Runs a SELECT or PRINT. A SELECT has a line with the columns and a line for each row or warning, without tombstones.</summary>
     public async Task ReadLinesAsync(string text, ClientSession session, Action<string> take, CancellationToken cancellation)
@@ -99,6 +101,13 @@ internal sealed class SqlHttpClient
         {
             return null;
         }
+    }
+
+    private async Task<JsonArray> ExecuteAsync(
+        string path, string text, ClientSession session, CancellationToken cancellation)
+    {
+        using var response = await SendAsync(path, text, session, cancellation);
+        return await ReadJsonAsync(response, cancellation) as JsonArray ?? throw NotASqlServer(response);
     }
 
     private SqlRequestException NotASqlServer(HttpResponseMessage response) =>

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Sql.Engine;
+using Platform.Sql.Remote;
 
 namespace Platform.Sql.Server;
 
@@ -60,6 +61,12 @@ internal static class SqlEndpoints
     private static async Task RunStatementsAsync(HttpContext context)
     {
         var request = await SqlRequests.ReadAsync<KsqlRequest>(context);
+        if (context.Request.Query.ContainsKey(SqlHttpClient.IfStartedParameter)
+            && !context.RequestServices.GetRequiredService<SqlEngineHost>().WasRequested)
+        {
+            await context.Response.WriteAsJsonAsync(new JsonArray(), SqlErrorMiddleware.Json, MediaTypes.Json);
+            return;
+        }
         var runner = await NewRunnerAsync(context, request);
         try
         {

@@ -9,6 +9,8 @@ internal sealed class SqlEngineHost(Func<CancellationToken, Task<SqlEngineOption
     private readonly Lock _lock = new();
     private Task<SqlEngine>? _engine;
 
+    public bool WasRequested => Volatile.Read(ref _engine) is not null;
+
     public Task<SqlEngine> GetAsync(CancellationToken cancellation)
     {
         lock (_lock)

@@ -10,6 +10,7 @@ public sealed class AlertBookTests
     private readonly List<(int Second, bool IsOver)> _told = [];
     private AlertBook _book = AlertBook.Empty;
     private int _second;
+    private bool _isWebhookUp = true;
 
     [Fact]
     public void What_lasts_is_told_once()
@@ -65,13 +66,62 @@ public sealed class AlertBookTests
         Assert.Empty(_told);
     }
 
+    [Fact]
+    public void An_alert_that_ends_while_the_webhook_is_down_is_sent_later_with_its_start_first()
+    {
+        _isWebhookUp = false;
+        Look(seconds: 40, Wrong);
+        Look(seconds: 100);
+        _isWebhookUp = true;
+
+        Look(seconds: 10);
+
+        Assert.Equal([(140, false), (141, true)], _told);
+    }
+
+    [Fact]
+    public void A_resolved_alert_keeps_the_cause_that_it_fired_with()
+    {
+        Look(seconds: 40, Wrong);
+        Look(seconds: 10, Wrong with { NextStep = "Wait." });
+        Look(seconds: 100);
+
+        Assert.Equal(Wrong, Assert.Single(_book.Ended).FiredAs);
+    }
+
+    [Fact]
+    public void A_restored_alert_is_not_sent_again_but_its_end_is()
+    {
+        Look(seconds: 40, Wrong);
+        _second += 3_600;
+        _book = AlertBook.Empty.Restore([.. _book.Firing], _second * 1_000);
+
+        Look(seconds: 100);
+
+        Assert.Equal([(30, false), (3_700, true)], _told);
+    }
+
+    [Fact]
+    public void Only_the_latest_200_resolved_alerts_are_kept()
+    {
+        for (var i = 0; i < 210; i++)
+        {
+            Look(seconds: 31, Wrong);
+            Look(seconds: 62);
+        }
+
+        Assert.Equal(200, _book.Ended.Count);
+    }
+
     private void Look(int seconds, Finding? finding = null, bool isMuted = false)
     {
         for (var end = _second + seconds; _second < end; _second++)
         {
             ActiveFinding[] found = finding is null ? []
                 : [new ActiveFinding(finding, _second * 1_000) { Mute = isMuted ? new Mute(finding.Key, long.MaxValue, "") : null }];
-            (_book, var toTell) = _book.Next(found, _second * 1_000);
+            _book = _book.Next(found, _second * 1_000);
+            var toTell = _isWebhookUp ? _book.Undelivered() : [];
+            _book = _book.Delivered(toTell);
             _told.AddRange(toTell.Select(alert => (_second, alert.EndedMs is not null)));
         }
     }

@@ -31,12 +31,10 @@ public sealed class AlertWebhookTests : IAsyncLifetime
         await _receiver.StartAsync();
         var options = new DashboardOptions { AlertWebhook = new Uri($"{_receiver.Urls.First()}/secret-part") };
         _webhook = new AlertWebhook(options, NullLogger<AlertWebhook>.Instance);
-        await _webhook.StartAsync(CancellationToken.None);
     }
 
     public async Task DisposeAsync()
     {
-        await _webhook.StopAsync(CancellationToken.None);
         _webhook.Dispose();
         await _receiver.DisposeAsync();
         _received.Dispose();
@@ -45,8 +43,8 @@ public sealed class AlertWebhookTests : IAsyncLifetime
     [Fact]
     public async Task An_alert_is_told_when_it_begins_and_when_it_is_over()
     {
-        _webhook.Send([Begun]);
-        _webhook.Send([Begun with { EndedMs = 90_000 }]);
+        await _webhook.SendAsync([Begun], default);
+        await _webhook.SendAsync([Begun with { EndedMs = 90_000 }], default);
 
         var (begun, over) = (await NextAsync(), await NextAsync());
 
@@ -72,11 +70,13 @@ public sealed class AlertWebhookTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_receiver_that_is_away_for_a_moment_misses_nothing()
+    public async Task A_rejected_alert_is_not_reported_as_delivered_and_can_be_sent_again()
     {
         _refusals.Enqueue(HttpStatusCode.ServiceUnavailable);
 
-        _webhook.Send([Begun]);
+        Assert.Empty(await _webhook.SendAsync([Begun], default));
+        Assert.Equal("the webhook returned HTTP 503", _webhook.Failure);
+        Assert.Equal([Begun], await _webhook.SendAsync([Begun], default));
 
         Assert.Equal("firing", (await NextAsync()).GetProperty("status").GetString());
     }

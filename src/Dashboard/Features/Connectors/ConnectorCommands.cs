@@ -1,6 +1,7 @@
 using Platform.Connect.Rest;
 using Platform.Dashboard.Actions;
 using Platform.Dashboard.Auditing;
+using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
 
 namespace Platform.Dashboard.Features.Connectors;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Features.Connectors;
 

@@ -1,6 +1,7 @@
 using Platform.Connect.Configuration;
 using Platform.Connect.Rest;
 using Platform.Dashboard.Actions;
+using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Features.Connectors;
 

@@ -1,4 +1,5 @@
 using Platform.Api.Queues;
+using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Records.Filters;
 using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Records.Views;

@@ -1,5 +1,6 @@
 using Platform.Api.Queues;
 using Platform.Dashboard.Auditing;
+using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
 
 namespace Platform.Dashboard.Features.Queues;

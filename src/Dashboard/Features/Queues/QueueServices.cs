@@ -1,4 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
+using Platform.Api.Queues;
+using Platform.Dashboard.Actions;
+using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Features.Queues;
 
@@ -8,4 +11,8 @@ internal static class QueueServices
     public static IServiceCollection AddQueues(this IServiceCollection services) => services
         .AddSingleton<QueueConnection>().AddSingleton<QueueWatch>()
         .AddScoped<QueueAccess>().AddScoped<QueueCommands>().AddScoped<DeadLetterReader>();
+
+    /// <summary>Runs requests with a timeout, and returns their failures as messages.</summary>
+    public static Attempts<QueueRequestException> Within(this QueueConnection connection, TimeSpan timeout) =>
+        new(QueueConnection.Server, timeout, connection.Time);
 }

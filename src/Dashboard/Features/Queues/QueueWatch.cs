@@ -1,5 +1,6 @@
 using Platform.Api.Queues;
 using Platform.Dashboard.Actions;
+using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Features.Queues;
 

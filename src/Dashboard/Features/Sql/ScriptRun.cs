@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Platform.Dashboard.Actions;
+using Platform.Dashboard.Monitoring;
 using Platform.Sql.Remote;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;

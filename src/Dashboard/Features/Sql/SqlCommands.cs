@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Platform.Dashboard.Actions;
 using Platform.Dashboard.Auditing;
+using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
 using Platform.Sql.Parsing;
 using Platform.Sql.Remote;

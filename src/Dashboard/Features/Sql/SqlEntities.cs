@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Platform.Dashboard.Monitoring;
 using Platform.Sql.Remote;
 
 namespace Platform.Dashboard.Features.Sql;

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.Extensions.DependencyInjection;
+using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Features.Sql;
 

@@ -1,4 +1,5 @@
 using Platform.Dashboard.Actions;
+using Platform.Dashboard.Monitoring;
 using Platform.Sql.Remote;
 
 namespace Platform.Dashboard.Features.Sql;

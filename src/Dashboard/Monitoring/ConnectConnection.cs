@@ -1,6 +1,6 @@
 using Platform.Connect.Rest;
 
-namespace Platform.Dashboard.Features.Connectors;
+namespace Platform.Dashboard.Monitoring;
 
 /// <summary>The REST client that all users share. It is created on first use, because the worker of `platform dev` starts with the dashboard.</summary>
 internal sealed class ConnectConnection(DashboardOptions options) : IDisposable

@@ -1,7 +1,7 @@
 using Platform.Connect.Rest;
 using Platform.Sql.Remote;
 
-namespace Platform.Dashboard.Features.Sql;
+namespace Platform.Dashboard.Monitoring;
 
 /// <summary>The HTTP client that all users share. It is created on first use, because the server of `platform dev` starts with the dashboard.</summary>
 internal sealed class SqlConnection(DashboardOptions options) : IDisposable

@@ -1,13 +1,12 @@
 using Platform.Api.Queues;
 using Platform.Connect.Rest;
-using Platform.Dashboard.Actions;
 
-namespace Platform.Dashboard.Features.Queues;
+namespace Platform.Dashboard.Monitoring;
 
 /// <summary>The connection to the REST proxy that all users share.</summary>
 internal sealed class QueueConnection(DashboardOptions options) : IDisposable
 {
-    private const string Server = "the REST proxy";
+    public const string Server = "the REST proxy";
 
     private readonly Lock _lock = new();
     private ServiceConnection? _proxy;
@@ -24,8 +23,7 @@ internal sealed class QueueConnection(DashboardOptions options) : IDisposable
         }
     }
 
-    /// <summary>Runs requests with a timeout, and returns their failures as messages.</summary>
-    public Attempts<QueueRequestException> Within(TimeSpan timeout) => new(Server, timeout, options.TimeProvider);
+    public TimeProvider Time => options.TimeProvider;
 
     public void Dispose() => _proxy?.Dispose();
 

@@ -1,0 +1,229 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Platform.Api.Queues;
+using Platform.Dashboard.Diagnosis;
+
+namespace Platform.Dashboard.Tests.Diagnosis;
+
+/// <summary>The verdict on connectors, queries, queues and backups, and on what cannot be checked.</summary>
+public sealed class ServiceRulesTests : IDisposable
+{
+    private const long HourMs = 3_600_000;
+
+    private static readonly ConnectorFacts FailedSink =
+        new("archive", "FAILED") { Group = "connect-archive", FailedTasks = [0] };
+
+    private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1).WithTopic("orders");
+    private readonly FakeClock _clock = new();
+    private readonly LagThresholds _thresholds = new();
+    private readonly ClusterMonitor _monitor;
+
+    public ServiceRulesTests() => _monitor = new(_cluster, new DashboardOptions { TimeProvider = _clock },
+        NullLogger<ClusterMonitor>.Instance, thresholds: _thresholds);
+
+    private Verdict Verdict => _monitor.Current.Verdict;
+
+    private IEnumerable<string> Keys => _monitor.Current.Findings.Select(active => active.Finding.Key);
+
+    public void Dispose() => _monitor.Dispose();
+
+    [Theory]
+    [InlineData("FAILED", false, "Connector import has failed.")]
+    [InlineData("RUNNING", true, "Connector import is retrying after an error.")]
+    [InlineData("UNASSIGNED", false, "Connector import or one of its tasks is not assigned to a worker.")]
+    public async Task A_connector_that_does_not_run_is_named_and_linked(string state, bool isRetrying, string sentence)
+    {
+        await SampleAsync(With(new ConnectorFacts("import", state) { IsRetrying = isRetrying }));
+
+        Assert.Equal((HealthLevel.Degraded, sentence), (Verdict.Level, Verdict.Sentence));
+        Assert.Equal("connectors/import", Verdict.Path);
+    }
+
+    [Theory]
+    [InlineData("RUNNING")]
+    [InlineData("PAUSED")]
+    [InlineData("STOPPED")]
+    public async Task A_connector_in_the_state_that_its_user_chose_is_healthy(string state)
+    {
+        await SampleAsync(With(new ConnectorFacts("import", state)));
+
+        Assert.Empty(Keys);
+    }
+
+    [Fact]
+    public async Task The_lag_of_a_failed_sink_is_explained_by_the_connector()
+    {
+        await LoseConsumersAsync("connect-archive", With(FailedSink));
+
+        Assert.Equal("Task 0 of connector archive has failed.", Verdict.Sentence);
+        Assert.Equal(["connector-failed/archive", "group-lag/connect-archive"], Keys);
+        Assert.All(_monitor.Current.Findings, active => Assert.Equal(Verdict.NextStep, active.Finding.NextStep));
+        Assert.Single(_monitor.Current.FoldedFindings);
+    }
+
+    [Fact]
+    public async Task The_lag_of_a_failed_query_is_explained_by_the_query()
+    {
+        await LoseConsumersAsync("its-group", new() { Queries = new([new("CTAS_1", "ERROR", "its-group")]) });
+
+        Assert.Equal("SQL query CTAS_1 has failed.", Verdict.Sentence);
+        Assert.All(_monitor.Current.Findings, active => Assert.Equal("sql/query?id=CTAS_1", active.Finding.Path));
+    }
+
+    [Fact]
+    public async Task The_group_of_a_stopped_sink_gets_the_advice_to_resume_it()
+    {
+        await LoseConsumersAsync("connect-archive", With(FailedSink with { State = "STOPPED" }));
+
+        Assert.Equal("Resume the connector.", Verdict.NextStep);
+    }
+
+    [Fact]
+    public async Task Without_a_Connect_URL_the_group_of_a_sink_is_recognized_by_its_name()
+    {
+        await LoseConsumersAsync("connect-archive", ServiceFacts.None);
+
+        Assert.Contains("sink connector archive", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task A_slot_is_reported_from_one_GiB_and_stays_reported_when_its_connector_stops()
+    {
+        var capture = new ConnectorFacts("shop", "PAUSED") { Slot = "shop", RetainedWalBytes = 768 << 20 };
+        await SampleAsync(With(capture));
+        Assert.Empty(Keys);
+
+        await SampleAsync(With(capture with { RetainedWalBytes = 1 << 30 }));
+        Assert.Contains("retains at least 1.00 GiB of WAL", Verdict.Sentence);
+
+        await SampleAsync(With(capture with { State = "STOPPED", RetainedWalBytes = 0 }));
+        Assert.Equal(["slot-retains-wal/shop", "unchecked/slots"], Keys);
+    }
+
+    [Theory]
+    [InlineData(WebhookStates.Active, 9L, null)]
+    [InlineData(WebhookStates.Paused, 0L, "webhook-failing/mail")]
+    [InlineData(WebhookStates.Disabled, 0L, "webhook-failing/mail")]
+    [InlineData(null, 10L, "dead-letters/mail")]
+    [InlineData(null, null, "unchecked/queues")]
+    public async Task A_queue_is_judged_by_its_webhook_and_its_new_dead_letters(string? state, long? count, string? key)
+    {
+        await SampleAsync(new() { Queues = new([new("mail", state, count)]) });
+
+        Assert.Equal(key, Keys.SingleOrDefault());
+    }
+
+    [Fact]
+    public async Task A_backup_is_overdue_after_26_hours()
+    {
+        _cluster.LastBackupMs = _clock.NowMs - 25 * HourMs;
+        await SampleAsync();
+        Assert.Empty(Keys);
+
+        _clock.Advance(2 * HourMs);
+        await SampleAsync();
+
+        Assert.Equal("The last complete backup is 27 h old.", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task A_service_that_cannot_be_checked_makes_the_health_unknown()
+    {
+        await SampleAsync(new() { Queries = new(Error: "access is denied") });
+
+        Assert.Equal(HealthLevel.Unknown, Verdict.Level);
+        Assert.Equal("The queries cannot be checked: access is denied.", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task Denied_requests_to_the_brokers_make_the_health_unknown()
+    {
+        _cluster.WithGroup("billing", "Stable", 1, "orders", 0).Denied.Add("billing");
+        _cluster.DescribesLogDirs = false;
+        _cluster.ControllerId = null;
+        _cluster.LastBackupMs = null;
+
+        await SampleAsync();
+
+        Assert.Equal(HealthLevel.Unknown, Verdict.Level);
+        Assert.Equal(["unchecked/quorum", "unchecked/log-dirs", "unchecked/groups", "unchecked/backup"], Keys);
+    }
+
+    [Fact]
+    public async Task One_failed_request_does_not_make_the_health_unknown_but_two_do()
+    {
+        await SampleAsync();
+        _cluster.DescribesLogDirs = false;
+
+        await SampleAsync();
+        Assert.Equal(HealthLevel.Healthy, Verdict.Level);
+
+        await SampleAsync();
+        Assert.Equal(HealthLevel.Unknown, Verdict.Level);
+    }
+
+    [Fact]
+    public async Task A_problem_lasts_while_its_subject_is_unknown_and_ends_when_a_check_shows_that()
+    {
+        _cluster.Disk = new DiskRoom(100, 10);
+        await SampleAsync(With(FailedSink));
+
+        _cluster.DescribesLogDirs = false;
+        await SampleAsync(new() { Connectors = new(Error: "connection refused") });
+        Assert.Equal(["connector-failed/archive", "full-disk/"],
+            _monitor.Current.Findings.Where(active => active.IsUnconfirmed).Select(one => one.Finding.Key).Order());
+
+        _cluster.DescribesLogDirs = true;
+        _cluster.Disk = new DiskRoom(100, 90);
+        await SampleAsync(With(FailedSink with { State = "RUNNING" }));
+        Assert.Empty(Keys);
+    }
+
+    [Fact]
+    public async Task A_restored_lag_alert_lasts_until_the_group_is_read_and_has_no_lag()
+    {
+        var lag = new Finding("group-lag", HealthLevel.Degraded, "It lags.", "", "") { Subject = "billing" };
+        _monitor.Alerted = [new ActiveFinding(lag, _clock.NowMs - HourMs)];
+        _cluster.At("orders", 0, 0, 100).WithGroup("billing", "Stable", 1, "orders", 10).Unanswered.Add("billing");
+        await SampleAsync();
+        Assert.Contains(lag.Key, Keys);
+
+        // The consumer hangs, but this process has not watched it for long enough to know.
+        _cluster.Unanswered.Clear();
+        await SampleAsync();
+        Assert.Equal([lag.Key], Keys);
+        Assert.Equal(FakeClock.StartMs - HourMs, Verdict.SinceMs);
+
+        _cluster.WithGroup("billing", "Stable", 1, "orders", 100);
+        await SampleAsync();
+        Assert.Empty(Keys);
+    }
+
+    [Fact]
+    public async Task The_rules_get_the_lag_threshold_of_each_group()
+    {
+        _thresholds.Set("nightly", seconds: 86_400);
+
+        await SampleAsync();
+
+        var limits = _monitor.Current.Snapshot!.Limits;
+        Assert.Equal((TimeSpan.FromDays(1), limits.Lag), (limits.LagOf("nightly"), limits.LagOf("billing")));
+    }
+
+    private static ServiceFacts With(ConnectorFacts connector) => new() { Connectors = new([connector]) };
+
+    private async Task LoseConsumersAsync(string group, ServiceFacts services)
+    {
+        _cluster.At("orders", 0, 0, 100).WithGroup(group, "Stable", 1, "orders", 10);
+        for (var second = 0; second < 90; second++)
+            await SampleAsync();
+        _cluster.WithGroup(group, "Empty", 0, "orders", 10);
+        await SampleAsync(services);
+    }
+
+    private Task SampleAsync(ServiceFacts? services = null)
+    {
+        _clock.Advance(1_000);
+        _monitor.Services = services ?? ServiceFacts.None;
+        return _monitor.SampleAsync(CancellationToken.None);
+    }
+}

@@ -1,0 +1,97 @@
+using Platform.Dashboard.Diagnosis;
+using Platform.Dashboard.Hosting;
+using Platform.Dashboard.Tests.Features.Connectors;
+using Platform.Dashboard.Tests.Features.Queues;
+using Platform.Dashboard.Tests.Features.Sql;
+
+namespace Platform.Dashboard.Tests.Live;
+
+/// <summary>The checks of the services next to a real broker.</summary>
+public sealed class ServiceHealthTests : KeepingConsoles
+{
+    private DashboardOptions Plain => Options with { ConsoleTopic = null, DashboardPort = 0, ClusterName = "services" };
+
+    [Fact]
+    public async Task The_overview_the_webhook_and_the_doctor_agree_on_a_failed_connector()
+    {
+        await using var worker = await JavaWorkerStub.StartAsync();
+        await using var webhook = await AlertReceiver.StartAsync();
+        var properties = worker.ClientProperties;
+        var options = Plain with
+        {
+            Connect = () => properties,
+            AlertWebhook = webhook.Url,
+            Alerts = new AlertLimits { Hold = TimeSpan.Zero },
+        };
+        await using var dashboard = DashboardHost.Build(options);
+        await dashboard.StartAsync();
+        using var http = new HttpClient { BaseAddress = DashboardHost.AddressOf(dashboard) };
+
+        await Eventually.TrueAsync(() => webhook.Received.Contains("firing services/connector-failed/archive"));
+
+        var examination = await ExamineAsync(options);
+        var overview = await http.GetStringAsync("/c/services");
+        Assert.Equal(HealthLevel.Degraded, examination.Status);
+        Assert.Contains(examination.Summary, overview);
+        Assert.Contains("Task 0 of connector archive has failed.", overview);
+        Assert.DoesNotContain(JavaWorkerStub.Secret, overview);
+        await dashboard.StopAsync();
+    }
+
+    [Fact]
+    public async Task The_check_leaves_an_unused_SQL_engine_idle_and_finds_the_group_of_a_paused_query()
+    {
+        await using var sql = await LocalSqlServer.StartAsync(Options.BootstrapServers);
+        using var checks = new ServiceChecks(Plain with { Sql = () => sql.ClientProperties }, Admin);
+
+        await Eventually.AssertAsync(async () => Assert.Equal([], (await checks.CheckAsync(default)).Queries!.Items));
+        Assert.False(sql.HasStartedEngine);
+
+        await sql.RunAsync("""
+            CREATE STREAM clicks (page STRING) WITH (KAFKA_TOPIC='clicks', PARTITIONS=1, VALUE_FORMAT='JSON');
+            CREATE STREAM copies AS SELECT * FROM clicks;
+            PAUSE ALL;
+            """);
+
+        await Eventually.AssertAsync(async () =>
+        {
+            var query = Assert.Single((await checks.CheckAsync(default)).Queries!.Items ?? []);
+            Assert.Equal("PAUSED", query.State);
+            Assert.EndsWith(query.Id, query.ConsumerGroupId);
+        });
+    }
+
+    [Fact]
+    public async Task The_doctor_finds_new_dead_letters_without_watching_them_grow()
+    {
+        await using var proxy = await LocalRestProxy.StartAsync(Options.BootstrapServers);
+        await proxy.CreateQueueAsync("invoices", "orders", deadLetters: 12);
+        var options = Plain with { RestProxy = () => proxy.ClientProperties };
+
+        await Eventually.AssertAsync(async () => Assert.Equal(
+            "Queue invoices has 12 new dead letters from the last 5 min.", (await ExamineAsync(options)).Summary));
+
+        var later = new FakeClock(DateTimeOffset.UtcNow.AddMinutes(6).ToUnixTimeMilliseconds());
+        using var checks = new ServiceChecks(options with { TimeProvider = later }, Admin);
+        Assert.Equal(0, Assert.Single((await checks.CheckAsync(default)).Queues!.Items!).NewDeadLetters);
+    }
+
+    [Fact]
+    public async Task The_doctor_reads_the_time_of_the_last_backup_from_the_cluster()
+    {
+        var atMs = DateTimeOffset.UtcNow.AddDays(-3).ToUnixTimeMilliseconds();
+        await Admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+        {
+            [ConfigResource.BrokerDefaults] = [AlterConfig.Set("platform.backup.last.complete.ms", $"{atMs}")],
+        }).ThrowIfAnyFailed();
+
+        await Eventually.AssertAsync(async () =>
+            Assert.Equal("The last complete backup is 3 days old.", (await ExamineAsync(Plain)).Summary));
+    }
+
+    private static async Task<Examination> ExamineAsync(DashboardOptions options)
+    {
+        await using var doctor = new ClusterDoctor(options);
+        return await doctor.ExamineAsync(TimeSpan.Zero, group: null, default);
+    }
+}
