@@ -38,7 +38,8 @@ public sealed record AlertLimits
     public int NewDeadLetters { get; init; } = 10;
 
     /// <summary>The groups that have their own value instead of <see cref="Lag"/>.</summary>
-    internal ImmutableDictionary<string, TimeSpan> LagByGroup { get; init; } = ImmutableDictionary<string, TimeSpan>.Empty;
+    internal ImmutableDictionary<string, TimeSpan> LagByGroup { get; init; } =
+        ImmutableDictionary<string, TimeSpan>.Empty;
 
     /// <summary>The time lag above which a group raises an alert.</summary>
     public TimeSpan LagOf(string groupId) => LagByGroup.GetValueOrDefault(groupId, Lag);

@@ -76,7 +76,7 @@ public sealed record DashboardOptions
     /// <summary>Fields of messages that nobody sees, such as <c>orders-* value.card.number last 4</c>.</summary>
     public IReadOnlyList<string> Masking { get; init; } = [];
 
-    /// <summary>Compacted topic of the cluster that stores the dashboard's state; null to keep that in memory.</summary>
+    /// <summary>Compacted topic that stores the dashboard's state; null to keep that in memory.</summary>
     public string? ConsoleTopic { get; init; }
 
     /// <summary>Where alerts are sent to, as Alertmanager sends them; null to only show them.</summary>

@@ -113,7 +113,8 @@ internal sealed class FakeCluster : IClusterSource
         EndOffsets = new Dictionary<TopicPartition, long>(_ends),
         Backup = new BackupFacts(LastBackupMs),
         Logs = _brokers.Where(_ => DescribesLogDirs)
-            .ToDictionary(broker => broker.Id, _ => new BrokerLogs(_ends.ToDictionary(end => end.Key, end => end.Value * 100), Disk)),
+            .ToDictionary(broker => broker.Id,
+                _ => new BrokerLogs(_ends.ToDictionary(end => end.Key, end => end.Value * 100), Disk)),
         GroupList = [.. _groupList],
         Groups = [.. _groups.Values.Where(group => !Unanswered.Contains(group.GroupId))
             .Select(group => Denied.Contains(group.GroupId) ? new GroupFacts(group.GroupId, null, null) : group)],

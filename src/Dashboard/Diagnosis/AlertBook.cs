@@ -83,7 +83,8 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
         var ended = stored.Where(static alert => alert.EndedMs is not null);
         return this with
         {
-            Open = open.DistinctBy(static alert => alert.Finding.Key).ToImmutableDictionary(static one => one.Finding.Key),
+            Open = open.DistinctBy(static alert => alert.Finding.Key)
+                .ToImmutableDictionary(static alert => alert.Finding.Key),
             Ended = Bounded(ended.OrderByDescending(static alert => alert.EndedMs)),
         };
     }
@@ -92,7 +93,8 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
         alert.IsTold && !(alert.EndedMs is null ? alert.IsStartDelivered : alert.IsEndDelivered);
 
     private static ImmutableList<Alert> Bounded(IEnumerable<Alert> newestFirst) =>
-        [.. newestFirst.Where(static (alert, index) => index < MaxEnded || IsUndelivered(alert)).Take(MaxEndedUndelivered)];
+        [.. newestFirst.Where(static (alert, index) => index < MaxEnded || IsUndelivered(alert))
+            .Take(MaxEndedUndelivered)];
 
     private Alert Found(ActiveFinding active, long nowMs)
     {

@@ -25,9 +25,10 @@ internal static class GroupOwners
         if (snapshot.Group(lag.Subject) is not { } group || OwnerOf(snapshot, group) is not { } owner)
             return lag;
         var expiry = lag.Level == HealthLevel.AtRisk ? " Retention will soon delete unconsumed records." : "";
+        var records = Words.Count(group.TotalLag, "record");
         return lag with
         {
-            Summary = $"Group {group.GroupId} has a lag of {Words.Count(group.TotalLag, "record")}. {owner.Cause}{expiry}",
+            Summary = $"Group {group.GroupId} has a lag of {records}. {owner.Cause}{expiry}",
             NextStep = owner.NextStep,
             Path = owner.Path,
             Question = null,
@@ -68,7 +69,8 @@ internal static class GroupOwners
         if (sink.State is not (ConnectorFacts.Paused or ConnectorFacts.Stopped))
             return Of(ConnectorRule.ProblemOf(sink));
         var state = sink.State == ConnectorFacts.Paused ? "paused" : "stopped";
-        return new Owner($"Connector {sink.Name} is {state}.", "Resume the connector.", ClusterPath.Connector(sink.Name));
+        return new Owner($"Connector {sink.Name} is {state}.", "Resume the connector.",
+            ClusterPath.Connector(sink.Name));
     }
 
     private static Owner? Of(QueryFacts query) => query.State switch

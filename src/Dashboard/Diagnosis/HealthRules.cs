@@ -30,7 +30,8 @@ internal static class HealthRules
     {
         var earlier = before.DistinctBy(static active => active.Finding.Key)
             .ToDictionary(static active => active.Finding.Key, StringComparer.Ordinal);
-        var lagging = LaggingGroupsRule.Evaluate(snapshot, lag ?? ImmutableDictionary<string, LagDetails>.Empty, before);
+        lag ??= ImmutableDictionary<string, LagDetails>.Empty;
+        var lagging = LaggingGroupsRule.Evaluate(snapshot, lag, before);
         // Within a level this order holds, so a failed connector precedes the lag that it causes.
         var found = All.Select(rule => rule(snapshot)).OfType<Finding>()
             .Concat(OfflineLogDirRule.Evaluate(snapshot))

@@ -5,7 +5,7 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>Decides whether an earlier problem still counts, because its subject cannot be checked now. Pure.</summary>
 internal static class LastingFindings
 {
-    /// <summary>The time that the lag rules need to see a trend, in addition to the limit for a stalled group.</summary>
+    /// <summary>The time that the lag rules need to see a trend, besides the limit for a stalled group.</summary>
     private static readonly TimeSpan TrendTime = TimeSpan.FromMinutes(1);
 
     public static bool Lasts(ClusterSnapshot snapshot, ActiveFinding earlier)

@@ -24,7 +24,7 @@ internal sealed record NotifierLease(string Self, bool HasWebhook)
     /// <summary>A new holder waits this long before it notifies, because another claim may be in flight.</summary>
     public const long SettleMs = 3_000;
 
-    /// <summary>Without a usable topic, a standby notifies after this long: a duplicate is better than silence.</summary>
+    /// <summary>Without a usable topic, a standby notifies after this long, at the risk of duplicates.</summary>
     public const long LastResortMs = 120_000;
 
     /// <summary>The last lease record in the topic; null if none was read.</summary>

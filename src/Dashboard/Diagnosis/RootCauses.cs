@@ -33,7 +33,8 @@ internal static class RootCauses
             Summary = $"{Words.Sentence(Words.Brokers(down))} {(down.Count == 1 ? "is" : "are")} down. {Effects(snapshot.Totals)}",
         };
         return [.. findings.Except(effects).Select(active => active == root ? root with { Finding = merged } : active)
-            .OrderBy(static active => active.Mute is not null).ThenByDescending(static active => active.Finding.Urgency)];
+            .OrderBy(static active => active.Mute is not null)
+            .ThenByDescending(static active => active.Finding.Urgency)];
     }
 
     private static bool AreOnlyDownBrokersOutOfSync(ClusterSnapshot snapshot) =>

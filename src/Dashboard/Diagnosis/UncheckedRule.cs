@@ -36,12 +36,13 @@ internal static class UncheckedRule
         snapshot.Brokers.Any(static broker => broker is { IsAlive: true, IsSilent: true })
         || snapshot.Topic(OffsetsTopic)?.Offline > 0;
 
-    private static Finding? Service<T>(ServiceCheck<T>? check, string subject, string server, string prefix, string path)
+    private static Finding? Service<T>(
+        ServiceCheck<T>? check, string subject, string server, string prefix, string path)
     {
         if (check is not { Items: null })
             return null;
         if (check.Error is null)
-            return Unknown(subject, $"The {subject} have not been checked yet.", $"Wait for {server} to respond.", path);
+            return Unknown(subject, $"The {subject} have not been checked yet.", $"Wait for {server}.", path);
         var summary = $"The {subject} cannot be checked: {check.Error}.";
         var nextStep = $"Check that {server} is running, and check {prefix}.url and its credentials.";
         return Unknown(subject, summary, nextStep, path) with { RuleId = ServiceId };

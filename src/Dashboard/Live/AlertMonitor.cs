@@ -21,7 +21,7 @@ internal sealed class AlertMonitor : BackgroundService
     /// <summary>The notification in flight, with its backoff; null if there is none.</summary>
     private Task<IReadOnlyList<Alert>>? _sending;
 
-    /// <summary>When stored alerts were last restored. Only a later snapshot has had them as earlier findings.</summary>
+    /// <summary>When stored alerts were last restored. Only later snapshots take them into account.</summary>
     private long _restoredAtMs;
 
     public AlertMonitor(ClusterMonitor monitor, AlertWebhook webhook, AlertStore store, DashboardOptions options)

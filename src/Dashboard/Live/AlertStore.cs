@@ -89,7 +89,8 @@ internal sealed class AlertStore
         finding is { RuleId: not null, Subject: not null, Summary: not null, NextStep: not null, Path: not null }
             and { Question: null or { Kind: not null, Subject: not null } };
 
-    private static bool IsTime(long ms) => ms >= 0 && ms < DateTimeOffset.MaxValue.AddYears(-1).ToUnixTimeMilliseconds();
+    private static bool IsTime(long ms) =>
+        ms >= 0 && ms < DateTimeOffset.MaxValue.AddYears(-1).ToUnixTimeMilliseconds();
 
     private void WriteChanges(AlertBook book)
     {

@@ -227,7 +227,8 @@ public sealed class ClusterDoctor : IAsyncDisposable
         var others = snapshot.Groups.Where(group => !explained.Contains(group.GroupId));
         var unstable = await new UnstableGroups(_admin).FindAsync(snapshot, others, cancellation);
         // The dashboard does not read the rebalance history of every group, so these are notices and change no verdict.
-        var notices = unstable.Select(static one => one with { Finding = one.Finding with { Level = HealthLevel.Healthy } });
+        var notices = unstable.Select(static complaint =>
+            complaint with { Finding = complaint.Finding with { Level = HealthLevel.Healthy } });
         var verdict = _monitor.Current.Verdict;
         return new Examination(verdict.Sentence, [.. complaints, .. notices]) { Status = verdict.Level };
     }
@@ -236,11 +237,13 @@ public sealed class ClusterDoctor : IAsyncDisposable
         group is not null && _monitor.Current.Snapshot is { } snapshot
         && await LagFactsAsync(snapshot, group, cancellation) is { } facts && LagExplanation.NeedsLongerLook(facts);
 
-    private async Task<Explanation> ExplainLagAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)
+    private async Task<Explanation> ExplainLagAsync(
+        ClusterSnapshot snapshot, string group, CancellationToken cancellation)
     {
         if (snapshot.Group(group) is { } state && GroupOwners.Explain(snapshot, state) is { } byOwner)
             return byOwner;
-        return await LagFactsAsync(snapshot, group, cancellation) is { } facts ? LagExplanation.Of(facts) : Explanation.None;
+        var facts = await LagFactsAsync(snapshot, group, cancellation);
+        return facts is null ? Explanation.None : LagExplanation.Of(facts);
     }
 
     private async Task<LagFacts?> LagFactsAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)

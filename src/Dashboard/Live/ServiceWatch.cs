@@ -3,7 +3,7 @@ using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Live;
 
-/// <summary>Checks Connect, SQL and the REST proxy apart from the sampler, which a slow service must not delay.</summary>
+/// <summary>Checks Connect, SQL and the REST proxy in its own loop, so that they cannot delay the sampler.</summary>
 internal sealed class ServiceWatch(ClusterMonitor monitor, ServiceChecks checks, DashboardOptions options)
     : BackgroundService
 {

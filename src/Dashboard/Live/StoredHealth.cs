@@ -9,7 +9,7 @@ internal sealed class StoredHealth : IDisposable
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>A dashboard renews its lease while it has alerts. Those of a stopped dashboard say nothing of now.</summary>
+    /// <summary>A dashboard renews its lease while it has alerts. Those of a stopped dashboard are stale.</summary>
     private static readonly TimeSpan MaxLeaseAge = TimeSpan.FromMinutes(5);
 
     private readonly DashboardOptions _options;

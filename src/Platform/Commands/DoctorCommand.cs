@@ -26,8 +26,8 @@ internal static class DoctorCommand
 
     /// <summary>The verb.</summary>
     public static Command Create() =>
-        ClientCommand.For("doctor", "Diagnose problems in the cluster, and show their causes and remedies.", RunAsync, Group, Seconds,
-            Connection.ConnectUrl, Connection.SqlUrl, Connection.RestProxy, ConsoleTopic);
+        ClientCommand.For("doctor", "Diagnose problems in the cluster, and show their causes and remedies.", RunAsync,
+            Group, Seconds, Connection.ConnectUrl, Connection.SqlUrl, Connection.RestProxy, ConsoleTopic);
 
     private static async Task RunAsync(ClientOptions client, ParseResult parsed, Output output, CancellationToken cancellation)
     {
@@ -59,8 +59,12 @@ internal static class DoctorCommand
         ClientOptions client, ParseResult parsed, CancellationToken cancellation)
     {
         var connection = new Connection(parsed);
-        async Task<Func<IReadOnlyDictionary<string, string>?>?> FindAsync(Option<string?> option, string prefix, string url) =>
-            await connection.FindServiceAsync(option, prefix + "url", url, cancellation) is { } found ? () => found : null;
+        async Task<Func<IReadOnlyDictionary<string, string>?>?> FindAsync(
+            Option<string?> option, string prefix, string defaultUrl)
+        {
+            var properties = await connection.FindServiceAsync(option, prefix + "url", defaultUrl, cancellation);
+            return properties is null ? null : () => properties;
+        }
 
         return new DashboardOptions
         {

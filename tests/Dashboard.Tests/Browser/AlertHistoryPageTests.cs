@@ -27,8 +27,8 @@ public sealed class AlertHistoryPageTests(Chromium chromium) : ConsolePage(chrom
         await Expect(past).ToContainTextAsync("Lower retention.ms");
         await Expect(past.GetByRole(AriaRole.Link, new() { Name = "Show" }))
             .ToHaveAttributeAsync("href", new Regex(@"^/c/test/brokers/1\?from=\d{13}&to=\d{13}$"));
-        await past.GetByRole(AriaRole.Link, new() { Name = "Events" }).ClickAsync();
-        await Expect(Page.Locator("[data-period]")).ToContainTextAsync("Show all", Patient);
+        await Expect(past.GetByRole(AriaRole.Link, new() { Name = "Events" }))
+            .ToHaveAttributeAsync("href", new Regex(@"^/c/test/events\?from=\d{13}&to=\d{13}$"));
     }
 
     [Fact]

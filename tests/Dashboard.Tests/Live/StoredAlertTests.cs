@@ -7,7 +7,7 @@ using Platform.Dashboard.Hosting;
 
 namespace Platform.Dashboard.Tests.Live;
 
-/// <summary>Dashboards that store their alerts on a real broker, and sample a cluster that the test describes.</summary>
+/// <summary>Dashboards that store their alerts on a real broker, and sample a fake cluster.</summary>
 public sealed class StoredAlertTests : KeepingConsoles, IAsyncLifetime
 {
     private const string DiskFires = "firing shop/full-disk/";
@@ -130,7 +130,8 @@ public sealed class StoredAlertTests : KeepingConsoles, IAsyncLifetime
     private Task UntilStoredAsync(Func<Alert, bool> condition) =>
         Eventually.TrueAsync(() => _stored.Values.OfType<Alert>().Any(condition));
 
-    private async Task<WebApplication> StartAsync(FakeCluster source, Func<DashboardOptions, DashboardOptions>? change = null)
+    private async Task<WebApplication> StartAsync(
+        FakeCluster source, Func<DashboardOptions, DashboardOptions>? change = null)
     {
         var second = TimeSpan.FromSeconds(1);
         var options = Options with

@@ -22,6 +22,7 @@ public sealed class ConnectorTests(CliCluster cluster)
         Assert.Contains("platform consume broken-lines -p 0 -o 1 -n 1", report);
         Assert.Matches(@"broken-lines +0 +2\s", report);
         Assert.Contains("db.password=[hidden]", report);
+        Assert.Contains("Task 0 of connector broken has failed.", await SucceedAsync("doctor --seconds 0"));
         await SucceedAsync("connectors alter broken -s value.converter=StringConverter -s db.password=[hidden]");
         await UntilAsync("connectors offsets broken", "{\"kafka_offset\":3}");
         using var http = new HttpClient();
