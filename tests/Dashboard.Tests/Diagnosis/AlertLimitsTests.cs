@@ -40,9 +40,11 @@ public sealed class AlertLimitsTests
         var wrong = new ActiveFinding(new Finding("full-disk", HealthLevel.Degraded, "", "", ""), 0);
         var book = AlertBook.Empty with { Limits = new AlertLimits { Hold = TimeSpan.Zero, Calm = TimeSpan.FromSeconds(5) } };
 
-        (book, var begun) = book.Next([wrong], 0);
-        (book, var nothing) = book.Next([], 4_000);
-        (_, var over) = book.Next([], 5_000);
+        book = book.Next([wrong], 0);
+        var begun = book.Undelivered();
+        book = book.Delivered(begun).Next([], 4_000);
+        var nothing = book.Undelivered();
+        var over = book.Next([], 5_000).Undelivered();
 
         Assert.Equal((1, 0, 1), (begun.Count, nothing.Count, over.Count));
     }
