@@ -19,6 +19,7 @@ internal static class HealthRules
         FullDiskRule.Evaluate,
         RefusedWritesRule.Evaluate,
         UnevenLeadersRule.Evaluate,
+        BackupOverdueRule.Evaluate,
     ];
 
     /// <summary>What is wrong, the worst first; rules that fired before keep their time.</summary>
@@ -32,7 +33,6 @@ internal static class HealthRules
             .ToDictionary(static active => active.Finding.Key, StringComparer.Ordinal);
         lag ??= ImmutableDictionary<string, LagDetails>.Empty;
         var lagging = LaggingGroupsRule.Evaluate(snapshot, lag, before);
-        // Within a level this order holds, so a failed connector precedes the lag that it causes.
         var found = All.Select(rule => rule(snapshot)).OfType<Finding>()
             .Concat(OfflineLogDirRule.Evaluate(snapshot))
             .Concat(WaitingBrokerRule.Evaluate(snapshot))
@@ -41,13 +41,21 @@ internal static class HealthRules
             .Concat(QueueRule.Evaluate(snapshot))
             .Concat(lagging.Select(finding => GroupOwners.Attribute(snapshot, finding)))
             .Concat(OffsetOutOfRangeRule.Evaluate(snapshot))
-            .Append(BackupOverdueRule.Evaluate(snapshot)).OfType<Finding>()
             .Concat(UncheckedRule.Evaluate(snapshot))
             .Select(finding =>
                 new ActiveFinding(finding, earlier.GetValueOrDefault(finding.Key)?.SinceMs ?? snapshot.TakenAtMs));
         var lasting = earlier.Values.Where(active => LastingFindings.Lasts(snapshot, active))
             .Select(static active => active with { IsUnconfirmed = true });
         return [.. found.Concat(lasting).DistinctBy(static active => active.Finding.Key)
-            .OrderByDescending(static active => active.Finding.Urgency)];
+            .OrderByDescending(static active => active.Finding.Urgency).ThenBy(RankWithinLevel)];
     }
+
+    // Lag is often the effect of another problem, and an old backup stops nothing.
+    private static int RankWithinLevel(ActiveFinding active) => active.Finding.RuleId switch
+    {
+        LaggingGroupsRule.Id => 1,
+        OffsetOutOfRangeRule.Id => 2,
+        BackupOverdueRule.Id => 3,
+        _ => 0,
+    };
 }

@@ -21,9 +21,6 @@ internal sealed class AlertMonitor : BackgroundService
     /// <summary>The notification in flight, with its backoff; null if there is none.</summary>
     private Task<IReadOnlyList<Alert>>? _sending;
 
-    /// <summary>When stored alerts were last restored. Only later snapshots take them into account.</summary>
-    private long _restoredAtMs;
-
     public AlertMonitor(ClusterMonitor monitor, AlertWebhook webhook, AlertStore store, DashboardOptions options)
     {
         _monitor = monitor;
@@ -66,19 +63,20 @@ internal sealed class AlertMonitor : BackgroundService
 
     private async Task UpdateAsync(CancellationToken stopping)
     {
-        var view = _monitor.Current;
         var nowMs = _monitor.NowMs;
         var book = Book;
         if (_store.TakeForeignChanges() is { } stored)
         {
             book = book.Restore(stored, nowMs);
-            _restoredAtMs = nowMs;
+            _monitor.Alerted = book.FiringFindings;
+            _monitor.Reevaluate();
         }
         if (_sending is { IsCompleted: true })
         {
             book = book.Delivered(await _sending);
             _sending = null;
         }
+        var view = _monitor.Current;
         Book = book = book.Next(Findings(view, book), nowMs);
         _monitor.Alerted = book.FiringFindings;
         _store.Save(book, TopicAcceptsWrites(view));
@@ -92,7 +90,7 @@ internal sealed class AlertMonitor : BackgroundService
 
     private IEnumerable<ActiveFinding> Findings(ClusterView view, AlertBook book)
     {
-        if (view.IsLive && view.Snapshot!.TakenAtMs > _restoredAtMs)
+        if (view.IsLive)
             return view.Findings;
         // No alert resolves without a current sample.
         var findings = view.Findings.Concat(_monitor.Mutes.Mark(book.FiringFindings));

@@ -199,7 +199,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
         using var checks = new ServiceChecks(_options, _admin);
         _monitor.Services = await checks.CheckAsync(cancellation);
         await _stored.LoadIntoAsync(_monitor, cancellation);
-        _monitor.Evaluate();
+        _monitor.Reevaluate();
     }
 
     private async Task<Examination> ExamineAsync(ClusterSnapshot snapshot, string group, CancellationToken cancellation)

@@ -15,6 +15,7 @@ internal sealed class ClusterMonitor(
     IClusterSource source, DashboardOptions options, ILogger<ClusterMonitor> logger, MuteBook? mutes = null,
     LagThresholds? thresholds = null) : BackgroundService
 {
+    private readonly Lock _viewLock = new();
     private ImmutableList<Action> _listeners = [];
     private SampleState _state = SampleState.Empty;
     private long _second;
@@ -110,19 +111,14 @@ internal sealed class ClusterMonitor(
             listener();
     }
 
-    /// <summary>Applies the rules to the latest sample and the other inputs. It must not run during a sample.</summary>
-    public void Evaluate()
+    /// <summary>Applies the rules to the latest sample again, after one of their other inputs has changed.</summary>
+    public void Reevaluate()
     {
-        var limits = thresholds is null ? Limits : Limits with { LagByGroup = thresholds.ByGroup };
-        var snapshot = _state.Snapshot! with { Limits = limits, Services = Services };
-        // An alert knows since when its problem has lasted, and the previous sample has the latest text.
-        var alerted = Alerted.ToDictionary(static active => active.Finding.Key);
-        var earlier = Current.Findings.Select(active => alerted.TryGetValue(active.Finding.Key, out var alert)
-            ? new ActiveFinding(active.Finding.RaisesAlert ? active.Finding : alert.Finding, alert.SinceMs)
-            : active);
-        var findings = Mutes.Mark(HealthRules.Evaluate(snapshot, [.. earlier, .. alerted.Values], LagDetails));
-        var folded = RootCauses.Fold(snapshot, findings);
-        Current = new ClusterView(snapshot, Verdict.From(snapshot, folded), findings, null) { FoldedFindings = folded };
+        lock (_viewLock)
+        {
+            if (Current.IsLive)
+                Evaluate();
+        }
     }
 
     /// <inheritdoc/>
@@ -161,13 +157,30 @@ internal sealed class ClusterMonitor(
         var snapshot = _state.Snapshot!;
         if (History.Add(snapshot) is { } minute)
             MinuteEnded?.Invoke(minute);
-        Evaluate();
+        lock (_viewLock)
+            Evaluate();
+    }
+
+    private void Evaluate()
+    {
+        var limits = thresholds is null ? Limits : Limits with { LagByGroup = thresholds.ByGroup };
+        var snapshot = _state.Snapshot! with { Limits = limits, Services = Services };
+        // An alert knows since when its problem has lasted, and the previous sample has the latest text.
+        var alerted = Alerted.ToDictionary(static active => active.Finding.Key);
+        var earlier = Current.Findings.Select(active => alerted.TryGetValue(active.Finding.Key, out var alert)
+            ? new ActiveFinding(active.Finding.RaisesAlert ? active.Finding : alert.Finding, alert.SinceMs)
+            : active);
+        var findings = Mutes.Mark(HealthRules.Evaluate(snapshot, [.. earlier, .. alerted.Values], LagDetails));
+        var folded = RootCauses.Fold(snapshot, findings);
+        Current = new ClusterView(snapshot, Verdict.From(snapshot, folded), findings, null) { FoldedFindings = folded };
     }
 
     private void PublishTrouble(string trouble)
     {
         History.AddGap(NowMs);
-        Current = Current with { Trouble = trouble, Verdict = Verdict.Unreachable(trouble, options.BootstrapServers) };
+        var verdict = Verdict.Unreachable(trouble, options.BootstrapServers);
+        lock (_viewLock)
+            Current = Current with { Trouble = trouble, Verdict = verdict };
     }
 
     private sealed class Subscription(Action end) : IDisposable

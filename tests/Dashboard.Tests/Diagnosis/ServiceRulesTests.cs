@@ -58,6 +58,9 @@ public sealed class ServiceRulesTests : IDisposable
         Assert.Equal(["connector-failed/archive", "group-lag/connect-archive"], Keys);
         Assert.All(_monitor.Current.Findings, active => Assert.Equal(Verdict.NextStep, active.Finding.NextStep));
         Assert.Single(_monitor.Current.FoldedFindings);
+
+        await SampleAsync(new() { Connectors = new(Error: "connection refused") });
+        Assert.Equal("Task 0 of connector archive has failed.", Verdict.Sentence);
     }
 
     [Fact]

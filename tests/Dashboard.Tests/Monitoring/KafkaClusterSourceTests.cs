@@ -212,7 +212,7 @@ public sealed class KafkaClusterSourceTests : IAsyncLifetime
         {
             Topics = [new() { Partitions = [new() { LeaderId = 1 }] }],
         },
-        DescribeLogDirsRequest => new DescribeLogDirsResponse(),
+        DescribeLogDirsRequest => new DescribeLogDirsResponse { Results = [new() { LogDir = "/data" }] },
         ConsumerGroupDescribeRequest request => new ConsumerGroupDescribeResponse
         {
             Groups = [new() { GroupId = request.GroupIds[0], GroupState = "Stable" }],
