@@ -11,9 +11,11 @@ namespace Platform.Dashboard.Live;
 /// what is published and never ask themselves, so the cluster's work does not grow with the number of viewers. A large cluster
 /// that nobody looks at is asked less often (<see cref="SamplePlan.Pause"/>).
 /// </summary>
-internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions options, ILogger<ClusterMonitor> logger, MuteBook? mutes = null)
-    : BackgroundService
+internal sealed class ClusterMonitor(
+    IClusterSource source, DashboardOptions options, ILogger<ClusterMonitor> logger, MuteBook? mutes = null,
+    LagThresholds? thresholds = null) : BackgroundService
 {
+    private readonly Lock _viewLock = new();
     private ImmutableList<Action> _listeners = [];
     private SampleState _state = SampleState.Empty;
     private long _second;
@@ -37,6 +39,15 @@ internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions opt
 
     /// <summary>What was found out about groups that lag, by group.</summary>
     public IReadOnlyDictionary<string, LagDetails> LagDetails { get; set; } = ImmutableDictionary<string, LagDetails>.Empty;
+
+    /// <summary>The latest checks of Connect, SQL and the REST proxy.</summary>
+    public ServiceFacts Services { get; set; } = ServiceFacts.Pending(options);
+
+    /// <summary>The findings of the firing alerts, which may be older than this process.</summary>
+    public IReadOnlyList<ActiveFinding> Alerted { get; set; } = [];
+
+    /// <summary>The thresholds, except those of single groups.</summary>
+    public AlertLimits Limits { get; set; } = options.Alerts;
 
     /// <summary>Milliseconds since the snapshot was taken; null when there is none.</summary>
     public long? AgeMs => Current.Snapshot is { } snapshot ? Math.Max(0, NowMs - snapshot.TakenAtMs) : null;
@@ -100,6 +111,16 @@ internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions opt
             listener();
     }
 
+    /// <summary>Applies the rules to the latest sample again, after one of their other inputs has changed.</summary>
+    public void Reevaluate()
+    {
+        lock (_viewLock)
+        {
+            if (Current.IsLive)
+                Evaluate();
+        }
+    }
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -133,10 +154,23 @@ internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions opt
     private void Publish(ClusterFacts facts, long nowMs)
     {
         _state = SnapshotBuilder.Next(_state, facts, nowMs);
-        var snapshot = _state.Snapshot! with { Limits = options.Alerts };
-        var findings = Mutes.Mark(HealthRules.Evaluate(snapshot, Current.Findings, LagDetails));
+        var snapshot = _state.Snapshot!;
         if (History.Add(snapshot) is { } minute)
             MinuteEnded?.Invoke(minute);
+        lock (_viewLock)
+            Evaluate();
+    }
+
+    private void Evaluate()
+    {
+        var limits = thresholds is null ? Limits : Limits with { LagByGroup = thresholds.ByGroup };
+        var snapshot = _state.Snapshot! with { Limits = limits, Services = Services };
+        // An alert knows since when its problem has lasted, and the previous sample has the latest text.
+        var alerted = Alerted.ToDictionary(static active => active.Finding.Key);
+        var earlier = Current.Findings.Select(active => alerted.TryGetValue(active.Finding.Key, out var alert)
+            ? new ActiveFinding(active.Finding.RaisesAlert ? active.Finding : alert.Finding, alert.SinceMs)
+            : active);
+        var findings = Mutes.Mark(HealthRules.Evaluate(snapshot, [.. earlier, .. alerted.Values], LagDetails));
         var folded = RootCauses.Fold(snapshot, findings);
         Current = new ClusterView(snapshot, Verdict.From(snapshot, folded), findings, null) { FoldedFindings = folded };
     }
@@ -144,7 +178,9 @@ internal sealed class ClusterMonitor(IClusterSource source, DashboardOptions opt
     private void PublishTrouble(string trouble)
     {
         History.AddGap(NowMs);
-        Current = Current with { Trouble = trouble, Verdict = Verdict.Unreachable(trouble, options.BootstrapServers) };
+        var verdict = Verdict.Unreachable(trouble, options.BootstrapServers);
+        lock (_viewLock)
+            Current = Current with { Trouble = trouble, Verdict = verdict };
     }
 
     private sealed class Subscription(Action end) : IDisposable
