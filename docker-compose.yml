@@ -128,6 +128,7 @@ services:
       - --connect-url=http://connect:8083
       - --sql-url=http://sql:8088
       - --rest-proxy-url=http://api:8082
+      - --console-topic=_dashboard
       - --host=0.0.0.0
     ports: ["127.0.0.1:8080:8080"]
     healthcheck:

@@ -20,11 +20,14 @@ try
         "queue-workers" => new QueueWorkers(options).RunAsync,
         "webhook-endpoint" => new WebhookEndpoint().RunAsync,
         "client" => new ClientRun(options).RunAsync,
-        "cluster" => new SimulatedCluster(options.Number("topics", 10_000), options.Number("groups", 5_000)).RunAsync,
+        "cluster" => new SimulatedCluster(
+            options.Number("topics", 10_000), options.Number("groups", 5_000), options.Text("storage", "")).RunAsync,
+        "history-seed" => new HistorySeed(options).RunAsync,
+        "history" => new HistoryMeasures(options).RunAsync,
         "dashboard" => new Measures(options).RunAsync,
         _ => throw new ArgumentException(
             "usage: Platform.Load produce|fetch|api-versions|start|http|queue-workers|webhook-endpoint|client|cluster"
-            + "|dashboard [--OPTION VALUE]..."),
+            + "|history-seed|history|dashboard [--OPTION VALUE]..."),
     };
     options.EnsureAllKnown();
 }

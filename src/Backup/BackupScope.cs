@@ -27,7 +27,10 @@ internal sealed record BackupScope(IReadOnlyList<string> Topics, IReadOnlyList<s
             return false;
         if (topic == schemasTopic)
             return Includes(ClusterPart.Schemas);
-        return !HasChosenTopics || Topics.Any(pattern => Matches(pattern, topic));
+        // The charts can take a gigabyte, and no recovery needs them.
+        if (!HasChosenTopics)
+            return topic != ServiceTopics.DashboardHistory;
+        return Topics.Any(pattern => Matches(pattern, topic));
     }
 
     /// <summary>The first of <see cref="Topics"/> that matches none of the names, or null.</summary>

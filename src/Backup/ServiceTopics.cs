@@ -6,6 +6,11 @@ internal static class ServiceTopics
     /// <summary>Follows the application id, which is also the group id.</summary>
     public const string TaskPositionsSuffix = "-task-positions-changelog";
 
+    /// <summary>The <c>console.topic</c> of <c>platform dev</c>, the compose file and the Helm chart.</summary>
+    public const string Dashboard = "_dashboard";
+
+    public const string DashboardHistory = $"{Dashboard}-history";
+
     public static bool Contains(string topic) =>
         topic.StartsWith('_') || topic.EndsWith("ksql_processing_log", StringComparison.Ordinal);
 

@@ -24,6 +24,34 @@ public sealed class DevCommandTests
         Assert.Equal(HttpStatusCode.OK, await OpenAsync(platform, "localhost"));
     }
 
+    [Fact]
+    public async Task A_backup_restores_into_a_new_process_whose_dashboard_has_created_its_topics()
+    {
+        await using var old = await StartWithHistoryAsync();
+        await using var fresh = await StartWithHistoryAsync();
+        var backup = Path.Combine(old.DataDir, "..", "backup");
+        await RunAsync(old, "topics", "create", "orders");
+        await RunAsync(old, "backup", "create", backup);
+
+        var restore = await RunAsync(fresh, "backup", "restore", backup);
+
+        Assert.True(restore.ExitCode == 0, restore.Errors);
+        Assert.Contains("topic _dashboard is not restored", restore.Errors);
+        Assert.DoesNotContain("_dashboard-history", restore.Errors);
+        Assert.Contains("orders", (await RunAsync(fresh, "topics", "list")).Output);
+    }
+
+    private static async Task<PlatformProcess> StartWithHistoryAsync()
+    {
+        var platform = await PlatformProcess.StartAsync();
+        foreach (var name in (string[])["_dashboard", "_dashboard-history"])
+            await Eventually.EqualAsync(0, async () => (await RunAsync(platform, "topics", "describe", name)).ExitCode);
+        return platform;
+    }
+
+    private static Task<CommandResult> RunAsync(PlatformProcess platform, params string[] arguments) =>
+        ClientScript.PlatformAsync([.. arguments, "-b", platform.BootstrapServers]);
+
     private static async Task<HttpStatusCode> OpenAsync(PlatformProcess platform, string host)
     {
         using var http = new HttpClient();

@@ -28,6 +28,14 @@ internal sealed class Browser(IPlaywright playwright, IBrowser browser, Uri site
         return await OpenAsync(context, path);
     }
 
+    /// <summary>An empty page with an empty cache.</summary>
+    public async Task<IPage> NewPageAsync()
+    {
+        var page = await (await ContextAsync()).NewPageAsync();
+        page.SetDefaultTimeout(Patience);
+        return page;
+    }
+
     /// <summary>A page that takes in all that others do, and shows nothing.</summary>
     public async Task<IPage> WatchAsync(string path)
     {

@@ -23,6 +23,10 @@ internal static class SimulatedApis
         [ApiKey.DescribeLogDirs] = 4,
         [ApiKey.DescribeConfigs] = 4,
         [ApiKey.ListPartitionReassignments] = 0,
+        [ApiKey.CreateTopics] = 7,
+        [ApiKey.InitProducerId] = 4,
+        [ApiKey.Produce] = 9,
+        [ApiKey.Fetch] = 12,
     };
 
     public static ApiVersionsResponse Offered { get; } = new()
@@ -63,13 +67,14 @@ internal sealed class SimulatedBroker : IDisposable
     {
         using (socket)
         {
+            using var relay = new StorageRelay(_cluster.Storage);
             var receiver = new FrameReceiver(socket);
             while (await receiver.ReceiveAsync() is { } frame)
-                await socket.SendAsync(Answer(frame));
+                await socket.SendAsync(await AnswerAsync(frame, relay));
         }
     }
 
-    private ReadOnlyMemory<byte> Answer(ReadOnlyMemory<byte> frame)
+    private async Task<ReadOnlyMemory<byte>> AnswerAsync(ReadOnlyMemory<byte> frame, StorageRelay relay)
     {
         var api = ApiKeys.Get((ApiKey)BinaryPrimitives.ReadInt16BigEndian(frame.Span));
         var version = BinaryPrimitives.ReadInt16BigEndian(frame.Span[2..]);
@@ -78,6 +83,8 @@ internal sealed class SimulatedBroker : IDisposable
         header.Read(ref reader, api.RequestHeaderVersion(version));
         var request = api.NewRequest();
         request.Read(ref reader, version);
+        if (StorageRelay.Handles(request))
+            return await relay.SendAsync(frame);
 
         using var writer = new ProtocolWriter();
         writer.WriteInt32(0);

@@ -23,11 +23,15 @@ internal sealed class SimulatedCluster
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly SimulatedBroker[] _brokers;
 
-    public SimulatedCluster(int topics, int groups)
+    public SimulatedCluster(int topics, int groups, string storage)
     {
+        Storage = storage;
         (_topics, _groups) = (topics, groups);
         _brokers = [.. Enumerable.Range(1, Brokers).Select(id => new SimulatedBroker(this, id))];
     }
+
+    /// <summary>The address of the real broker that stores the dashboard's own topics.</summary>
+    public string Storage { get; }
 
     public string BootstrapServers => string.Join(',', _brokers.Select(broker => $"127.0.0.1:{broker.Port}"));
 
@@ -77,8 +81,25 @@ internal sealed class SimulatedCluster
         ClusterId = "simulated",
         ControllerId = 1,
         Brokers = [.. _brokers.Select(broker => new MetadataResponse.MetadataResponseBroker { NodeId = broker.Id, Host = "127.0.0.1", Port = broker.Port })],
-        Topics = [.. request.Topics is { } some ? some.Select(topic => Topic(NumberOf(topic.Name!))) : Enumerable.Range(0, _topics).Select(Topic)],
+        Topics = request.Topics is { } some
+            ? [.. some.Select(topic => IsStored(topic.Name!) ? StoredTopic(topic.Name!) : Topic(NumberOf(topic.Name!)))]
+            : [.. Enumerable.Range(0, _topics).Select(Topic), .. StorageRelay.Topics.Keys.Select(StoredTopic)],
     };
+
+    private static bool IsStored(string topic) => StorageRelay.Topics.ContainsKey(topic);
+
+    private static MetadataResponse.MetadataResponseTopic StoredTopic(string name)
+    {
+        var count = StorageRelay.Topics[name];
+        var partitions = Enumerable.Range(0, count).Select(partition => new MetadataResponse.MetadataResponsePartition
+        {
+            PartitionIndex = partition,
+            LeaderId = 1,
+            ReplicaNodes = [1],
+            IsrNodes = [1],
+        });
+        return new() { Name = name, TopicId = new Uuid(2, name.Length), Partitions = [.. partitions] };
+    }
 
     private MetadataResponse.MetadataResponseTopic Topic(int number) => new()
     {
@@ -151,7 +172,9 @@ internal sealed class SimulatedCluster
         Partitions = topic.Partitions.ConvertAll(partition => new ListOffsetsResponse.ListOffsetsPartitionResponse
         {
             PartitionIndex = partition.PartitionIndex,
-            Offset = partition.Timestamp == -2 ? 0 : EndOf(NumberOf(topic.Name), partition.PartitionIndex),
+            Offset = partition.Timestamp == -2 || IsStored(topic.Name)
+                ? 0
+                : EndOf(NumberOf(topic.Name), partition.PartitionIndex),
         }),
     };
 

@@ -120,6 +120,7 @@ dashboard:
   enabled: true
   # A Secret whose key `users` is a file from `platform console-users`. It enables sign-in.
   usersSecretName: ""
+  # `console.topic` defaults to _dashboard, which stores the dashboard's state and history. "" turns that off.
   config: {}
   resources:
     requests: {cpu: 100m, memory: 512Mi}

@@ -83,7 +83,15 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             _untilMs = untilMs;
             plans = TopicPlan.For(manifest, options with { UntilMs = untilMs }, brokers);
         }
-        return (plans, restoreIds);
+        // A running dashboard creates its topics at once, and must not block the restore of everything else.
+        var ofDashboard = plans.FindAll(plan => plan.Name is ServiceTopics.Dashboard or ServiceTopics.DashboardHistory
+            && restoreIds.GetValueOrDefault(plan.Name) == "");
+        foreach (var plan in ofDashboard)
+        {
+            progress.Warn($"topic {plan.Name} is not restored, because this cluster's dashboard has created it. "
+                + $"To restore a copy, use --topic {plan.Name} --rename {plan.Name}=NEW");
+        }
+        return ([.. plans.Except(ofDashboard)], restoreIds);
     }
 
     private List<GroupEntry> Groups(Manifest manifest, List<TopicPlan> plans) =>

@@ -1,27 +1,24 @@
-using System.Runtime.CompilerServices;
-using System.Threading.Channels;
 using Microsoft.AspNetCore.SignalR;
+using Platform.Dashboard.History;
 using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Live;
 
-/// <summary>Streams chart points at the pace of the sampler. A browser that is slow loses points, not memory.</summary>
-internal sealed class ClusterHub(ClusterMonitor monitor) : Hub
+/// <summary>Streams chart points to browsers.</summary>
+internal sealed class ClusterHub(ChartFeed feed) : Hub
 {
-    private const int MaxSeriesNameLength = 300;
-
-    /// <summary>First all points so far of the named curves, then one frame a second.</summary>
-    public async IAsyncEnumerable<ChartFrame> Watch(
-        string series, [EnumeratorCancellation] CancellationToken cancellation)
+    /// <summary>Streams a series of <see cref="ChartSeries"/>, or a <see cref="Ranking"/>, in a time range.</summary>
+    public IAsyncEnumerable<ChartUpdate> WatchRange(string series, string range, CancellationToken cancellation)
     {
-        if (series.Length > MaxSeriesNameLength)
-            throw new HubException($"The name of the series is longer than {MaxSeriesNameLength} characters.");
-        var ticks = Channel.CreateBounded<bool>(
-            new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
-        using var subscription = monitor.Watch(() => ticks.Writer.TryWrite(true));
-        yield return monitor.History.Get(series);
-        await foreach (var _ in ticks.Reader.ReadAllAsync(cancellation))
-            if (monitor.Current is { IsLive: true, Snapshot: { } snapshot })
-                yield return monitor.History.Latest(snapshot, series);
+        if (series.Length is 0 or > ChartSeries.MaxNameLength)
+            throw new HubException($"The name of the series must have 1 to {ChartSeries.MaxNameLength} characters.");
+        var parsed = TimeRange.FromKey(range) ?? throw new HubException("The time range is invalid.");
+        return feed.WatchAsync(series, parsed, cancellation);
     }
+
+    /// <summary>The method of earlier releases, which a page calls until it is reloaded after an upgrade.</summary>
+    public IAsyncEnumerable<ChartUpdate> Watch(string series, CancellationToken cancellation) =>
+        series == ChartSeries.ClusterDay
+            ? WatchRange(ChartSeries.Cluster, "24h", cancellation)
+            : WatchRange(series, "15m", cancellation);
 }

@@ -14,10 +14,13 @@ internal sealed class BrokerMeters(AdminClient admin)
     private const string BytesOut = "kafka_server_brokertopicmetrics_alltopics_bytesout_total";
     private const string Refused = "kafka_server_brokertopicmetrics_alltopics_failedproducerequests_total";
     private const string Requests = "kafka_network_requestmetrics_requests_total";
+    private const string Produces = "platform_produce_duration_seconds_count";
+    private const string ProduceSeconds = "platform_produce_duration_seconds_sum";
 
     private const string TopicChange = "kafka_server_broker_metadata_metrics_last_topic_change_offset";
 
-    private readonly BrokerMetricsReader _metrics = new(admin, BytesIn, BytesOut, Refused, Requests, TopicChange, Waits.Metric);
+    private readonly BrokerMetricsReader _metrics =
+        new(admin, BytesIn, BytesOut, Refused, Requests, Produces, ProduceSeconds, TopicChange, Waits.Metric);
 
     /// <summary>The counters now, of brokers that tell.</summary>
     public async Task<IReadOnlyDictionary<int, BrokerCounters>> ReadAsync(IEnumerable<BrokerInfo> brokers, CancellationToken cancellation) =>
@@ -30,6 +33,8 @@ internal sealed class BrokerMeters(AdminClient admin)
         return new BrokerCounters(
             sums.GetValueOrDefault(BytesIn), sums.GetValueOrDefault(BytesOut), sums.GetValueOrDefault(Requests), sums.GetValueOrDefault(Refused))
         {
+            Produces = sums.GetValueOrDefault(Produces),
+            ProduceSeconds = sums.GetValueOrDefault(ProduceSeconds),
             TopicsChangedAt = sums.TryGetValue(TopicChange, out var offset) ? offset : null,
             Wait = samples.Where(static sample => sample.Name == Waits.Metric)
                 .Select(static sample => new BrokerWait(sample.Labels["resource"], sample.Labels["name"], sample.Value))

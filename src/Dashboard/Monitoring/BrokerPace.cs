@@ -8,6 +8,12 @@ internal sealed record BrokerCounters(double BytesIn, double BytesOut, double Re
     /// <summary>Metadata offset at which topics, partitions or brokers changed last; null when it does not tell.</summary>
     public double? TopicsChangedAt { get; init; }
 
+    /// <summary>The number of completed produce requests.</summary>
+    public double Produces { get; init; }
+
+    /// <summary>The total duration of the completed produce requests.</summary>
+    public double ProduceSeconds { get; init; }
+
     /// <summary>Its worst lasting wait, or null.</summary>
     public BrokerWait? Wait { get; init; }
 }
@@ -23,7 +29,11 @@ public sealed record BrokerWait(string Resource, string Name, double Seconds);
 /// <param name="BytesOut">Bytes given to consumers.</param>
 /// <param name="Requests">Requests answered.</param>
 /// <param name="Refused">Batches of producers that it refused.</param>
-public sealed record BrokerRates(double BytesIn, double BytesOut, double Requests, double Refused = 0);
+public sealed record BrokerRates(double BytesIn, double BytesOut, double Requests, double Refused = 0)
+{
+    /// <summary>The mean duration of the produce requests since the last sample; null if there were none.</summary>
+    public double? ProduceLatencyMs { get; init; }
+}
 
 /// <summary>How fast a broker's counters grow.</summary>
 /// <param name="Counters">What it told last.</param>
@@ -47,7 +57,12 @@ internal sealed record BrokerPace(BrokerCounters Counters, long AtMs, BrokerRate
     private BrokerRates To(BrokerCounters now, long nowMs)
     {
         double Rate(Func<BrokerCounters, double> counter) => SnapshotBuilder.PerSecond(counter(now) - counter(Counters), nowMs - AtMs);
+        var produces = now.Produces - Counters.Produces;
+        var produceMs = 1_000 * (now.ProduceSeconds - Counters.ProduceSeconds);
         return new BrokerRates(Rate(static all => all.BytesIn), Rate(static all => all.BytesOut), Rate(static all => all.Requests),
-            Rate(static all => all.Refused));
+            Rate(static all => all.Refused))
+        {
+            ProduceLatencyMs = produces > 0 && produceMs >= 0 ? produceMs / produces : null,
+        };
     }
 }

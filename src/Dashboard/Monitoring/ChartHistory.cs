@@ -24,7 +24,7 @@ internal sealed class ChartHistory
     {
         lock (_lock)
         {
-            var cluster = ChartSeries.ClusterPoint(snapshot.Totals);
+            var cluster = ChartSeries.ClusterPoint(snapshot);
             _cluster.Add(snapshot.TakenAtMs, cluster);
             var minute = _day.Add(snapshot.TakenAtMs, cluster);
             var kept = new Dictionary<string, LiveSeries>(StringComparer.Ordinal);
@@ -73,27 +73,25 @@ internal sealed class ChartHistory
                 return _cluster.ToFrame();
             if (series == ChartSeries.ClusterDay)
                 return _day.ToFrame();
-            return _items.TryGetValue(series, out var curves) ? curves.ToFrame() : new ChartFrame([], []);
+            return _items.TryGetValue(series, out var curves) ? curves.ToFrame() : ChartFrame.Empty;
         }
     }
 
     /// <summary>The newest point of a snapshot; without points when the topic or group is gone.</summary>
-    public ChartFrame Latest(ClusterSnapshot snapshot, string series)
+    public static ChartFrame Latest(ClusterSnapshot snapshot, string series)
     {
-        if (series == ChartSeries.ClusterDay)
-            lock (_lock)
-                return _day.Latest;
+        var id = series[(series.IndexOf(':') + 1)..];
         double?[]? point = null;
         if (series == ChartSeries.Cluster)
-            point = ChartSeries.ClusterPoint(snapshot.Totals);
+            point = ChartSeries.ClusterPoint(snapshot);
         else if (snapshot.Brokers.FirstOrDefault(broker => ChartSeries.Broker(broker.Id) == series) is { } broker)
             point = ChartSeries.BrokerPoint(broker);
-        else if (snapshot.Topics.FirstOrDefault(topic => ChartSeries.Topic(topic.Name) == series) is { } topic)
+        else if (series == ChartSeries.Topic(id) && snapshot.Topic(id) is { } topic)
             point = ChartSeries.TopicPoint(topic);
-        else if (snapshot.Groups.FirstOrDefault(group => ChartSeries.Group(group.GroupId) == series) is { } group)
+        else if (series == ChartSeries.Group(id) && snapshot.Group(id) is { } group)
             point = ChartSeries.GroupPoint(group);
         if (point is null)
-            return new ChartFrame([], []);
+            return ChartFrame.Empty;
         return new ChartFrame([snapshot.TakenAtMs], [.. point.Select(value => new[] { Rounded(value) })]);
     }
 

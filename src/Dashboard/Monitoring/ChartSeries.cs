@@ -9,11 +9,14 @@ internal static class ChartSeries
     public const string ClusterDay = "cluster-day";
 
     /// <summary>How many curves the cluster has.</summary>
-    public const int ClusterCurves = 9;
+    public const int ClusterCurves = 10;
 
-    private const string BrokerPrefix = "broker:";
-    private const string TopicPrefix = "topic:";
-    private const string GroupPrefix = "group:";
+    /// <summary>A series with a longer name has no charts.</summary>
+    public const int MaxNameLength = 300;
+
+    public const string BrokerPrefix = "broker:";
+    public const string TopicPrefix = "topic:";
+    public const string GroupPrefix = "group:";
 
     public static string Broker(int id) => BrokerPrefix + id;
 
@@ -21,16 +24,37 @@ internal static class ChartSeries
 
     public static string Group(string id) => GroupPrefix + id;
 
-    /// <summary>Messages in, consumed, bytes in, bytes out, requests, lag; under-replicated, under-min-ISR and offline partitions.</summary>
-    /// <remarks>The dashboard's topic stores these points, so new curves go at the end.</remarks>
-    public static double?[] ClusterPoint(ClusterTotals totals) =>
-    [
-        totals.MessagesInPerSecond, totals.ConsumedPerSecond, totals.BytesInPerSecond, totals.BytesOutPerSecond,
-        totals.RequestsPerSecond, totals.TotalLag, totals.UnderReplicated, totals.UnderMinIsr, totals.Offline,
-    ];
+    /// <summary>Whether a curve is a rate, which is downsampled to its mean instead of its maximum.</summary>
+    public static bool IsRate(string series, int curve) => series[..(series.IndexOf(':') + 1)] switch
+    {
+        BrokerPrefix => curve <= 2,
+        TopicPrefix => curve == 0,
+        GroupPrefix => curve == 1,
+        _ => series == Cluster && curve <= 4,
+    };
 
-    /// <summary>Bytes in, bytes out, requests, out-of-sync replicas.</summary>
-    public static double?[] BrokerPoint(BrokerState broker) => [broker.Rates?.BytesIn, broker.Rates?.BytesOut, broker.Rates?.Requests, broker.OutOfSync];
+    /// <summary>
+    /// Messages in, consumed, bytes in, bytes out, requests, lag; under-replicated, under-min-ISR and offline
+    /// partitions; the produce latency of the slowest broker.
+    /// </summary>
+    /// <remarks>The dashboard's topic stores these points, so new curves go at the end.</remarks>
+    public static double?[] ClusterPoint(ClusterSnapshot snapshot)
+    {
+        var totals = snapshot.Totals;
+        return
+        [
+            totals.MessagesInPerSecond, totals.ConsumedPerSecond, totals.BytesInPerSecond, totals.BytesOutPerSecond,
+            totals.RequestsPerSecond, totals.TotalLag, totals.UnderReplicated, totals.UnderMinIsr, totals.Offline,
+            snapshot.Brokers.Max(static broker => broker.Rates?.ProduceLatencyMs),
+        ];
+    }
+
+    /// <summary>Bytes in, bytes out, requests, out-of-sync replicas, produce latency.</summary>
+    public static double?[] BrokerPoint(BrokerState broker) =>
+    [
+        broker.Rates?.BytesIn, broker.Rates?.BytesOut, broker.Rates?.Requests, broker.OutOfSync,
+        broker.Rates?.ProduceLatencyMs,
+    ];
 
     /// <summary>Messages in, size on disk; under-replicated, under-min-ISR and offline partitions.</summary>
     public static double?[] TopicPoint(TopicState topic) => [topic.MessagesPerSecond, topic.SizeBytes, topic.UnderReplicated, topic.UnderMinIsr, topic.Offline];

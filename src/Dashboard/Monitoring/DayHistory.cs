@@ -12,10 +12,9 @@ internal sealed class DayHistory(int curves)
     public const int Minutes = 1_440;
 
     private const long MinuteMs = 60_000;
-    private readonly SeriesRing _minutes = new(Minutes, curves);
+    private readonly SortedList<long, double?[]> _minutes = [];
     private readonly List<double?[]> _seconds = [];
     private long _minute;
-    private long _lastMs;
 
     /// <summary>Adds the point of a second. Returns the minute that has ended with it, or null.</summary>
     public MinutePoint? Add(long atMs, double?[] point)
@@ -32,21 +31,19 @@ internal sealed class DayHistory(int curves)
         return ended;
     }
 
-    /// <summary>Adds a minute, if it follows those that are known.</summary>
+    /// <summary>Adds a minute, unless it is known. Stored minutes can arrive after the first sampled one.</summary>
     public void Add(MinutePoint minute)
     {
-        if (minute.AtMs <= _lastMs || minute.Values.Length > curves)
+        if (minute.Values is null || minute.Values.Length > curves)
             return;
         // An earlier release stored fewer curves.
-        minute = minute with { Values = [.. minute.Values, .. new double?[curves - minute.Values.Length]] };
-        _lastMs = minute.AtMs;
-        _minutes.Add(minute.AtMs, minute.Values);
-        Latest = new ChartFrame([minute.AtMs], [.. minute.Values.Select(static value => new[] { value is { } known ? Math.Round(known, 2) : value })]);
+        _minutes.TryAdd(minute.AtMs, [.. minute.Values, .. new double?[curves - minute.Values.Length]]);
+        if (_minutes.Count > Minutes)
+            _minutes.RemoveAt(0);
     }
 
     /// <summary>All minutes, the oldest first.</summary>
-    public ChartFrame ToFrame() => _minutes.ToFrame();
-
-    /// <summary>The newest minute. Every viewer is given it each second, so that it is made once.</summary>
-    public ChartFrame Latest { get; private set; } = new([], []);
+    public ChartFrame ToFrame() => new(
+        [.. _minutes.Keys],
+        [.. Enumerable.Range(0, curves).Select(curve => _minutes.Values.Select(point => point[curve]).ToArray())]);
 }

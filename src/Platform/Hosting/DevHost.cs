@@ -266,8 +266,11 @@ internal sealed class DevHost : IAsyncDisposable
 
     private async Task StartDashboardAsync(DevOptions options, CancellationToken cancellation)
     {
-        _dashboard = DashboardHost.Build(options.Http.ForDashboard() with
+        var configured = options.Http.ForDashboard();
+        var hasConsoleTopic = options.Http.Has(HttpConfigs.ConsoleTopic.Name);
+        _dashboard = DashboardHost.Build(configured with
         {
+            ConsoleTopic = hasConsoleTopic ? configured.ConsoleTopic : HttpConfigs.DevConsoleTopic,
             Admission = HttpAdmission.Limit,
             BootstrapServers = InnerServers,
             Security = options.Security?.ForClients,

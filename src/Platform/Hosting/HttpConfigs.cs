@@ -64,8 +64,13 @@ internal static partial class HttpConfigs
         "Message fields that the dashboard masks. Each rule has a topic pattern, a field, and replace, remove or last N, such as "
         + "orders-* value.card.number last 4.");
 
+    /// <summary>The default of <see cref="ConsoleTopic"/> in <c>platform dev</c>.</summary>
+    public const string DevConsoleTopic = Backup.ServiceTopics.Dashboard;
+
     public static readonly ConfigKey<string?> ConsoleTopic = Group.OptionalString("console.topic",
-        "Topic in which the dashboard stores events (one day), muted alerts and the audit log (90 days). Without it, they are lost on restart.");
+        "Topic in which the dashboard stores events, muted alerts and the audit log (90 days). A second topic with the "
+        + "suffix -history stores the charts (seven days). Without it, they are lost on restart. platform dev uses "
+        + $"{DevConsoleTopic}, unless the value is empty.");
 
     public static readonly ConfigKey<string?> AlertWebhook = Group.Custom("alert.webhook", ConfigValueTypes.Text<string?>(
             "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,

@@ -118,7 +118,7 @@ internal static class HttpOptions
         Masking = config[HttpConfigs.Masking],
         ClusterName = config[HttpConfigs.ClusterName],
         ClusterColor = config[HttpConfigs.ClusterColor],
-        ConsoleTopic = config.Get(HttpConfigs.ConsoleTopic),
+        ConsoleTopic = config.Get(HttpConfigs.ConsoleTopic) is { Length: > 0 } topic ? topic : null,
         AlertWebhook = config.Get(HttpConfigs.AlertWebhook) is { } webhook ? new Uri(webhook) : null,
         Alerts = config.ForAlerts(),
         IsReadOnly = config[HttpConfigs.ReadOnly],

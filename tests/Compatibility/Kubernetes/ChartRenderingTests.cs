@@ -54,6 +54,8 @@ public sealed class ChartRenderingTests
     [InlineData("sql.resources.limits.memory=1m,controllers.resources.limits.memory=1Mi", "kafka-broker")]
     [InlineData($"{Restore},restore.args={{--backup,12}}", "'--backup' '12'")]
     [InlineData(@"config.platform\.balancer\.mode=off", "platform.balancer.mode=off")]
+    [InlineData("dashboard.enabled=true", "console.topic=_dashboard\n")]
+    [InlineData(@"dashboard.config.console\.topic=", "console.topic=\n")]
     public async Task Valid_values_cause_no_warning(string values, string expected)
     {
         var output = await ShellAsync($"{Render} --set '{values}'");

@@ -23,6 +23,8 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
     public static TheoryData<string, string> Pages => new()
     {
         { "", "Overview" },
+        { "?range=7d", "Overview" },
+        { "/groups/billing?from=0&to=253402300799999", "billing" },
         { "/topics", "Topics" },
         { "/topics?sort=-MessagesPerSecond&q=o", "Topics" },
         { "/topics/orders", "orders" },

@@ -15,7 +15,7 @@ public sealed class DayHistoryTests
 
         Assert.Equal(60_000, minute!.AtMs);
         Assert.Equal([29.5, 4], minute.Values);
-        Assert.Equal([60_000], _day.Latest.Times);
+        Assert.Equal([60_000], _day.ToFrame().Times);
     }
 
     [Fact]
@@ -43,12 +43,21 @@ public sealed class DayHistoryTests
     }
 
     [Fact]
+    public void A_stored_minute_that_is_read_late_takes_its_place()
+    {
+        _day.Add(new MinutePoint(120_000, [2, 2]));
+        _day.Add(new MinutePoint(60_000, [1, 1]));
+
+        Assert.Equal([1, 2], _day.ToFrame().Values[0]);
+    }
+
+    [Fact]
     public void More_than_a_day_is_not_kept()
     {
         for (var minute = 1; minute <= 2_000; minute++)
             _day.Add(new MinutePoint(minute * 60_000L, [minute, 0]));
 
         Assert.Equal(DayHistory.Minutes, _day.ToFrame().Times.Length);
-        Assert.Equal(2_000, _day.Latest.Values[0][0]);
+        Assert.Equal(2_000, _day.ToFrame().Values[0][^1]);
     }
 }

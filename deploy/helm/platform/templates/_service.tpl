@@ -84,6 +84,10 @@ value.converter: org.apache.kafka.connect.json.JsonConverter
 {{- $config := (get .root.Values .name).config }}
 {{- $defaults := dict }}
 {{- $managed := include "platform.httpConfigs" . | fromYaml }}
+{{- /* With `clusters`, the default would also create topics in clusters that the chart does not own. */}}
+{{- if and (eq .name "dashboard") (not (hasKey $config "clusters")) }}
+  {{- $defaults = dict "console.topic" "_dashboard" }}
+{{- end }}
 {{- if eq .name "connect" }}
   {{- $defaults = include "platform.connectDefaults" .root | fromYaml }}
   {{- $managed = include "platform.connectConfigs" .root | fromYaml }}

@@ -27,18 +27,21 @@ const formats = {
   rate: value => `${short(value)}/s`,
   bytes,
   byterate: value => `${bytes(value)}/s`,
+  ms: value => `${value < 100 ? Number(value.toPrecision(2)) : short(value)} ms`,
 };
 
 export function format(value, unit) {
   return value === null || value === undefined ? "–" : (formats[unit] ?? short)(value);
 }
 
-/** The smallest round number at or above `value` that has `lines` round parts. */
-export function niceMax(value, unit) {
-  const base = unit.startsWith("byte") ? 1024 : 10;
-  if (value <= 0) return unit.startsWith("byte") ? 1024 : 4;
-  const power = base ** Math.floor(Math.log(value) / Math.log(base));
-  const steps = base === 10 ? [1, 2, 4, 6, 8, 10] : [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024];
-  const nice = power * steps.find(step => step * power >= value * 1.0001 || step === steps.at(-1));
-  return base === 10 ? Math.max(nice, 4) : nice;
+/** The top of an axis for `value`, at which each of `lines` grid lines has a round label. Counts get no fractions. */
+export function niceMax(value, unit, lines) {
+  const isBytes = unit.startsWith("byte");
+  if (value <= 0)
+    return isBytes ? 1024 : lines;
+  const base = isBytes ? 1024 : 10;
+  const least = Math.max(value * 1.0001 / lines, unit === "ms" ? 0.01 : 1);
+  const power = base ** Math.floor(Math.log(least) / Math.log(base));
+  const steps = isBytes ? [1, 2, 4, 8, 16, 32, 64, 128, 256, 512] : [1, 2, 3, 5];
+  return lines * power * (steps.find(step => step * power >= least) ?? base);
 }

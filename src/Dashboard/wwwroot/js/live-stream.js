@@ -5,7 +5,6 @@ const separator = "\u001e";
 const pingEveryMs = 10_000;
 const forgetAfterMs = 5_000;
 const firstRetryMs = 500;
-const maxPoints = 1440;
 
 const series = new Map();
 let socket = null;
@@ -14,11 +13,12 @@ let retryMs = firstRetryMs;
 let nextId = 1;
 
 /** Calls `listener` whenever points of the series arrive. Returns an object with the points and an end. */
-export function watch(name, listener) {
-  let entry = series.get(name);
+export function watch(name, range, listener) {
+  const key = `${range} ${name}`;
+  let entry = series.get(key);
   if (!entry) {
-    entry = { name, times: [], values: [], listeners: new Set(), id: null, timer: 0 };
-    series.set(name, entry);
+    entry = { key, name, range, times: [], values: [], listeners: new Set(), id: null, timer: 0 };
+    series.set(key, entry);
     if (isReady)
       subscribe(entry);
   }
@@ -33,7 +33,7 @@ function leave(entry, listener) {
   if (entry.listeners.size > 0)
     return;
   entry.timer = setTimeout(() => {
-    series.delete(entry.name);
+    series.delete(entry.key);
     if (isReady && entry.id)
       send({ type: 5, invocationId: entry.id });
   }, forgetAfterMs);
@@ -65,7 +65,7 @@ function send(message) {
 
 function subscribe(entry) {
   entry.id = String(nextId++);
-  send({ type: 4, invocationId: entry.id, target: "Watch", arguments: [entry.name] });
+  send({ type: 4, invocationId: entry.id, target: "WatchRange", arguments: [entry.name, entry.range] });
 }
 
 function receive(message) {
@@ -81,18 +81,18 @@ function receive(message) {
   }
 }
 
-function append(entry, frame) {
-  const isHistory = frame.times.length > 1;
-  if (isHistory) {
-    entry.times = frame.times;
-    entry.values = frame.values;
-  } else if (frame.times.length === 1 && frame.times[0] > (entry.times.at(-1) ?? 0)) {
-    entry.times.push(frame.times[0]);
-    frame.values.forEach((row, curve) => (entry.values[curve] ??= []).push(row[0]));
-  }
-  if (entry.times.length > maxPoints) {
-    entry.times.shift();
-    entry.values.forEach(row => row.shift());
+function append(entry, update) {
+  if (update.window) {
+    Object.assign(entry, update);
+  } else if (update.times[0] > (entry.times.at(-1) ?? 0)) {
+    // A curve that the update lacks has a gap.
+    for (let curve = 0; curve < Math.max(entry.values.length, update.values.length); curve++)
+      (entry.values[curve] ??= entry.times.map(() => null)).push(update.values[curve]?.[0] ?? null);
+    entry.times.push(update.times[0]);
+    while (entry.times[1] < update.times[0] - (entry.window[1] - entry.window[0])) {
+      entry.times.shift();
+      entry.values.forEach(row => row.shift());
+    }
   }
   entry.listeners.forEach(listener => listener());
 }
