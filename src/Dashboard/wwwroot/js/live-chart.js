@@ -191,17 +191,19 @@ class LiveChart extends HTMLElement {
   }
 
   measureTime() {
-    const { times, window = [Date.now() - shortestMs, Date.now()] } = this.stream.points;
+    const { window = [Date.now() - shortestMs, Date.now()] } = this.stream.points;
     if (!this.isLive)
       return window;
     const glide = stillMotion.matches ? 0 : Math.min(performance.now() - (this.arrivedAt ?? 0), 1000) - 1000;
     const end = (this.newest ?? window[1]) + glide;
-    const known = Math.max(end - (this.firstKnown() ?? times[0] ?? end), shortestMs);
+    const first = Math.min(...[...document.querySelectorAll("live-chart")].map(chart => chart.firstKnown?.() ?? end));
+    const known = Math.max(end - first, shortestMs);
     return [end - Math.min(known, window[1] - window[0]), end];
   }
 
+  /** The start of this chart's data. All charts of a page begin at the earliest one, so that their axes agree. */
   firstKnown() {
-    const { times, values } = this.stream.points;
+    const { times = [], values } = this.stream?.points ?? {};
     const first = times.findIndex((_, i) => values.some(row => row[i] !== null));
     return first < 0 ? undefined : times[Math.max(0, first - 1)];
   }
