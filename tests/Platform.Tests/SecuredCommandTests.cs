@@ -20,7 +20,7 @@ public sealed class SecuredCommandTests : IAsyncLifetime
     private static readonly (string Words, int ExitCode)[] Typed =
     [
         ("topics create orders --partitions 2", 0), ("topics list", 0), ("topics describe orders", 0),
-        ("topics alter orders --partitions 3", 0), ("topics elect orders", 0),
+        ("topics alter orders --partitions 3", 0), ("topics elect orders", 0), ("topics clients orders", 0),
         ("perf produce orders -n 10", 0), ("perf consume orders -n 10", 0), ("perf end-to-end orders -n 10", 0),
         ("produce orders --file {folder}/password", 0), ("consume orders --from-beginning -n 1 --group readers", 0),
         ("groups list", 0), ("groups describe readers", 0), ("groups rebalances readers", 0),

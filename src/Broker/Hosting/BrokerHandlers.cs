@@ -64,6 +64,9 @@ internal sealed record HandlerParts(
     /// <summary>Heals and balances the cluster.</summary>
     public required BalancerPart Balancer { get; init; }
 
+    /// <summary>Tracks the clients of each topic; null if platform.topic.clients.max is 0.</summary>
+    public required TopicClientTracker? Clients { get; init; }
+
     /// <summary>Waits for the newest metadata.</summary>
     public required MetadataBarrier Barrier { get; init; }
 
@@ -103,15 +106,19 @@ internal static class BrokerHandlers
             parts.Config[BrokerConfigs.MaxIncrementalFetchSessionCacheSlots], () => Random.Shared.Next());
         table
             .Add(new ProduceHandler(
-                parts.Replicas, Gate(parts), parts.Metadata, parts.TopicMetrics, parts.Quotas, parts.IsInTouch))
+                parts.Replicas, Gate(parts), parts.Metadata, parts.TopicMetrics, parts.Quotas, parts.IsInTouch,
+                parts.Clients))
             .Add(new FetchHandler(
                 parts.Replicas, sessions, parts.Metadata, parts.TopicMetrics, parts.Quotas,
-                new FetchAccess(parts.Access, parts.Metadata), parts.Config[BrokerConfigs.FetchMaxBytes]))
+                new FetchAccess(parts.Access, parts.Metadata), parts.Config[BrokerConfigs.FetchMaxBytes],
+                parts.Clients))
             .Add(new ListOffsetsHandler(parts.Replicas, parts.Metadata, Lookup(parts)))
             .Add(new OffsetForLeaderEpochHandler(parts.Replicas, parts.Metadata))
             .Add(new DeleteRecordsHandler(parts.Replicas, parts.Metadata))
             .Add(new AlterReplicaLogDirsHandler(parts.Replicas, parts.Logs, parts.Moves))
             .Add(new DescribeLogDirsHandler(parts.Replicas, parts.Logs, parts.Files));
+        if (parts.Clients is { } clients)
+            table.Add(new DescribeTopicClientsHandler(clients.Table, parts.Metadata, parts.Time));
     }
 
     private static ProduceGate Gate(HandlerParts parts) => new(
@@ -196,7 +203,7 @@ internal static class BrokerHandlers
             .Add(new ShareGroupDescribeHandler(parts.Groups))
             .Add(new ShareFetchHandler(
                 shares.Partitions, acknowledgements, new ShareFetcher(shares.Partitions, parts.Replicas, access, parts.Time),
-                hints, parts.TopicMetrics, parts.Quotas, parts.Config[BrokerConfigs.FetchMaxBytes]))
+                hints, parts.TopicMetrics, parts.Quotas, parts.Config[BrokerConfigs.FetchMaxBytes], parts.Clients))
             .Add(new ShareAcknowledgeHandler(shares.Partitions, acknowledgements, hints))
             .Add(new DescribeShareGroupOffsetsHandler(shares.Offsets))
             .Add(new AlterShareGroupOffsetsHandler(shares.Offsets))

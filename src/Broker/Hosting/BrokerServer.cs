@@ -1,4 +1,5 @@
 using Platform.Broker.Apis.Configs;
+using Platform.Broker.Apis.Data;
 using Platform.Broker.Apis.Topics;
 using Platform.Broker.Coordination;
 using Platform.Broker.Lifecycle;
@@ -62,6 +63,7 @@ internal sealed class BrokerServer : IAsyncDisposable
             Telemetry = telemetry,
             Undelete = undelete,
             Balancer = balancer,
+            Clients = StartClientTracker(),
             Barrier = barrier,
             RemoteLookup = tier?.Lookup,
             Moves = _roles.Moves,
@@ -161,6 +163,16 @@ internal sealed class BrokerServer : IAsyncDisposable
         ConfigsOf = topic =>
             Sharing.DeadLetterTopics.ConfigsOf(topic, _node.Metadata.Image.Configurations, _node.EffectiveConfig()),
     };
+
+    private TopicClientTracker? StartClientTracker()
+    {
+        var maxEntries = _node.Config[BrokerConfigs.TopicClientsMax];
+        if (maxEntries == 0)
+            return null;
+        var tracker = new TopicClientTracker(new(maxEntries), Replicas, _node.Options.Time);
+        Follow(tracker);
+        return tracker;
+    }
 
     private void Follow(params IMetadataPublisher[] publishers) => Array.ForEach(publishers, _node.Quorum.AddPublisher);
 

@@ -1,3 +1,5 @@
+using Platform.Cluster.Telemetry;
+
 namespace Platform.Broker.Network;
 
 /// <summary>What a handler knows of a request besides its body.</summary>
@@ -46,6 +48,7 @@ internal sealed class ConnectionContext
     private const string UserPrefix = "User:";
     private long _mutedUntilMs;
     private int _replicating;
+    private CachedIdentity? _identity;
 
     /// <summary>Number of the connection within this process.</summary>
     public required long Id { get; init; }
@@ -115,4 +118,20 @@ internal sealed class ConnectionContext
 
     /// <summary>The text of <see cref="LastClientIdBytes"/>.</summary>
     internal string LastClientId { get; set; } = "";
+
+    /// <summary>When fetches without records next update the client table, on the steady clock.</summary>
+    public long NextIdleFetchMs { get; set; } = long.MinValue;
+
+    /// <summary>The client's key in the client table. It allocates only when a part of the key has changed.</summary>
+    public ClientIdentity IdentityOf(string clientId)
+    {
+        var source = (Principal, clientId, ClientSoftwareName, ClientSoftwareVersion);
+        var cached = _identity;
+        if (cached is null || cached.Source != source)
+            _identity = cached = new(source, new(Principal, clientId, ClientSoftwareName, ClientSoftwareVersion));
+        return cached.Identity;
+    }
+
+    // The source has the texts before truncation.
+    private sealed record CachedIdentity((string, string, string, string) Source, ClientIdentity Identity);
 }

@@ -81,6 +81,9 @@ internal sealed class ApiGuards : IHandlerGuards
             static (response, refused) => response.Topics.AddRange(refused.Topics));
         Add(new MetadataGuard(_authorizer, _metadata, _isAutoCreating));
         Add(new DescribeTopicPartitionsGuard(_authorizer, _metadata));
+        Shows<DescribeTopicClientsRequest, DescribeTopicClientsResponse>((_, response, context) =>
+            response.Topics.RemoveAll(topic =>
+                !_authorizer.Sees(context, Needed.Topic(AclOperation.Describe, topic.Name))));
     }
 
     private void AddTopicChanges()

@@ -1,10 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Platform.Dashboard.Features.Access;
+using Platform.Dashboard.Features.Map;
 using Platform.Dashboard.Features.Moves;
 using Platform.Dashboard.Features.Quotas;
 using Platform.Dashboard.Features.Topics;
 using Platform.Dashboard.Features.Transactions;
 using Platform.Dashboard.Features.Users;
+using Platform.Dashboard.Shell;
 
 namespace Platform.Dashboard.Features;
 
@@ -20,5 +22,8 @@ internal static class AdministrationServices
         services.AddSingleton<DeletedTopicWatch>();
         services.AddSingleton<MoveWatch>();
         services.AddSingleton<BalanceRun>();
+        services.AddSingleton<FlowWatch>();
+        services.AddScoped<WorkloadReader>();
+        services.AddScoped<IPaletteSource>(provider => provider.GetRequiredService<WorkloadReader>());
     }
 }

@@ -1,5 +1,6 @@
 using MudBlazor;
 using Platform.Dashboard.Monitoring;
+using Platform.Dashboard.Shared;
 
 namespace Platform.Dashboard.Shell;
 
@@ -35,7 +36,8 @@ internal static class ConsolePages
     [
         new("", "Overview", Icons.Material.Outlined.MonitorHeart) { Key = 'o', Keywords = "health throughput lag ISR" },
         new("/topics", "Topics", Icons.Material.Outlined.Layers, cluster => cluster.ListedTopics) { Key = 't', Section = "Data", Keywords = "partitions ISR" },
-        new("/groups", "Groups", Icons.Material.Outlined.GroupWork, cluster => cluster.Groups.Count) { Key = 'g', Keywords = "consumer lag offsets" },
+        new("/groups", "Groups", Icons.Material.Outlined.GroupWork, CountGroups) { Key = 'g', Keywords = "consumer lag offsets" },
+        new("/map", "Map", Icons.Material.Outlined.AccountTree) { Key = 'f', Keywords = "flows lineage producers" },
         new("/queues", "Queues", Icons.Material.Outlined.Inbox) { Key = 'w', Keywords = "webhooks DLQ redrive" },
         new("/schemas", "Schemas", Icons.Material.Outlined.Schema) { Key = 's', Keywords = "registry subjects Avro Protobuf" },
         new("/connectors", "Connectors", Icons.Material.Outlined.Cable) { Key = 'c', Keywords = "Kafka Connect source sink tasks" },
@@ -50,4 +52,7 @@ internal static class ConsolePages
         new("/events", "Events", Icons.Material.Outlined.History) { Key = 'e' },
         new("/audit", "Audit log", Icons.Material.Outlined.FactCheck) { Key = 'u' },
     ];
+
+    private static int CountGroups(ClusterSnapshot cluster) =>
+        cluster.Groups.Count(group => !GroupIds.IsInternal(group.GroupId));
 }

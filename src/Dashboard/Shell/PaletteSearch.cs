@@ -23,11 +23,16 @@ internal static class PaletteSearch
     public const int MaxFound = 30;
 
     /// <summary>What has all words of the text in its name: the best first, and among equals pages and short names.</summary>
-    public static IReadOnlyList<PaletteEntry> Find(string text, string clusterBase, ClusterSnapshot? snapshot, IReadOnlyList<string> subjects)
+    public static IReadOnlyList<PaletteEntry> Find(
+        string text, string clusterBase, ClusterSnapshot? snapshot, IReadOnlyList<string> subjects,
+        IReadOnlyList<PaletteEntry>? others = null)
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var found = new PriorityQueue<PaletteEntry, (int Rank, int Length, int Place)>();
-        foreach (var (place, entry) in (words.Length == 0 ? Pages(clusterBase, ConsolePages.All) : All(clusterBase, snapshot, subjects)).Index())
+        var entries = words.Length == 0
+            ? Pages(clusterBase, ConsolePages.All)
+            : All(clusterBase, snapshot, subjects).Concat(others ?? []);
+        foreach (var (place, entry) in entries.Index())
             if ((RankOf(entry.Name, words) ?? KeywordRankOf(entry, words)) is { } rank)
                 found.Enqueue(entry, (rank, words.Length == 0 ? 0 : entry.Name.Length, place));
         var best = new List<PaletteEntry>();

@@ -34,8 +34,9 @@ internal static class DeletedTopicsCommand
         ("PARTITIONS", r => r.Partitions), ("RECORDS", r => r.Records), ("SIZE", r => r.SizeBytes is { } size ? Words.Bytes(size) : null),
     ];
 
-    public static Command Delete() =>
-        ClientCommand.ForAdmin("delete", "Delete a topic. It can be undeleted for a limited time.", DeleteAsync, Topic, Permanent);
+    public static Command Delete() => ClientCommand.ForAdmin(
+        "delete", "Delete a topic. It can be undeleted for a limited time.", DeleteAsync, Topic, Permanent,
+        TopicClientsCommand.IfUnused);
 
     public static Command Undelete() => ClientCommand.ForAdmin(
         "undelete", "Restore a deleted topic with its records, configs and group offsets.", UndeleteAsync, Topic, As, Id, Replace, Force);
@@ -54,6 +55,7 @@ internal static class DeletedTopicsCommand
     private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var name = parsed.GetValue(Topic)!;
+        await TopicClientsCommand.CheckBeforeDeletionAsync(admin, parsed, name, cancellation);
         if (parsed.GetValue(Permanent))
         {
             await DeletePermanentlyAsync(admin, parsed, name, output, cancellation);

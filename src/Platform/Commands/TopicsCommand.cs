@@ -40,6 +40,7 @@ internal static class TopicsCommand
         ClientCommand.ForAdmin("list", "List the topics.", ListAsync, IncludeInternal, UnderReplicated, Deleted),
         ClientCommand.ForAdmin("create", "Create a topic.", CreateAsync, Topic, Partitions, ReplicationFactor, Config, IfNotExists),
         ClientCommand.ForAdmin("describe", "Show the leader, replicas, ISR and offsets of each partition.", DescribeAsync, Topic),
+        TopicClientsCommand.Create(),
         ClientCommand.ForAdmin("alter", "Add partitions or change configs.", AlterAsync, Topic, Partitions, Config),
         ClientCommand.ForAdmin("elect", "Elect the preferred replicas as leaders.", ElectAsync, Topic, Only, Unclean),
         DeletedTopicsCommand.Delete(),

@@ -41,6 +41,8 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         { "/offset-history?group=billing", "Offset history" },
         { "/topics/orders/producers", "orders" },
         { "/topics/orders/statistics", "orders" },
+        { "/map", "Map" },
+        { "/map?item=topic:orders", "Map" },
         { "/queues", "Queues" },
         { "/queues/invoices", "invoices" },
         { "/sql", "SQL editor" },
@@ -97,6 +99,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         await Page.OpenAsync($"/c/test{path}");
         await Expect(Page).ToHaveTitleAsync($"{title} · test · Platform");
         await Expect(Page.Locator("h1")).ToHaveCountAsync(1);
+        await Page.AssertAccessibleAsync("dark", "landmark-unique");
         await Page.AssertUsableAsync();
         Assert.Empty(_errors);
     }
@@ -128,6 +131,17 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
 
         await Expect(Page.Locator("main button:disabled")).ToHaveTextAsync(
             ["Restart failed", "Pause", "Stop", "Restart", "Edit", "Delete", "Restart task", "Reset offsets"]);
+    }
+
+    [Fact]
+    public async Task The_search_finds_a_connector()
+    {
+        await Page.OpenAsync("/c/test");
+        await Page.Keyboard.PressAsync("Control+k");
+        await Page.FillAsync("#palette", "archive");
+        await Page.ClickAsync("#palette-found li");
+
+        await Expect(Page).ToHaveTitleAsync("archive · test · Platform");
     }
 
     [Fact]

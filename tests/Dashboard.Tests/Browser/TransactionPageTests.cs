@@ -44,15 +44,16 @@ public sealed class TransactionPageTests(Chromium chromium) : PlatformPage(chrom
     {
         await using var producer = await WithOpenTransactionAsync();
         await Page.OpenAsync("/c/local/topics/orders/producers");
-        await Expect(Page.Locator("tbody tr")).ToHaveCountAsync(2, new() { Timeout = 30_000 });
-        await Expect(Page.Locator("tbody")).ToContainTextAsync("payments-7", Patient);
+        var producers = Page.Locator("table[aria-label='Producers of orders'] tbody");
+        await Expect(producers.Locator("tr")).ToHaveCountAsync(2, new() { Timeout = 30_000 });
+        await Expect(producers).ToContainTextAsync("payments-7", Patient);
 
         await Button("Abort payments-7").ClickAsync();
         await Page.FillAsync("#confirm-name", "payments-7");
         await InDialog("Abort transaction").ClickAsync();
 
         await Expect(Page.Locator(".mud-snackbar")).ToContainTextAsync("was aborted", Patient);
-        await Expect(Page.Locator("tbody")).Not.ToContainTextAsync("payments-7", Patient);
+        await Expect(producers).Not.ToContainTextAsync("payments-7", Patient);
     }
 
     private async Task<KafkaProducer> WithOpenTransactionAsync()

@@ -17,7 +17,7 @@ internal static class Usability
     private const string Check = """
         async only => {
           const found = await axe.run(document, { resultTypes: ["violations"], ...(only && { runOnly: { type: "rule", values: [only] } }) });
-          return found.violations.filter(rule => rule.impact === "serious" || rule.impact === "critical").map(rule => `${rule.id}: `
+          return found.violations.filter(rule => only || rule.impact === "serious" || rule.impact === "critical").map(rule => `${rule.id}: `
             + rule.nodes.slice(0, 4).map(node => [node.html, ...node.any.map(check => check.message)].join(" ")).join("\n    "));
         }
         """;

@@ -14,7 +14,7 @@ namespace Platform.Broker.Apis.Data;
 /// (KIP-1166).</remarks>
 internal sealed class FetchHandler(
     ReplicaManager replicas, FetchSessionCache sessions, MetadataCache metadata, BrokerTopicMetrics metrics,
-    ClientQuotaManager quotas, FetchAccess access, int maxResponseBytes)
+    ClientQuotaManager quotas, FetchAccess access, int maxResponseBytes, TopicClientTracker? clients = null)
     : IApiHandler<FetchRequest, FetchResponse>
 {
     private const sbyte ReadCommitted = 1;
@@ -88,6 +88,8 @@ internal sealed class FetchHandler(
             else if (context.ApiVersion >= FirstVersionWithHints && LeaderHints.Explains(data.ErrorCode))
                 AddHint(target, data, context.ListenerName, ref hints);
         }
+        if (!isFollower)
+            clients?.Fetched(fetched, context);
         var response = sessions.Finish(fetch, fetched, replicas.NowMs);
         if (!isFollower)
             response.ThrottleTimeMs = quotas.Record(ClientQuotaKeys.ConsumerByteRate, context, FetchedPartition.BytesOf(fetched));

@@ -16,7 +16,7 @@ namespace Platform.Broker.Apis.Data;
 /// (KIP-516).</remarks>
 internal sealed class ProduceHandler(
     ReplicaManager replicas, ProduceGate gate, MetadataCache metadata, BrokerTopicMetrics metrics,
-    ClientQuotaManager quotas, Func<bool> isInTouch)
+    ClientQuotaManager quotas, Func<bool> isInTouch, TopicClientTracker? clients = null)
     : IApiHandler<ProduceRequest, ProduceResponse>
 {
     private const short FirstVersionWithZstd = 7;
@@ -31,7 +31,7 @@ internal sealed class ProduceHandler(
     public ValueTask<ProduceResponse?> HandleAsync(ProduceRequest request, RequestContext context)
     {
         if (!Acks.IsValid(request.Acks))
-            return new(Fail(request, ErrorCode.InvalidRequiredAcks, ""));
+            return new(Reject(request, ErrorCode.InvalidRequiredAcks, "", context));
         if (FindSlowInTransaction(request) is { } slow)
             return AppendOnSlowDisk(request, context, slow);
         // While a request waits for the transaction coordinator or the schema registry, later ones of its connection wait behind it.
@@ -69,7 +69,7 @@ internal sealed class ProduceHandler(
             foreach (var data in topic.PartitionData)
                 Find(topic, data.Index)?.Log.OnRefused(data.Records.Memory.Span, ErrorCode.KafkaStorageError, context.NowMs);
         }
-        return Fail(request, ErrorCode.KafkaStorageError, DiskBusy);
+        return Reject(request, ErrorCode.KafkaStorageError, DiskBusy, context);
     }
 
     private ValueTask<ProduceResponse?> AppendLater(
@@ -110,7 +110,7 @@ internal sealed class ProduceHandler(
     private ValueTask<ProduceResponse?> Append(ProduceRequest request, RequestContext context, in ProduceWords words)
     {
         if (words.Transaction.Error != ErrorCode.None)
-            return new(Fail(request, words.Transaction.Error, ""));
+            return new(Reject(request, words.Transaction.Error, "", context));
         var response = new ProduceResponse();
         var next = 0;
         var pending = default(Pending);
@@ -174,6 +174,8 @@ internal sealed class ProduceHandler(
     private ValueTask<ProduceResponse?> Finish(
         ProduceRequest request, ProduceResponse response, List<ReplicationWait>? waits, RequestContext context)
     {
+        if (waits is null || request.Acks == Acks.None)
+            clients?.ProduceCompleted(response, context);
         if (request.Acks == Acks.None)
             return AnswerNothing(response);
         if (waits is null)
@@ -198,6 +200,14 @@ internal sealed class ProduceHandler(
             foreach (var partition in topic.PartitionData)
                 bytes += partition.Records.SizeInBytes;
         return bytes;
+    }
+
+    private ProduceResponse? Reject(ProduceRequest request, ErrorCode error, string message, RequestContext context)
+    {
+        var response = Fail(request, error, message);
+        if (response is not null)
+            clients?.ProduceCompleted(response, context);
+        return response;
     }
 
     public ProduceResponse? Fail(ProduceRequest request, ErrorCode error, string message)
@@ -237,7 +247,9 @@ internal sealed class ProduceHandler(
             return WhyMistaken(partition, appended.Error) is { } why ? Failed(data.Index, ErrorCode.NotLeaderOrFollower, why) : Answer(data.Index, appended);
         }
         var answer = Answer(data.Index, appended);
-        metrics.Produced(partition.Id.Topic, records.Length, appended.LastOffset - appended.FirstOffset + 1);
+        var count = appended.LastOffset - appended.FirstOffset + 1;
+        metrics.Produced(partition.Id.Topic, records.Length, count);
+        clients?.Produced(partition, count, records.Length, context);
         if (request.Acks == Acks.All)
             Await(replicas.WhenReplicatedAsync(partition, appended.LastOffset + 1, appended.LeaderEpoch, request.TimeoutMs), answer, ref waits);
         return answer;
@@ -319,6 +331,7 @@ internal sealed class ProduceHandler(
         foreach (var (answer, replicated) in waits)
             Tell(answer, await replicated);
         context.Connection.CountReplicating(-1);
+        clients?.ProduceCompleted(response, context);
         return WithHints(response, context);
     }
 

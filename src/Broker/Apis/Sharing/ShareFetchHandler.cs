@@ -12,7 +12,7 @@ namespace Platform.Broker.Apis.Sharing;
 /// <remarks>v2 renewed locks, and a strict limit of records.</remarks>
 internal sealed class ShareFetchHandler(
     SharePartitions shares, ShareAcknowledgements acknowledgements, ShareFetcher fetcher, LeaderHints hints,
-    BrokerTopicMetrics metrics, ClientQuotaManager quotas, int mostBytes)
+    BrokerTopicMetrics metrics, ClientQuotaManager quotas, int mostBytes, TopicClientTracker? clients)
     : IApiHandler<ShareFetchRequest, ShareFetchResponse>
 {
     public async ValueTask<ShareFetchResponse?> HandleAsync(ShareFetchRequest request, RequestContext context)
@@ -36,8 +36,12 @@ internal sealed class ShareFetchHandler(
         if (request.ShareSessionEpoch == ShareSessions.Closes)
             await shares.Sessions.CloseAsync(session!);
         else if (!request.IsRenewAck && request.MaxRecords > 0)
-            foreach (var read in await fetcher.FetchAsync(session!, request, MostBytes(request, context), context))
+        {
+            var fetched = await fetcher.FetchAsync(session!, request, MostBytes(request, context), context);
+            clients?.ShareFetched(session!, fetched, context);
+            foreach (var read in fetched)
                 Show(AnswerFor(answers, read.TopicId, read.Partition), read);
+        }
         return Respond(answers, session!, context);
     }
 

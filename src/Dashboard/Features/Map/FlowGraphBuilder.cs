@@ -1,0 +1,126 @@
+using System.Text.RegularExpressions;
+using Platform.Dashboard.Features.Connectors;
+using Platform.Dashboard.Monitoring;
+using Platform.Dashboard.Shared;
+
+namespace Platform.Dashboard.Features.Map;
+
+/// <summary>Combines the snapshot, the client tables and the workloads into a <see cref="FlowGraph"/>.</summary>
+internal sealed partial class FlowGraphBuilder
+{
+    private const string QueryProducerSuffix = "-producer";
+
+    private readonly ClusterSnapshot _cluster;
+    private readonly Workloads _workloads;
+    private readonly Dictionary<string, FlowNode> _groupOwners;
+    private readonly HashSet<string> _connectors;
+    private readonly Dictionary<(FlowNode, FlowNode), FlowEdge> _edges = [];
+
+    private FlowGraphBuilder(ClusterSnapshot cluster, Workloads workloads)
+    {
+        _cluster = cluster;
+        _workloads = workloads;
+        _groupOwners = workloads.GroupOwners(cluster);
+        _connectors = [.. workloads.ConnectorsIn(cluster).Select(connector => connector.Name)];
+    }
+
+    public static FlowGraph Build(ClusterSnapshot cluster, IReadOnlyList<TopicClient> clients, Workloads workloads)
+    {
+        // Measured flows come first. The later steps add the configured flows that are still missing.
+        var builder = new FlowGraphBuilder(cluster, workloads);
+        builder.AddProducers(clients);
+        builder.AddGroups();
+        builder.AddConnectors();
+        builder.AddQueries();
+        builder.AddQueues();
+        return new FlowGraph([.. builder._edges.Values]);
+    }
+
+    private void AddProducers(IReadOnlyList<TopicClient> clients)
+    {
+        var producers = clients.Where(client => client.Role == TopicClientRole.Producer);
+        foreach (var flow in producers.GroupBy(client => (Writer: WriterOf(client), client.Topic)))
+            AddWrite(flow.Key.Writer, flow.Key.Topic, flow.Sum(client => client.RecordsPerSecond));
+    }
+
+    private FlowNode WriterOf(TopicClient client)
+    {
+        var id = client.ClientId;
+        if (ConnectorProducerId().Match(id) is { Success: true } task && _connectors.Contains(task.Groups[1].Value))
+            return new(FlowKind.Connector, task.Groups[1].Value);
+        if (id.EndsWith(QueryProducerSuffix, StringComparison.Ordinal)
+            && _groupOwners.GetValueOrDefault(id[..^QueryProducerSuffix.Length]) is { Kind: FlowKind.Query } query)
+            return query;
+        return new(FlowKind.Producer, client.Name(), client.Principal);
+    }
+
+    private void AddGroups()
+    {
+        foreach (var group in _cluster.Groups.Where(group => !GroupIds.IsInternal(group.GroupId)))
+        {
+            var reader = _groupOwners.GetValueOrDefault(group.GroupId) ?? new(FlowKind.Group, group.GroupId);
+            foreach (var topic in group.Partitions.GroupBy(row => row.Partition.Topic))
+                AddRead(topic.Key, reader, topic.Sum(row => row.ReadPerSecond), GroupPartition.SumLag(topic));
+        }
+    }
+
+    private void AddConnectors()
+    {
+        foreach (var connector in _workloads.ConnectorsIn(_cluster))
+        {
+            var node = new FlowNode(FlowKind.Connector, connector.Name);
+            foreach (var topic in connector.TopicsIn(_cluster))
+            {
+                // A sink without committed offsets starts at the log start offset.
+                if (connector.Group is not null)
+                    AddRead(topic.Name, node, null, topic.Messages);
+                else
+                    AddWrite(node, topic.Name, connector.RunningTasks == 0 ? 0 : topic.MessagesPerSecond);
+            }
+        }
+    }
+
+    private void AddQueries()
+    {
+        if (_workloads.Sql is not { } sql)
+            return;
+        foreach (var query in _workloads.Queries)
+        {
+            var node = new FlowNode(FlowKind.Query, query.Id);
+            foreach (var topic in sql.TopicsOf(query.Sources))
+                AddRead(topic, node, null, null);
+            foreach (var topic in sql.TopicsOf(query.Sinks))
+                AddWrite(node, topic, sql.OutputRate(query, _cluster));
+        }
+    }
+
+    private void AddQueues()
+    {
+        foreach (var queue in _workloads.Queues ?? [])
+        {
+            var node = new FlowNode(FlowKind.Queue, queue.QueueName);
+            // The lag of a queue is its backlog, as on its own page.
+            _edges.Remove((FlowNode.Topic(queue.TopicName), node), out var ofGroup);
+            AddRead(queue.TopicName, node, ofGroup?.RecordsPerSecond, queue.Status.Backlog);
+            AddWrite(node, queue.DeadLetterTopicName, _cluster.Topic(queue.DeadLetterTopicName)?.MessagesPerSecond);
+        }
+    }
+
+    private void AddWrite(FlowNode writer, string topic, double? rate)
+    {
+        if (IsShown(topic))
+            _edges.TryAdd((writer, FlowNode.Topic(topic)), new(writer, FlowNode.Topic(topic), rate));
+    }
+
+    private void AddRead(string topic, FlowNode reader, double? rate, long? lag)
+    {
+        if (IsShown(topic))
+            _edges.TryAdd((FlowNode.Topic(topic), reader), new(FlowNode.Topic(topic), reader, rate, lag));
+    }
+
+    private bool IsShown(string topic) => _cluster.Topic(topic) is { IsHidden: false };
+
+    // The default client id of a task's producer, in Platform and in Apache Kafka.
+    [GeneratedRegex(@"^connector-(?:dlq-)?producer-(.+)-\d+$")]
+    private static partial Regex ConnectorProducerId();
+}

@@ -1,0 +1,29 @@
+using Platform.Dashboard.Actions;
+using Platform.Dashboard.Shared;
+
+namespace Platform.Dashboard.Features.Topics;
+
+/// <summary>Reads the brokers' client tables.</summary>
+internal static class TopicClientCommands
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
+
+    /// <summary>Polls the clients of the topics, or of all topics for null.</summary>
+    public static SharedAnswer<TopicClientList> Watch(TimeProvider time, IReadOnlyList<string>? topics) => new(
+        time, PollInterval, "list the clients",
+        (admin, cancellation) => admin.DescribeTopicClientsAsync(topics, cancellation));
+
+    /// <summary>Adds the recent clients of the topics to the confirmation of their deletion.</summary>
+    public static async Task<Confirmation> WithClientsAsync(
+        this ClusterCommands commands, Confirmation delete, IReadOnlyList<string> topics)
+    {
+        var (warnings, error) = await commands.AskAsync("list the clients", async (admin, cancellation) =>
+        {
+            var list = await admin.DescribeTopicClientsAsync(topics, cancellation);
+            // The dashboard itself reads records, to show them and to measure the time lag.
+            var others = list.Clients.Where(client => client.ClientId != admin.Cluster.Options.ClientId);
+            return TopicClientText.Summary(others).Concat(TopicClientText.Gaps(list)).ToList();
+        });
+        return delete with { Losses = cluster => [.. delete.Losses(cluster), .. warnings ?? [error!]] };
+    }
+}

@@ -1,0 +1,20 @@
+namespace Platform.Dashboard.Shared;
+
+/// <summary>The conventions in the ids of consumer groups.</summary>
+internal static class GroupIds
+{
+    private const string SqlPrefix = "_confluent-ksql-";
+    private const string QueryMarker = "query_";
+
+    /// <summary>Like topics, groups that start with _ are internal. The group of a query is the user's own.</summary>
+    public static bool IsInternal(string groupId) => groupId.StartsWith('_') && QueryOf(groupId) is null;
+
+    /// <summary>The part of a persistent query's group id that names the query; null for other groups.</summary>
+    public static string? QueryOf(string groupId)
+    {
+        if (!groupId.StartsWith(SqlPrefix, StringComparison.Ordinal))
+            return null;
+        var marker = groupId.IndexOf(QueryMarker, StringComparison.Ordinal);
+        return marker < 0 ? null : groupId[(marker + QueryMarker.Length)..];
+    }
+}

@@ -1,0 +1,50 @@
+namespace Platform.Dashboard.Shared;
+
+/// <summary>Describes the clients of topics, in the same words for the dashboard and the CLI.</summary>
+internal static class TopicClientText
+{
+    public const string Unsupported = "The brokers do not track clients. Apache Kafka does not have this feature, "
+        + "and platform.topic.clients.max=0 turns it off.";
+
+    public static string Name(this TopicClient client) =>
+        client.ClientId.Length == 0 ? "(no client id)" : client.ClientId;
+
+    public static string Software(this TopicClient client) => client.SoftwareName == client.SoftwareVersion
+        ? client.SoftwareName : $"{client.SoftwareName} {client.SoftwareVersion}";
+
+    public static string Word(this TopicClientRole role) => role switch
+    {
+        TopicClientRole.Producer => "producer",
+        TopicClientRole.ShareConsumer => "share consumer",
+        _ => "consumer",
+    };
+
+    /// <summary>One sentence for each reason why clients may be missing from the list.</summary>
+    public static IEnumerable<string> Gaps(TopicClientList list)
+    {
+        if (!list.IsSupported)
+            yield break;
+        if (list.UnavailableBrokers is [_, ..] unavailable)
+            yield return $"Clients may be missing, because {Words.Brokers(unavailable)} did not respond.";
+        if (list.UnsupportedBrokers is [_, ..] unsupported)
+            yield return $"Clients may be missing, because the client table is off on {Words.Brokers(unsupported)}.";
+        if (list.IncompleteTopics is [_, ..] topics)
+            yield return $"Clients of {Words.Names(topics)} are missing, because a broker's client table was full.";
+    }
+
+    /// <summary>One sentence for the producers and one for the consumers, with the most recent ones first.</summary>
+    public static IEnumerable<string> Summary(IEnumerable<TopicClient> clients)
+    {
+        var recentFirst = clients.OrderBy(client => client.Idle).ToList();
+        foreach (var kind in recentFirst.GroupBy(IsProducer).OrderByDescending(kind => kind.Key))
+        {
+            var names = kind.Select(client => $"{client.Name()} ({client.Principal})").Distinct().ToList();
+            var count = Words.Count(names.Count, kind.Key ? "recent producer" : "recent consumer");
+            yield return $"{count}, last seen {Ago(kind.First().Idle)}: {Words.Names(names)}.";
+        }
+    }
+
+    public static string Ago(TimeSpan age) => Fmt.Ago(0, (long)age.TotalMilliseconds);
+
+    private static bool IsProducer(TopicClient client) => client.Role == TopicClientRole.Producer;
+}

@@ -1,0 +1,71 @@
+using Microsoft.Playwright;
+using Platform.Client.Producing;
+using Platform.Dashboard.Tests.Features.Sql;
+using static Microsoft.Playwright.Assertions;
+
+namespace Platform.Dashboard.Tests.Browser;
+
+[Trait("Suite", "Slow")]
+public sealed class TopicClientPageTests(Chromium chromium) : PlatformPage(chromium)
+{
+    private const string Markup = "<img src=x>&\"shop\"";
+
+    private static readonly LocatorAssertionsToHaveTextOptions Soon = new() { Timeout = 30_000 };
+
+    private LocalSqlServer _sql = null!;
+
+    public override async Task DisposeAsync()
+    {
+        await _sql.DisposeAsync();
+        await base.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_producer_is_named_as_text_on_the_topic_page_on_the_map_and_before_a_deletion()
+    {
+        await WithTopicAsync("orders", messages: 0);
+        await using var producer = new KafkaProducer(new() { BootstrapServers = BootstrapServers, ClientId = Markup });
+        await producer.SendAsync(new ProducerRecord("orders", "a message"u8.ToArray()));
+
+        await Page.OpenAsync("/c/local/topics/orders/producers");
+        await Expect(Page.Locator("table[aria-label='Clients of orders'] .name")).ToHaveTextAsync([Markup], Soon);
+        await Page.GetByText("Show on the map").ClickAsync();
+        await Expect(Page.Locator(".flow-node b")).ToHaveTextAsync([Markup, "orders"], Soon);
+        await Expect(Page.Locator("main img")).ToHaveCountAsync(0);
+        Assert.False(_sql.HasStartedEngine);
+
+        await Page.GetByText("Open topic").ClickAsync();
+        await Page.ClickActionAsync("Delete topic");
+        await Expect(Page.Locator("[data-losses]")).ToContainTextAsync($"{Markup} (User:ANONYMOUS)", Patient);
+    }
+
+    [Fact]
+    public async Task A_query_has_its_own_name_on_the_map_in_the_group_list_and_in_the_search()
+    {
+        await _sql.RunAsync("""
+            CREATE STREAM clicks (page VARCHAR) WITH (KAFKA_TOPIC='clicks', VALUE_FORMAT='JSON', PARTITIONS=1);
+            CREATE STREAM copies WITH (KAFKA_TOPIC='copies') AS SELECT * FROM clicks;
+            """);
+
+        await Page.OpenAsync("/c/local/map?item=topic:copies");
+        await Expect(Page.Locator(".flow-query b")).ToContainTextAsync("CSAS_COPIES", Patient);
+        await Page.ClickAsync(".flow-query");
+        await Expect(Page.Locator(".flow-topic b")).ToHaveTextAsync(["copies", "clicks"], Soon);
+
+        await Page.OpenAsync("/c/local/groups");
+        await Expect(Page.Locator("tbody .name")).ToContainTextAsync("CSAS_COPIES", Patient);
+        await Expect(Page.Locator("tbody")).Not.ToContainTextAsync("_confluent");
+
+        await Page.Keyboard.PressAsync("Control+k");
+        await Page.FillAsync("#palette", "csas");
+        await Page.Locator("#palette-found li").Filter(new() { Has = Page.GetByText("Query", new() { Exact = true }) })
+            .ClickAsync();
+        await Expect(Page.Locator("h1")).ToContainTextAsync("CSAS_COPIES", Patient);
+    }
+
+    protected override async Task<DashboardOptions> OptionsAsync(DashboardOptions options)
+    {
+        _sql = await LocalSqlServer.StartAsync(BootstrapServers);
+        return options with { Sql = () => _sql.ClientProperties };
+    }
+}
