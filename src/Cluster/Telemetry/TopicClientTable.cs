@@ -111,11 +111,11 @@ public sealed class TopicClientTable(int maxEntries)
                 EvictIdle(set, nowMs);
     }
 
-    // Generated client ids have few requests each, so they are evicted before a job that runs once a day.
+    // Generated client ids have few requests each, so the busier half stays, such as a job that runs once a day.
     private void EvictIdle(ClientSet set, long nowMs)
     {
-        var evicted = set.Clients.Where(entry => nowMs - entry.Value.LastSeenMs >= MinIdleMs)
-            .OrderBy(static entry => entry.Value.Updates).Take((set.Clients.Count + 1) / 2).ToList();
+        var evicted = set.Clients.OrderBy(static entry => entry.Value.Updates).Take((set.Clients.Count + 1) / 2)
+            .Where(entry => nowMs - entry.Value.LastSeenMs >= MinIdleMs).ToList();
         foreach (var (_, usage) in evicted)
             set.MarkMissing(usage.LastSeenMs);
         Remove(set, evicted.Select(static entry => entry.Key));

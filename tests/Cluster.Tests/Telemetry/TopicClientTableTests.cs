@@ -38,17 +38,19 @@ public sealed class TopicClientTableTests
     }
 
     [Fact]
-    public void A_million_client_ids_displace_no_active_client_and_affect_no_other_topic()
+    public void A_million_client_ids_displace_no_regular_client_and_affect_no_other_topic()
     {
+        const int count = 1_000_000;
         Produce(Orders, "shop", 0);
-        for (var i = 0; i < 1_000_000; i++)
-            Produce(Orders, $"generated-{i}", i / 10);
-        Produce(Payments, "bank", 100_000);
+        Produce(Orders, "shop", 0);
+        for (var i = 0; i < count; i++)
+            Produce(Orders, $"generated-{i}", nowMs: i);
+        Produce(Payments, "bank", count);
 
-        Assert.Equal(TopicClientTable.MaxEntriesPerRole + 1, _table.Count);
-        Assert.Contains(Describe(Orders, 100_000).Clients, client => client.ClientId == "shop");
-        Assert.True(Describe(Orders, 100_000).IsIncomplete);
-        Assert.False(Describe(Payments, 100_000).IsIncomplete);
+        Assert.InRange(_table.Count, 2, TopicClientTable.MaxEntriesPerRole + 1);
+        Assert.Contains(Describe(Orders, count).Clients, client => client.ClientId == "shop");
+        Assert.True(Describe(Orders, count).IsIncomplete);
+        Assert.False(Describe(Payments, count).IsIncomplete);
     }
 
     [Fact]

@@ -36,8 +36,8 @@ public sealed class FlowGraphTests
             [Connector("archive", "sink", "totals"), Connector("shop-db", "source", "orders")],
             new SqlOverview([query], new Dictionary<string, SqlSource>()));
 
-        var graph = Build(
-            workloads, Producer("connector-producer-shop-db-0", "orders"), Producer($"{QueryGroup}-producer", "totals"));
+        var graph = Build(workloads,
+            Producer("connector-producer-shop-db-0", "orders"), Producer($"{QueryGroup}-producer", "totals"));
 
         Assert.Equal(
             [
