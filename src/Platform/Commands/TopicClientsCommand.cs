@@ -1,6 +1,7 @@
 using Platform.Client;
 using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Dashboard.Shared;
+using Command = System.CommandLine.Command;
 
 namespace Platform.Commands;
 
