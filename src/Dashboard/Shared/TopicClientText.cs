@@ -35,7 +35,7 @@ internal static class TopicClientText
     /// <summary>One sentence for the producers and one for the consumers, with the most recent ones first.</summary>
     public static IEnumerable<string> Summary(IEnumerable<TopicClient> clients)
     {
-        var recentFirst = clients.OrderBy(client => client.Idle).ToList();
+        var recentFirst = clients.Where(client => !IsMonitoring(client)).OrderBy(client => client.Idle);
         foreach (var kind in recentFirst.GroupBy(IsProducer).OrderByDescending(kind => kind.Key))
         {
             var names = kind.Select(client => $"{client.Name()} ({client.Principal})").Distinct().ToList();
@@ -45,6 +45,10 @@ internal static class TopicClientText
     }
 
     public static string Ago(TimeSpan age) => Fmt.Ago(0, (long)age.TotalMilliseconds);
+
+    // The dashboard and `platform doctor` read records to measure the time lag. They do not depend on a topic.
+    private static bool IsMonitoring(TopicClient client) =>
+        !IsProducer(client) && client.ClientId is "platform-dashboard" or "platform-doctor";
 
     private static bool IsProducer(TopicClient client) => client.Role == TopicClientRole.Producer;
 }

@@ -60,6 +60,17 @@ public sealed class FlowGraphTests
     }
 
     [Fact]
+    public void The_dead_letters_that_the_REST_proxy_writes_come_from_their_queue()
+    {
+        _cluster.WithTopic("dlq.jobs");
+        var queue = new QueueDescription("jobs", "orders", "dlq.jobs", 3, 0, 0, 0, new(0, 0, 0, 0, null, []));
+
+        var graph = Build(new(Queues: [queue]), Producer("platform-api-producer", "dlq.jobs"));
+
+        Assert.Equal(["queue:jobs > topic:dlq.jobs", "topic:orders > queue:jobs"], Flows(graph));
+    }
+
+    [Fact]
     public void Many_producers_do_not_crowd_out_the_readers_of_a_topic()
     {
         _cluster.WithGroup("billing", "Stable", 1, "orders", 4).WithGroup("reports", "Stable", 1, "totals", 0);

@@ -9,6 +9,7 @@ namespace Platform.Dashboard.Features.Map;
 internal sealed partial class FlowGraphBuilder
 {
     private const string QueryProducerSuffix = "-producer";
+    private const string RestProxyProducer = "platform-api-producer";
 
     private readonly ClusterSnapshot _cluster;
     private readonly Workloads _workloads;
@@ -51,6 +52,9 @@ internal sealed partial class FlowGraphBuilder
         if (id.EndsWith(QueryProducerSuffix, StringComparison.Ordinal)
             && _groupOwners.GetValueOrDefault(id[..^QueryProducerSuffix.Length]) is { Kind: FlowKind.Query } query)
             return query;
+        if (id == RestProxyProducer
+            && _workloads.Queues?.FirstOrDefault(queue => queue.DeadLetterTopicName == client.Topic) is { } owner)
+            return new(FlowKind.Queue, owner.QueueName);
         return new(FlowKind.Producer, client.Name(), client.Principal);
     }
 

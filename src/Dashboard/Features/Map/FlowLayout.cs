@@ -8,10 +8,10 @@ namespace Platform.Dashboard.Features.Map;
 /// <summary>The positions of a map's items and flows, from left to right. Units are CSS pixels.</summary>
 internal sealed class FlowLayout
 {
-    public const int NodeWidth = 168;
+    public const int NodeWidth = 176;
     public const int NodeHeight = 48;
 
-    private const int LabelWidth = 64;
+    private const int LabelWidth = 72;
     private const int LabelHeight = 30;
     private const int Margin = 16;
     private const int PointsPerCurve = 40;
@@ -32,7 +32,11 @@ internal sealed class FlowLayout
         new LayeredLayout(_graph, settings).Run();
         _graph.UpdateBoundingBox();
         foreach (var (ends, edge) in edges)
-            _routes[ends] = (PathOf(edge.Curve), ToPixels(edge.Label.Center));
+        {
+            // A label beside its edge could belong to the next one, so it is centered on the edge.
+            var label = edge.Curve[edge.Curve.ClosestParameter(edge.Label.Center)];
+            _routes[ends] = (PathOf(edge.Curve), ToPixels(label));
+        }
     }
 
     public int Width => (int)_graph.Width;

@@ -17,13 +17,11 @@ internal static class TopicClientCommands
     public static async Task<Confirmation> WithClientsAsync(
         this ClusterCommands commands, Confirmation delete, IReadOnlyList<string> topics)
     {
-        var (warnings, error) = await commands.AskAsync("list the clients", async (admin, cancellation) =>
-        {
-            var list = await admin.DescribeTopicClientsAsync(topics, cancellation);
-            // The dashboard itself reads records, to show them and to measure the time lag.
-            var others = list.Clients.Where(client => client.ClientId != admin.Cluster.Options.ClientId);
-            return TopicClientText.Summary(others).Concat(TopicClientText.Gaps(list)).ToList();
-        });
-        return delete with { Losses = cluster => [.. delete.Losses(cluster), .. warnings ?? [error!]] };
+        var (list, error) = await commands.AskAsync(
+            "list the clients", (admin, cancellation) => admin.DescribeTopicClientsAsync(topics, cancellation));
+        List<string> warnings = list is null
+            ? [error!]
+            : [.. TopicClientText.Summary(list.Clients), .. TopicClientText.Gaps(list)];
+        return delete with { Losses = cluster => [.. delete.Losses(cluster), .. warnings] };
     }
 }
