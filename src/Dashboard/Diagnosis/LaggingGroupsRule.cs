@@ -50,7 +50,7 @@ internal static class LaggingGroupsRule
     /// </summary>
     public static bool IsUndecided(GroupState group, AlertLimits limits)
     {
-        if (group.Members.Count == 0 || group.MinLag == 0 || IsLagging(group, limits))
+        if (!group.Activity.HadMembers || group.MinLag == 0 || IsLagging(group, limits))
             return false;
         var unseen = group.Partitions.Where(static partition => partition is { MinLag: > 0, Backlog: null }).ToList();
         var limitMs = group.StallLimit(limits.Standstill).TotalMilliseconds;
@@ -63,7 +63,7 @@ internal static class LaggingGroupsRule
     {
         if (!group.Activity.WasActive)
             return false;
-        var isLate = group.BehindMs > limits.Lag.TotalMilliseconds && group.IsLagUnusual;
+        var isLate = group.BehindMs > limits.LagOf(group.GroupId).TotalMilliseconds && group.IsLagUnusual;
         if (group is { Run.IsBatchJob: true, HasConsumers: false })
             return isLate;
         // Consumers that use assign() may commit only every few minutes, and then their lag grows in between.

@@ -78,7 +78,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
         return await ExamineWithBalancerAsync(group, cancellation);
     }
 
-    /// <summary>Watches for as long as it takes: ten seconds, or a minute while a partition of the group stands still for no known reason.</summary>
+    /// <summary>Watches for ten seconds, and for up to 80 while it is unclear whether a group keeps up.</summary>
     /// <param name="group">A group whose lag is explained in any case; null for those that need it.</param>
     /// <param name="onLongerLook">Told when it will take longer.</param>
     /// <param name="cancellation">Gives up.</param>
@@ -130,7 +130,10 @@ public sealed class ClusterDoctor : IAsyncDisposable
     private async Task<Examination> ExamineWithBalancerAsync(string? group, CancellationToken cancellation)
     {
         if (group is null)
+        {
             await WatchUndecidedVotersAsync(cancellation);
+            await AddLagDetailsAsync(cancellation);
+        }
         var examination = await ExamineAsync(group, cancellation);
         if (group is not null || _monitor.Current.Snapshot is not { Brokers.Count: > 1 })
             return examination;
@@ -233,9 +236,22 @@ public sealed class ClusterDoctor : IAsyncDisposable
         return new Examination(verdict.Sentence, [.. complaints, .. notices]) { Status = verdict.Level };
     }
 
-    private async Task<bool> NeedsLongerLookAsync(string? group, CancellationToken cancellation) =>
-        group is not null && _monitor.Current.Snapshot is { } snapshot
-        && await LagFactsAsync(snapshot, group, cancellation) is { } facts && LagExplanation.NeedsLongerLook(facts);
+    private async Task<bool> NeedsLongerLookAsync(string? group, CancellationToken cancellation)
+    {
+        if (_monitor.Current.Snapshot is not { } snapshot)
+            return false;
+        if (group is null)
+            return snapshot.Groups.Any(state => LaggingGroupsRule.IsUndecided(state, snapshot.Limits));
+        return await LagFactsAsync(snapshot, group, cancellation) is { } facts && LagExplanation.NeedsLongerLook(facts);
+    }
+
+    // Without these details, the summary could name another cause than the dashboard does.
+    private async Task AddLagDetailsAsync(CancellationToken cancellation)
+    {
+        using var watch = new LagWatch(_monitor, new LagInquiry(_admin), _options);
+        await watch.LookAsync(LaggingGroupsRule.MaxExplainedGroups, cancellation);
+        _monitor.Reevaluate();
+    }
 
     private async Task<Explanation> ExplainLagAsync(
         ClusterSnapshot snapshot, string group, CancellationToken cancellation)

@@ -22,7 +22,7 @@ internal sealed class LagWatch(ClusterMonitor monitor, LagInquiry inquiry, Dashb
         try
         {
             for (; ; await Task.Delay(Interval, options.TimeProvider, stoppingToken))
-                await LookAsync(stoppingToken);
+                await LookAsync(MaxGroupsPerSecond, stoppingToken);
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
@@ -31,12 +31,11 @@ internal sealed class LagWatch(ClusterMonitor monitor, LagInquiry inquiry, Dashb
     }
 
     /// <summary>Updates the details of the groups that have a finding, the oldest details first.</summary>
-    /// <returns>Whether every such group has details now.</returns>
-    public async Task<bool> LookAsync(CancellationToken cancellation)
+    public async Task LookAsync(int maxGroups, CancellationToken cancellation)
     {
         var view = monitor.Current;
         if (view.Snapshot is not { } snapshot)
-            return true;
+            return;
         var groups = view.Findings.Select(static active => active.Finding)
             .Where(static finding => finding is { RuleId: LaggingGroupsRule.Id, Level: > HealthLevel.Healthy })
             .Select(finding => snapshot.Group(finding.Subject)).OfType<GroupState>()
@@ -47,13 +46,12 @@ internal sealed class LagWatch(ClusterMonitor monitor, LagInquiry inquiry, Dashb
         var nowMs = monitor.NowMs;
         long FoundAtMs(GroupState group) => found.GetValueOrDefault(group.GroupId).AtMs;
         var due = groups.Where(group => nowMs - FoundAtMs(group) >= RefreshMs)
-            .OrderBy(FoundAtMs).Take(MaxGroupsPerSecond).ToList();
+            .OrderBy(FoundAtMs).Take(maxGroups).ToList();
         var details = await Task.WhenAll(due.Select(group => inquiry.AskAsync(snapshot, group, cancellation)));
         foreach (var (group, fresh) in due.Zip(details))
             found[group.GroupId] = (fresh, nowMs);
 
         _found = found;
         monitor.LagDetails = found.ToDictionary(static entry => entry.Key, static entry => entry.Value.Details);
-        return found.Count == groups.Count;
     }
 }

@@ -15,7 +15,7 @@ internal static class DoctorCommand
     private static readonly Option<string?> Group = new("--group", "-g") { Description = "Explain the consumer lag of this group." };
     private static readonly Option<int?> Seconds = new("--seconds")
     {
-        Description = "How long to observe the cluster. Default: 10 seconds, or up to a minute if a partition of the group is stalled.",
+        Description = "How long to observe the cluster. Default: 10 seconds, or up to 80 if a group may be lagging.",
     };
 
     private static readonly Option<string> ConsoleTopic = new("--console-topic")
@@ -77,7 +77,8 @@ internal static class DoctorCommand
         };
     }
 
-    private static void SayItTakesLonger() => Console.Error.WriteLine("A partition is stalled; observing it for up to a minute.");
+    private static void SayItTakesLonger() =>
+        Console.Error.WriteLine("A group may be lagging; observing it for up to 80 seconds.");
 
     private static void Print(Complaint complaint, string summary)
     {
