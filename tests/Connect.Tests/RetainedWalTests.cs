@@ -17,7 +17,8 @@ public sealed class RetainedWalTests(KafkaFixture kafka) : IClassFixture<KafkaFi
             ("database.user", postgres.User), ("database.password", DatabaseServer.Password),
             ("status.update.interval.ms", "1000")));
         await postgres.RunAsync("shop", "insert into orders values (1)");
-        await worker.OffsetsAsync("shop", "lsn");
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains("lsn", $"{await worker.GetAsync("/connectors/shop/offsets")}"));
         await worker.SendAsync("PUT", "/connectors/shop/pause");
         Assert.Null((await worker.TasksAsync("shop", "PAUSED"))[0]!["retained_wal_bytes"]);
 
