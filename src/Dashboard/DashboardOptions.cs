@@ -8,9 +8,6 @@ namespace Platform.Dashboard;
 /// <summary>What a dashboard is told at its start.</summary>
 public sealed record DashboardOptions
 {
-    /// <summary>The <see cref="ConsoleTopic"/> of <c>platform dev</c>, the compose file and the Helm chart.</summary>
-    public const string UsualConsoleTopic = "_dashboard";
-
     /// <summary>
     /// <c>bootstrap.servers</c>: one or more <c>host:port</c> of the cluster to show, separated by commas.
     /// </summary>

@@ -33,7 +33,7 @@ public static class GroupLag
 
     /// <summary>Explains the lag of a group.</summary>
     public static Explanation Explain(ClusterSnapshot snapshot, GroupState group, LagDetails? details = null) =>
-        LagExplanation.Of(Facts(snapshot, group, details));
+        GroupOwners.Explain(snapshot, group) ?? LagExplanation.Of(Facts(snapshot, group, details));
 
     internal static LagFacts Facts(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
     {

@@ -15,7 +15,7 @@ internal static class GroupOwners
 
     /// <summary>Returns null unless the group has an owner that does not consume.</summary>
     public static Explanation? Explain(ClusterSnapshot snapshot, GroupState group) =>
-        group.TotalLag > 0 && OwnerOf(snapshot, group) is { } owner
+        group.MinLag > 0 && OwnerOf(snapshot, group) is { } owner
             ? new Explanation([new Cause(RuleId, owner.Cause, owner.NextStep, Share: 1)], [])
             : null;
 
@@ -25,7 +25,7 @@ internal static class GroupOwners
         if (snapshot.Group(lag.Subject) is not { } group || OwnerOf(snapshot, group) is not { } owner)
             return lag;
         var expiry = lag.Level == HealthLevel.AtRisk ? " Retention will soon delete unconsumed records." : "";
-        var records = Words.Count(group.TotalLag, "record");
+        var records = Words.Count(group.MinLag, "record");
         return lag with
         {
             Summary = $"Group {group.GroupId} has a lag of {records}. {owner.Cause}{expiry}",

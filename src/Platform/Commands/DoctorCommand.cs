@@ -21,7 +21,7 @@ internal static class DoctorCommand
     private static readonly Option<string> ConsoleTopic = new("--console-topic")
     {
         Description = "The dashboard's topic. If it exists, its thresholds, mutes and firing alerts apply.",
-        DefaultValueFactory = _ => DashboardOptions.UsualConsoleTopic,
+        DefaultValueFactory = _ => Hosting.HttpConfigs.DevConsoleTopic,
     };
 
     /// <summary>The verb.</summary>

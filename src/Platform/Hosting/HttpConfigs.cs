@@ -68,7 +68,7 @@ internal static partial class HttpConfigs
     public const string DevConsoleTopic = Backup.ServiceTopics.Dashboard;
 
     public static readonly ConfigKey<string?> ConsoleTopic = Group.OptionalString("console.topic",
-        "Topic in which the dashboard stores events, muted alerts and the audit log (90 days). A second topic with the "
+        "Topic in which the dashboard stores alerts, events and the audit log (90 days). A second topic with the "
         + "suffix -history stores the charts (seven days). Without it, they are lost on restart. platform dev uses "
         + $"{DevConsoleTopic}, unless the value is empty.");
 
