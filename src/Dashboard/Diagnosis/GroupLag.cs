@@ -28,7 +28,7 @@ public sealed record LagDetails(
 /// <summary>Puts together what is known of a group's lag, for the rules that explain it.</summary>
 public static class GroupLag
 {
-    // Only recent points count: a consumer that came back must not pass for slow because it was away before.
+    // Only recent points count: a consumer that came back must not pass for slow because it was down before.
     private const int LastMinute = 6;
 
     /// <summary>Explains the lag of a group.</summary>

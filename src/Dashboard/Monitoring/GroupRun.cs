@@ -2,7 +2,7 @@ namespace Platform.Dashboard.Monitoring;
 
 /// <summary>
 /// The latest period in which a group had members. A batch job joins, catches up and leaves, so its lag between two
-/// runs is no stall. Times are in ms since 1970.
+/// runs is not a stall. Times are in ms since 1970.
 /// </summary>
 internal readonly record struct GroupRun
 {

@@ -13,6 +13,10 @@ internal sealed record ServiceFacts
 
     public ServiceCheck<QueueFacts>? Queues { get; init; }
 
+    /// <summary>Whether a configured service has not had its first check.</summary>
+    public bool IsPending => Connectors is { Items: null, Error: null } || Queries is { Items: null, Error: null }
+        || Queues is { Items: null, Error: null };
+
     /// <summary>The facts before the first check of the configured services.</summary>
     public static ServiceFacts Pending(DashboardOptions options) => new()
     {

@@ -266,7 +266,7 @@ public sealed class ConsumerLagTests : IDisposable
     }
 
     [Fact]
-    public async Task A_batch_job_is_no_finding_until_its_lag_is_older_than_the_threshold()
+    public async Task A_batch_job_is_healthy_until_its_lag_is_older_than_the_threshold()
     {
         _cluster.RecordAt = position => Record(position, FakeClock.StartMs + position.Offset * 100);
         var committed = 0;
@@ -284,7 +284,7 @@ public sealed class ConsumerLagTests : IDisposable
     }
 
     [Fact]
-    public async Task A_restart_that_waits_for_a_session_timeout_is_no_stall()
+    public async Task A_restart_that_waits_for_a_session_timeout_is_not_a_stall()
     {
         await WatchAsync(seconds: 120, second => Flow(second * 10, members: 2, (second - second % 30) * 10));
 

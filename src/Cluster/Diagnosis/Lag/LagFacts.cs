@@ -29,7 +29,7 @@ public sealed record LagFacts
     /// <summary>The lag that the latest commits left; null if it is unknown.</summary>
     public long? Backlog { get; init; }
 
-    /// <summary>Whether the consumers leave as soon as they have caught up, so that rejoining is no fault.</summary>
+    /// <summary>Whether the consumers leave as soon as they have caught up, so that rejoining is expected.</summary>
     public bool IsBatchJob { get; init; }
 
     /// <summary>Whether consumers that use <c>assign()</c> commit offsets for this group without being members.</summary>

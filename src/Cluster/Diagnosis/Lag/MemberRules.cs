@@ -39,7 +39,7 @@ internal static class MemberRules
         };
     }
 
-    // Scale-outs and rolling restarts are no fault, and a member that keeps dropping out has its own rule. So only the
+    // Scale-outs and rolling restarts are normal, and a member that keeps dropping out has its own rule. So only the
     // rebalances that no change of the members explains are counted.
     private static (int Count, TimeSpan Period) CountRebalances(LagFacts facts)
     {
