@@ -109,7 +109,8 @@ public sealed class SchemaDisclosureTests(SecuredCluster cluster) : IClassFixtur
             ($"{records}?offset=earliest", MediaTypes.Json), ("/topics/hers/partitions/0/records?offset=0", "application/vnd.kafka.avro.v2+json"),
         })
         {
-            Assert.Contains(HiddenField, await GetAsync(admin, path, accept));
+            // A read returns no records if its first fetch takes longer than the default timeout.
+            await Eventually.AssertAsync(async () => Assert.Contains(HiddenField, await GetAsync(admin, path, accept)));
             Assert.DoesNotContain(HiddenField, await GetAsync(_rest, path, accept));
         }
     }

@@ -175,9 +175,10 @@ public sealed class StalledDiskTests : IAsyncLifetime
         var blocked = await StallOneOfTwoPartitionsAsync();
         await using var member = await ShareMember.JoinAsync(_cluster, "workers", "other");
         Assert.Null(ShareMember.Only(await member.FetchAsync()));
-        // The second batch evicts the first from the append cache.
-        await ProduceAsync("other", broker: 1, bytes: 900_000);
-        await ProduceAsync("other", broker: 1, bytes: 900_000);
+        // The second batch evicts the first from the append cache. The broker rejects a batch of this size with a
+        // retriable error unless a thread of the directory is free.
+        for (var batch = 0; batch < 2; batch++)
+            await Eventually.EqualAsync(ErrorCode.None, () => TryProduceAsync("other", broker: 1, bytes: 900_000));
         var readers = new ConcurrentBag<string?>();
         _disks[0].Fault = (operation, path) =>
         {
