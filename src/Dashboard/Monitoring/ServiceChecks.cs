@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Platform.Api.Queues;
 using Platform.Connect.Rest;
@@ -19,6 +20,8 @@ internal sealed class ServiceChecks(DashboardOptions options, AdminClient admin)
     /// <summary>Checks all configured services at once.</summary>
     public async Task<ServiceFacts> CheckAsync(CancellationToken cancellation)
     {
+        // The requests inherit "not sampled" from this activity, so the services export no trace for each check.
+        using var untraced = new Activity(nameof(ServiceChecks)).Start();
         var connectors = TryAsync(options.Connect is not null, ListConnectorsAsync, cancellation);
         var queries = TryAsync(options.Sql is not null, ListQueriesAsync, cancellation);
         var queues = TryAsync(options.RestProxy is not null, ListQueuesAsync, cancellation);

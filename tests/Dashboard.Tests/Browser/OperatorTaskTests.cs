@@ -121,7 +121,7 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
     [Fact]
     public async Task The_offsets_of_a_group_are_reset_in_four_clicks()
     {
-        await Link("reports").ClickAsync();
+        await LinkIn("Consumer groups", "reports").ClickAsync();
         await Button("Reset offsets").ClickAsync();
         await Expect(_page.Locator("[data-summary]")).ToContainTextAsync("5 records will be consumed again", Patient);
         await Button("Apply").ClickAsync();
@@ -178,11 +178,15 @@ public sealed class OperatorTaskTests(Chromium chromium, Shop shop) : IClassFixt
 
     private ILocator Link(string name) => _page.GetByRole(AriaRole.Link, new() { Name = name, Exact = true });
 
+    // The legends of the overview's charts link to the same pages.
+    private ILocator LinkIn(string table, string name) =>
+        _page.GetByRole(AriaRole.Region, new() { Name = table }).Locator(Link(name));
+
     private Task OpenAsync(string page) => _page.ClickAsync($".menu a[href$='/{page}']");
 
     private async Task OpenTopicAsync(string tab)
     {
-        await Link("orders").ClickAsync();
+        await LinkIn("Busiest topics", "orders").ClickAsync();
         await _page.Locator(".tabs").GetByRole(AriaRole.Link, new() { Name = tab, Exact = true }).ClickAsync();
     }
 

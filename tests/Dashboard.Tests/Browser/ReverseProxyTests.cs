@@ -36,7 +36,8 @@ public sealed class ReverseProxyTests(Chromium chromium) : IAsyncLifetime
         await SignInAsync(page, prefix);
 
         await Expect(page.Locator("live-chart[data-title='ISR'] .chart-key b").First).ToHaveTextAsync("0", new() { Timeout = 30_000 });
-        await page.GetByRole(AriaRole.Link, new() { Name = "orders" }).ClickAsync();
+        await page.GetByRole(AriaRole.Region, new() { Name = "Busiest topics" })
+            .GetByRole(AriaRole.Link, new() { Name = "orders" }).ClickAsync();
         await page.WaitForURLAsync($"**{prefix}/c/test/topics/orders");
         Assert.Empty(failed);
 
