@@ -17,13 +17,16 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     public async ValueTask<List<FetchedPartition>> ReadAsync(ReplicaSession session, FetchParams request, bool isFull)
     {
         var cannotWait = isFull || request.MaxWaitMs <= 0;
-        var deadlineMs = _timers.NowMs + request.MaxWaitMs;
+        if (isFull)
+            replicas.Polls.Add(session);
+        var startMs = _timers.NowMs;
         var hasWaited = false;
         while (true)
         {
             var leadMs = hasWaited ? ReplicaSession.WatermarkLeadMs : 0;
             session.ListDueWatermarks(cannotWait ? long.MaxValue : replicas.NowMs + leadMs);
             var taken = session.Take();
+            var deadlineMs = session.DeadlineMs(startMs, request.MaxWaitMs);
             if (replicas.IsAnyDiskSlow && replicas.FindBlocking(taken.Select(static one => one.Target), request) is { } slow)
                 await slow.Io.ToReadThread();
             var fetched = Read(session, taken, request, mayPostpone: !cannotWait);

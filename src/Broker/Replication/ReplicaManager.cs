@@ -24,6 +24,9 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
     /// <summary>Null if responses to followers never wait for more records.</summary>
     public FollowerLinger? Linger { get; init; }
 
+    /// <summary>The fetch sessions of this broker's followers.</summary>
+    public FollowerPolls Polls { get; } = new();
+
     /// <summary>Running totals of replication.</summary>
     public ReplicaCounters Counters => context.Counters;
 
@@ -61,8 +64,14 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
     /// <param name="prepare">Runs as the leader, before producers can append.</param>
     public void Lead(
         TopicIdPartition id, LogConfig config, int leaderEpoch, ReplicaSet replicas, Uuid? directoryId = null,
-        Action<Partition>? prepare = null) =>
-        Host(id, config, directoryId).BecomeLeader(leaderEpoch, replicas, prepare);
+        Action<Partition>? prepare = null)
+    {
+        var partition = Host(id, config, directoryId);
+        var startsEpoch = !partition.IsLeader || partition.LeaderEpoch != leaderEpoch;
+        partition.BecomeLeader(leaderEpoch, replicas, prepare);
+        if (startsEpoch)
+            Polls.Shorten(replicas.Isr, timers.NowMs);
+    }
 
     /// <summary>Hosts the partition, if it does not yet, and lets another broker lead it; -1 for nobody.</summary>
     public Partition Follow(

@@ -22,6 +22,12 @@ public sealed class ReplicaSession(int id, int brokerId)
     /// </summary>
     public const int WatermarkLeadMs = 100;
 
+    /// <summary>The longest wait of a fetch while the follower is expected to add a partition.</summary>
+    public const int ShortPollMs = 10;
+
+    /// <summary>For how long a follower is expected to add a partition. It applies new metadata much sooner.</summary>
+    public const int ShortPollPeriodMs = 500;
+
     // In the order of the due times. An entry is stale if the partition has another due time by now.
     private readonly Queue<(SessionPartition Partition, long DueMs)> _postponed = new();
     private readonly Dictionary<(Uuid TopicId, int Partition), SessionPartition> _partitions = [];
@@ -31,6 +37,7 @@ public sealed class ReplicaSession(int id, int brokerId)
     private bool _hasNews;
     private bool _isClosed;
     private long _brokerEpoch = -1;
+    private long _shortPollsUntilMs = long.MinValue;
 
     /// <summary>Number that the follower sends.</summary>
     public int Id => id;
@@ -49,6 +56,29 @@ public sealed class ReplicaSession(int id, int brokerId)
 
     /// <summary>Partitions in the session.</summary>
     public int PartitionCount => _partitions.Count;
+
+    /// <summary>True once the session cache has dropped or replaced this session.</summary>
+    public bool IsClosed => Volatile.Read(ref _isClosed);
+
+    /// <summary>Ends the wait of the current fetch, and shortens those of the next period.</summary>
+    public void ShortenPolls(long nowMs)
+    {
+        Action? wake;
+        lock (_lock)
+        {
+            _shortPollsUntilMs = nowMs + ShortPollPeriodMs;
+            _hasNews = true;
+            (wake, _wake) = (_wake, null);
+        }
+        wake?.Invoke();
+    }
+
+    /// <summary>When a fetch that arrived at <paramref name="startMs"/> must get its response.</summary>
+    public long DeadlineMs(long startMs, long maxWaitMs)
+    {
+        var isShort = startMs < Volatile.Read(ref _shortPollsUntilMs);
+        return startMs + (isShort ? Math.Min(maxWaitMs, ShortPollMs) : maxWaitMs);
+    }
 
     /// <summary>Takes over what a request adds, changes and forgets.</summary>
     public void Update(FetchRequest request, long nowMs)

@@ -1,5 +1,7 @@
 using Platform.Broker.Replication;
 using Platform.Cluster.FetchSessions;
+using Platform.Cluster.Replication;
+using Platform.Storage;
 
 namespace Platform.Broker.Tests.Replication;
 
@@ -33,6 +35,30 @@ public sealed partial class PartitionReplicationTests
         Append("a");
 
         Assert.False(wasTold);
+    }
+
+    [Fact]
+    public async Task A_followers_long_poll_ends_when_it_has_to_add_a_partition_with_a_new_leader()
+    {
+        var follower = new FollowerFetchSession();
+        await ExchangeAsync(_one, follower);
+        var poll = ExchangeAsync(_one, follower);
+        Assert.False(poll.IsCompleted);
+
+        var other = new TopicIdPartition(Id.TopicId, new TopicPartition(Id.Topic, 1));
+        _one.Lead(other, LogConfig.Default, leaderEpoch: 1, new ReplicaSet([1, 2], [1, 2], 1));
+
+        await poll.WaitAsync(Patience);
+    }
+
+    [Fact]
+    public void Polls_stay_short_for_a_while_because_the_follower_may_learn_of_the_new_leader_later()
+    {
+        var session = OpenSession();
+        session.ShortenPolls(nowMs: 0);
+
+        Assert.Equal(100 + ReplicaSession.ShortPollMs, session.DeadlineMs(startMs: 100, Forever));
+        Assert.Equal(1000 + Forever, session.DeadlineMs(startMs: 1000, Forever));
     }
 
     private ReplicaSession OpenSession(int replacing = 0)
