@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Text;
 using Platform.Sql.Types;
 
 namespace Platform.Sql.Formats;
@@ -16,21 +17,20 @@ internal sealed class JsonRows(RowShape shape, JsonShape? sampled = null) : Loca
 
     private readonly JsonDecoder _decoder = new(shape.Type, sampled);
     private readonly SqlType[] _types = [.. shape.Type.Fields.Select(field => field.Type)];
-    private readonly JsonEncodedText[] _names = [.. shape.Type.Fields.Select(field => JsonEncodedText.Encode(field.Name, JsonValues.Compact.Encoder))];
+
+    /// <summary>The text before each column's value: a comma unless it is the first, its name and a colon.</summary>
+    private readonly byte[][] _prefixes = [.. shape.Type.Fields.Select((field, index) => PrefixOf(field.Name, index))];
 
     public override byte[]? Write(Value[] row)
     {
         if (!shape.IsWrapped && row[0].IsNull)
             return null;
         var output = _output ??= new Output();
-        var writer = output.Writer;
         output.Buffer.ResetWrittenCount();
-        writer.Reset();
         if (shape.IsWrapped)
-            WriteColumns(writer, row);
+            WriteColumns(output, row);
         else
-            JsonValues.Write(writer, shape.Type, row[0]);
-        writer.Flush();
+            output.Write(shape.Type, row[0]);
         if (output.Buffer.Capacity > MaxKeptBufferBytes)
             _output = null;
         return output.Buffer.WrittenSpan.ToArray();
@@ -43,23 +43,51 @@ internal sealed class JsonRows(RowShape shape, JsonShape? sampled = null) : Loca
     public static ReadOnlySpan<byte> WithoutSchemaId(ReadOnlySpan<byte> bytes) =>
         bytes.Length > SchemaIdBytes && bytes[0] == 0 ? bytes[SchemaIdBytes..] : bytes;
 
-    private void WriteColumns(Utf8JsonWriter writer, Value[] row)
+    private static byte[] PrefixOf(string name, int index)
     {
-        writer.WriteStartObject();
-        for (var index = 0; index < _names.Length; index++)
+        var escaped = JsonEncodedText.Encode(name, JsonValues.Compact.Encoder).EncodedUtf8Bytes;
+        return [.. index == 0 ? ""u8 : ","u8, (byte)'"', .. escaped, .. "\":"u8];
+    }
+
+    private void WriteColumns(Output output, Value[] row)
+    {
+        output.Write("{"u8);
+        for (var index = 0; index < _prefixes.Length; index++)
         {
-            writer.WritePropertyName(_names[index]);
-            JsonValues.Write(writer, _types[index], row[index]);
+            output.Write(_prefixes[index]);
+            output.Write(_types[index], row[index]);
         }
-        writer.WriteEndObject();
+        output.Write("}"u8);
     }
 
     private sealed class Output
     {
-        public Output() => Writer = new Utf8JsonWriter(Buffer, JsonValues.Compact);
+        private const int MaxIntegerBytes = 20;
+
+        private readonly Utf8JsonWriter _writer;
+
+        public Output() => _writer = new Utf8JsonWriter(Buffer, JsonValues.Compact);
 
         public ArrayBufferWriter<byte> Buffer { get; } = new();
 
-        public Utf8JsonWriter Writer { get; }
+        public void Write(ReadOnlySpan<byte> json)
+        {
+            json.CopyTo(Buffer.GetSpan(json.Length));
+            Buffer.Advance(json.Length);
+        }
+
+        public void Write(SqlType type, in Value value)
+        {
+            // Integers are the most common columns, and the writer's bookkeeping costs more than their digits.
+            if (value.Kind == ValueKind.Integer)
+            {
+                Utf8Formatter.TryFormat(value.AsInt64(), Buffer.GetSpan(MaxIntegerBytes), out var length);
+                Buffer.Advance(length);
+                return;
+            }
+            _writer.Reset();
+            JsonValues.Write(_writer, type, value);
+            _writer.Flush();
+        }
     }
 }

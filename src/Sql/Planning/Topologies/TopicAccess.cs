@@ -1,3 +1,4 @@
+using Platform.Client.Producing;
 using Platform.Client.Serialization;
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;
@@ -56,9 +57,17 @@ internal sealed class TopicAccess(Topology topology, SchemaRegistryClient? regis
         {
             var output = task.OutletOf(step);
             var environment = task.Environment;
+            TopicLimits? limits = null;
+            long? limitsReadAt = null;
             task.OutletOf(input.Step).Add((in record) =>
             {
-                if (environment.Limits.GetValueOrDefault(sink.Topic)?.CheckTimestamp(record.Timestamp, environment.Now) is { } reason)
+                // The clock advances once per turn, which is often enough to notice a changed topic config.
+                if (limitsReadAt != environment.Now)
+                {
+                    limits = environment.Limits.GetValueOrDefault(sink.Topic);
+                    limitsReadAt = environment.Now;
+                }
+                if (limits?.CheckTimestamp(record.Timestamp, environment.Now) is { } reason)
                     environment.Reject(new(task.Current.Partition, task.Current.Offset, reason));
                 else
                     output.Forward(record);
