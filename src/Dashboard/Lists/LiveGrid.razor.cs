@@ -66,6 +66,10 @@ public partial class LiveGrid<TItem>
     [Parameter]
     public EventCallback<ImmutableHashSet<string>> SelectionChanged { get; set; }
 
+    /// <summary>False for a further grid of a page, because the URL holds only one order and page number.</summary>
+    [Parameter]
+    public bool UsesAddress { get; set; } = true;
+
     [SupplyParameterFromQuery(Name = "sort")]
     private string? OrderText { get; set; }
 
@@ -98,9 +102,9 @@ public partial class LiveGrid<TItem>
     /// <inheritdoc/>
     protected override void OnParametersSet()
     {
-        if (_orderEchoes.IsChange(OrderText))
+        if (UsesAddress && _orderEchoes.IsChange(OrderText))
             _askedOrder = OrderText;
-        if (_numberEchoes.IsChange($"{Number}"))
+        if (UsesAddress && _numberEchoes.IsChange($"{Number}"))
             _askedNumber = Number ?? 1;
         _isDue |= Selection != _renderedSelection;
         _renderedSelection = Selection;
@@ -159,8 +163,11 @@ public partial class LiveGrid<TItem>
 
     private void Choose(string name, string value, Echoes echoes)
     {
-        echoes.Expect(value);
-        Address.Set(name, value);
+        if (UsesAddress)
+        {
+            echoes.Expect(value);
+            Address.Set(name, value);
+        }
         Follow(isOther: false);
     }
 
