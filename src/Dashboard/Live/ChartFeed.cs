@@ -21,10 +21,12 @@ internal sealed record ChartLink(string Name, string Url);
 /// <summary>Decides what a chart receives, and when.</summary>
 internal sealed class ChartFeed(ClusterMonitor monitor, HistoryReader reader)
 {
-    private const long MinRefreshMs = 5_000;
+    private const long MinRefreshMs = SharedLeaders.MaxAgeMs;
 
     /// <summary>A range that is not live is read again after this fraction of its duration.</summary>
     private const int RefreshesPerRange = 500;
+
+    private readonly SharedLeaders _leaders = new(monitor, reader);
 
     /// <summary>Sends the whole range, and then keeps it current until the range has ended.</summary>
     public async IAsyncEnumerable<ChartUpdate> WatchAsync(
@@ -47,7 +49,7 @@ internal sealed class ChartFeed(ClusterMonitor monitor, HistoryReader reader)
             var (fromMs, toMs) = range.At(nowMs);
             if (nowMs >= refreshAtMs)
             {
-                var names = ranking is null ? [series] : await reader.LeadersAsync(ranking, fromMs, toMs, cancellation);
+                var names = ranking is null ? [series] : await _leaders.GetAsync(ranking, range, cancellation);
                 if (!range.IsLive || shown is null || !names.SequenceEqual(shown))
                     yield return await ReadAsync(names, ranking, range, cancellation);
                 if (nowMs > toMs)

@@ -52,11 +52,17 @@ public sealed record ClusterSnapshot(
     /// <summary>Topics that lists show when nobody asks for the hidden ones.</summary>
     public int ListedTopics => _listedTopics.Value;
 
+    /// <summary>The partitions of the topics that the list hides.</summary>
+    public int HiddenPartitions => _hiddenPartitions.Value;
+
     private const int Ranked = 6;
 
     private readonly Lazy<Dictionary<string, TopicReaders>> _readers = new(() => TopicReaders.Count(Groups));
 
     private readonly Lazy<int> _listedTopics = new(() => Topics.Count(static topic => !topic.IsHidden));
+
+    private readonly Lazy<int> _hiddenPartitions =
+        new(() => Topics.Sum(static topic => topic.IsHidden ? topic.Partitions.Count : 0));
 
     // By size where nothing is written just now, so that the order does not jump between quiet topics.
     private readonly Lazy<IReadOnlyList<TopicState>> _busiest = new(() => [.. Topics.Where(static topic => !topic.IsHidden)
