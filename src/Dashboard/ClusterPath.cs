@@ -49,6 +49,10 @@ internal static class ClusterPath
         ? $"{clusterBase}/schemas/{Uri.EscapeDataString(subject)}{(query.Length > 0 ? "?" + query : "")}"
         : $"{clusterBase}/schema?subject={Uri.EscapeDataString(subject)}{(query.Length > 0 ? "&" + query : "")}";
 
+    /// <summary>Whether an address is that of a page, perhaps with one of its tabs or further parameters.</summary>
+    public static bool IsPage(string address, string page) => address.StartsWith(page, StringComparison.Ordinal)
+        && (address.Length == page.Length || address[page.Length] is '/' or '?' or '&');
+
     // Browsers take . and .. for ways through the path, however they are written, and servers slashes.
     private static bool IsPathSegment(string name) => name is not ("" or "." or "..") && !name.AsSpan().ContainsAny('/', '\\', '%');
 

@@ -9,6 +9,10 @@ internal sealed record TimeRange
     private const long MinDurationMs = 10_000;
     private const long MaxTimeMs = 253_402_300_799_999;
 
+    // A time without a zone is rejected, because a shared link must show the same range to every viewer.
+    private static readonly string[] TimeFormats =
+        ["yyyy-MM-dd'T'HH:mm'Z'", "yyyy-MM-dd'T'HH:mm:ss'Z'", "yyyy-MM-dd'T'HH:mmzzz", "yyyy-MM-dd'T'HH:mm:sszzz"];
+
     private TimeRange(string key, string name, long durationMs, long? fromMs = null)
     {
         Key = key;
@@ -79,6 +83,14 @@ internal sealed record TimeRange
     /// <summary>A range without an end also contains the future, because the clocks of brokers can be ahead.</summary>
     public bool Contains(long atMs, long nowMs) => atMs >= At(nowMs).FromMs && atMs <= (ToMs ?? long.MaxValue);
 
-    private static long? ParseTime(string? text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var ms) && ms <= MaxTimeMs ? ms : null;
+    private static long? ParseTime(string? text)
+    {
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var ms))
+            return ms <= MaxTimeMs ? ms : null;
+        // The + of an offset becomes a space in a URL.
+        var isTime = DateTimeOffset.TryParseExact(
+            text?.Replace(' ', '+'), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal,
+            out var at);
+        return isTime && at >= DateTimeOffset.UnixEpoch ? at.ToUnixTimeMilliseconds() : null;
+    }
 }

@@ -9,6 +9,8 @@ public abstract class TimeRangePage : LivePage
     /// <summary>The range in the URL; null if it has none.</summary>
     private protected TimeRange? ChosenRange => TimeRange.Parse(PresetText, FromText, ToText);
 
+    private protected bool HasInvalidRange => ChosenRange is null && $"{PresetText}{FromText}{ToText}".Length > 0;
+
     [SupplyParameterFromQuery(Name = "range")]
     private string? PresetText { get; set; }
 

@@ -29,6 +29,9 @@ public sealed class AlertHistoryPageTests(Chromium chromium) : ConsolePage(chrom
             .ToHaveAttributeAsync("href", new Regex(@"^/c/test/brokers/1\?from=\d{13}&to=\d{13}$"));
         await Expect(past.GetByRole(AriaRole.Link, new() { Name = "Events" }))
             .ToHaveAttributeAsync("href", new Regex(@"^/c/test/events\?from=\d{13}&to=\d{13}$"));
+
+        await past.GetByRole(AriaRole.Link, new() { Name = "Show" }).ClickAsync();
+        await Expect(Page.Locator("[data-range-alerts]")).ToContainTextAsync("A disk of broker 1 is 91% full");
     }
 
     [Fact]

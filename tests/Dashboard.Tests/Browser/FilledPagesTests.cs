@@ -21,7 +21,7 @@ public sealed class FilledPagesTests(Chromium chromium) : PlatformPage(chromium)
         { "/transactions", "payments-7" },
         { "/transactions/payments-7", "First offset" },
         { "/topics/orders/producers", "payments-7" },
-        { "/map", "User:ANONYMOUS" },
+        { "/map", "producer ANONYMOUS" },
         { "/quotas", "producer_byte_rate" },
         { "/acls", "User:alice" },
         { "/acls/check?who=alice&name=orders", "Matching ACL" },

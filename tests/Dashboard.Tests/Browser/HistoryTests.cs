@@ -54,6 +54,16 @@ public sealed class HistoryTests(Chromium chromium) : PlatformPage(chromium)
     }
 
     [Fact]
+    public async Task An_invalid_time_range_is_reported()
+    {
+        await WithTopicAsync("orders", messages: 1);
+
+        await Page.OpenAsync("/c/local?from=now-1h");
+
+        await Expect(Page.Locator(".history-problem")).ToContainTextAsync("The time range in the URL is invalid");
+    }
+
+    [Fact]
     public async Task The_events_page_follows_the_time_range()
     {
         await WithTopicAsync("orders", messages: 1);

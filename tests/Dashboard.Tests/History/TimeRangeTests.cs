@@ -14,6 +14,7 @@ public sealed class TimeRangeTests
     [InlineData("24h", "1000", "61000", 1_000, 61_000)]
     [InlineData(null, "1000", null, 1_000, Now)]
     [InlineData(null, "1000", "1000", 1_000, 11_000)]
+    [InlineData(null, "1970-01-01T00:01Z", "1970-01-01T01:02:03 01:00", 60_000, 123_000)]
     public void A_url_has_a_preset_or_two_times(string? preset, string? from, string? to, long fromMs, long toMs)
     {
         var range = TimeRange.Parse(preset, from, to)!;
@@ -29,6 +30,7 @@ public sealed class TimeRangeTests
     [InlineData(null, "2000", "1000")]
     [InlineData(null, "0", "9223372036854775807")]
     [InlineData(null, null, "1000")]
+    [InlineData(null, "1970-01-01T00:01", null)]
     public void An_invalid_range_is_ignored(string? preset, string? from, string? to) =>
         Assert.Null(TimeRange.Parse(preset, from, to));
 

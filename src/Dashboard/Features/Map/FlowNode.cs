@@ -26,6 +26,11 @@ public sealed record FlowNode(FlowKind Kind, string Name, string? Principal = nu
 
     internal string KindName => Kind.ToString().ToLowerInvariant();
 
+    /// <summary>The principal without its usual type, for which a box on the map has no room.</summary>
+    internal string? UserName => Principal?.StartsWith("User:", StringComparison.Ordinal) == true
+        ? Principal["User:".Length..]
+        : Principal;
+
     internal string Description => Principal is null ? $"{KindName} {Name}" : $"{KindName} {Name} ({Principal})";
 
     internal string Icon => Kind switch

@@ -49,9 +49,10 @@ export function drawAxes(frame, unit) {
   }
   context.textAlign = "center";
   context.textBaseline = "alphabetic";
-  const room = Math.max(1, Math.floor((width - left) / 72));
+  // A label with seconds is wider.
+  const room = step => Math.max(1, Math.floor((width - left) / (step < minute ? 72 : 48)));
   const span = frame.end - frame.begin;
-  const stepMs = timeSteps.find(step => span / step <= room) ?? Math.ceil(span / room / day) * day;
+  const stepMs = timeSteps.find(step => span / step <= room(step)) ?? Math.ceil(span / room(day) / day) * day;
   const offset = zoneOffset(frame.begin);
   for (let local = Math.ceil((frame.begin + offset) / stepMs) * stepMs; local - offset <= frame.end; local += stepMs) {
     const time = local - offset;
