@@ -76,6 +76,9 @@ public sealed record DashboardOptions
     /// <summary>Compacted topic that stores the dashboard's state; null to keep that in memory.</summary>
     public string? ConsoleTopic { get; init; }
 
+    /// <summary>Whether a second topic next to <see cref="ConsoleTopic"/> stores the charts.</summary>
+    public bool StoresHistory { get; init; } = true;
+
     /// <summary>Where alerts are sent to, as Alertmanager sends them; null to only show them.</summary>
     public Uri? AlertWebhook { get; init; }
 

@@ -58,6 +58,16 @@ public sealed class HttpSettingsTests
     }
 
     [Fact]
+    public void The_history_can_be_turned_off_for_one_cluster()
+    {
+        const string Clusters = "clusters=a,b\na.bootstrap.servers=a:9092\nb.bootstrap.servers=b:9092\n";
+
+        var dashboard = OfClusters(Clusters + "b.console.history.enable=false").ForDashboard();
+
+        Assert.Equal((true, false), (dashboard.StoresHistory, dashboard.MoreClusters[0].StoresHistory));
+    }
+
+    [Fact]
     public void The_dashboard_logs_in_at_the_registry_as_Confluents_clients_do()
     {
         const string Address = "schema.registry.url=https://registry:8081\nschema.registry.basic.auth.credentials.source=USER_INFO\n";

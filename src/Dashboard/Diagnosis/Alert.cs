@@ -24,6 +24,12 @@ public sealed record Alert(Finding Finding, long SinceMs, long SeenMs)
     /// <summary>The finding, with its cause, at the moment when the alert fired; null before.</summary>
     public Finding? FiredAs { get; init; }
 
+    /// <summary>
+    /// Identifies this firing of the problem on all replicas, which each have their own <see cref="SinceMs"/>. Null if
+    /// it has not fired, or if the dashboard had no epoch.
+    /// </summary>
+    public string? Occurrence { get; init; }
+
     /// <summary>Distinguishes it from earlier and later alerts about the same problem.</summary>
     internal string Id => string.Create(CultureInfo.InvariantCulture, $"{SinceMs}/{Finding.Key}");
 }

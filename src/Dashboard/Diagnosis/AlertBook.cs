@@ -23,6 +23,12 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
     /// <summary>False without a webhook. A dashboard that has one can then still send the alerts that fire.</summary>
     public bool Notifies { get; init; } = true;
 
+    /// <summary>A value that all replicas have, even if they can no longer communicate; null without one.</summary>
+    private string? Epoch { get; init; }
+
+    /// <summary>The number of alerts that have both fired and resolved in this epoch, by their keys.</summary>
+    private ImmutableDictionary<string, int> ResolvedInEpoch { get; init; } = [];
+
     private double CalmMs => Limits.Calm.TotalMilliseconds;
 
     /// <summary>Alerts that fire, the worst first.</summary>
@@ -32,6 +38,10 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
     /// <summary>The alerts that fire, as earlier findings for the health rules.</summary>
     public IReadOnlyList<ActiveFinding> FiringFindings =>
         [.. Firing.Select(static alert => new ActiveFinding(alert.Finding, alert.SinceMs))];
+
+    /// <summary>Sets the epoch, from which alerts that fire take their <see cref="Alert.Occurrence"/>.</summary>
+    public AlertBook InEpoch(string? epoch) =>
+        epoch == Epoch ? this : this with { Epoch = epoch, ResolvedInEpoch = [] };
 
     /// <summary>The book after a sample.</summary>
     /// <param name="findings">What is wrong now. Of two findings with one key, the first counts.</param>
@@ -49,7 +59,15 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
             else
                 resolved.Add(alert with { EndedMs = alert.SeenMs });
         }
-        return this with { Open = open.ToImmutable(), Ended = Bounded(resolved.Concat(Ended)) };
+        var counts = ResolvedInEpoch;
+        foreach (var alert in resolved)
+        {
+            var key = alert.Finding.Key;
+            if (alert.Occurrence is not null && alert.Occurrence == NextOccurrence(key))
+                counts = counts.SetItem(key, counts.GetValueOrDefault(key) + 1);
+        }
+        var ended = Bounded(resolved.Concat(Ended));
+        return this with { Open = open.ToImmutable(), Ended = ended, ResolvedInEpoch = counts };
     }
 
     /// <summary>The notifications that are due: the oldest of each problem, so that an end follows its start.</summary>
@@ -96,6 +114,9 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
         [.. newestFirst.Where(static (alert, index) => index < MaxEnded || IsUndelivered(alert))
             .Take(MaxEndedUndelivered)];
 
+    private string? NextOccurrence(string key) =>
+        Epoch is null ? null : $"{Epoch}/{ResolvedInEpoch.GetValueOrDefault(key)}";
+
     private Alert Found(ActiveFinding active, long nowMs)
     {
         var alert = Open.GetValueOrDefault(active.Finding.Key) ?? new Alert(active.Finding, active.SinceMs, nowMs);
@@ -105,6 +126,7 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
         return alert with
         {
             IsFiring = true,
+            Occurrence = alert.IsFiring ? alert.Occurrence : NextOccurrence(active.Finding.Key),
             FiredAs = alert.FiredAs ?? active.Finding,
             IsTold = alert.IsTold || (Notifies && active.Mute is null),
         };

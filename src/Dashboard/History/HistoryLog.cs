@@ -9,12 +9,12 @@ internal sealed class HistoryLog(string topic, AdminClient admin, IRecordSource 
 
     public string Topic => topic;
 
-    /// <summary>The history topic that belongs to <c>console.topic</c>; null without that config.</summary>
+    /// <summary>The history topic that belongs to <c>console.topic</c>; null if no history is stored.</summary>
     public static HistoryLog? Of(DashboardOptions options, AdminClient admin, IRecordSource source) =>
         TopicOf(options) is { } topic ? new HistoryLog(topic, admin, source) : null;
 
     public static string? TopicOf(DashboardOptions options) =>
-        options.ConsoleTopic is { } consoleTopic ? $"{consoleTopic}-history" : null;
+        options is { ConsoleTopic: { } consoleTopic, StoresHistory: true } ? $"{consoleTopic}-history" : null;
 
     public async Task<ListOffsetsResult> FindAsync(HistoryLevel level, OffsetSpec spec, CancellationToken cancellation)
     {

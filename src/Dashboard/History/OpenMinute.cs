@@ -25,7 +25,10 @@ internal sealed class OpenMinute
         foreach (var topic in snapshot.Topics)
             Add(ChartSeries.TopicPrefix, topic.Name, ChartSeries.TopicPoint(topic), durationMs, !topic.IsHidden);
         foreach (var group in snapshot.Groups)
-            Add(ChartSeries.GroupPrefix, group.GroupId, ChartSeries.GroupPoint(group), durationMs, isRanked: true);
+        {
+            var isRanked = !GroupIds.IsInternal(group.GroupId);
+            Add(ChartSeries.GroupPrefix, group.GroupId, ChartSeries.GroupPoint(group), durationMs, isRanked);
+        }
     }
 
     /// <summary>The page of a shard with the samples so far.</summary>

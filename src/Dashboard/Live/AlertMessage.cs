@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -14,16 +15,29 @@ internal sealed record AlertMessage(
     private const string Firing = "firing";
     private const string Resolved = "resolved";
     private const string ZeroWidthSpace = "\u200b";
+    private const int IdBytes = 16;
 
-    /// <summary>One alert.</summary>
+    /// <summary>One alert. A repeated notification has the same <c>Id</c>, whichever replica sends it.</summary>
     public sealed record Entry(
         string Status, IReadOnlyDictionary<string, string> Labels, IReadOnlyDictionary<string, string> Annotations,
-        DateTimeOffset StartsAt, DateTimeOffset? EndsAt, string Fingerprint);
+        DateTimeOffset StartsAt, DateTimeOffset? EndsAt, string Fingerprint, string Id);
 
     public static AlertMessage Of(IReadOnlyList<Alert> alerts, string cluster) => new(
         string.Join('\n', alerts.Select(alert => EscapeForChat(LineOf(alert, cluster)))),
         "4", alerts.Any(static alert => alert.EndedMs is null) ? Firing : Resolved, "platform",
         new Dictionary<string, string> { ["cluster"] = cluster }, [.. alerts.Select(alert => EntryOf(alert, cluster))]);
+
+    /// <summary>The id of the only notification, or else one for the set of notifications.</summary>
+    public string IdempotencyKey() => Alerts is [var only]
+        ? only.Id
+        : Hash(string.Concat(Alerts.Select(static entry => entry.Id).Order(StringComparer.Ordinal)));
+
+    private static string IdOf(Alert alert, string cluster) =>
+        Hash($"{cluster}/{alert.EndedMs is null}/{alert.Occurrence ?? $"{alert.SinceMs}"}/{alert.Finding.Key}");
+
+    // A subject can have any characters, and a header cannot.
+    private static string Hash(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, IdBytes);
 
     private static string LineOf(Alert alert, string cluster) => alert.EndedMs is null
         ? $"{Word(alert.Finding.Level)} on {cluster}: {alert.Finding.Summary} {alert.Finding.NextStep}"
@@ -44,7 +58,8 @@ internal sealed record AlertMessage(
             ["subject"] = alert.Finding.Subject,
         },
         new Dictionary<string, string> { ["summary"] = alert.Finding.Summary, ["description"] = alert.Finding.NextStep },
-        Time(alert.SinceMs), alert.EndedMs is { } endedMs ? Time(endedMs) : null, $"{cluster}/{alert.Finding.Key}");
+        Time(alert.SinceMs), alert.EndedMs is { } endedMs ? Time(endedMs) : null, $"{cluster}/{alert.Finding.Key}",
+        IdOf(alert, cluster));
 
     private static string Word(HealthLevel level) => level == HealthLevel.AtRisk ? "At risk" : level.ToString();
 

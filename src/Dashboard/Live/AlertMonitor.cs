@@ -57,14 +57,25 @@ internal sealed class AlertMonitor : BackgroundService
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            return;
+            await SaveLastDeliveryAsync();
         }
+    }
+
+    private async Task SaveLastDeliveryAsync()
+    {
+        if (_sending is null)
+            return;
+        await ((Task)_sending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_sending.IsCompletedSuccessfully)
+            return;
+        Book = Book.Delivered(await _sending);
+        _store.Save(Book, acceptsWrites: false);
     }
 
     private async Task UpdateAsync(CancellationToken stopping)
     {
         var nowMs = _monitor.NowMs;
-        var book = Book;
+        var book = Book.InEpoch(_store.Epoch);
         if (_store.TakeForeignChanges() is { } stored)
         {
             book = book.Restore(stored, nowMs);

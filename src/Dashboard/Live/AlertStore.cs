@@ -30,10 +30,16 @@ internal sealed class AlertStore
         _lease = new NotifierLease(Guid.NewGuid().ToString("N"), options.AlertWebhook is not null);
         topic.Read<StoredAlert>(AlertKind, ApplyAlert);
         topic.Read<LeaseRecord>(LeaseKind, (_, record) => ApplyLease(record));
-        topic.OnReset(Clear);
+        topic.OnReset(Reset);
     }
 
     public LeaseRecord? LastLease => _lease.Last;
+
+    /// <summary>
+    /// Names the last lease record, which all replicas have read. It is null until this process has seen a new record:
+    /// the alerts of an earlier process may have used an older one without being stored.
+    /// </summary>
+    public string? Epoch { get; private set; }
 
     public bool MayNotify => _options.ConsoleTopic is null || _lease.MayNotify(SteadyMs);
 
@@ -136,16 +142,23 @@ internal sealed class AlertStore
         lock (_lock)
         {
             _lease = _lease.Read(record, SteadyMs);
+            if (_topic.IsLoaded)
+                Epoch = $"{record.Holder}/{record.AtMs}";
             // While another holder is alive, a standby discards the alerts that only it has seen.
             _hasForeignChanges |= !_lease.IsHeld;
         }
     }
 
-    // The holder then writes its whole book to the new topic.
-    private void Clear()
+    // The holder keeps its alerts, because those of a restored topic would otherwise replace them.
+    private void Reset()
     {
         lock (_lock)
-            _stored.Clear();
+        {
+            if (!_lease.IsHeld)
+                _stored.Clear();
+            foreach (var (id, alert) in _stored)
+                _topic.Keep(AlertKind, id, new StoredAlert(_lease.Self, alert));
+        }
     }
 
     private sealed record StoredAlert(string Writer, Alert Alert);

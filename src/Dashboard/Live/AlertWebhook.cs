@@ -11,8 +11,14 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
     private const int MaxBackoffSeconds = 30;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long a request may continue when the dashboard stops. A cancelled one is sent again.</summary>
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
+
     private readonly HttpClient _http = new() { Timeout = Timeout };
     private int _consecutiveFailures;
+
+    /// <summary>The alerts of the last message.</summary>
+    private IReadOnlyList<Alert> _attempted = [];
 
     /// <summary>Why the last alert was not delivered; null when it was.</summary>
     public string? Failure { get; private set; }
@@ -23,10 +29,7 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
     /// </summary>
     public async Task<IReadOnlyList<Alert>> SendAsync(IReadOnlyList<Alert> due, CancellationToken stopping)
     {
-        // Retries take one alert at a time, in turn, so that one which the receiver rejects does not block the others.
-        IReadOnlyList<Alert> alerts = _consecutiveFailures == 0
-            ? [.. due.Take(MaxAlertsPerMessage)]
-            : [due[(_consecutiveFailures - 1) % due.Count]];
+        var alerts = _attempted = Select(due);
         Failure = await TryAsync(AlertMessage.Of(alerts, options.ClusterName), stopping);
         if (Failure is null)
         {
@@ -42,12 +45,34 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
 
     public void Dispose() => _http.Dispose();
 
+    private IReadOnlyList<Alert> Select(IReadOnlyList<Alert> due)
+    {
+        if (_consecutiveFailures == 0)
+            return [.. due.Take(MaxAlertsPerMessage)];
+        // Only the response may have been lost, so the first retry has the same alerts and the same Idempotency-Key.
+        var attempted = due.IntersectBy(_attempted.Select(static alert => alert.Id), static alert => alert.Id).ToList();
+        if (_consecutiveFailures == 1 && attempted.Count > 0)
+            return attempted;
+        // Later retries take the alerts in turn, so that one which the receiver rejects does not block the others.
+        return [due[(_consecutiveFailures - 1) % due.Count]];
+    }
+
     // An address such as a chat service's is a secret as a whole: only its host is ever told.
     private async Task<string?> TryAsync(AlertMessage message, CancellationToken stopping)
     {
+        using var request = new HttpRequestMessage(HttpMethod.Post, options.AlertWebhook)
+        {
+            Content = JsonContent.Create(message, options: AlertMessage.Json),
+            Headers = { { "Idempotency-Key", message.IdempotencyKey() } },
+        };
+        using var stopped = new CancellationTokenSource();
+        using var onStop = stopping.Register(() => stopped.CancelAfter(StopTimeout));
         try
         {
-            using var answer = await _http.PostAsJsonAsync(options.AlertWebhook, message, AlertMessage.Json, stopping);
+            using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stopped.Token);
+            // After HTTP 301, 302 or 303, the client follows with a GET, whose success says nothing about the alerts.
+            if (request.Method != HttpMethod.Post)
+                return "the webhook redirects to another URL, which did not receive the alerts";
             return answer.IsSuccessStatusCode ? null : $"the webhook returned HTTP {(int)answer.StatusCode}";
         }
         catch (HttpRequestException error)

@@ -65,11 +65,13 @@ internal sealed class ChartFeed(ClusterMonitor monitor, HistoryReader reader)
     private static ChartUpdate Whole(ChartFrame frame, (long FromMs, long ToMs) window) =>
         new(frame.Times, frame.Values) { Window = [window.FromMs, window.ToMs] };
 
-    private static ChartLink LinkTo(string series, Ranking ranking, TimeRange range)
+    internal static ChartLink LinkTo(string series, Ranking ranking, TimeRange range, ServiceFacts services)
     {
         var name = series[ranking.SeriesPrefix.Length..];
-        var path = ranking == Ranking.Groups ? ClusterPath.Group(".", name) : ClusterPath.Topic(".", name);
-        return new ChartLink(name, range.AddTo(path));
+        if (ranking != Ranking.Groups)
+            return new ChartLink(name, range.AddTo(ClusterPath.Topic(".", name)));
+        var owner = services.Connectors?.Items?.FirstOrDefault(connector => connector.Group == name)?.Name;
+        return new ChartLink(owner ?? GroupIds.QueryOf(name) ?? name, range.AddTo(ClusterPath.Group(".", name)));
     }
 
     private async Task<ChartUpdate> ReadAsync(
@@ -80,7 +82,7 @@ internal sealed class ChartFeed(ClusterMonitor monitor, HistoryReader reader)
         var frames = await Task.WhenAll(reads);
         if (ranking is null)
             return Whole(frames[0], window);
-        var links = Array.ConvertAll(names, name => LinkTo(name, ranking, range));
+        var links = Array.ConvertAll(names, name => LinkTo(name, ranking, range, monitor.Services));
         return Whole(ChartFrame.Combine(frames), window) with { Links = links };
     }
 

@@ -20,6 +20,10 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
     private const int MaxWaiting = 10_000;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
+
+    // The lease is renewed every few seconds, and each start reads the active segment, which is never compacted.
+    private const int SegmentBytes = 16 * 1024 * 1024;
 
     private readonly Channel<(string Key, byte[]? Value)> _waiting = Channel.CreateBounded<(string, byte[]?)>(
         new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest });
@@ -30,7 +34,10 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
     // Taken from the queue, and not known to be written.
     private (string Key, byte[]? Value)? _unwritten;
 
-    /// <summary>Whether the records that existed at the start have been read.</summary>
+    // The latest run of WriteAsync. It ends normally once the queue is completed and empty.
+    private Task _writing = Task.CompletedTask;
+
+    /// <summary>Whether the topic has been read to its end, since the start or since it was replaced.</summary>
     public bool IsLoaded { get; private set; }
 
     /// <summary>Why the topic cannot be read or written; null if the last attempt succeeded.</summary>
@@ -53,6 +60,16 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
 
     /// <summary>Registers an action that clears what was read, before the topic is read from its start again.</summary>
     public void OnReset(Action reset) => _resets.Enqueue(reset);
+
+    /// <summary>Writes the queued records first, such as the last audit entry or the delivery of an alert.</summary>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        _waiting.Writer.TryComplete();
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limited.CancelAfter(FlushTimeout);
+        await _writing.WaitAsync(limited.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await base.StopAsync(cancellationToken);
+    }
 
     /// <summary>Reads an existing topic once, for a process that does not start this service.</summary>
     internal async Task ReadToEndAsync(string topic, CancellationToken cancellation)
@@ -93,9 +110,11 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
             await CreateAsync(topic, stopping);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping);
             var following = FollowAsync(topic, reader, either.Token);
-            var ended = await Task.WhenAny(following, WriteAsync(topic, either.Token));
+            _writing = WriteAsync(topic, either.Token);
+            var ended = await Task.WhenAny(following, _writing);
             await either.CancelAsync();
-            await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // A writer that outlived its attempt could overwrite a later record with an earlier one.
+            await Task.WhenAll(following, _writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await reader.DisconnectAsync();
             await ended;
         }
@@ -108,9 +127,13 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
 
     private async Task CreateAsync(string topic, CancellationToken stopping)
     {
+        // CreateTopics needs the Create ACL even if the topic exists.
+        if (await admin.DescribeTopicsAsync([topic], stopping) is [{ Error: ErrorCode.None }])
+            return;
         var created = await admin.CreateTopicsAsync([new NewTopic(topic, 1)
         {
-            Configs = ImmutableDictionary<string, string?>.Empty.Add("cleanup.policy", "compact"),
+            Configs = ImmutableDictionary<string, string?>.Empty.Add("cleanup.policy", "compact")
+                .Add("segment.bytes", $"{SegmentBytes}"),
         }], cancellation: stopping);
         if (created[0] is { Error: not ErrorCode.TopicAlreadyExists, Exception: { } refused })
             throw refused;
@@ -118,10 +141,10 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
 
     private async Task FollowAsync(string topic, StateTopicReader reader, CancellationToken stopping)
     {
-        if (!IsLoaded)
-            await LoadAsync(topic, reader, stopping);
         while (!stopping.IsCancellationRequested)
         {
+            if (!IsLoaded)
+                await LoadAsync(topic, reader, stopping);
             await PollAsync(reader, stopping);
             if (_unwritten is null)
                 Failure = null;
@@ -146,6 +169,7 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
         var outcome = await reader.PollAsync(Take, Poll, cancellation);
         if (outcome is StatePoll.Replaced or StatePoll.Rewound)
         {
+            IsLoaded = false;
             foreach (var reset in _resets)
                 reset();
         }
@@ -166,30 +190,38 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
         {
             take(key[(slash + 1)..], value);
         }
-        catch (JsonException error)
+        catch (Exception error)
         {
-            // A console of another version may write what this one does not know.
+            // Another version or application can write any value. An exception would stop the dashboard at each start.
             logger.ConsoleRecordUnreadable(key, error.Message);
         }
     }
 
     private async Task WriteAsync(string topic, CancellationToken stopping)
     {
-        await using var producer = new KafkaProducer(ProducerOptions.From(options.Client));
-        while (true)
+        var producer = new KafkaProducer(ProducerOptions.From(options.Client) with { LingerMs = 0 });
+        try
         {
-            var next = _unwritten ??= await _waiting.Reader.ReadAsync(stopping);
-            var record = new ProducerRecord(topic, next.Value, Encoding.UTF8.GetBytes(next.Key));
-            try
+            while (_unwritten is not null || await _waiting.Reader.WaitToReadAsync(stopping))
             {
-                await producer.SendAsync(record, stopping);
+                var (key, value) = _unwritten ??= await _waiting.Reader.ReadAsync(stopping);
+                // An administrator may have created the topic with more partitions, but only the first one is read.
+                var record = new ProducerRecord(topic, value, Encoding.UTF8.GetBytes(key)) { Partition = 0 };
+                try
+                {
+                    await producer.SendAsync(record, stopping).AsTask().WaitAsync(stopping);
+                }
+                catch (KafkaException error) when (error.Code == ErrorCode.MessageTooLarge)
+                {
+                    // A retry would fail too, and block all later records.
+                    logger.ConsoleRecordTooLarge(key);
+                }
+                _unwritten = null;
             }
-            catch (KafkaException error) when (error.Code == ErrorCode.MessageTooLarge)
-            {
-                // A retry would fail too, and block all later records.
-                logger.ConsoleRecordTooLarge(next.Key);
-            }
-            _unwritten = null;
+        }
+        finally
+        {
+            await producer.CloseAsync(TimeSpan.Zero);
         }
     }
 }

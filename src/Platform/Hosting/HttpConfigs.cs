@@ -72,6 +72,11 @@ internal static partial class HttpConfigs
         + "suffix -history stores the charts (seven days). Without it, they are lost on restart. platform dev uses "
         + $"{DevConsoleTopic}, unless the value is empty.");
 
+    public static readonly ConfigKey<bool> ConsoleHistory = Group.Boolean("console.history.enable",
+        Dashboard.StoresHistory,
+        "Store seven days of charts in a second topic next to console.topic. If false, the dashboard keeps at most one "
+        + "day in memory.");
+
     public static readonly ConfigKey<string?> AlertWebhook = Group.Custom("alert.webhook", ConfigValueTypes.Text<string?>(
             "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
         "URL to which the dashboard posts alerts, in the format of Prometheus Alertmanager with an additional text field for chat services.");
@@ -188,7 +193,7 @@ internal static partial class HttpConfigs
     public static readonly ConfigParts OfCluster = new(Clusters,
         [BootstrapServers, CommandConfig, ClusterColor, ReadOnly, SchemaRegistry, Masking, ConsoleTopic, AlertWebhook,
         AlertLagSeconds, AlertStuckSeconds, AlertDiskPercent, AlertDiskFullPercent, AlertErrorsPerSecond, AlertForSeconds, AlertResolveSeconds,
-        Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All, .. SqlClient.All,
+        ConsoleHistory, Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All, .. SqlClient.All,
         .. RestProxyClient.All])
     {
         Passed = ["security.", "ssl.", "sasl."],

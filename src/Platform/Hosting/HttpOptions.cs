@@ -119,6 +119,7 @@ internal static class HttpOptions
         ClusterName = config[HttpConfigs.ClusterName],
         ClusterColor = config[HttpConfigs.ClusterColor],
         ConsoleTopic = config.Get(HttpConfigs.ConsoleTopic) is { Length: > 0 } topic ? topic : null,
+        StoresHistory = config[HttpConfigs.ConsoleHistory],
         AlertWebhook = config.Get(HttpConfigs.AlertWebhook) is { } webhook ? new Uri(webhook) : null,
         Alerts = config.ForAlerts(),
         IsReadOnly = config[HttpConfigs.ReadOnly],

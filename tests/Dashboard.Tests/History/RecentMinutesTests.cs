@@ -68,6 +68,19 @@ public sealed class RecentMinutesTests
     }
 
     [Fact]
+    public void The_leaders_omit_internal_groups_and_have_the_names_of_their_owners()
+    {
+        _recent.Add(Snapshot(0, ("_monitoring", 9), ("_confluent-ksql-default_query_CTAS_1", 5), ("connect-s3", 5)));
+        var services = new ServiceFacts { Connectors = new([new("s3", "RUNNING") { Group = "connect-s3" }]) };
+
+        var links = Ranking.LeadersOf(Grid(Ranking.Groups.EntryPrefix, MinuteMs, MinuteMs).Series)
+            .Select(series => ChartFeed.LinkTo(series, Ranking.Groups, TimeRange.Default, services)).ToList();
+
+        Assert.Equal(["CTAS_1", "s3"], links.Select(link => link.Name));
+        Assert.Contains("connect-s3", links[1].Url);
+    }
+
+    [Fact]
     public void A_full_page_keeps_the_series_with_the_highest_peaks()
     {
         var level = All[^1];

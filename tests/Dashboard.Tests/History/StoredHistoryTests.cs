@@ -169,6 +169,19 @@ public sealed class StoredHistoryTests : IAsyncLifetime
             Assert.Contains((endMs, 42), await ReadAsync(_nowMs - DayMs, _nowMs, ChartSeries.Cluster)));
     }
 
+    [Fact]
+    public async Task A_dashboard_without_history_neither_reads_nor_writes_the_topic()
+    {
+        await AppendAsync((0, 5));
+        var ends = await EndOffsetsAsync();
+        await StartAsync(storesHistory: false);
+
+        Assert.Empty(await ReadAsync(StartMs, StartMs + HourMs));
+        await _dashboard!.StopAsync();
+
+        Assert.Equal(ends, await EndOffsetsAsync());
+    }
+
     private Task AppendAsync(params (int Minute, long Lag)[] samples) => _writer.AppendAsync(
         Minutes(samples.Select(sample => Snapshot(StartMs + sample.Minute * MinuteMs, ("billing", sample.Lag)))),
         default);
@@ -186,13 +199,14 @@ public sealed class StoredHistoryTests : IAsyncLifetime
         return [.. partitions.Select(partition => ends[partition].Offset)];
     }
 
-    private async Task StartAsync()
+    private async Task StartAsync(bool storesHistory = true)
     {
         _dashboard = DashboardHost.Build(new DashboardOptions
         {
             BootstrapServers = _broker.BootstrapServers,
             DashboardPort = 0,
             ConsoleTopic = Recordings.ConsoleTopic,
+            StoresHistory = storesHistory,
             TimeProvider = _clock,
         });
         await _dashboard.StartAsync();

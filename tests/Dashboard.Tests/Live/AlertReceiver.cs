@@ -11,7 +11,13 @@ internal sealed class AlertReceiver(WebApplication app) : IAsyncDisposable
     /// <summary>The accepted notifications, such as "firing local/full-disk/".</summary>
     public ConcurrentQueue<string> Received { get; } = new();
 
+    /// <summary>The ids of the same notifications.</summary>
+    public ConcurrentQueue<string> Ids { get; } = new();
+
     public bool IsDown { get; set; }
+
+    /// <summary>The response to an accepted notification waits for this task.</summary>
+    public Task Responding { get; set; } = Task.CompletedTask;
 
     public Uri Url => new(app.Urls.First());
 
@@ -29,12 +35,16 @@ internal sealed class AlertReceiver(WebApplication app) : IAsyncDisposable
 
     public ValueTask DisposeAsync() => app.DisposeAsync();
 
-    private IResult Accept(AlertMessage message)
+    private async Task<IResult> Accept(AlertMessage message)
     {
         if (IsDown)
             return Results.StatusCode(StatusCodes.Status503ServiceUnavailable);
         foreach (var alert in message.Alerts)
+        {
+            Ids.Enqueue(alert.Id);
             Received.Enqueue($"{alert.Status} {alert.Fingerprint}");
+        }
+        await Responding;
         return Results.Ok();
     }
 }

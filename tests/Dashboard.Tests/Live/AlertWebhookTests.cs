@@ -19,6 +19,7 @@ public sealed class AlertWebhookTests : IAsyncLifetime
     private readonly SemaphoreSlim _received = new(0);
     private readonly List<JsonElement> _messages = [];
     private readonly Queue<HttpStatusCode> _refusals = new();
+    private readonly List<string> _keys = [];
     private WebApplication _receiver = null!;
     private AlertWebhook _webhook = null!;
 
@@ -28,6 +29,7 @@ public sealed class AlertWebhookTests : IAsyncLifetime
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         _receiver = builder.Build();
         _receiver.MapPost("/secret-part", TakeAsync);
+        _receiver.MapGet("/sign-in", () => "Sign in");
         await _receiver.StartAsync();
         var options = new DashboardOptions { AlertWebhook = new Uri($"{_receiver.Urls.First()}/secret-part") };
         _webhook = new AlertWebhook(options, NullLogger<AlertWebhook>.Instance);
@@ -81,10 +83,36 @@ public sealed class AlertWebhookTests : IAsyncLifetime
         Assert.Equal("firing", (await NextAsync()).GetProperty("status").GetString());
     }
 
+    [Fact]
+    public async Task A_retry_has_the_same_idempotency_key_and_a_single_alert_has_its_id_as_the_key()
+    {
+        Alert Of(string group) => Begun with { Finding = Begun.Finding with { Subject = group } };
+        _refusals.Enqueue(HttpStatusCode.GatewayTimeout);
+
+        await _webhook.SendAsync([Of("a"), Of("ü\n")], default);
+        await _webhook.SendAsync([Of("new"), Of("ü\n"), Of("a")], default);
+        await _webhook.SendAsync([Of("new")], default);
+
+        Assert.Equal(2, (await NextAsync()).GetProperty("alerts").GetArrayLength());
+        var id = (await NextAsync()).GetProperty("alerts")[0].GetProperty("id").GetString();
+        Assert.Equal([_keys[0], _keys[0], id], _keys);
+        Assert.NotEqual(id, _keys[0]);
+    }
+
+    [Fact]
+    public async Task A_redirect_to_a_page_is_not_a_delivery()
+    {
+        _refusals.Enqueue(HttpStatusCode.Found);
+
+        Assert.Empty(await _webhook.SendAsync([Begun], default));
+        Assert.Contains("redirects", _webhook.Failure);
+    }
+
     private async Task<IResult> TakeAsync(HttpRequest request)
     {
+        _keys.Add(request.Headers["Idempotency-Key"].ToString());
         if (_refusals.TryDequeue(out var refusal))
-            return Results.StatusCode((int)refusal);
+            return refusal == HttpStatusCode.Found ? Results.Redirect("/sign-in") : Results.StatusCode((int)refusal);
         _messages.Add(await JsonSerializer.DeserializeAsync<JsonElement>(request.Body));
         _received.Release();
         return Results.Ok();

@@ -11,6 +11,12 @@ public sealed class ConsoleTopicTests : KeepingConsoles
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private static readonly Mute Disk = new("full-disk/", long.MaxValue, "A larger one is ordered: \"soon\" 💐");
 
+    protected override Dictionary<string, string> BrokerSettings => new()
+    {
+        ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        ["allow.everyone.if.no.acl.found"] = "true",
+    };
+
     [Fact]
     public async Task What_one_console_keeps_others_know_also_those_that_start_later()
     {
@@ -73,6 +79,59 @@ public sealed class ConsoleTopicTests : KeepingConsoles
         await Eventually.TrueAsync(() => trail.Entries.Any(entry => entry.Name == "new"));
         Assert.Single(trail.Entries);
         Assert.Null(mutes.Mark(findings)[0].Mute);
+    }
+
+    [Fact]
+    public async Task A_topic_that_an_administrator_has_created_needs_no_Create_ACL_and_may_have_more_partitions()
+    {
+        static AclBinding Allow(AclResourceType type, string name, AclOperation operation) =>
+            new(type, name, AclPatternType.Literal, "User:*", "*", operation, AclPermission.Allow);
+        var name = Options.ConsoleTopic!;
+        await Admin.CreateTopicsAsync([new NewTopic(name, 8, 1)]).ThrowIfAnyFailed();
+        await Admin.CreateAclsAsync(
+        [
+            Allow(AclResourceType.Topic, name, AclOperation.Read),
+            Allow(AclResourceType.Topic, name, AclOperation.Write),
+            Allow(AclResourceType.Cluster, "kafka-cluster", AclOperation.ClusterAction),
+        ]);
+        await Eventually.EqualAsync(ErrorCode.TopicAuthorizationFailed,
+            async () => (await Admin.CreateTopicsAsync([new NewTopic(name, 1, 1)]))[0].Error);
+        var ids = new ConcurrentQueue<string>();
+        var topic = await OpenTopicAsync(console => console.Read<Mute>("mute", (id, _) => ids.Enqueue(id)));
+
+        foreach (var id in "abcdef")
+            topic.Keep("mute", $"{id}", Disk);
+
+        await Eventually.TrueAsync(() => string.Concat(ids) == "abcdef");
+    }
+
+    [Fact]
+    public async Task A_dashboard_that_stops_first_writes_its_queued_records()
+    {
+        var (stopping, heard) = await OpenAsync();
+        stopping.Keep("mute", Disk.Key, Disk);
+        await heard.Task.WaitAsync(Patience);
+
+        stopping.Keep("mute", "second", Disk);
+        stopping.Keep("mute", "last", Disk);
+        await stopping.StopAsync(default);
+
+        var ids = new ConcurrentQueue<string>();
+        await OpenTopicAsync(console => console.Read<Mute>("mute", (id, _) => ids.Enqueue(id)));
+        await Eventually.TrueAsync(() => ids.Contains("last"));
+    }
+
+    [Fact]
+    public async Task A_record_with_an_impossible_time_costs_only_itself()
+    {
+        AuditLog log = null!;
+        var topic = await OpenTopicAsync(console => log = new AuditLog(Options, console));
+
+        topic.Keep("audit", "corrupt", new AuditEntry(long.MaxValue, "ann", "delete the topic", "old", null));
+        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        topic.Keep("audit", "valid", new AuditEntry(nowMs, "ann", "delete the topic", "new", null));
+
+        await Eventually.TrueAsync(() => log.Entries.Any(entry => entry.Name == "new"));
     }
 
     private async Task<(ConsoleTopic Console, TaskCompletionSource<Mute?> Heard)> OpenAsync()

@@ -15,9 +15,11 @@ public abstract class KeepingConsoles : IAsyncLifetime
 
     protected AdminClient Admin => new(_cluster);
 
+    protected virtual Dictionary<string, string> BrokerSettings => [];
+
     public async Task InitializeAsync()
     {
-        _broker = await TestCluster.StartAsync(["broker,controller"]);
+        _broker = await TestCluster.StartAsync(["broker,controller"], BrokerSettings);
         _cluster = new KafkaCluster(new ClientOptions { BootstrapServers = _broker.BootstrapServers });
     }
 
@@ -28,6 +30,8 @@ public abstract class KeepingConsoles : IAsyncLifetime
         await _cluster.DisposeAsync();
         await _broker.DisposeAsync();
     }
+
+    protected Task StopBrokerAsync() => _broker.StopAsync(1);
 
     /// <summary>Starts another console.</summary>
     /// <param name="prepare">Says what is to be read.</param>

@@ -88,6 +88,60 @@ public sealed class StoredAlertTests : KeepingConsoles, IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_dashboard_that_stops_during_a_notification_still_stores_its_delivery()
+    {
+        var response = new TaskCompletionSource();
+        _webhook.Responding = response.Task;
+        _sampled.Disk = new DiskRoom(100, 10);
+        var dashboard = await StartAsync(_sampled);
+        await Eventually.TrueAsync(() => _webhook.Received.Contains(DiskFires));
+
+        var stopping = dashboard.Services.GetRequiredService<AlertMonitor>().StopAsync(default);
+        response.SetResult();
+        await stopping;
+        await StopAsync(dashboard);
+
+        await UntilStoredAsync(alert => alert.IsStartDelivered);
+    }
+
+    [Fact]
+    public async Task Replicas_that_have_lost_the_topic_send_the_same_id()
+    {
+        var clock = new SkippingClock();
+        var standby = await StartAsync(_sampled, options => options with { TimeProvider = clock });
+        await Eventually.TrueAsync(() => StoreOf(standby).Epoch is not null);
+        var holder = await StartAsync(_sampled);
+        await Eventually.TrueAsync(() => StoreOf(holder).MayNotify && StoreOf(holder).Epoch == StoreOf(standby).Epoch);
+        await StopBrokerAsync();
+
+        _sampled.Disk = new DiskRoom(100, 10);
+        await Eventually.TrueAsync(() => !_webhook.Received.IsEmpty && BookOf(standby).Firing.Any());
+        clock.Skipped = TimeSpan.FromMilliseconds(NotifierLease.LastResortMs);
+
+        await Eventually.TrueAsync(() => _webhook.Received.Count == 2);
+        Assert.Equal([DiskFires, DiskFires], _webhook.Received);
+        Assert.Single(_webhook.Ids.Distinct());
+    }
+
+    [Fact]
+    public async Task A_firing_alert_is_stored_in_a_replaced_topic_without_a_new_notification()
+    {
+        _sampled.Disk = new DiskRoom(100, 10);
+        var dashboard = await StartAsync(_sampled);
+        await UntilStoredAsync(alert => alert.IsStartDelivered);
+        var fired = Assert.Single(BookOf(dashboard).Firing);
+
+        await Admin.DeleteTopicsAsync([Options.ConsoleTopic!]).ThrowIfAnyFailed();
+        _stored.Clear();
+        var past = new Alert(fired.Finding, SinceMs: 1, SeenMs: 2) { EndedMs = 2 };
+        (await OpenTopicAsync()).Keep("alert", past.Id, new Stored(past));
+
+        await Eventually.TrueAsync(() => !BookOf(dashboard).Ended.IsEmpty);
+        await UntilStoredAsync(alert => alert.Id == fired.Id && alert.IsStartDelivered);
+        Assert.Equal([DiskFires], _webhook.Received);
+    }
+
+    [Fact]
     public async Task Corrupt_and_oversized_records_cost_only_themselves()
     {
         _topic.Keep("alert", "1/full-disk/", JsonNode.Parse("""{"writer":"other","alert":{"sinceMs":1}}"""));
@@ -124,6 +178,8 @@ public sealed class StoredAlertTests : KeepingConsoles, IAsyncLifetime
 
     private static AlertBook BookOf(WebApplication app) => app.Services.GetRequiredService<AlertMonitor>().Book;
 
+    private static AlertStore StoreOf(WebApplication app) => app.Services.GetRequiredService<AlertStore>();
+
     private static bool HasTriedToNotify(WebApplication app) =>
         app.Services.GetRequiredService<AlertWebhook>().Failure is not null;
 
@@ -154,4 +210,14 @@ public sealed class StoredAlertTests : KeepingConsoles, IAsyncLifetime
     }
 
     private sealed record Stored(Alert? Alert);
+
+    /// <summary>Its wall clock is a minute ahead, and its steady clock can skip time.</summary>
+    private sealed class SkippingClock : TimeProvider
+    {
+        public TimeSpan Skipped { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddMinutes(1);
+
+        public override long GetTimestamp() => base.GetTimestamp() + (long)Skipped.TotalSeconds * TimestampFrequency;
+    }
 }

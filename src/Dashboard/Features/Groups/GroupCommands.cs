@@ -18,6 +18,16 @@ internal static class GroupCommands
     public static Task<string?> ResetAsync(this ClusterCommands commands, string group, IEnumerable<ResetRow> plan, Action<string> warn) =>
         commands.ChangeAsync(Change.Group, group, "reset the offsets", async (admin, cancellation) =>
         {
+            // The preview may be from before the group's consumers were stopped.
+            var committed = await CommittedAsync(admin, group, cancellation);
+            foreach (var row in plan)
+            {
+                if (committed.TryGetValue(row.Partition, out var offset) && offset >= 0 && row.IsOutdatedBy(offset))
+                {
+                    throw new KafkaException(ErrorCode.InvalidRequest, $"the group has committed offset {offset} for "
+                        + $"{row.Partition} since the preview. Reload the page for a new preview");
+                }
+            }
             var offsets = plan.ToDictionary(row => row.Partition, row => new OffsetAndMetadata(row.Next));
             await new OffsetEditor(admin, group, warn).ResetAsync(offsets, await IsSharedAsync(admin, group, cancellation), cancellation);
         });

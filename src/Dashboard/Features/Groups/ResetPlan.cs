@@ -34,6 +34,18 @@ internal sealed record ResetRow(TopicPartition Partition, long? Now, long Next)
 
     /// <summary>The log end offset. A committed offset beyond it stands for no records.</summary>
     public long End { get; init; } = long.MaxValue;
+
+    /// <summary>
+    /// Whether a reset from this committed offset would skip more records than the preview showed, or repeat records
+    /// although the preview showed none.
+    /// </summary>
+    public bool IsOutdatedBy(long committed)
+    {
+        if (committed == Now)
+            return false;
+        var again = committed - Next;
+        return again > 0 ? Again <= 0 : again < Math.Min(0, Again);
+    }
 }
 
 /// <summary>Turns a wish into offsets that exist.</summary>

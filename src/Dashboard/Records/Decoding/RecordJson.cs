@@ -1,3 +1,6 @@
+using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 
 namespace Platform.Dashboard.Records.Decoding;
@@ -20,6 +23,14 @@ internal static class RecordJson
         {
             return null;
         }
+    }
+
+    /// <summary>The JSON of a value, without spaces and unnecessary escapes.</summary>
+    public static string Compact(JsonElement value)
+    {
+        var compact = new ArrayBufferWriter<byte>();
+        JsonLayout.Compact(JsonMarshal.GetRawUtf8Value(value), compact);
+        return Encoding.UTF8.GetString(compact.WrittenSpan);
     }
 
     /// <summary>The text of a value; as it is written where it holds half of an emoji, which no string can be made of.</summary>

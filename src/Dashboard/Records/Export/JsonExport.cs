@@ -44,7 +44,10 @@ internal sealed class JsonExport(bool isLines) : ExportFormat
             to.WriteString("transaction", record.Transaction == TransactionMark.Aborted ? "aborted" : "undecided");
         Write("key", record.Key, to);
         if (IsKeyAltered(record.Key))
-            to.WriteBase64String("keyBase64", record.Key.RawBytes!.Value.Span);
+        {
+            var text = record.Key.Json is { } json ? ExportChecksum.TextOf(json) : record.Key.Text.ToString();
+            WriteOriginal("key", text, record.Key.RawBytes!.Value.Span, to);
+        }
         WriteFormat("keyFormat", record.Key.Content, to);
         Write("value", record.Value, to);
         WriteFormat("valueFormat", record.Value.Content, to);
@@ -67,6 +70,12 @@ internal sealed class JsonExport(bool isLines) : ExportFormat
         return !compact.WrittenSpan.SequenceEqual(original.Span);
     }
 
+    private static void WriteOriginal(string name, string text, ReadOnlySpan<byte> bytes, Utf8JsonWriter to)
+    {
+        to.WriteBase64String($"{name}Base64", bytes);
+        to.WriteString($"{name}Checksum", ExportChecksum.Of(text, bytes));
+    }
+
     private static void WriteFormat(string name, Decoded content, Utf8JsonWriter to)
     {
         // An import serializes with a schema's first message, so it must reject the others.
@@ -87,7 +96,7 @@ internal sealed class JsonExport(bool isLines) : ExportFormat
             to.WriteString("value", value);
             if (index < originals.Length && originals[index].Value is { } bytes
                 && !bytes.Span.SequenceEqual(Encoding.UTF8.GetBytes(value!)))
-                to.WriteBase64String("valueBase64", bytes.Span);
+                WriteOriginal("value", value!, bytes.Span, to);
             to.WriteEndObject();
         }
         to.WriteEndArray();

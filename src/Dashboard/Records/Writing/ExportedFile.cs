@@ -18,15 +18,16 @@ internal sealed record ExportedFile(IReadOnlyList<RecordDraft> Records, int Unco
     public static ExportedFile Read(byte[] file, string topic)
     {
         var records = new List<ExportedRecord>();
-        foreach (var (index, element) in Parse(ToUtf8(file)).Index())
+        foreach (var (index, (line, element)) in Parse(ToUtf8(file)).Index())
         {
+            var place = $"Record {index + 1} in line {line}";
             try
             {
-                records.Add(ExportedRecord.Read(element, topic));
+                records.Add(ExportedRecord.Read(element, topic, place));
             }
             catch (Exception error) when (error is DraftException or InvalidOperationException or FormatException)
             {
-                throw new DraftException($"Record {index + 1}: {error.Message}", error);
+                throw new DraftException($"{place}: {error.Message}", error);
             }
         }
 
@@ -59,18 +60,23 @@ internal sealed record ExportedFile(IReadOnlyList<RecordDraft> Records, int Unco
         }
     }
 
-    private static List<JsonElement> Parse(byte[] json)
+    private static List<(int Line, JsonElement Record)> Parse(byte[] json)
     {
         if (json.AsSpan().TrimStart(" \t\r\n"u8) is not ([] or [(byte)'[' or (byte)'{', ..]))
             throw new DraftException("The file is not a JSON or NDJSON export. CSV cannot be imported.");
-        var elements = new List<JsonElement>();
+        var elements = new List<(int, JsonElement)>();
+        var line = 1;
+        var start = 0;
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { AllowMultipleValues = true });
         try
         {
             while (reader.Read())
             {
-                var value = JsonElement.ParseValue(ref reader);
-                elements.AddRange(value.ValueKind == JsonValueKind.Array ? value.EnumerateArray() : [value]);
+                if (reader.CurrentDepth == 0 && reader.TokenType is JsonTokenType.StartArray or JsonTokenType.EndArray)
+                    continue;
+                line += json.AsSpan(start..(int)reader.TokenStartIndex).Count((byte)'\n');
+                start = (int)reader.TokenStartIndex;
+                elements.Add((line, JsonElement.ParseValue(ref reader)));
             }
         }
         catch (JsonException error)

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using Platform.Dashboard.Records.Decoding;
@@ -15,7 +13,7 @@ namespace Platform.Dashboard.Records.Writing;
 internal sealed record ExportedRecord(RecordDraft Draft, long? Offset, bool IsCommitted)
 {
     /// <exception cref="DraftException">The record is incomplete, masked or ambiguous.</exception>
-    public static ExportedRecord Read(JsonElement record, string topic)
+    public static ExportedRecord Read(JsonElement record, string topic, string place)
     {
         if (record.ValueKind != JsonValueKind.Object
             || (Field(record, "value") ?? Field(record, "valueBase64")) is null)
@@ -32,6 +30,7 @@ internal sealed record ExportedRecord(RecordDraft Draft, long? Offset, bool IsCo
         var draft = new RecordDraft(key, value)
         {
             Headers = headers,
+            Place = place,
             Partition = (int?)Number(record, "partition", int.MaxValue),
             TimestampMs = Number(record, "timestamp", long.MaxValue),
         };
@@ -40,7 +39,7 @@ internal sealed record ExportedRecord(RecordDraft Draft, long? Offset, bool IsCo
 
     private static TypedContent Content(JsonElement record, string part, string topic)
     {
-        if (Bytes(record, $"{part}Base64") is { } bytes)
+        if (Bytes(record, part, prefix: "") is { } bytes)
             return TypedContent.Of(bytes);
         if (Field(record, part) is not { } content)
             return new TypedContent(null);
@@ -50,7 +49,7 @@ internal sealed record ExportedRecord(RecordDraft Draft, long? Offset, bool IsCo
 
         var format = Format(record, part, content.ValueKind);
         var isText = content.ValueKind == JsonValueKind.String && format is not (WriteAs.Schema or WriteAs.Json);
-        var text = isText ? content.GetString()! : Compact(content);
+        var text = isText ? content.GetString()! : RecordJson.Compact(content);
         ContentCopy.RejectMask(part, text);
         return new TypedContent(text, format, $"{topic}-{part}");
     }
@@ -75,7 +74,7 @@ internal sealed record ExportedRecord(RecordDraft Draft, long? Offset, bool IsCo
     private static RecordHeader Header(JsonElement header)
     {
         var name = Field(header, "name")?.GetString() ?? throw new DraftException("a header has no name.");
-        if (Bytes(header, "valueBase64") is { } bytes)
+        if (Bytes(header, "value", prefix: $"header {name}: ") is { } bytes)
             return new RecordHeader(name, bytes);
         if (Field(header, "value")?.GetString() is not { } text)
             return new RecordHeader(name, null);
@@ -94,20 +93,24 @@ internal sealed record ExportedRecord(RecordDraft Draft, long? Offset, bool IsCo
         return number < 0 ? null : number;
     }
 
-    private static byte[]? Bytes(JsonElement owner, string name)
+    private static byte[]? Bytes(JsonElement owner, string part, string prefix)
     {
+        var name = $"{part}Base64";
         if (Field(owner, name) is not { } field)
             return null;
-        return field.ValueKind == JsonValueKind.String && field.TryGetBytesFromBase64(out var bytes)
-            ? bytes
-            : throw new DraftException($"{name} is not valid Base64.");
+        if (field.ValueKind != JsonValueKind.String || !field.TryGetBytesFromBase64(out var bytes))
+            throw new DraftException($"{prefix}{name} is not valid Base64.");
+        if (Field(owner, part) is { } content && !Agrees(content, bytes, Field(owner, $"{part}Checksum")?.GetString()))
+            throw new DraftException($"{prefix}{part} and {name} disagree. Remove the one that you do not want.");
+        return bytes;
     }
 
-    private static string Compact(JsonElement content)
+    private static bool Agrees(JsonElement content, byte[] bytes, string? checksum)
     {
-        var compact = new ArrayBufferWriter<byte>();
-        JsonLayout.Compact(JsonMarshal.GetRawUtf8Value(content), compact);
-        return Encoding.UTF8.GetString(compact.WrittenSpan);
+        if (content.ValueKind == JsonValueKind.Null)
+            return false;
+        var text = ExportChecksum.TextOf(content);
+        return checksum == ExportChecksum.Of(text, bytes) || bytes.AsSpan().SequenceEqual(Encoding.UTF8.GetBytes(text));
     }
 
     private static JsonElement? Field(JsonElement owner, string name) =>

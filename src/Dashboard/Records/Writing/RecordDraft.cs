@@ -49,4 +49,7 @@ public sealed record RecordDraft(TypedContent Key, TypedContent Value)
 
     /// <summary>The timestamp in ms since 1970; null for the current time.</summary>
     public long? TimestampMs { get; init; }
+
+    /// <summary>Its position in an imported file, for error messages; null if it was typed.</summary>
+    internal string? Place { get; init; }
 }

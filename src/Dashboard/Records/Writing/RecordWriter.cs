@@ -70,8 +70,9 @@ internal sealed class RecordWriter(ClientOptions client, ContentEncoder encoder,
 
     private async Task<ProducerRecord> EncodeAsync(string topic, RecordDraft draft, CancellationToken cancellation)
     {
-        var key = await encoder.EncodeAsync("key", draft.Key, cancellation);
-        var value = await encoder.EncodeAsync("value", draft.Value, cancellation);
+        var prefix = draft.Place is null ? "" : $"{draft.Place}: ";
+        var key = await encoder.EncodeAsync($"{prefix}key", draft.Key, cancellation);
+        var value = await encoder.EncodeAsync($"{prefix}value", draft.Value, cancellation);
         return new ProducerRecord(topic, value, key)
         {
             Partition = draft.Partition,

@@ -27,6 +27,7 @@ public sealed class ExportedFileTests
     [InlineData("ff00fe")]
     [InlineData("44450000019c13107400")]
     [InlineData("00000000010e")]
+    [InlineData("00000000010e0000019c13107400")]
     public async Task Keys_values_and_headers_keep_their_bytes(string hex)
     {
         const string Order = """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""";
@@ -53,6 +54,43 @@ public sealed class ExportedFileTests
         var draft = Assert.Single(ExportedFile.Read(await ExportAsync("ndjson"), "orders").Records);
 
         Assert.Equal(TypedContent.Of("""{"id": 1}"""u8.ToArray()), draft.Key);
+    }
+
+    [Theory]
+    [InlineData("{\"id\":1}", "{\"id\":2}", "key and keyBase64 disagree")]
+    [InlineData("eyJpZCI6IDF9", "eyJpZCI6IDJ9", "key and keyBase64 disagree")]
+    [InlineData("0xff", "0xfe", "header h: value and valueBase64 disagree")]
+    public async Task An_edit_of_only_the_text_or_only_the_bytes_is_rejected(string old, string edited, string reason)
+    {
+        RecordHeader[] headers = [new("h", new byte[] { 0xff })];
+        _topic[0].Append(batch => batch.Append(7, """{"id": 1}"""u8.ToArray(), null, headers));
+        _topic.Append(0, 8, "latest");
+        var text = Encoding.UTF8.GetString(await ExportAsync("json")).Replace(old, edited);
+
+        var error = Assert.Throws<DraftException>(() => ExportedFile.Read(Encoding.UTF8.GetBytes(text), "orders"));
+
+        Assert.StartsWith($"Record 2 in line 3: {reason}", error.Message);
+    }
+
+    [Fact]
+    public void Text_and_bytes_that_are_equal_need_no_checksum()
+    {
+        var file = ExportedFile.Read("""{"value":"a","valueBase64":"YQ=="}"""u8.ToArray(), "orders");
+
+        Assert.Equal(TypedContent.Of("a"u8.ToArray()), Assert.Single(file.Records).Value);
+    }
+
+    [Fact]
+    public async Task A_value_that_cannot_be_serialized_is_named_by_its_line()
+    {
+        var text = Line + "\n" + """{"value":1.5,"valueFormat":"Int32"}""";
+        var file = ExportedFile.Read(Encoding.UTF8.GetBytes(text), "orders");
+        var client = new ClientOptions { BootstrapServers = "127.0.0.1:1" };
+        await using var writer = new RecordWriter(client, new ContentEncoder(null), _topic);
+
+        var error = await Assert.ThrowsAsync<DraftException>(() => writer.WriteAsync("orders", file.Records));
+
+        Assert.StartsWith("Record 2 in line 2: value: '1.5' is not", error.Message);
     }
 
     [Fact]
@@ -103,12 +141,15 @@ public sealed class ExportedFileTests
     [InlineData("partition,offset", "CSV cannot be imported")]
     [InlineData("{\"value\":\"ä\"}", "not valid UTF-8")]
     [InlineData("{\"value\":\"a\"}\n{\"value\":", "Line 2 is not valid JSON")]
-    [InlineData("{\"id\":1}", "Record 1: expected an object with a value")]
-    [InlineData("{\"value\":\"a\"}{\"value\":42}", "Record 2: the type of the value is ambiguous")]
+    [InlineData("{\"id\":1}", "Record 1 in line 1: expected an object with a value")]
+    [InlineData("{\"value\":\"a\"}{\"value\":42}", "Record 2 in line 1: the type of the value is ambiguous")]
     [InlineData("{\"value\":{},\"valueFormat\":\"Protobuf Second\"}", "cannot be imported")]
     [InlineData("{\"valueBase64\":\"?\"}", "valueBase64 is not valid Base64")]
     [InlineData("{\"value\":\"a\",\"partition\":\"0\"}", "the partition must be")]
-    [InlineData("{\"value\":\"a\",\"headers\":{}}", "Record 1:")]
+    [InlineData("{\"value\":\"a\",\"headers\":{}}", "Record 1 in line 1:")]
+    [InlineData("[{\"value\":\"a\"}", "is not valid JSON")]
+    [InlineData("[\n\n{\"value\":\"a\",\"valueBase64\":\"Yg==\"}]", "line 3: value and valueBase64 disagree")]
+    [InlineData("{\"value\":null,\"valueBase64\":\"\"}", "value and valueBase64 disagree")]
     [InlineData("{\"value\":\"a\",\"offset\":1}{\"value\":\"b\"}", "their order is unknown")]
     public void A_file_that_cannot_be_imported_is_rejected_with_the_reason(string text, string reason)
     {

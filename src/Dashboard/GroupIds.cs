@@ -1,4 +1,4 @@
-namespace Platform.Dashboard.Shared;
+namespace Platform.Dashboard;
 
 /// <summary>The conventions in the ids of consumer groups.</summary>
 internal static class GroupIds
