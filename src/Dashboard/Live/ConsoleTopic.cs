@@ -18,6 +18,7 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
 {
     // What waits while the cluster is away; the oldest gives way.
     private const int MaxWaiting = 10_000;
+    private const int WriteTimeoutMs = 15_000;
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
@@ -199,7 +200,15 @@ public sealed class ConsoleTopic(DashboardOptions options, AdminClient admin, IL
 
     private async Task WriteAsync(string topic, CancellationToken stopping)
     {
-        var producer = new KafkaProducer(ProducerOptions.From(options.Client) with { LingerMs = 0 });
+        var producer = new KafkaProducer(ProducerOptions.From(options.Client) with
+        {
+            LingerMs = 0,
+            MaxBlockMs = WriteTimeoutMs,
+            RequestTimeoutMs = WriteTimeoutMs,
+            DeliveryTimeoutMs = WriteTimeoutMs,
+        });
+        // An automatically created topic would not be compacted. After a failed write, the next attempt creates it.
+        producer.Cluster.MetadataCache.AllowAutoTopicCreation = false;
         try
         {
             while (_unwritten is not null || await _waiting.Reader.WaitToReadAsync(stopping))

@@ -105,6 +105,23 @@ public sealed class ConsoleTopicTests : KeepingConsoles
         await Eventually.TrueAsync(() => string.Concat(ids) == "abcdef");
     }
 
+    [Fact, Trait("Suite", "Slow")]
+    public async Task A_deleted_topic_is_created_again_as_a_compacted_one()
+    {
+        var ids = new ConcurrentQueue<string>();
+        var topic = await OpenTopicAsync(console => console.Read<Mute>("mute", (id, _) => ids.Enqueue(id)));
+        topic.Keep("mute", "old", Disk);
+        await Eventually.TrueAsync(() => ids.Contains("old"));
+
+        await Admin.DeleteTopicsAsync([Options.ConsoleTopic!]).ThrowIfAnyFailed();
+        await Eventually.TrueAsync(async () => (await Admin.ListTopicsAsync()).Count == 0);
+        topic.Keep("mute", "new", Disk);
+
+        await Eventually.TrueAsync(() => ids.Contains("new"));
+        var configs = await Admin.DescribeConfigsAsync([ConfigResource.Topic(Options.ConsoleTopic!)]);
+        Assert.Equal("compact", configs[0].Entries.Single(entry => entry.Name == "cleanup.policy").Value);
+    }
+
     [Fact]
     public async Task A_dashboard_that_stops_first_writes_its_queued_records()
     {
