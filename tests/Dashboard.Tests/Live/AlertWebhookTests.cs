@@ -94,7 +94,7 @@ public sealed class AlertWebhookTests : IAsyncLifetime
         await _webhook.SendAsync([Of("new")], default);
 
         Assert.Equal(2, (await NextAsync()).GetProperty("alerts").GetArrayLength());
-        var id = (await NextAsync()).GetProperty("alerts")[0].GetProperty("id").GetString();
+        var id = (await NextAsync()).GetProperty("alerts")[0].GetProperty("id").GetString()!;
         Assert.Equal([_keys[0], _keys[0], id], _keys);
         Assert.NotEqual(id, _keys[0]);
     }

@@ -39,17 +39,20 @@ internal sealed class RecordDecoder(SchemaCache? schemas)
         if (InternalTopics.IsInternal(topic))
             return DecodeInternal(topic, part, record, bytes, to);
         var decoded = DecodeBytes(part, record, bytes, format, to, out missing);
-        return part == RecordPart.Key && missing is null && decoded.Kind == ContentKind.Binary
-            ? DecodeWindowed(record, bytes, format, to) ?? decoded
+        // Avro ignores the bytes after a record, so a key that its schema decodes can still end with a window.
+        var mayHaveWindow = decoded.Kind == ContentKind.Binary || decoded.Schema is not null;
+        return part == RecordPart.Key && missing is null && mayHaveWindow
+            ? DecodeWindowed(record, bytes, format, hasSchema: decoded.Schema is not null) ?? decoded
             : decoded;
     }
 
-    private Decoded? DecodeWindowed(
-        Record record, ReadOnlyMemory<byte> bytes, ContentFormat format, ArrayBufferWriter<byte> to)
-    {
-        to.ResetWrittenCount();
-        return WindowedKey.TryRead(bytes, key => DecodeBytes(RecordPart.Key, record, key, format, to, out _));
-    }
+    private Decoded? DecodeWindowed(Record record, ReadOnlyMemory<byte> bytes, ContentFormat format, bool hasSchema) =>
+        WindowedKey.TryRead(bytes, key =>
+        {
+            var decoded = DecodeBytes(RecordPart.Key, record, key, format, new ArrayBufferWriter<byte>(), out _);
+            // If the schema needs the last bytes, they are a field and not a window.
+            return hasSchema && decoded.Schema is null ? PlainContent.Binary(key) : decoded;
+        });
 
     private Decoded DecodeBytes(
         RecordPart part, in Record record, ReadOnlyMemory<byte> bytes, ContentFormat format, ArrayBufferWriter<byte> to,

@@ -27,7 +27,6 @@ public sealed class ExportedFileTests
     [InlineData("ff00fe")]
     [InlineData("44450000019c13107400")]
     [InlineData("00000000010e")]
-    [InlineData("00000000010e0000019c13107400")]
     public async Task Keys_values_and_headers_keep_their_bytes(string hex)
     {
         const string Order = """{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""";
@@ -44,6 +43,25 @@ public sealed class ExportedFileTests
         Assert.Equal(bytes, await encoder.EncodeAsync("value", draft.Value, default));
         Assert.Equal(bytes, Assert.Single(draft.Headers).Value!.Value.ToArray());
         Assert.Equal((0, 7L), (draft.Partition, draft.TimestampMs));
+    }
+
+    [Theory]
+    [InlineData("\"long\"", true)]
+    [InlineData("""{"type":"fixed","name":"Id","size":9}""", false)]
+    public async Task An_Avro_key_keeps_its_window(string type, bool hasWindow)
+    {
+        var schema = $$"""{"type":"record","name":"Key","fields":[{"name":"id","type":{{type}}}]}""";
+        await using var registry = await RegistryStub.StartAsync();
+        registry.Add(1, "orders-key", "AVRO", schema);
+        using var schemas = new SchemaCache(registry.Options) { Timeout = TimeSpan.FromSeconds(30) };
+        var bytes = Convert.FromHexString("00000000010e0000019c13107400");
+        _topic[0].Append(batch => batch.Append(7, bytes, null));
+
+        var file = await ExportAsync("json", schemas);
+
+        Assert.Equal(hasWindow, Encoding.UTF8.GetString(file).Contains(" @ 2026-"));
+        var key = Assert.Single(ExportedFile.Read(file, "orders").Records).Key;
+        Assert.Equal(bytes, await new ContentEncoder(schemas).EncodeAsync("key", key, default));
     }
 
     [Fact]
