@@ -84,7 +84,9 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             plans = TopicPlan.For(manifest, options with { UntilMs = untilMs }, brokers);
         }
         // A running dashboard creates its topics at once, and must not block the restore of everything else.
+        // If the operator has asked for one of them by name, it is an error like any existing topic.
         var ofDashboard = plans.FindAll(plan => plan.Name is ServiceTopics.Dashboard or ServiceTopics.DashboardHistory
+            && !options.Scope.Topics.Contains(plan.Name)
             && restoreIds.GetValueOrDefault(plan.Name) == "");
         foreach (var plan in ofDashboard)
         {

@@ -44,6 +44,11 @@ internal static class TopicClientText
         }
     }
 
+    /// <summary>How little an empty list proves. A broker's table starts empty after a restart.</summary>
+    public static string NoClients(TopicClientList list) => list.IsSupported
+        ? $"The brokers have seen no client in the last {Words.Time(list.Period)}."
+        : "The brokers do not track clients, so it is unknown whether an application uses the topic.";
+
     public static string Ago(TimeSpan age) => Fmt.Ago(0, (long)age.TotalMilliseconds);
 
     // The dashboard and `platform doctor` read records to measure the time lag. They do not depend on a topic.

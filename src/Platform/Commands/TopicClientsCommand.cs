@@ -44,6 +44,8 @@ internal static class TopicClientsCommand
             Output.Warning(warning);
         if (mustBeUnused && warnings.Count > 0)
             throw new UnfinishedException($"topic {topic} may be in use; to delete it anyway, omit {IfUnused.Name}");
+        if (mustBeUnused)
+            await Console.Error.WriteLineAsync(TopicClientText.NoClients(list));
     }
 
     private static async Task ListAsync(

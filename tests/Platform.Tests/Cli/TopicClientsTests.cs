@@ -38,6 +38,8 @@ public sealed class TopicClientsTests(CliCluster cluster)
         Assert.Equal(1, rejected.ExitCode);
         Assert.StartsWith(warning, rejected.Errors);
         Assert.Equal((0, warning), (deleted.ExitCode, deleted.Errors));
-        await SucceedAsync($"topics delete {await cluster.TopicAsync()} --if-unused");
+        var unused = await RunAsync($"topics delete {await cluster.TopicAsync()} --if-unused");
+        Assert.Equal(0, unused.ExitCode);
+        Assert.StartsWith("The brokers have seen no client in the last ", unused.Errors);
     }
 }

@@ -22,6 +22,8 @@ internal static class TopicClientCommands
         List<string> warnings = list is null
             ? [error!]
             : [.. TopicClientText.Summary(list.Clients), .. TopicClientText.Gaps(list)];
+        if (warnings.Count == 0)
+            return delete with { Warning = $"{delete.Warning} {TopicClientText.NoClients(list!)}".TrimStart() };
         return delete with { Losses = cluster => [.. delete.Losses(cluster), .. warnings] };
     }
 }
