@@ -79,6 +79,10 @@ public sealed record LogConfig
     public bool Preallocate { get; init; }
     /// <summary><c>platform.restore.id</c> is set: the log accepts batches of a backup.</summary>
     public bool IsRestoring { get; init; }
+    /// <summary><c>platform.mirror.link</c> of a link that has not stopped, which alone may append; or null.</summary>
+    public string? MirrorLink { get; init; }
+    /// <summary>Whether the log accepts batches that have their offsets, and no others.</summary>
+    public bool KeepsOffsets => IsRestoring || MirrorLink is not null;
     /// <summary>May fill the disk to its last byte: logs that brokers themselves need to go on.</summary>
     public bool MayUseReserve { get; init; }
     /// <summary>Its owner flushes it, and knows by other means how far it is replicated: upkeep need not look at it.</summary>

@@ -148,7 +148,7 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
     {
         try
         {
-            return await new Coordinators(admin, progress).ListCommittingAsync(cancellation);
+            return await new Coordinators(admin, progress.Warn).ListCommittingAsync(cancellation);
         }
         catch (KafkaException error) when (error.IsRetriable)
         {

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Platform.Backup.Format;
-using Platform.Client.Network;
-using Platform.Protocol.Messages;
 
 namespace Platform.Backup.Creating;
 
@@ -45,7 +43,7 @@ internal sealed class GroupSnapshot(
     {
         try
         {
-            return await new Coordinators(admin, progress).ListGroupsAsync(cancellation);
+            return await new Coordinators(admin, progress.Warn).ListGroupsAsync(cancellation);
         }
         catch (KafkaException error) when (error.IsRetriable)
         {
@@ -61,9 +59,9 @@ internal sealed class GroupSnapshot(
     {
         try
         {
-            if (isShareGroup)
-                return await ReadShareOffsetsAsync(groupId, cancellation);
-            var offsets = await admin.ListGroupOffsetsAsync(groupId, requireStable: false, cancellation);
+            var offsets = isShareGroup
+                ? await admin.ShareStartOffsetsAsync(groupId, cancellation)
+                : await admin.ListGroupOffsetsAsync(groupId, requireStable: false, cancellation);
             return offsets.Select(offset =>
                 new OffsetEntry(offset.Key.Topic, offset.Key.Partition, offset.Value.Offset, offset.Value.Metadata));
         }
@@ -71,21 +69,5 @@ internal sealed class GroupSnapshot(
         {
             return [];
         }
-    }
-
-    // The admin client derives a position from the lag. Only the start offset skips no unacknowledged record.
-    private Task<IEnumerable<OffsetEntry>> ReadShareOffsetsAsync(string groupId, CancellationToken cancellation)
-    {
-        var coordinator = Destination.GroupCoordinator(groupId);
-        var request = new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = groupId, Topics = null }] };
-        return admin.Cluster.RetryAsync(async token =>
-        {
-            var group = (await admin.Cluster.SendAsync(request, coordinator, default, token)).Groups[0];
-            KafkaException.ThrowIfError(group.ErrorCode, $"share group {groupId}");
-            foreach (var partition in group.Topics.SelectMany(topic => topic.Partitions))
-                KafkaException.ThrowIfError(partition.ErrorCode, $"share group {groupId}");
-            return group.Topics.SelectMany(topic => topic.Partitions.Select(partition =>
-                new OffsetEntry(topic.TopicName, partition.PartitionIndex, partition.StartOffset, null)));
-        }, cancellation, _ => admin.Cluster.ForgetCoordinator(coordinator));
     }
 }

@@ -12,8 +12,11 @@ internal sealed class PartitionLoad(PartitionLeader leader, PartitionScan scan, 
     private const int ReplicationTimeoutMs = 20_000;
     private const int RequestHeaderBytes = 1024;
 
-    private RestoreBatches _filling = new();
-    private RestoreBatches _sending = new();
+    // With its headers, the request still fits a pooled buffer of 512 KiB.
+    private const int RequestBytes = (512 * 1024) - 4096;
+
+    private RestoreBatches _filling = new("the file", RequestBytes, RequestBytes);
+    private RestoreBatches _sending = new("the file", RequestBytes, RequestBytes);
     private Task _inFlight = Task.CompletedTask;
 
     /// <summary>The files that a partition needs once it has the records before <paramref name="position"/>.</summary>

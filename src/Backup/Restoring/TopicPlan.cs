@@ -11,9 +11,6 @@ internal sealed class TopicPlan
     // It has the unfinished messages that share groups have passed, and group offsets are not rewound either.
     private const string QueuesTopic = "_rest_queues";
 
-    // These name brokers of the old cluster.
-    private static readonly string[] BrokerBoundConfigs = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
-
     private readonly string _idBeforeTime;
     private readonly Dictionary<string, string> _inherited;
 
@@ -30,7 +27,10 @@ internal sealed class TopicPlan
         var identity = $"{manifest.ClusterId} {manifest.Time.ToUnixTimeMilliseconds()} {source.Name} {(isWhole ? null : options.UntilAge)}";
         _idBeforeTime = $"backup-{manifest.Number}-{ManifestCodec.Checksum(Encoding.UTF8.GetBytes(identity))}";
         RestoreId = untilMs is null ? _idBeforeTime : $"{_idBeforeTime}{UntilPrefix}{untilMs}";
-        Configs = source.Configs.Where(config => !BrokerBoundConfigs.Contains(config.Key)).ToDictionary(config => config.Key, string? (config) => config.Value);
+        // A restored mirror topic is an ordinary topic, because no link could verify its records.
+        Configs = source.Configs
+            .Where(config => !ClusterQueries.IsBoundToBrokers(config.Key) && !MirrorTopic.IsOwnConfig(config.Key))
+            .ToDictionary(config => config.Key, string? (config) => config.Value);
         _inherited = source.Inherited?.ToDictionary() ?? [];
         foreach (var (name, value) in options.Configs.Where(_ => !IsSchemas))
         {

@@ -95,6 +95,9 @@ internal sealed class MarkerWriter(
         if (partition.Id.Topic == InternalTopics.ConsumerOffsets)
             return groups.EndTransaction(partition.Id.Partition,
                 new ProducerIdAndEpoch(marker.ProducerId, marker.ProducerEpoch), marker.TransactionResult, batch, transaction);
+        // The topic has rejected the transaction's records. A marker would take the offset of a record to be copied.
+        if (partition.Log.Config.KeepsOffsets && partition.Log.LastStableOffset >= partition.Log.HighWatermark)
+            return (ErrorCode.None, 0, partition.LeaderEpoch);
         var appended = partition.AppendAsLeader(
             batch, AcksAll, AppendOrigin.Coordinator, expectedLeaderEpoch: -1, nowMs, transaction);
         return (appended.Error, appended.LastOffset + 1, appended.LeaderEpoch);

@@ -10,6 +10,8 @@ internal static class LogConfigs
     public static LogConfig From(TopicConfig topic)
     {
         var config = Configured(topic);
+        if (topic[TopicConfigs.MirrorLink] is { Length: > 0 } link && topic[TopicConfigs.MirrorStopped].Length == 0)
+            config = config with { MirrorLink = link };
         if (topic[TopicConfigs.RestoreId].Length == 0)
             return config;
         // Retention and compaction wait for the end of a restore. The delete policy lets it set the log start offset.

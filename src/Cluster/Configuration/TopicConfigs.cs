@@ -241,6 +241,39 @@ public static class TopicConfigs
     public static readonly ConfigKey<string> RestoreId = Group.String("platform.restore.id", "",
         doc: "Set by `platform backup restore` until it has finished. Meanwhile, the topic rejects producers, and retention and compaction pause.");
 
+    /// <summary>Marks a mirror topic. This and the following configs are the state of its link (ADR 43).</summary>
+    public static readonly ConfigKey<string> MirrorLink = Group.String("platform.mirror.link", "",
+        doc: "The cluster link that writes this mirror topic. Until it has stopped, the topic rejects producers. "
+        + "`platform links` and the link maintain all `platform.mirror.*` configs.");
+
+    /// <summary>Makes a mirror topic writable.</summary>
+    public static readonly ConfigKey<string> MirrorStopped = Group.String("platform.mirror.stopped", "",
+        doc: "`promoted` or `failover` once the mirror topic accepts producers, and rejects its link.");
+
+    /// <summary>Identifies the source of a mirror topic.</summary>
+    public static readonly ConfigKey<string> MirrorSource = Group.String("platform.mirror.source", "",
+        doc: "The id of the source topic, or that of its cluster if it has no topic ids.");
+
+    /// <summary>What the operator has asked of a mirror topic's link.</summary>
+    public static readonly ConfigKey<string> MirrorRequest = Group.String("platform.mirror.request", "",
+        doc: "`pause` or `promote` while the link is asked to do so.");
+
+    /// <summary>Why a mirror topic has failed.</summary>
+    public static readonly ConfigKey<string> MirrorError = Group.String("platform.mirror.error", "",
+        doc: "The reason why the link no longer copies the topic.");
+
+    /// <summary>When a topic became a mirror topic.</summary>
+    public static readonly ConfigKey<string> MirrorCreatedMs = Group.String("platform.mirror.created.ms", "",
+        doc: "The time at which the topic became a mirror topic.");
+
+    /// <summary>The source's records that are older than a mirror topic.</summary>
+    public static readonly ConfigKey<string> MirrorInitialOffsets = Group.String("platform.mirror.initial.offsets", "",
+        doc: "The source's log end offsets at that time. Earlier records may expire before they are copied.");
+
+    /// <summary>Where the writer of a mirror topic last changed.</summary>
+    public static readonly ConfigKey<string> MirrorSwitchOffsets = Group.String("platform.mirror.switch.offsets", "",
+        doc: "The topic's log end offsets when its link stopped, or when a reversed link took it over.");
+
     /// <summary>All keys, in the order of declaration.</summary>
     public static IReadOnlyList<ConfigKey> All => Group.Keys;
 

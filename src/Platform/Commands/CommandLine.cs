@@ -58,6 +58,7 @@ internal static class CommandLine
         SchemasCommand.Create(),
         QueuesCommand.Create(),
         ConnectorsCommand.Create(),
+        Links.LinksCommand.Create(),
         Sql.SqlCommand.Create(),
         PerfCommand.Create(),
         ProfilesCommand.Create(),

@@ -64,8 +64,11 @@ internal sealed class LogAppender(
 
     private LogAppendInfo AppendRestored(Span<byte> records, LogConfig config, int leaderEpoch, long nowMs)
     {
-        if (!config.IsRestoring)
-            return LogAppendInfo.Failed(ErrorCode.PolicyViolation, $"{log.Partition} is not being restored (platform.restore.id)", offsets.LogStart);
+        if (!config.KeepsOffsets)
+        {
+            var message = $"{log.Partition} is not being restored (platform.restore.id), and is not a mirror topic";
+            return LogAppendInfo.Failed(ErrorCode.PolicyViolation, message, offsets.LogStart);
+        }
         var batches = RestoredRecords.Check(records);
         if (batches.Problem is not null)
             return LogAppendInfo.Failed(ErrorCode.InvalidRecord, $"{log.Partition}: {batches.Problem}", offsets.LogStart);

@@ -1,5 +1,5 @@
-using Platform.Backup.Restoring;
 using Platform.Client.Admin;
+using Platform.Client.Copying;
 using Platform.Client.Network;
 using Platform.Protocol;
 using Platform.Protocol.Messages;
@@ -37,7 +37,7 @@ public sealed class RestoreRequestTests(CliCluster cli)
     {
         const long Start = 5_000_000_000;
         var topic = await cli.TopicAsync(1, Restoring, "cleanup.policy=compact");
-        using var batches = new RestoreBatches();
+        using var batches = new RestoreBatches("the test", capacity: 1024, maxBytes: 1 << 20);
 
         while (!batches.TryAdd(RecordBatch.Parse(Batch(Start)), Start + 1))
         {

@@ -26,17 +26,16 @@ public sealed class FailoverScenario(CliCluster dev) : RunbookScenario(dev)
         await primary.AdminAsync(admin => admin.AlterGroupOffsetsAsync(group, offsets).ThrowIfAnyFailed());
 
         await RunBlockAsync(1);
-        await Eventually.TrueAsync(async () => (await Dev.Admin.ListGroupOffsetsAsync(group)).ContainsKey(partition));
+        await Eventually.TrueAsync(async () =>
+            (await Dev.Admin.ListGroupOffsetsAsync(group)).GetValueOrDefault(partition).Offset == Committed);
         Assert.Equal(records, await TestNodes.ReadAsync(Dev.Servers, topic, records.Length));
         await primary[1].LoseDiskAsync();
-        await RunBlockAsync(2);
+        Assert.Contains("may be missing", await RunBlockAsync(2));
         Assert.Contains(topic, await RunBlockAsync(3));
 
-        var resumed = (await Dev.Admin.ListGroupOffsetsAsync(group))[partition].Offset;
-        Assert.InRange(resumed, 1, Committed);
+        await CliCluster.SucceedAsync($"produce {topic} --file", Dev.Write("f\n"));
         var consumed = await Dev.ConsumeAsync($"{topic} --group {group}");
-        Assert.Equal(records[(int)resumed..], consumed.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        await CliCluster.SucceedAsync("connectors delete mirror-offsets");
-        await CliCluster.SucceedAsync("connectors delete mirror-records");
+        Assert.Equal(["d", "e", "f"], consumed.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        await CliCluster.SucceedAsync("links delete primary");
     }
 }

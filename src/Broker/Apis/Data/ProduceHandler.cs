@@ -24,7 +24,6 @@ internal sealed class ProduceHandler(
     private const string AdminClientId = "__admin_client";
     private const string Doubt = "This broker has had no recent contact with the controller, so another broker may be the leader by now.";
     private const string Early = "This broker has only just become the leader, and earlier batches of this producer may still be in flight.";
-    private const string Restoring = "The topic is being restored from a backup (platform.restore.id), and accepts records when that has finished.";
     private const string DiskBusy = "The log directory is slow or stalled, and too many requests already wait for it (queued.max.request.bytes).";
     private readonly LeaderHints _hints = new(replicas, metadata);
 
@@ -230,11 +229,11 @@ internal sealed class ProduceHandler(
         var (request, data, partition, transaction, context) = append;
         if (Refuse(partition, request, data.Records, context) is { } refusal)
             return Failed(data.Index, refusal.Error, refusal.Message);
-        // The error is retriable, so an application that starts too early waits for the end of the restore.
-        if (partition.Log.Config.IsRestoring && !request.IsRestore)
+        if (partition.Log.Config is { KeepsOffsets: true } config && !request.IsRestore)
         {
-            partition.Log.OnRefused(data.Records.Memory.Span, ErrorCode.NotEnoughReplicas, nowMs);
-            return Failed(data.Index, ErrorCode.NotEnoughReplicas, Restoring);
+            var (error, message) = ReadOnlyTopics.RejectionOf(config);
+            partition.Log.OnRefused(data.Records.Memory.Span, error, nowMs);
+            return Failed(data.Index, error, message);
         }
 
         // This request owns the frame, so the log can write offsets and epochs into it. Both are outside the CRC.

@@ -1,7 +1,7 @@
+using Platform.Client.Admin;
 using Platform.Client.Network;
-using Platform.Protocol.Messages;
 
-namespace Platform.Backup.Creating;
+namespace Platform.Client.Copying;
 
 internal readonly record struct ListedGroup(string Id, bool IsShareGroup)
 {
@@ -13,7 +13,7 @@ internal readonly record struct ListedGroup(string Id, bool IsShareGroup)
 /// is valid only if each partition of the coordinators' topic had one leader throughout.
 /// </summary>
 /// <remarks>The methods throw a retriable <see cref="KafkaException"/> if a coordinator stays unavailable.</remarks>
-internal sealed class Coordinators(AdminClient admin, IBackupProgress progress)
+internal sealed class Coordinators(AdminClient admin, Action<string> warn)
 {
     private const string GroupsTopic = "__consumer_offsets";
     private const string TransactionsTopic = "__transaction_state";
@@ -64,8 +64,8 @@ internal sealed class Coordinators(AdminClient admin, IBackupProgress progress)
         var described = (await admin.DescribeTopicsAsync([topic], cancellation))[0];
         if (described.Error == ErrorCode.TopicAuthorizationFailed)
         {
-            progress.Warn($"cannot check that all coordinators are available; allow Describe on the topic {topic}. "
-                + "The backup also lacks any topic or group that its principal cannot describe");
+            warn($"cannot check that all coordinators are available; allow Describe on the topic {topic}. "
+                + "Any topic or group that the principal cannot describe is also left out");
         }
         if (described.Error is ErrorCode.TopicAuthorizationFailed or ErrorCode.UnknownTopicOrPartition)
             return [.. (await admin.DescribeClusterAsync(cancellation)).Brokers.Select(one => (one.Id, -1)).Order()];

@@ -1,13 +1,15 @@
-using Platform.Backup.Format;
+using Platform.Client.Consuming;
 using Platform.Protocol.Compression;
+using Platform.Protocol.Records;
 
-namespace Platform.Backup.Restoring;
+namespace Platform.Client.Copying;
 
 /// <summary>Collects the batches of one Produce request. They have consecutive offsets and no producer ids.</summary>
-internal sealed class RestoreBatches : IDisposable
+/// <param name="origin">Where the batches come from, for the error about a wrong CRC.</param>
+/// <param name="capacity">The expected number of bytes.</param>
+/// <param name="maxBytes">The size at which the request is full.</param>
+internal sealed class RestoreBatches(string origin, int capacity, int maxBytes) : IDisposable
 {
-    // With its headers, the request still fits a pooled buffer of 512 KiB.
-    private const int MaxBytes = (512 * 1024) - 4096;
     private const int MaxGapOffsets = 1 << 30;
 
     private static readonly byte[] CommitKey = ControlRecord.KeyOf(ControlRecordType.Commit);
@@ -15,7 +17,7 @@ internal sealed class RestoreBatches : IDisposable
     // Version 0 and coordinator epoch 0.
     private static readonly byte[] MarkerValue = new byte[sizeof(short) + sizeof(int)];
 
-    private readonly PooledBuffer _buffer = new(MaxBytes);
+    private readonly PooledBuffer _buffer = new(capacity);
     private long _firstOffset;
     private long _timestamp = -1;
 
@@ -23,6 +25,9 @@ internal sealed class RestoreBatches : IDisposable
 
     /// <summary>The offset after the last added batch.</summary>
     public long NextOffset { get; private set; }
+
+    /// <summary>Unless it is negative, the next batches get it. A link keeps a leader epoch there (ADR 43).</summary>
+    public int BaseSequence { get; set; } = -1;
 
     /// <summary>Starts an empty request at an offset.</summary>
     public void Reset(long offset)
@@ -45,9 +50,10 @@ internal sealed class RestoreBatches : IDisposable
         var header = batch.Header;
         if (!TryFillTo(header.BaseOffset, withMarker: false) || !Fits(header.SizeInBytes, header.NextOffset))
             return false;
-        // A new CRC must not hide a change of the file since it was verified.
-        if (header.HasProducerId || header.NextOffset > endOffset)
-            batch.EnsureValidCrc("the file");
+        var changesHeader = header.HasProducerId || BaseSequence >= 0;
+        // A new CRC must not hide that the batch is corrupt.
+        if (changesHeader || header.NextOffset > endOffset)
+            batch.EnsureValidCrc(origin);
         if (header.NextOffset > endOffset)
         {
             AddFirstRecords(batch, endOffset);
@@ -55,10 +61,11 @@ internal sealed class RestoreBatches : IDisposable
         }
         var copy = _buffer.Append(header.SizeInBytes);
         batch.Bytes.Span.CopyTo(copy);
-        if (header.HasProducerId)
+        if (changesHeader)
         {
             var attributes = (short)(header.Attributes & ~RecordBatchHeader.TransactionalFlag);
-            (header with { Attributes = attributes, ProducerId = -1, ProducerEpoch = -1, BaseSequence = -1 }).Write(copy);
+            var plain = header with { Attributes = attributes, ProducerId = -1, ProducerEpoch = -1 };
+            (plain with { BaseSequence = BaseSequence }).Write(copy);
             RecordBatchHeader.SealCrc(copy);
         }
         OnAdded(header);
@@ -79,6 +86,7 @@ internal sealed class RestoreBatches : IDisposable
             if (!Fits(RecordBatchHeader.Size + RecordBatchBuilder.MaxRecordSize(CommitKey.Length, MarkerValue.Length), next))
                 return false;
             using var filler = new RecordBatchBuilder { BaseOffset = NextOffset, LastOffsetOverride = next - 1, IsControl = withMarker };
+            filler.BaseSequence = BaseSequence;
             // With the timestamp of the previous batch, the marker affects neither retention nor searches by time.
             if (withMarker)
                 filler.AppendAt(next - 1, _timestamp, CommitKey, MarkerValue);
@@ -95,7 +103,7 @@ internal sealed class RestoreBatches : IDisposable
             Compression = batch.Header.Compression,
             LogAppendTimeMs = batch.Header.IsLogAppendTime ? batch.Header.MaxTimestamp : null,
         };
-        foreach (var record in batch.Records(RecordFileReader.MaxDecompressedBytes))
+        foreach (var record in batch.Records(FetchedData.MaxDecompressedBatchBytes))
         {
             if (record.Offset < endOffset)
                 builder.AppendAt(record);
@@ -111,5 +119,6 @@ internal sealed class RestoreBatches : IDisposable
     }
 
     // The broker appends a request to one segment, whose offsets must fit into 32 bits.
-    private bool Fits(int bytes, long nextOffset) => _buffer.Length == 0 || (_buffer.Length + bytes <= MaxBytes && nextOffset - _firstOffset <= int.MaxValue);
+    private bool Fits(int bytes, long nextOffset) =>
+        _buffer.Length == 0 || (_buffer.Length + bytes <= maxBytes && nextOffset - _firstOffset <= int.MaxValue);
 }

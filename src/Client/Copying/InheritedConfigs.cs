@@ -1,9 +1,12 @@
-namespace Platform.Backup.Format;
+using System.Globalization;
+using Platform.Client.Admin;
+
+namespace Platform.Client.Copying;
 
 /// <summary>The topic configs whose cluster-wide defaults decide which records a topic keeps or accepts.</summary>
 internal static class InheritedConfigs
 {
-    private static readonly string[] Names =
+    public static readonly string[] Names =
     [
         "cleanup.policy", "delete.retention.ms", "max.message.bytes", "message.timestamp.type",
         "min.compaction.lag.ms", "retention.bytes", "retention.ms",

@@ -1,0 +1,105 @@
+using System.Text;
+using Platform.Client.Admin;
+using Platform.Client.Producing;
+
+namespace Platform.Client.Copying;
+
+/// <summary>The mirror topics of a link, and its problems that belong to no mirror topic.</summary>
+internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirrors, IReadOnlyList<string> Problems);
+
+/// <summary>Reads and controls links through the target cluster alone, so it needs neither worker nor source.</summary>
+internal sealed class LinkAdmin(AdminClient admin)
+{
+    /// <summary>The number of the task that copies a topic.</summary>
+    public static int TaskOf(string topic, int tasks) => Murmur2.Partition(Encoding.UTF8.GetBytes(topic), tasks);
+
+    /// <summary>All links that have mirror topics or reports, ordered by name.</summary>
+    public async Task<List<LinkStatus>> ListAsync(CancellationToken cancellation)
+    {
+        var topics = await MirrorTopic.ReadAsync(admin, await admin.ListTopicsAsync(false, cancellation), cancellation);
+        topics.RemoveAll(topic => topic.Link.Length == 0);
+        var reports = await TryReadReportsAsync(cancellation);
+        var ends = await ReadEndOffsetsAsync(topics, cancellation);
+        var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
+        var links = new List<LinkStatus>();
+        foreach (var link in topics.Select(topic => topic.Link).Union(reports.Keys.Select(key => key.Link)))
+        {
+            var tasks = new List<LinkReport>();
+            while (reports.TryGetValue((link, LinkReports.TaskPrefix + tasks.Count), out var task))
+                tasks.Add(task);
+            var mirrors = new List<MirrorStatus>();
+            foreach (var topic in topics.Where(topic => topic.Link == link))
+            {
+                var report = reports.GetValueOrDefault((link, topic.Name));
+                var current = report?.TopicId == topic.Metadata.Id.ToString() ? report : null;
+                var offsets = topic.Partitions().ConvertAll(partition => ends.GetValueOrDefault(partition, -1));
+                var seenMs = tasks.Count == 0 ? 0 : tasks[TaskOf(topic.Name, tasks.Count)].UpdatedMs;
+                mirrors.Add(new MirrorStatus(topic, offsets, current, nowMs) { TaskSeenMs = seenMs });
+            }
+            links.Add(new LinkStatus(link, mirrors, [.. tasks.SelectMany(task => task.Warnings ?? []).Distinct()]));
+        }
+        return [.. links.OrderBy(link => link.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>Asks the link to pause or promote topics.</summary>
+    public Task RequestAsync(IEnumerable<MirrorStatus> mirrors, string request, CancellationToken cancellation) =>
+        AlterAsync(mirrors, _ => [AlterConfig.Set(MirrorTopic.RequestConfig, request)], cancellation);
+
+    public Task WithdrawRequestAsync(IEnumerable<MirrorStatus> mirrors, CancellationToken cancellation) =>
+        AlterAsync(mirrors, _ => [AlterConfig.Delete(MirrorTopic.RequestConfig)], cancellation);
+
+    /// <summary>Continues paused topics, and lets the link check failed ones again.</summary>
+    public Task ResumeAsync(IEnumerable<MirrorStatus> mirrors, CancellationToken cancellation) => AlterAsync(
+        mirrors,
+        _ => [AlterConfig.Delete(MirrorTopic.RequestConfig), AlterConfig.Delete(MirrorTopic.ErrorConfig)],
+        cancellation);
+
+    /// <summary>Makes topics writable at once. Their brokers reject the link from then on.</summary>
+    public Task FailOverAsync(IEnumerable<MirrorStatus> mirrors, CancellationToken cancellation) =>
+        AlterAsync(mirrors, mirror => MirrorTopic.Stop(MirrorTopic.FailedOver, mirror.EndOffsets), cancellation);
+
+    public async Task DeleteReportsAsync(string link, CancellationToken cancellation)
+    {
+        var reports = await LinkReports.ReadAsync(admin, cancellation);
+        await using var producer = new KafkaProducer(ProducerOptions.From(admin.Cluster.Options));
+        var records = reports.Keys.Where(key => key.Link == link)
+            .Select(key => LinkReports.RecordOf(link, key.Subject, null));
+        await Task.WhenAll(records.Select(record => producer.SendAsync(record, cancellation).AsTask()));
+    }
+
+    // A failover must work in a degraded cluster too.
+    private async Task<Dictionary<(string Link, string Subject), LinkReport>> TryReadReportsAsync(
+        CancellationToken cancellation)
+    {
+        try
+        {
+            return await LinkReports.ReadAsync(admin, cancellation);
+        }
+        catch (KafkaException error) when (error.IsRetriable)
+        {
+            return [];
+        }
+    }
+
+    private async Task<Dictionary<TopicPartition, long>> ReadEndOffsetsAsync(
+        List<MirrorTopic> topics, CancellationToken cancellation)
+    {
+        var online = topics.SelectMany(topic => topic.Metadata.Partitions
+            .Where(partition => partition.LeaderId >= 0)
+            .Select(partition => new TopicPartition(topic.Name, partition.Index)));
+        var results = await admin.ListOffsetsAsync(online, OffsetSpec.Latest, cancellation);
+        return results.Where(result => result.Value.Error == ErrorCode.None)
+            .ToDictionary(result => result.Key, result => result.Value.Offset);
+    }
+
+    private async Task AlterAsync(
+        IEnumerable<MirrorStatus> mirrors, Func<MirrorStatus, IReadOnlyList<AlterConfig>> changeOf,
+        CancellationToken cancellation)
+    {
+        foreach (var chunk in mirrors.Chunk(ClusterQueries.TopicsPerRequest))
+        {
+            var changes = chunk.ToDictionary(mirror => ConfigResource.Topic(mirror.Topic.Name), changeOf);
+            await admin.IncrementalAlterConfigsAsync(changes, cancellation: cancellation).ThrowIfAnyFailed();
+        }
+    }
+}

@@ -1,0 +1,230 @@
+using Platform.Client;
+using Platform.Client.Copying;
+using Platform.Client.Network;
+using Platform.Protocol.Messages;
+using Platform.Protocol.Records;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>
+/// Fetches the partitions that one source broker leads, and appends their batches to the mirror topics.
+/// </summary>
+internal sealed class BrokerCopier(LinkState state, int broker)
+{
+    // With its headers, the response still fits a pooled buffer of 4 MiB.
+    private const int FetchBytes = (4 << 20) - (128 << 10);
+    private const int PartitionFetchBytes = 1 << 20;
+    private const int MaxWaitMs = 500;
+    private const int IdleMs = 100;
+    private const int EmptyFetchesUntilEnd = 3;
+    private const sbyte ReadCommitted = 1;
+    private const short FirstVersionWithLastEpoch = 12;
+    private const short LastVersionWithNames = 12;
+
+    private readonly MirrorWriter _writer = new(state.Target.Cluster);
+
+    /// <summary>
+    /// A full response ends early, so the next request starts after the partitions that it has served.
+    /// </summary>
+    private int _rotation;
+
+    public async Task CopyOnceAsync(CancellationToken cancellation)
+    {
+        var partitions = TakePartitions();
+        if (partitions.Count == 0)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(IdleMs), state.Settings.Context.Time, cancellation);
+            return;
+        }
+        var copies = new Dictionary<LinkedPartition, FetchedCopy>();
+        try
+        {
+            await FetchAsync(partitions, copies, cancellation);
+            await _writer.AppendAsync(copies, cancellation);
+        }
+        catch (KafkaException error)
+        {
+            foreach (var partition in partitions.Where(partition => partition.Position?.SourceLeader == broker))
+                MirrorWriter.Release(partition, $"Broker {broker} of the source is unavailable: {error.Message}");
+        }
+        finally
+        {
+            foreach (var copy in copies.Values)
+                copy.Dispose();
+        }
+    }
+
+    private List<LinkedPartition> TakePartitions()
+    {
+        var metadata = state.Source.Cluster.Metadata;
+        var partitions = new List<LinkedPartition>();
+        foreach (var (_, topic) in state.Topics)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                if (partition.Position is not { } position || position.SourceLeader != broker)
+                    continue;
+                // A leader that is cut off from its cluster would respond without errors and without records.
+                if (topic.IsCopying && metadata.Partition(partition.Id)?.LeaderId == broker)
+                    partitions.Add(partition);
+                else
+                    partition.Position = null;
+            }
+        }
+        _rotation %= Math.Max(1, partitions.Count);
+        return [.. partitions[_rotation..], .. partitions[.._rotation]];
+    }
+
+    private async Task FetchAsync(
+        List<LinkedPartition> partitions, Dictionary<LinkedPartition, FetchedCopy> copies,
+        CancellationToken cancellation)
+    {
+        var connection = await state.Source.Cluster.ConnectAsync(
+            Destination.Node(broker), ConnectionUse.Fetch, cancellation);
+        var hasIds = partitions.TrueForAll(partition => SourceIdOf(partition) != Uuid.Zero);
+        var version = connection.Versions.Pick(
+            ApiKeys.Get(ApiKey.Fetch), hasIds ? short.MaxValue : LastVersionWithNames);
+        var usesIds = version > LastVersionWithNames;
+        var asked = partitions.Index().ToDictionary(
+            one => (usesIds ? SourceIdOf(one.Item) : default, usesIds ? "" : one.Item.Id.Topic, one.Item.Id.Partition));
+        var sentMs = state.Settings.NowMs;
+        var settings = new RequestSettings(MaxVersion: version);
+        using var pooled = await connection.SendPooledAsync(RequestFor(partitions, version), settings, cancellation);
+        var response = pooled.Response;
+        KafkaException.ThrowIfError(response.ErrorCode, "fetch");
+        var isEmpty = response.ThrottleTimeMs == 0
+            && response.Responses.TrueForAll(
+                topic => topic.Partitions.TrueForAll(data => data.Records.SizeInBytes == 0));
+        var lastServed = -1;
+        foreach (var topic in response.Responses)
+        {
+            foreach (var data in topic.Partitions)
+            {
+                if (!asked.Remove(
+                    (usesIds ? topic.TopicId : default, usesIds ? "" : topic.Topic, data.PartitionIndex), out var one))
+                    continue;
+                if (IsUsable(one.Item, data, sentMs) && Read(one.Item, data, isEmpty) is { } copy)
+                    copies[one.Item] = copy;
+                if (data.Records.SizeInBytes > 0)
+                    lastServed = Math.Max(lastServed, one.Index);
+            }
+        }
+        _rotation += lastServed + 1;
+    }
+
+    private static Uuid SourceIdOf(LinkedPartition partition) => partition.Topic.Source!.Metadata.Id;
+
+    private static FetchRequest RequestFor(List<LinkedPartition> partitions, short version)
+    {
+        var request = new FetchRequest
+        {
+            MaxWaitMs = MaxWaitMs,
+            MinBytes = 1,
+            MaxBytes = FetchBytes,
+            IsolationLevel = ReadCommitted,
+        };
+        foreach (var partition in partitions)
+        {
+            if (request.Topics.Count == 0 || request.Topics[^1].Topic != partition.Id.Topic)
+                request.Topics.Add(new() { Topic = partition.Id.Topic, TopicId = SourceIdOf(partition) });
+            var position = partition.Position!;
+            request.Topics[^1].Partitions.Add(new()
+            {
+                Partition = partition.Id.Partition,
+                CurrentLeaderEpoch = position.SourceLeaderEpoch,
+                FetchOffset = position.FetchOffset,
+                LastFetchedEpoch = version >= FirstVersionWithLastEpoch ? position.LastEpoch : -1,
+                PartitionMaxBytes = PartitionFetchBytes,
+            });
+        }
+        return request;
+    }
+
+    private static bool IsUsable(LinkedPartition partition, FetchResponse.PartitionData data, long sentMs)
+    {
+        if (data.ErrorCode != ErrorCode.None)
+        {
+            var advice = data.ErrorCode == ErrorCode.TopicAuthorizationFailed ? " Allow Read on the topic." : "";
+            MirrorWriter.Release(
+                partition, $"The source rejects the fetch of {partition.Id}: {data.ErrorCode.Describe()}{advice}");
+            return false;
+        }
+        if (data.DivergingEpoch is { EndOffset: >= 0 } diverging)
+        {
+            Fail(partition, $"The source of {partition.Id} was truncated: "
+                + $"its records differ from offset {diverging.EndOffset} on.");
+            return false;
+        }
+        partition.SourceStart = Math.Max(partition.SourceStart, data.LogStartOffset);
+        partition.OnSourceEnd(data.HighWatermark, sentMs);
+        return true;
+    }
+
+    /// <summary>Returns null if there is nothing to append.</summary>
+    private FetchedCopy? Read(LinkedPartition partition, FetchResponse.PartitionData data, bool isResponseEmpty)
+    {
+        var position = partition.Position!;
+        var hasRecords = data.Records.SizeInBytes > 0;
+        var lacksRecords = isResponseEmpty && data.LastStableOffset > position.FetchOffset;
+        partition.EmptyFetches = lacksRecords ? partition.EmptyFetches + 1 : 0;
+        var hasCompactedEnd = partition.EmptyFetches >= EmptyFetchesUntilEnd
+            && CanEndWithoutBatch(partition.Topic.Source!);
+        if (!hasRecords && !hasCompactedEnd && position.TargetEnd == position.FetchOffset)
+        {
+            partition.Problem = null;
+            return null;
+        }
+        var copy = new FetchedCopy(position, data.Records.SizeInBytes);
+        if (FindFailure(partition, copy, data, hasCompactedEnd) is { } failure)
+            Fail(partition, failure);
+        else if (!copy.Bytes.IsEmpty)
+            return copy;
+        copy.Dispose();
+        return null;
+    }
+
+    private string? FindFailure(
+        LinkedPartition partition, FetchedCopy copy, FetchResponse.PartitionData data, bool hasCompactedEnd)
+    {
+        var position = partition.Position!;
+        try
+        {
+            if (hasCompactedEnd)
+                copy.SkipTo(data.LastStableOffset);
+            else
+                copy.Read(data);
+        }
+        catch (CorruptRecordException error)
+        {
+            return $"The source of {partition.Id} cannot be read after offset {position.FetchOffset}: {error.Message}";
+        }
+        if (copy.Overlaps)
+            return $"The source of {partition.Id} was truncated: its batches differ below {position.TargetEnd}.";
+        if (!copy.IsCompacted || position.TargetEnd == 0 || !MayLackTombstones(partition))
+            return null;
+        return $"The mirror of {partition.Id} has lagged for longer than delete.retention.ms, "
+            + "and the source was compacted. The mirror may therefore have keys that are deleted in the source.";
+    }
+
+    // Compaction removes a value before its tombstone, which then stays for delete.retention.ms.
+    private bool MayLackTombstones(LinkedPartition partition)
+    {
+        var configs = partition.Topic.Source!.Configs;
+        var lagMs = state.Settings.NowMs - Math.Max(partition.Report.CaughtUpMs, partition.Topic.Target.CreatedMs);
+        return configs.ValueOf("cleanup.policy").Contains("compact", StringComparison.Ordinal)
+            && long.TryParse(configs.ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture, out var retentionMs)
+            && lagMs >= retentionMs;
+    }
+
+    // Compaction can remove the last batches of a log. A slow read from remote storage also returns no records.
+    private static bool CanEndWithoutBatch(MirrorTopic source) =>
+        source.Configs.ValueOf("cleanup.policy").Contains("compact", StringComparison.Ordinal)
+        && !source.Configs.Any(
+            config => config is { Name: "remote.storage.enable" or "confluent.tier.enable", Value: "true" });
+
+    private static void Fail(LinkedPartition partition, string cause)
+    {
+        partition.Topic.Fail(cause);
+        partition.Position = null;
+    }
+}

@@ -1,0 +1,109 @@
+using System.Text.RegularExpressions;
+using Platform.Client;
+using Platform.Client.Admin;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>
+/// Copies a cluster with its offsets into read-only mirror topics. <c>platform links</c> controls it.
+/// </summary>
+[Plugin(ClassName)]
+public sealed partial class ClusterLinkConnector : SourceConnector
+{
+    internal const string ClassName = "ClusterLinkConnector";
+
+    /// <summary>The number of tasks, among which the topics are divided by their names.</summary>
+    internal const string TaskCount = "link.tasks";
+
+    internal static readonly ConfigKey<string> SourceServers = ConfigKey.String("source.cluster.bootstrap.servers",
+        "The source cluster. Its other client configs also follow the prefix source.cluster.");
+
+    internal static readonly ConfigKey<IReadOnlyList<string>> Topics = ConfigKey.List("topics",
+        "The topics to mirror, with * and ? as wildcards. A name that starts with _ needs a pattern that does.", "*");
+
+    internal static readonly ConfigKey<IReadOnlyList<string>> ExcludedTopics =
+        ConfigKey.List("topics.exclude", "The topics to leave out, with * and ? as wildcards.");
+
+    internal static readonly ConfigKey<IReadOnlyList<string>> ExcludedConfigs =
+        ConfigKey.List(
+            "topic.config.sync.exclude", "The topic configs that the link leaves as they are in the target.");
+
+    internal static readonly ConfigKey<int> ReplicationFactor = ConfigKey.Int32("replication.factor",
+        "The replication factor of new mirror topics. -1 is that of the source, limited to the number of brokers.",
+        -1, min: -1, max: short.MaxValue);
+
+    internal static readonly ConfigKey<bool> SyncsOffsets =
+        ConfigKey.Boolean("consumer.offset.sync.enable", "Whether the offsets of groups are copied.", true);
+
+    internal static readonly ConfigKey<int> OffsetSyncMs =
+        ConfigKey.Int32("consumer.offset.sync.ms", "How often the offsets of groups are copied.", 5000, min: 100);
+
+    internal static readonly ConfigKey<IReadOnlyList<string>> ExcludedGroups =
+        ConfigKey.List("groups.exclude", "The groups whose offsets are not copied, with * and ? as wildcards.");
+
+    internal static readonly ConfigKey<bool> SyncsAcls = ConfigKey.Boolean(
+        "acl.sync.enable", "Whether ACLs are copied.", true);
+
+    internal static readonly ConfigKey<bool> SyncsQuotas =
+        ConfigKey.Boolean("quota.sync.enable", "Whether client quotas are copied.", true);
+
+    internal static readonly ConfigKey<int> MetadataSyncMs =
+        ConfigKey.Int32("metadata.sync.ms", "How often ACLs, quotas and schemas are copied.", 5000, min: 100);
+
+    internal static readonly ConfigKey<string?> SourceRegistry = ConfigKey.OptionalString("source.schema.registry.url",
+        "The registry whose schemas are copied. Its other client configs also follow the prefix source.");
+
+    internal static readonly ConfigKey<string?> TargetRegistry = ConfigKey.OptionalString("target.schema.registry.url",
+        "The registry that receives the schemas. Its other client configs also follow the prefix target.");
+
+    internal static readonly ConfigKey<bool> IsReversed = ConfigKey.Boolean("reverse",
+        "Whether a topic becomes a mirror of its own promoted mirror, if it has received no records since.", false);
+
+    internal static readonly ConfigKey<string?> AwsRegion = ConfigKey.OptionalString("source.aws.region",
+        "The region for the SASL mechanism AWS_MSK_IAM. The default is the region in the brokers' host names.");
+
+    internal static readonly ConfigKey<string?> AwsAccessKey = ConfigKey.OptionalString("source.aws.access.key.id",
+        "The access key for AWS_MSK_IAM. The default is the worker's AWS credential chain.");
+
+    internal static readonly ConfigKey<string?> AwsSecretKey =
+        ConfigKey.Password("source.aws.secret.access.key", "The secret of that access key.");
+
+    /// <inheritdoc/>
+    public override IReadOnlyList<string> ConfigPrefixes { get; } = ["source.", "target."];
+
+    /// <summary>A link must outlast an outage of either cluster.</summary>
+    public override RetryPolicy Retries(Config config) => RetryPolicy.Default with { MaxRetries = -1 };
+
+    /// <inheritdoc/>
+    public override async ValueTask<IReadOnlyList<ConfigException>> ValidateAsync(
+        PluginContext context, CancellationToken cancellation)
+    {
+        if (context.ConnectorName.Length > 0 && !LinkName().IsMatch(context.ConnectorName))
+            throw new ConfigException("name", "The name of a link may contain only letters, digits, '.', '_' and '-'.");
+        var settings = new LinkSettings(context);
+        await using var source = new AdminClient(settings.Source);
+        await using var target = new AdminClient(settings.Target);
+        try
+        {
+            await Task.WhenAll(source.ListTopicsAsync(true, cancellation), target.ListTopicsAsync(true, cancellation));
+        }
+        catch (KafkaException error)
+        {
+            return error.IsRetriable ? [] : [new ConfigException(SourceServers.Name, error.Message)];
+        }
+        return LinkRules.IsSameCluster(source.Cluster.Metadata, target.Cluster.Metadata)
+            ? [new ConfigException(SourceServers.Name, LinkRules.LinkToItself)]
+            : [];
+    }
+
+    /// <inheritdoc/>
+    public override ValueTask<IReadOnlyList<Config>> DivideAsync(
+        PluginContext context, int maxTasks, CancellationToken cancellation) =>
+        new([.. Enumerable.Repeat(new Config((TaskCount, maxTasks.ToString(CultureInfo.InvariantCulture))), maxTasks)]);
+
+    /// <inheritdoc/>
+    public override SourceTask CreateTask(SourceTaskContext context) => new LinkTask(context.Plugin);
+
+    [GeneratedRegex(@"\A[A-Za-z0-9._-]+\z")]
+    private static partial Regex LinkName();
+}

@@ -1,0 +1,85 @@
+using Platform.Client.Admin;
+using Platform.Client.Copying;
+using Platform.Client.Metadata;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>The decisions of a link that need no I/O. The check before a move applies the same ones.</summary>
+internal static class LinkRules
+{
+    public const string LinkToItself = "The source is the worker's own cluster. A link must run in its target cluster.";
+
+    /// <summary>The cluster id is no proof, because a deployment can give two clusters the same one.</summary>
+    public static bool IsSameCluster(ClusterMetadata source, ClusterMetadata target)
+    {
+        if (source.ClusterId != target.ClusterId)
+            return false;
+        var shareTopic = source.Topics.Values.Any(
+            topic => topic.Id != Uuid.Zero && topic.Id == target.TopicId(topic.Name));
+        var endpoints = source.Brokers.Values.Select(broker => broker.Endpoint);
+        return shareTopic || endpoints.Intersect(target.Brokers.Values.Select(broker => broker.Endpoint)).Any();
+    }
+
+    /// <summary>Whether the source is a promoted mirror of a topic that has not been a mirror since then.</summary>
+    public static bool IsFormerMirror(MirrorTopic source, MirrorTopic target) =>
+        source.IsStopped && source.Source == target.Metadata.Id.ToString() && source.CreatedMs > target.CreatedMs;
+
+    /// <summary>The configs that the source topic has itself, and that mean the same in another cluster.</summary>
+    public static IEnumerable<ConfigEntry> OwnConfigsOf(MirrorTopic source) => source.Configs.Where(entry =>
+        entry is { Source: ConfigSource.DynamicTopic, Value: not null } && IsPortable(entry.Name));
+
+    /// <summary>The changes that give a mirror topic the configs of its source.</summary>
+    public static IEnumerable<AlterConfig> ConfigChanges(MirrorTopic source, MirrorTopic target)
+    {
+        var sourceConfigs = source.Configs.ToDictionary(entry => entry.Name);
+        foreach (var current in target.Configs)
+        {
+            if (!IsPortable(current.Name) || !sourceConfigs.TryGetValue(current.Name, out var wanted))
+                continue;
+            // The defaults of the two clusters may differ, and some of them decide which records are kept.
+            var isCopied = wanted.Source == ConfigSource.DynamicTopic || InheritedConfigs.Names.Contains(wanted.Name);
+            if (!isCopied && current.Source == ConfigSource.DynamicTopic)
+                yield return AlterConfig.Delete(current.Name);
+            if (isCopied && ValueFor(target, wanted) is { } value && value != current.Value)
+                yield return AlterConfig.Set(current.Name, value);
+        }
+    }
+
+    /// <summary>
+    /// The ACLs of the cluster resource stay behind, because they would hand over the target's administration.
+    /// </summary>
+    public static bool IsCopied(AclBinding acl, IReadOnlyCollection<string>? chosenTopics)
+    {
+        if (acl.ResourceType == AclResourceType.Cluster)
+            return acl.Operation == AclOperation.IdempotentWrite;
+        if (acl.ResourceType != AclResourceType.Topic || chosenTopics is null)
+            return true;
+        return chosenTopics.Any(
+            topic => new AclBindingFilter(acl.ResourceType, topic, AclPatternType.Match).Matches(acl));
+    }
+
+    /// <summary>The offset to commit for a group in the target, or null to leave it as it is.</summary>
+    /// <param name="wanted">The group's offset in the source, limited to the mirror's log end offset.</param>
+    /// <param name="current">Its offset in the target.</param>
+    /// <param name="copied">The offset that this task last copied.</param>
+    public static long? OffsetToCommit(long wanted, long? current, long? copied)
+    {
+        if (current is null)
+            return wanted == copied ? null : wanted;
+        if (wanted == current || wanted == copied)
+            return null;
+        // An offset that the link has not written belongs to consumers that have already moved to the target.
+        return current == copied || wanted > current ? wanted : null;
+    }
+
+    private static bool IsPortable(string config) => !MirrorTopic.IsOwnConfig(config)
+        && config != ClusterQueries.RestoreIdConfig && !ClusterQueries.IsBoundToBrokers(config);
+
+    private static string? ValueFor(MirrorTopic target, ConfigEntry wanted)
+    {
+        if (wanted.Name != "min.insync.replicas"
+            || !int.TryParse(wanted.Value, CultureInfo.InvariantCulture, out var count))
+            return wanted.Value;
+        return Math.Min(count, target.Metadata.Partitions[0].Replicas.Count).ToString(CultureInfo.InvariantCulture);
+    }
+}

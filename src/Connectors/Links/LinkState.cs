@@ -1,0 +1,46 @@
+using System.Collections.Concurrent;
+using Platform.Client.Admin;
+using Platform.Client.Copying;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>What the loops of one task share.</summary>
+internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
+{
+    /// <summary>Limits the size of a report.</summary>
+    public const int MaxWarnings = 50;
+
+    private readonly int _tasks = int.Parse(
+        settings.Config.Values.GetValueOrDefault(ClusterLinkConnector.TaskCount, "1"), CultureInfo.InvariantCulture);
+
+    public LinkSettings Settings => settings;
+
+    public AdminClient Source { get; } = new(settings.Source);
+
+    public AdminClient Target { get; } = new(settings.Target);
+
+    /// <summary>The reports of this link when the task started, by subject.</summary>
+    public IReadOnlyDictionary<string, LinkReport> EarlierReports { get; set; } = new Dictionary<string, LinkReport>();
+
+    /// <summary>The mirror topics of this task, by name.</summary>
+    public ConcurrentDictionary<string, LinkedTopic> Topics { get; } = new();
+
+    /// <summary>The problems that belong to no mirror topic, by what they are about.</summary>
+    public ConcurrentDictionary<string, IReadOnlyList<string>> Problems { get; } = new();
+
+    /// <summary>
+    /// False until the first refresh, and once all mirror topics of the link have stopped. The target is then on its
+    /// own, and a source that returns must not change it.
+    /// </summary>
+    public bool IsFollowing { get; set; }
+
+    public int Tasks => _tasks;
+
+    public bool Owns(string topic) => LinkAdmin.TaskOf(topic, _tasks) == settings.Context.TaskId;
+
+    public async ValueTask DisposeAsync()
+    {
+        await Source.DisposeAsync();
+        await Target.DisposeAsync();
+    }
+}

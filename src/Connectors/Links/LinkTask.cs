@@ -1,0 +1,123 @@
+using System.Collections.Concurrent;
+using Platform.Client;
+using Platform.Client.Copying;
+using Platform.Connectors.Mirror;
+using Platform.Serialization.Registry;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>
+/// Runs the loops of a link. It passes no records to the worker, whose producer would assign new offsets, and it stores
+/// no source offsets, because the mirror topics are its progress.
+/// </summary>
+internal sealed class LinkTask(PluginContext context) : SourceTask
+{
+    private const int PollMs = 250;
+    private const int RefreshMs = 1000;
+    private const int MaxRefreshMs = 10_000;
+
+    /// <summary>A large cluster is refreshed less often, so that refreshes take at most a fifth of the time.</summary>
+    private const int IdleFactor = 4;
+
+    /// <summary>The worker pauses a task by not polling it.</summary>
+    private const int PausedAfterMs = 2000;
+
+    private readonly LinkState _state = new(new LinkSettings(context));
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly ConcurrentBag<Task> _loops = [];
+    private readonly HashSet<int> _copiedBrokers = [];
+    private LinkReporter? _reporter;
+    private SchemaSync? _schemas;
+    private long _lastPollMs;
+
+    public override async ValueTask StartAsync(CancellationToken cancellation)
+    {
+        _state.EarlierReports = await MirrorClusters.RetryOutageAsync(async () =>
+        {
+            await LinkReports.CreateTopicAsync(_state.Target, cancellation);
+            var reports = await LinkReports.ReadAsync(_state.Target, cancellation);
+            return reports.Where(one => one.Key.Link == context.ConnectorName)
+                .ToDictionary(one => one.Key.Subject, one => one.Value);
+        });
+        _reporter = new LinkReporter(_state);
+        _schemas = _state.Settings.Registries is var (source, target) ? new SchemaSync(source, target) : null;
+        var groups = new GroupSync(_state);
+        var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas));
+        Start("topics", RefreshMs, async token =>
+        {
+            await refresh.RunAsync(token);
+            StartCopiers();
+        });
+        Start("reports", LinkReports.IntervalMs, _reporter.ReportAsync);
+        Start("group offsets", context.Config.Get(ClusterLinkConnector.OffsetSyncMs), groups.SyncAllAsync);
+        if (context.TaskId != 0)
+            return;
+        var intervalMs = context.Config.Get(ClusterLinkConnector.MetadataSyncMs);
+        Start("ACLs and quotas", intervalMs, new AccessSync(_state, _reporter).RunAsync);
+        Start("schemas", intervalMs, SyncSchemasAsync);
+    }
+
+    public override async ValueTask<IReadOnlyList<SourceRecord>> PollAsync(CancellationToken cancellation)
+    {
+        Volatile.Write(ref _lastPollMs, context.Time.SteadyMs());
+        if (_loops.FirstOrDefault(loop => loop.IsFaulted) is { } failed)
+            await failed;
+        await Task.Delay(TimeSpan.FromMilliseconds(PollMs), context.Time, cancellation);
+        return [];
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        // The refresh can start a copier while it ends.
+        while (_loops.TryTake(out var loop))
+            await Background.WhenEnded(loop);
+        _schemas?.Dispose();
+        if (_reporter is not null)
+            await _reporter.DisposeAsync();
+        await _state.DisposeAsync();
+        _stopping.Dispose();
+    }
+
+    private async Task SyncSchemasAsync(CancellationToken cancellation)
+    {
+        if (_schemas is not null && _state.IsFollowing)
+            _state.Problems["schema conflicts"] = await _schemas.RunAsync(checksModes: false, cancellation);
+    }
+
+    private void StartCopiers()
+    {
+        foreach (var broker in _state.Source.Cluster.Metadata.Brokers.Keys.Where(_copiedBrokers.Add))
+            Start($"records of broker {broker}", intervalMs: 0, new BrokerCopier(_state, broker).CopyOnceAsync);
+    }
+
+    private void Start(string subject, int intervalMs, Func<CancellationToken, Task> step) =>
+        _loops.Add(Background.Run(context.Time, () => RepeatAsync(subject, intervalMs, step, _stopping.Token)));
+
+    private async Task RepeatAsync(
+        string subject, int intervalMs, Func<CancellationToken, Task> step, CancellationToken stopping)
+    {
+        while (!stopping.IsCancellationRequested)
+        {
+            var startedMs = context.Time.SteadyMs();
+            if (startedMs - Volatile.Read(ref _lastPollMs) > PausedAfterMs)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(PollMs), context.Time, stopping);
+                continue;
+            }
+            var waitMs = RefreshMs;
+            try
+            {
+                await step(stopping);
+                _state.Problems.TryRemove(subject, out _);
+                var idleMs = (int)Math.Min(IdleFactor * (context.Time.SteadyMs() - startedMs), MaxRefreshMs);
+                waitMs = intervalMs == 0 ? 0 : Math.Max(intervalMs, idleMs);
+            }
+            catch (Exception error) when (error is KafkaException or RegistryException)
+            {
+                _state.Problems[subject] = [$"The link cannot update its {subject}: {error.Message}"];
+            }
+            await Task.Delay(TimeSpan.FromMilliseconds(waitMs), context.Time, stopping);
+        }
+    }
+}

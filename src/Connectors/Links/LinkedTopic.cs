@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using Platform.Client.Copying;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>
+/// A mirror topic in the task that copies it. The refresh writes it, and the task's other loops read it.
+/// </summary>
+internal sealed class LinkedTopic(MirrorTopic target)
+{
+    private volatile bool _isCopying;
+    private string? _failure;
+
+    public string Name { get; } = target.Name;
+
+    public MirrorTopic Target { get; set; } = target;
+
+    /// <summary>Null until the refresh has confirmed that the source is the topic that was copied before.</summary>
+    public MirrorTopic? Source { get; set; }
+
+    /// <summary>By partition number. The list is replaced when it grows.</summary>
+    public IReadOnlyList<LinkedPartition> Partitions { get; private set; } = [];
+
+    public bool IsCopying
+    {
+        get => _isCopying && Failure is null;
+        set => _isCopying = value;
+    }
+
+    /// <summary>A failure that is not yet stored in the topic's configs.</summary>
+    public string? Failure => Volatile.Read(ref _failure);
+
+    /// <summary>Why the refresh cannot let the topic be copied or promoted.</summary>
+    public string? Problem { get; set; }
+
+    /// <summary>By what they are about.</summary>
+    public ConcurrentDictionary<string, string> Warnings { get; } = new();
+
+    /// <summary>Stops the topic, because its source no longer continues it. The first cause stays.</summary>
+    public void Fail(string cause) => Interlocked.CompareExchange(
+        ref _failure, $"{cause} To copy the topic again, delete it in the target.", null);
+
+    public void OnFailureStored() => Volatile.Write(ref _failure, null);
+
+    public void GrowTo(int count, IReadOnlyList<PartitionReport>? earlier)
+    {
+        if (count <= Partitions.Count)
+            return;
+        var added = Enumerable.Range(Partitions.Count, count - Partitions.Count)
+            .Select(index => new LinkedPartition(this, index, earlier?.ElementAtOrDefault(index) ?? new(-1, 0)));
+        Partitions = [.. Partitions, .. added];
+    }
+
+    public LinkReport ToReport(long nowMs) => new(nowMs)
+    {
+        TopicId = Target.Metadata.Id.ToString(),
+        Partitions = [.. Partitions.Select(partition => partition.Report)],
+        Problem = Problem ?? Partitions.Select(partition => partition.Problem).FirstOrDefault(one => one is not null),
+        Warnings = Warnings.IsEmpty
+            ? null
+            : [.. Warnings.Values.Order(StringComparer.Ordinal).Take(LinkState.MaxWarnings)],
+    };
+}

@@ -1,0 +1,171 @@
+using Platform.Client.Admin;
+using Platform.Client.Copying;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>Creates mirror topics, and gives them the partitions and configs of their sources.</summary>
+internal sealed class MirrorSetup(LinkState state)
+{
+    /// <summary>The changes that the target has rejected. Repeating them would delay each refresh.</summary>
+    private readonly HashSet<(Uuid Topic, AlterConfig Change)> _rejected = [];
+
+    private LinkSettings Settings => state.Settings;
+
+    public static string ConflictOf(MirrorTopic target) => target is { Link.Length: > 0, IsStopped: false }
+        ? $"The topic {target.Name} is not copied, because it is a mirror topic of the link {target.Link}."
+        : $"The topic {target.Name} is not copied, because the target has an ordinary topic of that name. "
+            + "Delete that topic, or exclude it from the link.";
+
+    /// <summary>Creates the missing mirror topics, which the next refresh finds. Returns the problems.</summary>
+    public async Task<List<string>> AddMirrorsAsync(
+        IEnumerable<MirrorTopic> sources, Dictionary<string, MirrorTopic> targets, CancellationToken cancellation)
+    {
+        var problems = new List<string>();
+        var missing = new List<MirrorTopic>();
+        var isReversed = Settings.Config.Get(ClusterLinkConnector.IsReversed);
+        foreach (var source in sources)
+        {
+            if (!targets.TryGetValue(source.Name, out var target))
+                missing.Add(source);
+            else if (isReversed && LinkRules.IsFormerMirror(source, target))
+                problems.AddRange(await ReverseAsync(source, target, cancellation));
+            else if (target.Link != Settings.Link && state.IsFollowing)
+                problems.Add(ConflictOf(target));
+        }
+        foreach (var chunk in missing.Where(_ => state.IsFollowing).Chunk(ClusterQueries.TopicsPerRequest))
+            problems.AddRange(await CreateAsync(chunk, cancellation));
+        return problems;
+    }
+
+    /// <summary>Returns the topics that may be copied: their configs delete no record that the source keeps.</summary>
+    public async Task<HashSet<LinkedTopic>> UpdateAsync(List<LinkedTopic> topics, CancellationToken cancellation)
+    {
+        var ready = new HashSet<LinkedTopic>();
+        foreach (var topic in topics)
+        {
+            var sourcePartitions = topic.Source!.Metadata.Partitions.Count;
+            if (sourcePartitions > topic.Partitions.Count)
+            {
+                NewPartitions[] growth = [new(topic.Name, sourcePartitions)];
+                var result = (await state.Target.CreatePartitionsAsync(growth, cancellation: cancellation))[0];
+                Warn(topic, "partitions", result.Exception is { } error
+                    ? $"Partitions cannot be added: {error.Message}"
+                    : null);
+            }
+            if (await SyncConfigsAsync(topic, cancellation))
+                ready.Add(topic);
+        }
+        return ready;
+    }
+
+    /// <summary>Returns the reason if the target rejects the changes.</summary>
+    public async Task<string?> AlterAsync(
+        string topic, IReadOnlyList<AlterConfig> changes, CancellationToken cancellation)
+    {
+        var request = new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+        {
+            [ConfigResource.Topic(topic)] = changes,
+        };
+        var error = (await state.Target.IncrementalAlterConfigsAsync(request, cancellation: cancellation))[0].Exception;
+        if (error is { IsRetriable: true, Code: not ErrorCode.UnknownTopicOrPartition })
+            throw error;
+        return error?.Message;
+    }
+
+    private static void Warn(LinkedTopic topic, string subject, string? warning)
+    {
+        if (warning is null)
+            topic.Warnings.TryRemove(subject, out _);
+        else
+            topic.Warnings[subject] = warning;
+    }
+
+    private async Task<bool> SyncConfigsAsync(LinkedTopic topic, CancellationToken cancellation)
+    {
+        var changes = LinkRules.ConfigChanges(topic.Source!, topic.Target)
+            .Where(change => !Settings.ExcludedConfigs.Contains(change.Name))
+            .Where(change => !_rejected.Contains((topic.Target.Metadata.Id, change))).ToList();
+        if (changes.Count == 0 || await AlterAsync(topic.Name, changes, cancellation) is null)
+        {
+            foreach (var change in changes)
+                Warn(topic, change.Name, null);
+            return true;
+        }
+        foreach (var change in changes)
+        {
+            var error = await AlterAsync(topic.Name, [change], cancellation);
+            var problem = error is null ? null : $"The config {change.Name}={change.Value} is not copied: {error}";
+            if (problem is not null && InheritedConfigs.Names.Contains(change.Name))
+            {
+                topic.Problem =
+                    $"{problem} Add it to {ClusterLinkConnector.ExcludedConfigs.Name} to continue without it.";
+                return false;
+            }
+            Warn(topic, change.Name, problem);
+            if (problem is not null)
+                _rejected.Add((topic.Target.Metadata.Id, change));
+        }
+        return true;
+    }
+
+    private async Task<IEnumerable<string>> CreateAsync(MirrorTopic[] sources, CancellationToken cancellation)
+    {
+        // A topic with an offline partition waits, because its initial offsets are unknown.
+        var online = sources.Where(source => source.Metadata.Partitions.All(partition => partition.LeaderId >= 0))
+            .ToList();
+        var ends = await state.Source.OffsetsAsync(
+            [.. online.SelectMany(source => source.Partitions())], OffsetSpec.Latest, cancellation);
+        var replicas = Settings.Config.Get(ClusterLinkConnector.ReplicationFactor);
+        var brokers = state.Target.Cluster.Metadata.Brokers.Count;
+        var topics = online.ConvertAll(source =>
+        {
+            var configs = MirrorConfigsOf(source);
+            configs[MirrorTopic.InitialOffsetsConfig] = MirrorTopic.Format(
+                source.Partitions().Select(one => ends[one]));
+            var factor = replicas > 0
+                ? replicas
+                : Math.Min(source.Metadata.Partitions.Min(one => one.Replicas.Count), brokers);
+            return new NewTopic(source.Name, source.Metadata.Partitions.Count, (short)factor) { Configs = configs };
+        });
+        var results = topics.Count == 0 ? [] : await state.Target.CreateTopicsAsync(topics, cancellation: cancellation);
+        return results.Where(result => result.Error != ErrorCode.None)
+            .Select(result => $"The mirror topic {result.Item} cannot be created: {result.Exception!.Message}")
+            .Concat(
+                sources.Except(online).Select(source => $"The source topic {source.Name} has an offline partition."));
+    }
+
+    /// <summary>Turns the former source into a mirror topic, if its mirror has all of its records.</summary>
+    private async Task<string[]> ReverseAsync(MirrorTopic source, MirrorTopic target, CancellationToken cancellation)
+    {
+        var partitions = target.Partitions();
+        var specs = partitions.ToDictionary(partition => partition, _ => OffsetSpec.Latest);
+        var stable = await state.Target.ListOffsetsAsync(specs, readCommitted: true, cancellation);
+        var ends = await state.Target.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
+        var offsets = partitions.ConvertAll(partition => ends[partition]);
+        if (!offsets.SequenceEqual(source.SwitchOffsets) || partitions.Exists(one => stable[one].Offset != ends[one]))
+        {
+            return [$"The topic {target.Name} is not reversed, because it has records that its mirror never received. "
+                + "Save those that you need, and delete the topic. The link then copies it from the start."];
+        }
+        List<AlterConfig> changes =
+        [
+            .. MirrorConfigsOf(source).Select(config => AlterConfig.Set(config.Key, config.Value!)),
+            AlterConfig.Set(MirrorTopic.SwitchOffsetsConfig, MirrorTopic.Format(offsets)),
+            AlterConfig.Set(MirrorTopic.InitialOffsetsConfig, MirrorTopic.Format(offsets)),
+            AlterConfig.Delete(MirrorTopic.StoppedConfig),
+            AlterConfig.Delete(MirrorTopic.RequestConfig),
+            AlterConfig.Delete(MirrorTopic.ErrorConfig),
+        ];
+        var error = await AlterAsync(target.Name, changes, cancellation);
+        return error is null ? [] : [$"The topic {target.Name} cannot be reversed: {error}"];
+    }
+
+    private Dictionary<string, string?> MirrorConfigsOf(MirrorTopic source) => new()
+    {
+        [MirrorTopic.LinkConfig] = Settings.Link,
+        [MirrorTopic.SourceConfig] = MirrorTopic.IdentityOf(source.Metadata, state.Source.Cluster.Metadata.ClusterId),
+        // The order of two mirrors decides which one may be reversed, so it must not depend on the two sites' clocks.
+        [MirrorTopic.CreatedMsConfig] = Math.Max(Settings.NowMs, source.CreatedMs + 1)
+            .ToString(CultureInfo.InvariantCulture),
+    };
+}

@@ -1,0 +1,142 @@
+using Platform.Client.Configuration;
+using Platform.Connect;
+using Platform.Connect.Rest;
+using Platform.Connectors.Links;
+using Platform.Hosting;
+
+namespace Platform.Commands.Links;
+
+/// <summary>`platform links create`: checks a source, and starts the connector of its link.</summary>
+internal static class CreateLinkCommand
+{
+    private static readonly Option<string> Source = new("--source")
+    {
+        Description = "Bootstrap servers of the source cluster.",
+        HelpName = "host:port",
+        Required = true,
+    };
+
+    private static readonly Option<string?> SourceConfig = new("--source-config")
+    {
+        Description =
+            "Client properties for the source and its schema registry. The workers must have the files that they name.",
+        HelpName = "client.properties",
+    };
+
+    private static readonly Option<string?> SourceRegistry = new("--source-schema-registry")
+    {
+        Description = "URL of the source's schema registry. Default: schema.registry.url of --source-config.",
+        HelpName = "url",
+    };
+
+    private static readonly Option<string[]> Exclude = new("--exclude")
+    {
+        Description = "Topic to leave out, with wildcards; may be repeated.",
+    };
+    private static readonly Option<string[]> Set = new("--set", "-s")
+    {
+        Description = "Config of the link, as key=value; may be repeated.",
+    };
+    private static readonly Option<bool> DryRun = new("--dry-run")
+    {
+        Description = "Only list what the link would not carry over.",
+    };
+
+    private static readonly Option<bool> Reverse = new("--reverse")
+    {
+        Description = "Go back: turn this cluster's topics into mirrors of their promoted mirrors in the source.",
+    };
+
+    public static Command Create() => ClientCommand.ForAdmin("create",
+        "Start to copy topics, group offsets, ACLs, quotas and schemas.", RunAsync, LinksCommand.Name,
+        Source, SourceConfig, SourceRegistry, LinksCommand.Topic, Exclude, Reverse, Set, DryRun,
+        Connection.ConnectUrl, Connection.SchemaRegistry);
+
+    private static async Task RunAsync(
+        AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var name = parsed.GetValue(LinksCommand.Name)!;
+        var config = ConfigOf(name, parsed);
+        using var connect = new Connection(parsed).OpenConnect();
+        var workerCluster = (await connect.GetServerInfoAsync(cancellation)).KafkaClusterId;
+        if (workerCluster != (await admin.DescribeClusterAsync(cancellation)).ClusterId)
+            throw new CommandException(
+                $"the worker at {connect.Url} belongs to another cluster. Specify {Connection.ConnectUrl.Name}");
+        var result = await connect.ValidateAsync(config, cancellation);
+        foreach (var warning in result.Warnings ?? [])
+            Output.Warning(warning);
+        var errors = result.Configs.SelectMany(
+            entry => entry.Value.Errors, (entry, error) => $"\n  {entry.Value.Name}: {error}").ToList();
+        if (errors.Count > 0)
+            throw new CommandException($"the link's configs are invalid:{string.Concat(errors)}");
+        if (parsed.GetValue(DryRun))
+        {
+            await SurveyAsync(admin, name, config, output, cancellation);
+            return;
+        }
+        await connect.CreateAsync(new ConnectorDefinition(name, config, null), cancellation);
+        output.Done($"created link {name}; 'platform links describe {name}' shows its progress",
+            new { Link = name, Action = "created" });
+    }
+
+    private static Dictionary<string, string> ConfigOf(string name, ParseResult parsed)
+    {
+        var config = new Dictionary<string, string>
+        {
+            ["name"] = name,
+            ["connector.class"] = ClusterLinkConnector.ClassName,
+        };
+        var properties = parsed.GetValue(SourceConfig) is { } path ? ClientProperties.Load(path) : [];
+        // Without providers of its own, the file's variables are those of the workers, which then store no secret.
+        var resolved = ConfigProviders.AreDeclaredIn(properties) ? ConfigProviders.Resolve(properties) : properties;
+        foreach (var (key, value) in resolved.Where(property => !ConfigProviders.Covers(property.Key)))
+            config[(PropertyGroups.Of(key) == PropertyGroup.Registry ? "source." : "source.cluster.") + key] = value;
+        config[ClusterLinkConnector.SourceServers.Name] = parsed.GetValue(Source)!;
+        if (parsed.GetValue(SourceRegistry) is { } registry)
+            config[ClusterLinkConnector.SourceRegistry.Name] = registry;
+        if (parsed.GetValue(LinksCommand.Topic) is { Length: > 0 } topics)
+            config[ClusterLinkConnector.Topics.Name] = string.Join(',', topics);
+        if (parsed.GetValue(Exclude) is { Length: > 0 } excluded)
+            config[ClusterLinkConnector.ExcludedTopics.Name] = string.Join(',', excluded);
+        if (parsed.GetValue(Reverse))
+            config[ClusterLinkConnector.IsReversed.Name] = "true";
+        foreach (var (key, value) in KeyValues.ParseAll(parsed.GetValue(Set)))
+            config[key] = value;
+        if (config.ContainsKey(ClusterLinkConnector.SourceRegistry.Name)
+            && !config.ContainsKey(ClusterLinkConnector.TargetRegistry.Name))
+        {
+            // The operator's own credentials for that registry must not end up in a connector.
+            using var target = new Connection(parsed).OpenRegistry();
+            config[ClusterLinkConnector.TargetRegistry.Name] = string.Join(
+                ',', target.Options.Urls.Select(Serialization.Registry.RegistryHttp.WithoutCredentials));
+        }
+        return config;
+    }
+
+    private static async Task SurveyAsync(
+        AdminClient target, string name, Dictionary<string, string> config, Output output,
+        CancellationToken cancellation)
+    {
+        LinkSettings settings;
+        try
+        {
+            settings = new LinkSettings(
+                new PluginContext(new Config(config)) { ConnectorName = name, Kafka = target.Cluster.Options });
+        }
+        catch (ConfigException error)
+        {
+            throw new CommandException(
+                $"the check runs on this machine, where {error.Key} is invalid: {error.Message}");
+        }
+        await using var source = new AdminClient(settings.Source);
+        var survey = new LinkSurvey(settings, source, target);
+        await survey.RunAsync(cancellation);
+        var lines = survey.Omissions.Select(omission => $"  {omission.Kind}: {omission.Description}");
+        var summary = $"the link would copy {Output.Count(survey.Topics.Count, "topic")}";
+        output.Done(
+            survey.Omissions.Count == 0
+                ? summary
+                : string.Join('\n', lines.Prepend($"{summary}, and would not carry over:")),
+            new { Link = name, survey.Topics, survey.Omissions });
+    }
+}

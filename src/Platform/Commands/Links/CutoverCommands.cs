@@ -1,0 +1,118 @@
+using Platform.Client.Copying;
+
+namespace Platform.Commands.Links;
+
+/// <summary>`platform links promote` and `failover`, which make mirror topics writable.</summary>
+internal static class CutoverCommands
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
+
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would happen." };
+
+    private static readonly Option<int> TimeoutSeconds = new("--timeout")
+    {
+        Description = "Seconds to wait. After that, the topics stay mirror topics.",
+        DefaultValueFactory = _ => 300,
+    };
+
+    public static Command CreatePromote() => ClientCommand.ForAdmin("promote",
+        "Wait until the source is copied and idle, copy its group offsets once more, and make the topics writable.",
+        PromoteAsync, LinksCommand.Name, LinksCommand.Topic, DryRun, TimeoutSeconds);
+
+    public static Command CreateFailover() => ClientCommand.ForAdmin("failover",
+        "Make the topics writable at once, without the source, and show which records may be missing.",
+        FailOverAsync, LinksCommand.Name, LinksCommand.Topic, DryRun);
+
+    private static async Task FailOverAsync(
+        AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+        var mirrors = LinksCommand.ReadOnlyTopicsOf(link);
+        if (!parsed.GetValue(DryRun))
+            await new LinkAdmin(admin).FailOverAsync(mirrors, cancellation);
+        var rows = mirrors.ConvertAll(mirror =>
+            new { Topic = mirror.Topic.Name, mirror.Lag, mirror.CaughtUpMs, Loss = LinkOutput.LossOf(mirror) });
+        var action = parsed.GetValue(DryRun) ? "would fail over" : "failed over";
+        var lines = rows.Select(row => $"{row.Topic}: {row.Loss}").Concat(link.Problems);
+        output.Done(
+            string.Join('\n', lines.Append($"{action} {Output.Count(rows.Count, "mirror topic")}")),
+            new { Action = action, Mirrors = rows, link.Problems });
+    }
+
+    private static async Task PromoteAsync(
+        AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+        var mirrors = LinksCommand.ReadOnlyTopicsOf(link);
+        if (parsed.GetValue(DryRun))
+            LinkOutput.Print(link with { Mirrors = mirrors }, output);
+        ThrowIfBlocked(mirrors);
+        if (parsed.GetValue(DryRun))
+            return;
+        foreach (var problem in link.Problems)
+            Output.Warning(problem);
+        var links = new LinkAdmin(admin);
+        await links.RequestAsync(mirrors, MirrorTopic.PromoteRequest, cancellation);
+        try
+        {
+            await WaitAsync(admin, parsed, [.. mirrors.Select(mirror => mirror.Topic.Name)], cancellation);
+        }
+        catch
+        {
+            // A request that stayed would make the topics writable at some later time, when nobody expects it.
+            await links.WithdrawRequestAsync(mirrors, CancellationToken.None);
+            throw;
+        }
+        LinkOutput.Done(output, "promoted", mirrors);
+    }
+
+    private static async Task WaitAsync(
+        AdminClient admin, ParseResult parsed, HashSet<string> topics, CancellationToken cancellation)
+    {
+        var deadline = DateTimeOffset.UtcNow.AddSeconds(parsed.GetValue(TimeoutSeconds));
+        var shown = new Dictionary<string, string?>();
+        while (true)
+        {
+            var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+            var mirrors = link.Mirrors.Where(mirror => topics.Contains(mirror.Topic.Name)).ToList();
+            var waiting = mirrors.FindAll(mirror => !mirror.Topic.IsStopped);
+            if (waiting.Count == 0)
+            {
+                await PrintWarningsAsync(admin, parsed, topics, cancellation);
+                return;
+            }
+            ThrowIfBlocked(waiting.FindAll(mirror => mirror.State == MirrorState.Failed));
+            foreach (var mirror in waiting.Where(
+                one => one.Problem is not null && shown.GetValueOrDefault(one.Topic.Name) != one.Problem))
+            {
+                shown[mirror.Topic.Name] = mirror.Problem;
+                await Console.Error.WriteLineAsync(
+                    Hosting.Printable.Line($"waiting for {mirror.Topic.Name}: {mirror.Problem}"));
+            }
+            if (DateTimeOffset.UtcNow >= deadline)
+                throw new UnfinishedException(
+                    $"{Output.Count(waiting.Count, "mirror topic")} could not be promoted in time");
+            await Task.Delay(CheckInterval, cancellation);
+        }
+    }
+
+    // The link reports on its last sync of the groups only after it has made the topics writable.
+    private static async Task PrintWarningsAsync(
+        AdminClient admin, ParseResult parsed, HashSet<string> topics, CancellationToken cancellation)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(LinkReports.IntervalMs) + CheckInterval, cancellation);
+        var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+        var mirrors = link.Mirrors.Where(mirror => topics.Contains(mirror.Topic.Name));
+        foreach (var warning in mirrors.SelectMany(mirror => mirror.Report?.Warnings ?? []).Distinct())
+            Output.Warning(warning);
+    }
+
+    private static void ThrowIfBlocked(List<MirrorStatus> mirrors)
+    {
+        if (mirrors.Find(mirror =>
+            mirror.State is MirrorState.Failed or MirrorState.Paused or MirrorState.LinkUnavailable) is not { } blocked)
+            return;
+        var reason = blocked.Problem ?? $"It is paused. Run 'platform links resume {blocked.Topic.Link}'.";
+        throw new UnfinishedException($"the mirror topic {blocked.Topic.Name} cannot be promoted. {reason}");
+    }
+}

@@ -1,0 +1,91 @@
+using Platform.Client.Admin;
+using Platform.Tests.Backups;
+using Platform.Tests.Cli;
+using static Platform.Tests.Backups.BackupCluster;
+
+namespace Platform.Tests.Links;
+
+/// <summary>`platform links promote`, `failover` and `pause`, and the way back.</summary>
+[Collection(nameof(CliCluster))]
+[Trait("Suite", "Slow")]
+public sealed class CutoverTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+{
+    [Fact]
+    public async Task A_promotion_names_a_running_producer_and_later_copies_the_last_commit()
+    {
+        await Source.CreateTopicAsync(Name);
+        await using var link = StartLink("consumer.offset.sync.ms=3600000");
+        await UntilEqualAsync();
+
+        var blocked = RunAsync("promote", "--timeout 10");
+        await Eventually.TrueAsync(async () =>
+        {
+            await SendAsync("busy");
+            return blocked.IsCompleted;
+        });
+        Assert.Equal(1, (await blocked).ExitCode);
+        Assert.Contains("Producers still write to the source topic (client id", (await blocked).Errors);
+        Assert.DoesNotContain("platform.mirror.request", await Target.OwnConfigsAsync(Name));
+
+        await CommitAsync(Source, Name, 2);
+        Assert.Equal(0, (await RunAsync("promote")).ExitCode);
+
+        await UntilEqualAsync();
+        Assert.Equal(2, await CommittedAsync(Name));
+        await Target.SendAsync(Record(Name, 0, "moved"));
+        await SendAsync("forgotten");
+        await UntilDescribedAsync("The source has 1 offset beyond those that were copied");
+        Assert.EndsWith(":moved", await Target.ValuesAsync(Name));
+    }
+
+    [Fact]
+    public async Task A_failover_needs_no_task_and_reports_the_records_that_it_leaves_behind()
+    {
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("copied");
+        await using (StartLink())
+        {
+            await UntilEqualAsync();
+            await RunAsync("pause");
+            await Eventually.TrueAsync(async () =>
+            {
+                await SendAsync("maybe");
+                return (await RunAsync("failover", "--dry-run")).Output.Contains(
+                    "were not copied", StringComparison.Ordinal);
+            });
+        }
+        var before = await Target.ValuesAsync(Name);
+
+        Assert.Contains("may be missing. At least", (await RunAsync("failover")).Output);
+
+        await using var returned = StartLink();
+        await Target.SendAsync(Record(Name, 0, "own"));
+        await UntilDescribedAsync("STOPPED");
+        Assert.Matches($@"^{before} \d+:own$", await Target.ValuesAsync(Name));
+    }
+
+    [Fact]
+    public async Task A_reversed_link_continues_an_unchanged_topic_and_rejects_one_that_has_grown()
+    {
+        var grown = Name + "grown";
+        await Source.CreateTopicAsync(Name);
+        await Source.CreateTopicAsync(grown);
+        await SendAsync("first");
+        await using var link = StartLink();
+        await UntilEqualAsync();
+        await UntilEqualAsync(grown);
+        Assert.Equal(0, (await RunAsync("promote")).ExitCode);
+        await Target.SendAsync(Record(Name, 0, "second"));
+        await Source.SendAsync(Record(grown, 0, "stray"));
+
+        await using var back = new RunningLink(Name, Target.Servers, Source.Client, $"topics={Name}*", "reverse=true");
+
+        await Eventually.EqualAsync("0:first 1:second", () => Source.ValuesAsync(Name));
+        var describe = $"links describe {Name} -b {Source.Servers}";
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains($"{grown} is not reversed", (await CliCluster.RunAsync(describe)).Output));
+        await CliCluster.SucceedAsync($"links promote {Name} -b {Source.Servers}");
+        await SendAsync("third");
+        Assert.Equal([3], await Source.OffsetsAsync(Name, OffsetSpec.Latest));
+    }
+}
