@@ -36,7 +36,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
 
     private async Task SyncAclsAsync(CancellationToken cancellation)
     {
-        if (await state.Source.AclsAsync(cancellation) is not { } all)
+        if (await state.Source.AclsAsync(cancellation) is not { } all || await IsOtherClusterAsync(cancellation))
             return;
         var settings = state.Settings;
         var topics = settings.HasChosenTopics
@@ -66,6 +66,8 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
     private async Task SyncQuotasAsync(CancellationToken cancellation)
     {
         var wanted = Flatten(await state.Source.DescribeClientQuotasAsync(cancellation: cancellation));
+        if (await IsOtherClusterAsync(cancellation))
+            return;
         var existing = Flatten(await state.Target.DescribeClientQuotasAsync(cancellation: cancellation));
         var copied = CopiedOf(Quotas);
         var own = existing.Where(quota => copied.Contains(quota.Value.Digest)).ToDictionary();
@@ -88,6 +90,15 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
             }
         }
         state.Problems[Quotas] = problems;
+    }
+
+    // A source that was lost and installed again must not take the standby's ACLs and quotas with it.
+    private async Task<bool> IsOtherClusterAsync(CancellationToken cancellation)
+    {
+        var topics = await state.Source.ListTopicsAsync(false, cancellation);
+        var clusterId = state.Source.Cluster.Metadata.ClusterId;
+        var mirrored = state.SourceIds;
+        return mirrored.Count > 0 && !topics.Any(topic => mirrored.Contains(MirrorTopic.IdentityOf(topic, clusterId)));
     }
 
     private HashSet<string> CopiedOf(string subject)

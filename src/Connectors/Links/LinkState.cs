@@ -34,6 +34,9 @@ internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
     /// </summary>
     public bool IsFollowing { get; set; }
 
+    /// <summary>The identities of the sources of all mirror topics of the link.</summary>
+    public IReadOnlySet<string> SourceIds { get; set; } = new HashSet<string>();
+
     public int Tasks => _tasks;
 
     public bool Owns(string topic) => LinkAdmin.TaskOf(topic, _tasks) == settings.Context.TaskId;

@@ -60,7 +60,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
     public override async ValueTask<IReadOnlyList<SourceRecord>> PollAsync(CancellationToken cancellation)
     {
         Volatile.Write(ref _lastPollMs, context.Time.SteadyMs());
-        if (_loops.FirstOrDefault(loop => loop.IsFaulted) is { } failed)
+        if (_loops.FirstOrDefault(loop => loop.IsCompleted) is { } failed)
             await failed;
         await Task.Delay(TimeSpan.FromMilliseconds(PollMs), context.Time, cancellation);
         return [];

@@ -60,6 +60,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         var listed = await state.Target.ListTopicsAsync(false, cancellation);
         var targets = await MirrorTopic.ReadAsync(state.Target, listed, cancellation);
         var mirrors = targets.FindAll(topic => topic.Link == Settings.Link);
+        state.SourceIds = mirrors.Select(topic => topic.Source).ToHashSet();
         state.IsFollowing = mirrors.Count == 0 || mirrors.Exists(topic => !topic.IsStopped);
         var own = mirrors.Where(topic => state.Owns(topic.Name)).ToDictionary(topic => topic.Name);
         foreach (var (name, topic) in state.Topics)

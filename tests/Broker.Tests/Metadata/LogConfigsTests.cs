@@ -33,6 +33,7 @@ public sealed class LogConfigsTests
         { "platform.flush.on.ack", "true", nameof(LogConfig.FlushOnAck) },
         { "file.delete.delay.ms", "87", nameof(LogConfig.FileDeleteDelayMs) },
         { "platform.restore.id", "backup-1", nameof(LogConfig.IsRestoring) },
+        { "platform.mirror.link", "move", nameof(LogConfig.MirrorLink) },
         { "preallocate", "true", nameof(LogConfig.Preallocate) },
         { "remote.storage.enable", "true", nameof(LogConfig.RemoteStorageEnable) },
         { "remote.log.copy.disable", "true", nameof(LogConfig.RemoteLogCopyDisable) },

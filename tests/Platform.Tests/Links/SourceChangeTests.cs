@@ -106,6 +106,27 @@ public sealed class SourceChangeTests(CliCluster cli, ClusterPair clusters) : Li
     }
 
     [Fact]
+    public async Task An_empty_cluster_in_place_of_the_source_revokes_no_acl()
+    {
+        var acl = new AclBinding(
+            AclResourceType.Topic, Name, AclPatternType.Literal, "User:a", "*", AclOperation.Read, AclPermission.Allow);
+        var filter = new AclBindingFilter(ResourceName: Name);
+        await Source.CreateTopicAsync(Name);
+        await Source.Admin.CreateAclsAsync([acl]);
+        await using (StartLink())
+        {
+            await UntilEqualAsync();
+            await Eventually.TrueAsync(async () => (await Target.Admin.DescribeAclsAsync(filter)).Contains(acl));
+        }
+        await using var empty = await BackupCluster.StartAsync();
+
+        await using var link = new RunningLink(Name, empty.Servers, Target.Client);
+
+        await UntilDescribedAsync("The source topic is deleted");
+        Assert.Equal([acl], await Target.Admin.DescribeAclsAsync(filter));
+    }
+
+    [Fact]
     public async Task An_ordinary_topic_of_the_target_is_never_written()
     {
         await Source.CreateTopicAsync(Name);
