@@ -9,7 +9,7 @@ internal static class LinkRules
 {
     public const string LinkToItself = "The source is the worker's own cluster. A link must run in its target cluster.";
 
-    /// <summary>The cluster id is no proof, because a deployment can give two clusters the same one.</summary>
+    /// <summary>Equal cluster ids do not suffice, because a deployment can give two clusters the same one.</summary>
     public static bool IsSameCluster(ClusterMetadata source, ClusterMetadata target)
     {
         if (source.ClusterId != target.ClusterId)

@@ -59,7 +59,7 @@ internal static class CutoverCommands
         }
         catch
         {
-            // A request that stayed would make the topics writable at some later time, when nobody expects it.
+            // A request that stayed would make the topics writable later, when the operator does not expect it.
             await links.WithdrawRequestAsync(mirrors, CancellationToken.None);
             throw;
         }
