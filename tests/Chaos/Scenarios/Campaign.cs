@@ -18,6 +18,8 @@ public static class Campaign
             Console.WriteLine($"{Help}\n{string.Join('\n', Catalogue.All.Select(scenario => $"  {scenario.Name,-22}{scenario.About}"))}");
             Console.WriteLine($"  {PipelineCampaign.Name,-22}{PipelineCampaign.About}");
             Console.WriteLine($"  {RestoreCampaign.Name,-22}{RestoreCampaign.About}");
+            Console.WriteLine($"  {"drill",-22}incidents whose cause the dashboard and the doctor must name");
+            Console.WriteLine($"  {"healthy",-22}traffic and routine operations that must raise no alert");
             return 0;
         }
         var isPipeline = words is [PipelineCampaign.Name or RestoreCampaign.Name, ..];

@@ -25,10 +25,23 @@ public sealed class CampaignTests
     public Task A_pipeline_has_the_right_totals_after_each_restore_of_a_backup_that_was_taken_under_load() =>
         RunAsync("pipeline-restore", minutes: "0", TimeSpan.FromMinutes(35));
 
+    [Fact, Requires(Need.ApacheKafka)]
+    [Trait("Suite", "Long")]
+    public Task The_overview_the_alert_and_the_doctor_name_the_cause_of_each_incident_first() =>
+        RunAsync(["drill"], TimeSpan.FromMinutes(20));
+
+    [Fact, Requires(Need.ApacheKafka)]
+    [Trait("Suite", "Long")]
+    public Task Healthy_traffic_with_scale_outs_and_rolling_restarts_raises_no_alert() =>
+        RunAsync(["healthy", "30"], TimeSpan.FromMinutes(38));
+
     private static Task RunAsync(string scenario, string minutes, TimeSpan? limit = null) =>
-        new TestCommand(Repository.PathOf("chaos.sh"), scenario, minutes, "--seed", "1")
+        RunAsync([scenario, minutes, "--seed", "1"], limit ?? Limit);
+
+    private static Task RunAsync(string[] arguments, TimeSpan limit) =>
+        new TestCommand(Repository.PathOf("chaos.sh"), arguments)
         {
             Variables = ["CHAOS_NO_BUILD=1", $"CHAOS_CONFIGURATION={Artifacts.Configuration}"],
-            Timeout = limit ?? Limit,
+            Timeout = limit,
         }.SucceedAsync();
 }

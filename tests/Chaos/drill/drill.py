@@ -1,0 +1,104 @@
+"""Stages incidents, and checks that the overview, the webhook and the doctor name the right cause first."""
+
+import contextlib
+import re
+import time
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from incidents import INCIDENTS, Incident
+from stage import Stage, until
+
+# The incidents of a round share a cluster. The longest rounds start first.
+ROUNDS = [
+    "slow_consumer,hot_partition,hung_consumer,poison_with_restarts,crash_loop,dead_group,hung_transaction,quota",
+    "slow_member,retention,rebalance_loop,failed_sink,failed_query,dead_letters,idle_queue,overdue_backup",
+    "broker_down,slow_with_backlog,poison_with_retries",
+    "under_min_isr",
+    "offline_partition",
+    "full_disk",
+    "offline_log_dir",
+    "dead_group",
+    "rebalance_loop",
+    "poison_with_restarts",
+]
+CONCURRENT_ROUNDS = 5
+ALERT_TIMEOUT_SECONDS = 240
+MAX_WRONG_INCIDENTS = 1
+# The last doctor does not know the dashboard's alerts. The overview is read before and after the doctors.
+VIEWS = ["alert", "overview", "overview later", "doctor", "doctor alone"]
+
+
+@dataclass(frozen=True)
+class Result:
+    incident: str
+    company: int
+    cause: str
+    # The first statement about the incident in each view.
+    statements: dict[str, str]
+
+    def is_right(self, view: str) -> bool:
+        return re.search(self.cause, self.statements[view]) is not None
+
+
+def run(binary: Path, selection: list[str]) -> bool:
+    rounds = list(INCIDENTS) if selection == ["alone"] else selection or ROUNDS
+    incidents = [[INCIDENTS[name] for name in names.split(",")] for names in rounds]
+    with ThreadPoolExecutor(CONCURRENT_ROUNDS) as pool:
+        outcomes = list(pool.map(lambda together: run_round(binary, together), incidents))
+    results = [result for of_round, _ in outcomes for result in of_round]
+    false_alerts = [alert for _, alerts in outcomes for alert in alerts]
+    print_table(results)
+    for alert in false_alerts:
+        print(f"False alert: {alert}")
+    staged = {result.incident for result in results}
+    wrong = {result.incident for result in results if not all(map(result.is_right, VIEWS))}
+    print(f"{len(staged - wrong)} of {len(staged)} incidents are right in every view.")
+    return not false_alerts and len(wrong) <= (0 if selection else MAX_WRONG_INCIDENTS)
+
+
+def run_round(binary: Path, incidents: list[Incident]) -> tuple[list[Result], list[str]]:
+    """Returns the results, and the alerts that belong to no incident."""
+    begin = time.monotonic()
+    brokers = max(incident.brokers for incident in incidents)
+    has_services = any(incident.has_services for incident in incidents)
+    with Stage(binary, brokers, has_services) as stage, ThreadPoolExecutor(len(incidents) + 1) as pool:
+        causes = list(pool.map(lambda incident: incident.start(stage, incident.name), incidents))
+        # A missing alert is a wrong result in the table.
+        with contextlib.suppress(TimeoutError):
+            until(lambda: all(first(one.subject, stage.alerts) for one in incidents), "alerts", ALERT_TIMEOUT_SECONDS)
+        overview = stage.overview()
+        doctors = list(pool.map(lambda options: stage.doctor(*options), [[], ["--console-topic", "none"]]))
+        views = [list(stage.alerts), overview, stage.overview(), *map(statements_of, doctors)]
+
+    results = []
+    for incident, cause in zip(incidents, causes, strict=True):
+        # If an incident is alone, no other statement may precede its cause.
+        subject = incident.subject if len(incidents) > 1 else ""
+        statements = {view: first(subject, lines) for view, lines in zip(VIEWS, views, strict=True)}
+        results.append(Result(incident.name, len(incidents) - 1, cause, statements))
+    print(f"{time.monotonic() - begin:.0f} s: {', '.join(incident.name for incident in incidents)}")
+    subjects = [pattern for incident in incidents for pattern in (incident.subject, incident.name)]
+    return results, [alert for alert in views[0] if not any(re.search(subject, alert) for subject in subjects)]
+
+
+def statements_of(examination: Any) -> list[str]:
+    return [examination["summary"], *(complaint["finding"]["summary"] for complaint in examination["complaints"])]
+
+
+def first(subject: str, statements: list[str]) -> str:
+    return next((statement for statement in statements if re.search(subject, statement)), "")
+
+
+def print_table(results: list[Result]) -> None:
+    print(f"\n| incident | staged | {' | '.join(VIEWS)} | text of the alert |\n{'|--' * (len(VIEWS) + 3)}|")
+    for result in results:
+        staged = f"with {result.company} others" if result.company else "alone"
+        marks = " | ".join("right" if result.is_right(view) else "WRONG" for view in VIEWS)
+        print(f"| {result.incident} | {staged} | {marks} | {result.statements['alert']} |")
+    print()
+    for result in results:
+        for view in (view for view in VIEWS if not result.is_right(view)):
+            print(f"{result.incident}, {view}: {result.statements[view] or 'not mentioned'}")
