@@ -39,6 +39,13 @@ public static class GroupLag
     {
         var states = group.Topics.Select(snapshot.Topic).OfType<TopicState>().SelectMany(topic => topic.Partitions)
             .ToDictionary(state => new TopicPartition(state.Topic, state.Index));
+        var busy = group.BusyMembers(snapshot.Limits.Standstill);
+        LagPartition Of(GroupPartition row) =>
+            Partition(row, states.GetValueOrDefault(row.Partition), group.SampledAtMs, details) with
+            {
+                IsOwnerBusy = row.Owner is { } owner && busy.Contains(owner.MemberId),
+            };
+
         return new LagFacts
         {
             GroupId = group.GroupId,
@@ -63,13 +70,14 @@ public static class GroupLag
             })],
             Partitions = [.. group.Partitions.Where(partition => partition is { Lag: not null, Committed: not null }
                     or { ArrivedRecords: > 0 })
-                .Select(partition => Partition(partition, states.GetValueOrDefault(partition.Partition), group.SampledAtMs, details))],
+                .Select(Of)],
         };
     }
 
     private static IEnumerable<MemberEvent> Timeline(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
     {
-        if (details?.Rebalances is not { } rebalances)
+        // Apache Kafka responds without a history.
+        if (details?.Rebalances is not [_, ..] rebalances)
         {
             return group.Story.MemberChanges.Select(change => new MemberEvent(
                 change.ClientId, change.Kind == RebalanceCauseKind.Left ? "left" : "joined",
@@ -104,7 +112,8 @@ public static class GroupLag
             IsNextRecordKeyed = partition.IsNextRecordKeyed,
             Start = Math.Max(0, state?.StartOffset ?? 0),
             WrittenPerSecond = partition.WrittenPerSecond,
-            ReadPerSecond = partition.ReadPerSecond,
+            ReadPerSecond = partition.MaxReadPerSecond ?? partition.ReadPerSecond,
+            HasBacklog = partition.HasBacklog,
             StandsStill = partition.MovedAtMs is { } moved ? TimeSpan.FromMilliseconds(Math.Max(0, sampledAtMs - moved)) : TimeSpan.Zero,
             Owner = partition.Owner?.MemberId,
             HasLeader = state is not { IsOffline: true },

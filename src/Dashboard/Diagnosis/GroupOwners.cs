@@ -1,3 +1,4 @@
+using Platform.Cluster.Diagnosis.Lag;
 using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Dashboard.Monitoring;
 
@@ -10,8 +11,6 @@ namespace Platform.Dashboard.Diagnosis;
 internal static class GroupOwners
 {
     private const string RuleId = "owner-not-running";
-    private const string SinkPrefix = "connect-";
-    private const string QueryPrefix = "_confluent-ksql-";
 
     /// <summary>Returns null unless the group has an owner that does not consume.</summary>
     public static Explanation? Explain(ClusterSnapshot snapshot, GroupState group) =>
@@ -45,18 +44,17 @@ internal static class GroupOwners
         if (services.Queries?.Items?.FirstOrDefault(query => query.ConsumerGroupId == id) is { } query)
             return Of(query);
         if (services.Queues?.Items?.FirstOrDefault(queue => queue.Name == id) is { } queue)
-            return Of(QueueRule.WebhookProblemOf(queue));
+            return Of(queue, isIdle: !group.HasConsumers || group.IsStalled(snapshot.Limits.Standstill));
         if (group.HasConsumers)
             return null;
 
         // Without the service's list, the name is the only evidence of an owner.
-        if (services.Connectors?.Items is null && id.StartsWith(SinkPrefix, StringComparison.Ordinal))
+        if (services.Connectors?.Items is null && ServiceGroups.SinkOf(id) is { } name)
         {
-            return new Owner($"By its name, it belongs to the sink connector {id[SinkPrefix.Length..]}, which does "
-                + "not consume.", "Check the Connect workers, and run 'platform connectors describe'.",
-                ClusterPath.Group(id));
+            return new Owner($"By its name, it belongs to the sink connector {name}, which does not consume.",
+                "Check the Connect workers, and run 'platform connectors describe'.", ClusterPath.Group(id));
         }
-        if (services.Queries?.Items is null && id.StartsWith(QueryPrefix, StringComparison.Ordinal))
+        if (services.Queries?.Items is null && ServiceGroups.IsOfSqlServer(id))
         {
             return new Owner("By its name, it belongs to a SQL query, which does not consume.",
                 "Check the SQL servers, and run SHOW QUERIES.", ClusterPath.Group(id));
@@ -81,6 +79,12 @@ internal static class GroupOwners
             "Check the SQL servers.", ClusterPath.SqlQuery(query.Id)),
         _ => Of(FailedQueryRule.ProblemOf(query)),
     };
+
+    // The members of a queue's group are REST proxies, which fetch only while workers wait for messages.
+    private static Owner? Of(QueueFacts queue, bool isIdle) => queue.WebhookState is null && isIdle
+        ? new Owner($"No worker receives the messages of queue {queue.Name}.",
+            "Start its workers, or delete the queue if it is no longer used.", ClusterPath.Queue(queue.Name))
+        : Of(QueueRule.WebhookProblemOf(queue));
 
     private static Owner? Of(Finding? problem) =>
         problem is null ? null : new Owner(problem.Summary, problem.NextStep, problem.Path, problem.Key);

@@ -32,14 +32,16 @@ internal static class HealthRules
         var earlier = before.DistinctBy(static active => active.Finding.Key)
             .ToDictionary(static active => active.Finding.Key, StringComparer.Ordinal);
         lag ??= ImmutableDictionary<string, LagDetails>.Empty;
-        var lagging = LaggingGroupsRule.Evaluate(snapshot, lag, before);
-        var found = All.Select(rule => rule(snapshot)).OfType<Finding>()
+        var lagging = LaggingGroupsRule.Evaluate(snapshot, lag, before).ToList();
+        var ofBrokers = All.Select(rule => rule(snapshot)).OfType<Finding>()
             .Concat(OfflineLogDirRule.Evaluate(snapshot))
-            .Concat(WaitingBrokerRule.Evaluate(snapshot))
+            .Concat(WaitingBrokerRule.Evaluate(snapshot));
+        var found = BrokerFaults.Attribute(snapshot, [.. ofBrokers])
             .Concat(ConnectorRule.Evaluate(snapshot))
             .Concat(FailedQueryRule.Evaluate(snapshot))
             .Concat(QueueRule.Evaluate(snapshot))
             .Concat(lagging.Select(finding => GroupOwners.Attribute(snapshot, finding)))
+            .Concat(UnstableGroupRule.Evaluate(snapshot, lag, lagging, earlier))
             .Concat(OffsetOutOfRangeRule.Evaluate(snapshot))
             .Concat(UncheckedRule.Evaluate(snapshot))
             .Select(finding =>
@@ -53,7 +55,7 @@ internal static class HealthRules
     // Lag is often the effect of another problem, and an old backup stops nothing.
     private static int RankWithinLevel(ActiveFinding active) => active.Finding.RuleId switch
     {
-        LaggingGroupsRule.Id => 1,
+        LaggingGroupsRule.Id or UnstableGroupRule.Id => 1,
         OffsetOutOfRangeRule.Id => 2,
         BackupOverdueRule.Id => 3,
         _ => 0,

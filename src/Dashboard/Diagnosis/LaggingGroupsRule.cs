@@ -1,3 +1,4 @@
+using Platform.Cluster.Diagnosis.Lag;
 using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Diagnosis;
@@ -18,6 +19,9 @@ internal static class LaggingGroupsRule
     /// <summary>Until its lag is this old, a group without members may belong to consumers whose first commit has not been seen yet.</summary>
     private const long MinUnusedLagMs = 10_000;
 
+    /// <summary>A group that had stopped this long before it was first seen is taken to be retired.</summary>
+    private static readonly TimeSpan RetiredAfter = TimeSpan.FromHours(1);
+
     /// <param name="snapshot">The cluster now.</param>
     /// <param name="details">Further facts about some of the lagging groups.</param>
     /// <param name="before">The findings of the previous sample.</param>
@@ -26,12 +30,16 @@ internal static class LaggingGroupsRule
     {
         var reported = before.Select(static active => active.Finding).Where(static finding => finding is { RuleId: Id, Level: > HealthLevel.Healthy })
             .Select(static finding => finding.Subject).ToHashSet(StringComparer.Ordinal);
+        var queues = (snapshot.Services.Queues?.Items ?? []).Select(static queue => queue.Name).ToHashSet();
         var lagging = new List<GroupState>();
         var unused = new List<GroupState>();
         foreach (var group in snapshot.Groups.Where(static group => group.MinLag > 0))
         {
+            var isLagging = group.Activity.WasActive || queues.Contains(group.GroupId)
+                ? IsLagging(group, snapshot.Limits)
+                : HasStopped(snapshot, group, details.GetValueOrDefault(group.GroupId));
             // The lag has not gone when the last consumer stops, so neither does the finding.
-            if (IsLagging(group, snapshot.Limits) || (!group.HasConsumers && reported.Contains(group.GroupId)))
+            if (isLagging || (!group.HasConsumers && reported.Contains(group.GroupId)))
                 lagging.Add(group);
             else if (IsUnused(group))
                 unused.Add(group);
@@ -61,15 +69,29 @@ internal static class LaggingGroupsRule
 
     private static bool IsLagging(GroupState group, AlertLimits limits)
     {
-        if (!group.Activity.WasActive)
-            return false;
-        var isLate = group.BehindMs > limits.LagOf(group.GroupId).TotalMilliseconds && group.IsLagUnusual;
+        var isLate = IsLate(group, limits);
         if (group is { Run.IsBatchJob: true, HasConsumers: false })
             return isLate;
         // Consumers that use assign() may commit only every few minutes, and then their lag grows in between.
-        if (group.IsFallingBehind && group.Activity.HadMembers)
+        if (group.Activity.HadMembers && (group.IsFallingBehind || group.IsTooSlowForTrend))
             return true;
         return isLate || group.IsStalled(limits.Standstill);
+    }
+
+    private static bool IsLate(GroupState group, AlertLimits limits) =>
+        group.BehindMs > limits.LagOf(group.GroupId).TotalMilliseconds && group.IsLagUnusual;
+
+    // For a group whose consumers were never seen, only the coordinator's history shows that it was in use.
+    private static bool HasStopped(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
+    {
+        if (group.HasConsumers || details?.Rebalances is not [_, ..])
+            return false;
+        var history = new RunHistory(GroupLag.Facts(snapshot, group, details));
+        if (history.SinceLastExit is not { } sinceExit || sinceExit > RetiredAfter)
+            return false;
+        if (history.IsBatchJob)
+            return IsLate(group, snapshot.Limits);
+        return (group.BehindMs ?? sinceExit.TotalMilliseconds) > snapshot.Limits.Standstill.TotalMilliseconds;
     }
 
     private static bool IsUnused(GroupState group) =>

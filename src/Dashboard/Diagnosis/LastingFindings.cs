@@ -31,7 +31,7 @@ internal static class LastingFindings
             FullDiskRule.Id or OfflineLogDirRule.Id =>
                 BrokerOf(snapshot, finding) is { IsUp: false } or { SizeBytes: null },
             WaitingBrokerRule.Id => BrokerOf(snapshot, finding) is { IsSilent: true },
-            OffsetOutOfRangeRule.Id => IsGroupUnknown(snapshot, subject),
+            OffsetOutOfRangeRule.Id or UnstableGroupRule.Id => IsGroupUnknown(snapshot, subject),
             LaggingGroupsRule.Id => IsGroupUnknown(snapshot, subject) || IsTooEarlyToJudge(snapshot, earlier),
             _ => false,
         };

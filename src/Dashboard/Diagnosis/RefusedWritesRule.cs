@@ -5,14 +5,19 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>Producers whose records are refused, whatever the reason.</summary>
 internal static class RefusedWritesRule
 {
+    public const string Id = "produce-errors";
+
+    public static List<BrokerState> Refusing(ClusterSnapshot snapshot) =>
+        [.. snapshot.Brokers.Where(broker => broker.Rates?.Refused >= snapshot.Limits.RefusedPerSecond)];
+
     public static Finding? Evaluate(ClusterSnapshot snapshot)
     {
-        var refusing = snapshot.Brokers.Where(broker => broker.Rates?.Refused >= snapshot.Limits.RefusedPerSecond).ToList();
+        var refusing = Refusing(snapshot);
         if (refusing.Count == 0)
             return null;
         var each = string.Join(", ", refusing.Select(static broker => broker.Id));
         return new Finding(
-            "produce-errors", HealthLevel.Degraded,
+            Id, HealthLevel.Degraded,
             $"{(refusing.Count == 1 ? "Broker" : "Brokers")} {each} {(refusing.Count == 1 ? "rejects" : "reject")} "
             + $"{Words.Number((long)refusing.Sum(static broker => broker.Rates!.Refused))} produce batches per second.",
             "Check the producers' logs. Common causes are oversized batches, missing ACLs and an ISR below min.insync.replicas.",

@@ -5,40 +5,44 @@ namespace Platform.Dashboard.Diagnosis;
 /// <summary>Merges findings with one root cause for display. Alerts stay separate, because alert routing depends on their names. Pure.</summary>
 internal static class RootCauses
 {
-    private static readonly string[] ReplicationRules = [OfflinePartitionsRule.Id, WritesRefusedRule.Id, UnderReplicatedRule.Id];
-
     /// <summary>Returns the findings, the worst first, without those that another finding explains.</summary>
-    public static IReadOnlyList<ActiveFinding> Fold(ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> findings) =>
-        FoldDownBrokers(snapshot, [.. findings.Where(active => !IsExplained(active.Finding, findings))]);
-
-    private static bool IsExplained(Finding effect, IReadOnlyList<ActiveFinding> findings) =>
-        effect.CauseKey is not null && findings.Any(cause =>
-            cause.Mute is null && cause.Finding.Level >= effect.Level && cause.Finding.Key == effect.CauseKey);
-
-    /// <summary>Returns the findings, the worst first, with one finding for unavailable brokers and all of their effects on replication.</summary>
-    private static IReadOnlyList<ActiveFinding> FoldDownBrokers(
-        ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> findings)
+    public static IReadOnlyList<ActiveFinding> Fold(ClusterSnapshot snapshot, IReadOnlyList<ActiveFinding> findings)
     {
-        var root = findings.FirstOrDefault(static active => active is { Finding.RuleId: UnreachableBrokerRule.Id, Mute: null });
-        if (root is null || !AreOnlyDownBrokersOutOfSync(snapshot))
-            return findings;
-        var effects = findings.Where(static active => active.Mute is null && ReplicationRules.Contains(active.Finding.RuleId)).ToList();
+        var effects = findings.Where(active => IsExplained(active, findings))
+            .ToLookup(static active => active.Finding.CauseKey);
         if (effects.Count == 0)
             return findings;
-
-        var down = snapshot.Brokers.Where(static broker => !broker.IsAlive).Select(static broker => broker.Id).ToList();
-        var merged = root.Finding with
-        {
-            Level = effects.Max(static active => active.Finding.Level),
-            Summary = $"{Words.Sentence(Words.Brokers(down))} {(down.Count == 1 ? "is" : "are")} down. {Effects(snapshot.Totals)}",
-        };
-        return [.. findings.Except(effects).Select(active => active == root ? root with { Finding = merged } : active)
+        return [.. findings.Except(effects.SelectMany(static ofCause => ofCause))
+            .Select(active => active with { Finding = Merge(snapshot, active.Finding, effects[active.Finding.Key]) })
             .OrderBy(static active => active.Mute is not null)
             .ThenByDescending(static active => active.Finding.Urgency)];
     }
 
-    private static bool AreOnlyDownBrokersOutOfSync(ClusterSnapshot snapshot) =>
-        snapshot.Brokers.All(static broker => !broker.IsAlive || broker.OutOfSync == 0);
+    private static bool IsExplained(ActiveFinding effect, IReadOnlyList<ActiveFinding> findings) =>
+        effect is { Finding.CauseKey: { } key } && findings.Any(cause => cause.Mute is null && cause.Finding.Key == key
+            && (IsMerged(effect.Finding) ? effect.Mute is null : cause.Finding.Level >= effect.Finding.Level));
+
+    // These effects are often worse than their cause, so its line takes over their level and their numbers.
+    private static bool IsMerged(Finding effect) =>
+        effect.RuleId == VoterDownRule.Id || BrokerFaults.ReplicationRules.Contains(effect.RuleId);
+
+    private static Finding Merge(ClusterSnapshot snapshot, Finding cause, IEnumerable<ActiveFinding> explained)
+    {
+        var effects = explained.Select(static active => active.Finding).Where(IsMerged).ToList();
+        if (effects.Count == 0)
+            return cause;
+        var sentences = new List<string> { BrokerFaults.SentenceOf(snapshot, cause) };
+        if (effects.Exists(static effect => effect.RuleId != VoterDownRule.Id))
+            sentences.Add(Effects(snapshot.Totals));
+        if (effects.Exists(static effect => effect.RuleId == VoterDownRule.Id))
+            sentences.Add(VoterDownRule.Evaluate(snapshot)?.Summary ?? "");
+        return cause with
+        {
+            Level = effects.Append(cause).Max(static finding => finding.Level),
+            Summary = string.Join(' ', sentences),
+            Question = cause.Question ?? effects[0].Question,
+        };
+    }
 
     private static string Effects(ClusterTotals totals)
     {

@@ -23,6 +23,7 @@ internal static class UncheckedRule
             Quorum(snapshot),
             LogDirs(snapshot),
             Groups(snapshot),
+            Lag(snapshot),
             Slots(services),
             Queries(services),
             DeadLetters(services),
@@ -71,6 +72,16 @@ internal static class UncheckedRule
             $"The offsets of {Words.Count(groups.Count, "group")} have not been read: {Words.Names(groups)}.",
             $"Groups are read in turn, {SamplePlan.MaxGroupsPerSecond} per second. If this lasts, allow Describe on "
             + "the groups, and check their coordinators.", "groups");
+    }
+
+    private static Finding? Lag(ClusterSnapshot snapshot)
+    {
+        var groups = snapshot.Groups.Where(static group => group.Members.Count > 0
+                && group.Partitions.Any(static one => one is { Owner: not null, Committed: not null, EndOffset: < 0 }))
+            .Select(static group => group.GroupId).ToList();
+        return groups.Count == 0 ? null : Unknown("lag",
+            $"The lag of {Words.Names(groups)} cannot be checked, because some log end offsets are unknown.",
+            "Check that the partitions have a leader that responds.", "groups");
     }
 
     private static Finding? Slots(ServiceFacts services)

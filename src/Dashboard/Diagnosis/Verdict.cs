@@ -38,10 +38,12 @@ public sealed record Verdict(HealthLevel Level, string Sentence, string NextStep
             : $"{Words.Count(snapshot.Totals.Partitions, "partition")} fully replicated";
         if (muted > 0)
             return new Verdict(HealthLevel.Healthy, $"No problems other than {Words.Count(muted, "muted alert")}.", "", "alerts", null);
-        var unknown = snapshot.Groups.Count(static group => group.Members.Count > 0 && group.Lag is null);
-        var lag = unknown == 0 ? "no consumer is falling behind" : $"the lag of {Words.Count(unknown, "group")} is unknown";
+        // Such a group is checked: it is reported if records arrive and it still does not commit.
+        var fresh = snapshot.Groups.Count(static group => group.Members.Count > 0 && group.Lag is null);
+        var verb = fresh == 1 ? "has" : "have";
+        var note = fresh == 0 ? "" : $" {Words.Count(fresh, "group")} {verb} not committed offsets yet.";
         return new Verdict(HealthLevel.Healthy,
-            $"{brokers} of {Words.Count(brokers, "broker")} up, {partitions}, {lag}.",
+            $"{brokers} of {Words.Count(brokers, "broker")} up, {partitions}, no consumer is falling behind.{note}",
             findings.Count > 0 ? "The notices below are not urgent." : "", "", null);
     }
 }

@@ -93,18 +93,23 @@ public sealed class ClusterDoctor : IAsyncDisposable
                 onLongerLook();
             await WatchAsync(Interval, cancellation);
         }
-        return await ExamineWithBalancerAsync(group, cancellation);
+        var examination = await ExamineWithBalancerAsync(group, cancellation);
+        return group is null ? WithUndecidedGroups(examination) : examination;
     }
 
     /// <summary>Tells what is wrong by what was seen until now.</summary>
-    internal async Task<Examination> ExamineAsync(string? group, CancellationToken cancellation)
+    internal Task<Examination> ExamineAsync(string? group, CancellationToken cancellation) =>
+        ExamineAsync(group, histories: null, cancellation);
+
+    private async Task<Examination> ExamineAsync(
+        string? group, Dictionary<string, LagDetails>? histories, CancellationToken cancellation)
     {
         var snapshot = _monitor.Current.Snapshot ?? throw new KafkaException(ErrorCode.NetworkException, _monitor.Current.Verdict.Sentence);
         if (group is not null)
             return await ExamineAsync(snapshot, group, cancellation);
         var (brokers, stories) = await AskBrokersAsync(snapshot, cancellation);
         var complaints = new List<Complaint>();
-        foreach (var (finding, _) in _monitor.Current.Findings)
+        foreach (var (finding, _) in CausesFirst(_monitor.Current))
             complaints.Add(new Complaint(finding, finding.Question switch
             {
                 null => Explanation.None,
@@ -114,7 +119,10 @@ public sealed class ClusterDoctor : IAsyncDisposable
             }));
         if (_stored?.Failure is { } failure)
             complaints.Add(new Complaint(failure, Explanation.None));
-        return await AddUnstableGroupsAsync(snapshot, complaints, cancellation);
+        histories ??= await new GroupHistories(_admin).ReadAsync(snapshot, cancellation);
+        var verdict = _monitor.Current.Verdict;
+        var notices = RebalanceNotices(snapshot, histories, complaints);
+        return new Examination(verdict.Sentence, [.. complaints, .. notices]) { Status = verdict.Level };
     }
 
     /// <inheritdoc/>
@@ -129,12 +137,14 @@ public sealed class ClusterDoctor : IAsyncDisposable
 
     private async Task<Examination> ExamineWithBalancerAsync(string? group, CancellationToken cancellation)
     {
+        Dictionary<string, LagDetails>? histories = null;
         if (group is null)
         {
             await WatchUndecidedVotersAsync(cancellation);
-            await AddLagDetailsAsync(cancellation);
+            histories = await new GroupHistories(_admin).ReadAsync(_monitor.Current.Snapshot!, cancellation);
+            await AddLagDetailsAsync(histories, cancellation);
         }
-        var examination = await ExamineAsync(group, cancellation);
+        var examination = await ExamineAsync(group, histories, cancellation);
         if (group is not null || _monitor.Current.Snapshot is not { Brokers.Count: > 1 })
             return examination;
         using var timeout = new CancellationTokenSource(SampleTimeout, _options.TimeProvider);
@@ -223,17 +233,53 @@ public sealed class ClusterDoctor : IAsyncDisposable
         return new Examination(summary, complaints);
     }
 
-    private async Task<Examination> AddUnstableGroupsAsync(ClusterSnapshot snapshot, List<Complaint> complaints, CancellationToken cancellation)
+    // The order of the overview, with each effect after its cause.
+    private static IEnumerable<ActiveFinding> CausesFirst(ClusterView view)
     {
-        var explained = complaints.Where(static complaint => complaint.Finding is { RuleId: LaggingGroupsRule.Id, Level: > HealthLevel.Healthy })
-            .Select(static complaint => complaint.Finding.Subject).ToHashSet(StringComparer.Ordinal);
-        var others = snapshot.Groups.Where(group => !explained.Contains(group.GroupId));
-        var unstable = await new UnstableGroups(_admin).FindAsync(snapshot, others, cancellation);
-        // The dashboard does not read the rebalance history of every group, so these are notices and change no verdict.
-        var notices = unstable.Select(static complaint =>
-            complaint with { Finding = complaint.Finding with { Level = HealthLevel.Healthy } });
-        var verdict = _monitor.Current.Verdict;
-        return new Examination(verdict.Sentence, [.. complaints, .. notices]) { Status = verdict.Level };
+        var rank = view.FoldedFindings.Index()
+            .ToDictionary(static one => one.Item.Finding.Key, static one => one.Index);
+        int RankOf(Finding finding) =>
+            rank.TryGetValue(finding.Key, out var own) ? own : rank.GetValueOrDefault(finding.CauseKey ?? "");
+        return view.Findings.OrderBy(active => RankOf(active.Finding))
+            .ThenBy(active => !rank.ContainsKey(active.Finding.Key));
+    }
+
+    // A few restarts can be deployments, so they change no verdict.
+    private static IEnumerable<Complaint> RebalanceNotices(
+        ClusterSnapshot snapshot, Dictionary<string, LagDetails> histories, List<Complaint> complaints)
+    {
+        var explained = ReportedGroups(complaints);
+        foreach (var group in snapshot.Groups.Where(group => !explained.Contains(group.GroupId)))
+        {
+            var facts = GroupLag.Facts(snapshot, group, histories.GetValueOrDefault(group.GroupId));
+            if (LagExplanation.OfInstability(facts) is not { Causes: [var cause, ..] } explanation)
+                continue;
+            var notice = UnstableGroupRule.About(group.GroupId, cause.NextStep) with { Level = HealthLevel.Healthy };
+            yield return new Complaint(notice, explanation);
+        }
+    }
+
+    private static HashSet<string> ReportedGroups(IEnumerable<Complaint> complaints) => [.. complaints
+        .Select(static complaint => complaint.Finding)
+        .Where(static finding => finding is { RuleId: LaggingGroupsRule.Id or UnstableGroupRule.Id, RaisesAlert: true })
+        .Select(static finding => finding.Subject)];
+
+    private static IEnumerable<string> UndecidedGroups(ClusterSnapshot snapshot) => snapshot.Groups
+        .Where(group => LaggingGroupsRule.IsUndecided(group, snapshot.Limits)).Select(static group => group.GroupId);
+
+    private Examination WithUndecidedGroups(Examination examination)
+    {
+        var reported = ReportedGroups(examination.Complaints);
+        var undecided = UndecidedGroups(_monitor.Current.Snapshot!).Except(reported).ToList();
+        if (undecided.Count == 0)
+            return examination;
+        var unknown = new Finding(UncheckedRule.Id, HealthLevel.Unknown,
+            $"The watch was too short to tell whether these groups keep up: {Words.Names(undecided)}.",
+            "Raise --seconds.", "groups");
+        examination = examination with { Complaints = [.. examination.Complaints, new(unknown, Explanation.None)] };
+        return examination.Status == HealthLevel.Healthy
+            ? examination with { Status = unknown.Level, Summary = unknown.Summary }
+            : examination;
     }
 
     private async Task<bool> NeedsLongerLookAsync(string? group, CancellationToken cancellation)
@@ -241,13 +287,22 @@ public sealed class ClusterDoctor : IAsyncDisposable
         if (_monitor.Current.Snapshot is not { } snapshot)
             return false;
         if (group is null)
-            return snapshot.Groups.Any(state => LaggingGroupsRule.IsUndecided(state, snapshot.Limits));
+            return UndecidedGroups(snapshot).Any() || LacksCause(snapshot);
         return await LagFactsAsync(snapshot, group, cancellation) is { } facts && LagExplanation.NeedsLongerLook(facts);
     }
 
+    // Old lag is a finding at once, but it takes longer to see whether its consumers are slow or stalled.
+    private bool LacksCause(ClusterSnapshot snapshot) => _monitor.Current.Findings
+        .Where(static active => active.Finding is { RuleId: LaggingGroupsRule.Id, RaisesAlert: true })
+        .Select(active => snapshot.Group(active.Finding.Subject)).OfType<GroupState>()
+        .Take(LaggingGroupsRule.MaxExplainedGroups)
+        .Any(group => group.MinLag > 0 && GroupLag.Explain(snapshot, group).Causes.Count == 0);
+
     // Without these details, the summary could name another cause than the dashboard does.
-    private async Task AddLagDetailsAsync(CancellationToken cancellation)
+    private async Task AddLagDetailsAsync(Dictionary<string, LagDetails> histories, CancellationToken cancellation)
     {
+        _monitor.LagDetails = histories;
+        _monitor.Reevaluate();
         using var watch = new LagWatch(_monitor, new LagInquiry(_admin), _options);
         await watch.LookAsync(LaggingGroupsRule.MaxExplainedGroups, cancellation);
         _monitor.Reevaluate();

@@ -29,7 +29,7 @@ internal sealed class LagInquiry(AdminClient admin)
         var retention = _questions.TryAsync(limited => RetentionAsync(behind, limited), cancellation);
         var throttles = _questions.TryAsync(limited => ThrottlesAsync(snapshot.Brokers, limited), cancellation);
         var activity = _questions.TryAsync(limited => admin.DescribeMemberActivityAsync(group.GroupId, limited), cancellation);
-        var rebalances = _questions.TryAsync(limited => admin.DescribeRebalancesAsync(group.GroupId, limited), cancellation);
+        var rebalances = RebalancesAsync(group, cancellation);
         var isEveryPartitionAsked = group.Partitions.Count(partition => partition.MinLag > 0) == behind.Length;
         return new LagDetails((await transactions)?.Open ?? [], await retention ?? [], await throttles)
         {
@@ -39,6 +39,16 @@ internal sealed class LagInquiry(AdminClient admin)
             IsRetentionKnown = isEveryPartitionAsked && await retention is not null,
         };
     }
+
+    /// <summary>Reads only the rebalance history of a group, which costs one request.</summary>
+    public async Task<LagDetails> AskHistoryAsync(GroupState group, CancellationToken cancellation) =>
+        new(new Dictionary<TopicPartition, OpenTransaction>(), new Dictionary<string, long>(), ThrottleMs: null)
+        {
+            Rebalances = await RebalancesAsync(group, cancellation),
+        };
+
+    private Task<IReadOnlyList<GroupRebalance>?> RebalancesAsync(GroupState group, CancellationToken cancellation) =>
+        _questions.TryAsync(limited => admin.DescribeRebalancesAsync(group.GroupId, limited), cancellation);
 
     private async Task<Transactions> TransactionsAsync(TopicPartition[] partitions, long nowMs, CancellationToken cancellation)
     {

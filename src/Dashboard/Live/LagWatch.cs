@@ -30,16 +30,24 @@ internal sealed class LagWatch(ClusterMonitor monitor, LagInquiry inquiry, Dashb
         }
     }
 
-    /// <summary>Updates the details of the groups that have a finding, the oldest details first.</summary>
+    /// <summary>
+    /// Updates the details of the groups that lag, and the rebalance histories of those that may be unstable or may
+    /// have stopped. The oldest details come first.
+    /// </summary>
     public async Task LookAsync(int maxGroups, CancellationToken cancellation)
     {
         var view = monitor.Current;
         if (view.Snapshot is not { } snapshot)
             return;
-        var groups = view.Findings.Select(static active => active.Finding)
-            .Where(static finding => finding is { RuleId: LaggingGroupsRule.Id, Level: > HealthLevel.Healthy })
+        var reported = view.Findings.Select(static active => active.Finding)
+            .Where(static finding => finding.RuleId is LaggingGroupsRule.Id or UnstableGroupRule.Id).ToList();
+        var lagging = reported.Where(static finding => finding is { RuleId: LaggingGroupsRule.Id, RaisesAlert: true })
+            .Select(static finding => finding.Subject).ToHashSet(StringComparer.Ordinal);
+        var groups = reported.OrderByDescending(static finding => finding.RaisesAlert)
+            .ThenByDescending(finding => snapshot.Group(finding.Subject)?.MinLag)
             .Select(finding => snapshot.Group(finding.Subject)).OfType<GroupState>()
-            .OrderByDescending(static group => group.MinLag).Take(LaggingGroupsRule.MaxExplainedGroups).ToList();
+            .Concat(snapshot.Groups.Where(group => UnstableGroupRule.HasChangedRecently(snapshot, group)))
+            .DistinctBy(static group => group.GroupId).Take(LaggingGroupsRule.MaxExplainedGroups).ToList();
         var ids = groups.Select(static group => group.GroupId).ToHashSet(StringComparer.Ordinal);
         var found = _found.Where(entry => ids.Contains(entry.Key)).ToDictionary(StringComparer.Ordinal);
 
@@ -47,7 +55,9 @@ internal sealed class LagWatch(ClusterMonitor monitor, LagInquiry inquiry, Dashb
         long FoundAtMs(GroupState group) => found.GetValueOrDefault(group.GroupId).AtMs;
         var due = groups.Where(group => nowMs - FoundAtMs(group) >= RefreshMs)
             .OrderBy(FoundAtMs).Take(maxGroups).ToList();
-        var details = await Task.WhenAll(due.Select(group => inquiry.AskAsync(snapshot, group, cancellation)));
+        var details = await Task.WhenAll(due.Select(group => lagging.Contains(group.GroupId)
+            ? inquiry.AskAsync(snapshot, group, cancellation)
+            : inquiry.AskHistoryAsync(group, cancellation)));
         foreach (var (group, fresh) in due.Zip(details))
             found[group.GroupId] = (fresh, nowMs);
 

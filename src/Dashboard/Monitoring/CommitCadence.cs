@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Platform.Cluster.Diagnosis.Lag;
 
 namespace Platform.Dashboard.Monitoring;
 
@@ -8,6 +9,9 @@ namespace Platform.Dashboard.Monitoring;
 /// </summary>
 internal sealed record CommitCadence
 {
+    /// <summary>With commits this far apart, a trend takes minutes.</summary>
+    public const long RareMs = 30_000;
+
     /// <summary>The longest default interval of common consumers: Connect's <c>offset.flush.interval.ms</c>.</summary>
     private const long SinkIntervalMs = 60_000;
 
@@ -19,7 +23,6 @@ internal sealed record CommitCadence
 
     private const long MinIdleMs = 10_000;
     private const int MaxWaits = 5;
-    private const string SinkGroupPrefix = "connect-";
 
     /// <summary>For each recent commit, how long its partitions had been seen with lag and without a commit.</summary>
     private ImmutableArray<long> Waits { get; init; } = [];
@@ -42,7 +45,7 @@ internal sealed record CommitCadence
     public long MinStallMs => IntervalMs + Math.Min(IntervalMs, MaxDelayMs);
 
     /// <summary>The cadence of a group before its first sample.</summary>
-    public static CommitCadence Initial(string groupId) => groupId.StartsWith(SinkGroupPrefix, StringComparison.Ordinal)
+    public static CommitCadence Initial(string groupId) => ServiceGroups.SinkOf(groupId) is not null
         ? new CommitCadence { AssumedMs = SinkIntervalMs, IntervalMs = SinkIntervalMs }
         : Unknown;
 

@@ -145,6 +145,7 @@ internal static class GroupBuilder
             Backlog = lag is null or 0 || waitMs > memory.Cadence.OverdueMs ? lag : pace.LagAtCommit,
             NextOffset = pace.FirstUnconsumed,
             ReadPerSecond = waitMs > memory.Cadence.IdleMs ? 0 : pace.Consumed.PerSecond,
+            MaxReadPerSecond = waitMs > memory.Cadence.OverdueMs ? null : pace.MaxReadPerSecond(memory.CommittedAtMs),
             WrittenPerSecond = pace.Produced.PerSecond,
             MovedAtMs = pace.MovedAtMs,
             BehindMs = isRead ? pace.TimeLagMs(memory.CommittedAtMs) : null,

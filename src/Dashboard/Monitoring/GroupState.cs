@@ -19,6 +19,9 @@ public sealed record GroupState(
     IReadOnlyList<GroupMemberState> Members, IReadOnlyList<GroupPartition> Partitions, double ConsumedPerSecond,
     ImmutableArray<LagPoint> LagHistory, double? LagSlope, long SampledAtMs)
 {
+    /// <summary>A rate from one or two commits is rough, so it must be below this share of the produce rate.</summary>
+    private const double TooSlowShare = 0.8;
+
     /// <summary>The sum of the lag that is known.</summary>
     public long TotalLag => Partitions.Sum(partition => partition.Lag ?? 0);
 
@@ -65,8 +68,21 @@ public sealed record GroupState(
     public bool IsStalled(TimeSpan limit)
     {
         var limitMs = (long)StallLimit(limit).TotalMilliseconds;
+        HashSet<string>? busy = null;
         return Partitions.Any(partition => partition is { MinLag: > 0, MovedAtMs: { } movedAtMs }
-            && SampledAtMs - movedAtMs > limitMs && SampledAtMs - StallStartMs(movedAtMs, limitMs) > limitMs);
+            && SampledAtMs - movedAtMs > limitMs && SampledAtMs - StallStartMs(partition, movedAtMs, limitMs) > limitMs
+            && !(partition.Owner is { } owner && (busy ??= BusyMembers(limit)).Contains(owner.MemberId)));
+    }
+
+    /// <summary>
+    /// The ids of the members whose recent commits left a backlog. A consumer processes up to 1 MB of one partition
+    /// before it turns to the next, so its other partitions are not stalled.
+    /// </summary>
+    internal HashSet<string> BusyMembers(TimeSpan limit)
+    {
+        var sinceMs = SampledAtMs - StallLimit(limit).TotalMilliseconds;
+        return [.. Partitions.Where(partition => partition.HasBacklog && partition.MovedAtMs >= sinceMs)
+            .Select(static partition => partition.Owner?.MemberId).OfType<string>()];
     }
 
     /// <summary>The configured limit, or more for a group that usually commits less often.</summary>
@@ -77,17 +93,37 @@ public sealed record GroupState(
     }
 
     // A consumer that takes over a partition needs one commit interval. Only an early rebalance extends the limit,
-    // because a group that keeps rebalancing would otherwise never count as stalled.
-    private long StallStartMs(long movedAtMs, long limitMs)
+    // because a group that keeps rebalancing would otherwise never count as stalled. If the lag is older than
+    // the extended limit, the rebalance was not an early one.
+    private long StallStartMs(GroupPartition partition, long movedAtMs, long limitMs)
     {
         var startMs = Math.Max(movedAtMs, Run.ResumedAtMs);
-        if (Members.Count == 0)
+        if (Members.Count == 0 || partition.BehindMs > 2 * limitMs)
             return startMs;
         return Math.Max(startMs, Story.Rebalances.LastOrDefault(atMs => atMs <= startMs + limitMs));
     }
 
     /// <summary>True when the lag grows, and is more than what lies between two commits.</summary>
     public bool IsFallingBehind => LagSlope > SteadySlope && LagHistory[^1].Lag > NormalLag;
+
+    /// <summary>
+    /// Whether commits are too rare for a trend so far, but leave a backlog and cover far fewer records than are
+    /// produced. A slow Java consumer commits only once per poll of 500 records.
+    /// </summary>
+    internal bool IsTooSlowForTrend
+    {
+        get
+        {
+            if (LagSlope is not null || Run.IsBatchJob || !Partitions.Any(static partition => partition.HasBacklog))
+                return false;
+            var lagging = Partitions.Where(static partition => partition.MinLag > 0).ToList();
+            var waitMs = lagging.Max(partition => SampledAtMs - partition.MovedAtMs) ?? 0;
+            if (Math.Max(waitMs, Cadence.IntervalMs) < CommitCadence.RareMs)
+                return false;
+            var read = lagging.Sum(static partition => partition.MaxReadPerSecond ?? partition.ReadPerSecond);
+            return read > 0 && read < TooSlowShare * lagging.Sum(static partition => partition.WrittenPerSecond);
+        }
+    }
 
     /// <summary>True when the lag shrinks, and is more than what lies between two commits.</summary>
     public bool IsCatchingUp => LagSlope < -SteadySlope && LagHistory[^1].Lag > NormalLag;
@@ -132,6 +168,12 @@ public sealed record GroupPartition(
     /// next commit is overdue, and is null until one of the two is seen.
     /// </summary>
     internal long? Backlog { get; init; }
+
+    /// <summary>Whether <see cref="Backlog"/> is more than a few seconds of the produced records.</summary>
+    internal bool HasBacklog => Backlog > LagTrend.NormalLagSeconds * Math.Max(1, WrittenPerSecond);
+
+    /// <summary>An upper bound of the consume rate while only one commit was seen; null if there is none.</summary>
+    internal double? MaxReadPerSecond { get; init; }
 
     /// <summary>Without a committed offset, the number of records that arrived since the assignment.</summary>
     internal long ArrivedRecords { get; init; }

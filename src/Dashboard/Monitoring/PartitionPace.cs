@@ -62,6 +62,21 @@ internal readonly record struct PartitionPace
     /// <summary>The first committed offset that was seen beyond <see cref="End"/>, and when; the offset is 0 if there is none.</summary>
     private (long Offset, long SeenAtMs) Ahead { get; init; }
 
+    /// <summary>The records in the first commit that was seen, and the wait for it; zeros after the next.</summary>
+    private (long Records, long WaitMs) OnlyCommit { get; init; }
+
+    /// <summary>
+    /// An upper bound of the consume rate until a second commit gives the rate; null if there is none. The commit
+    /// interval is at least as long as the waits that were seen before and after the only commit.
+    /// </summary>
+    public double? MaxReadPerSecond(long nowMs)
+    {
+        var intervalMs = Math.Max(OnlyCommit.WaitMs, nowMs - MovedAtMs);
+        return OnlyCommit.Records > 0 && intervalMs >= CommitCadence.RareMs
+            ? SnapshotBuilder.PerSecond(OnlyCommit.Records, intervalMs)
+            : null;
+    }
+
     /// <summary>The state after another sample.</summary>
     public PartitionPace Next(long committed, long start, long end, long nowMs)
     {
@@ -88,6 +103,7 @@ internal readonly record struct PartitionPace
         return next with
         {
             LagAtCommit = hasCommitted ? Math.Max(0, Math.Min(End, end) - position) : 0,
+            OnlyCommit = hasCommitted && LagAtCommit is null ? (committed - Committed, nowMs - MovedAtMs) : default,
             Consumed = LagAtCommit is null ? OffsetRate.Start(committed, nowMs) : Consumed.Next(committed, nowMs),
         };
     }

@@ -1,9 +1,10 @@
+using Platform.Cluster.Diagnosis.Lag;
+
 namespace Platform.Dashboard.Shared;
 
 /// <summary>The conventions in the ids of consumer groups.</summary>
 internal static class GroupIds
 {
-    private const string SqlPrefix = "_confluent-ksql-";
     private const string QueryMarker = "query_";
     private const string SchemaRegistryGroup = "schema-registry";
 
@@ -14,7 +15,7 @@ internal static class GroupIds
     /// <summary>The part of a persistent query's group id that names the query; null for other groups.</summary>
     public static string? QueryOf(string groupId)
     {
-        if (!groupId.StartsWith(SqlPrefix, StringComparison.Ordinal))
+        if (!ServiceGroups.IsOfSqlServer(groupId))
             return null;
         var marker = groupId.IndexOf(QueryMarker, StringComparison.Ordinal);
         return marker < 0 ? null : groupId[(marker + QueryMarker.Length)..];

@@ -79,7 +79,7 @@ public sealed class ConsumerLagTests : IDisposable
         await WatchAsync(seconds: 1);
 
         Assert.Equal((null, null, null), (Billing.Lag, Billing.BehindMs, _monitor.Current.Snapshot!.Totals.TotalLag));
-        Assert.EndsWith("the lag of 1 group is unknown.", Verdict.Sentence, StringComparison.Ordinal);
+        Assert.EndsWith("1 group has not committed offsets yet.", Verdict.Sentence, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -6,15 +6,12 @@ namespace Platform.Cluster.Diagnosis.Lag;
 /// <summary>Records that cannot be read, however fast the consumers are.</summary>
 internal static class BlockedRules
 {
-    /// <summary>ksqlDB and Platform's SQL server name the groups of their queries with this prefix.</summary>
-    private const string SqlGroupPrefix = "_confluent-ksql-";
-
     /// <summary>A transaction of less is usual.</summary>
     private static readonly TimeSpan LongTransaction = TimeSpan.FromSeconds(10);
 
     public static Cause? NoMembers(LagFacts facts) => facts.Members.Count > 0 || facts.CommitsWithoutMembers ? null : new(
         "no-members", "The group has no active consumers.",
-        facts.GroupId.StartsWith(SqlGroupPrefix, StringComparison.Ordinal)
+        ServiceGroups.IsOfSqlServer(facts.GroupId)
             ? "The group belongs to a SQL query that is paused or has failed, or whose servers are down. SHOW QUERIES EXTENDED reports its error."
             : "Start its consumers, or delete the group if it is no longer used.", Share: 1)
     {

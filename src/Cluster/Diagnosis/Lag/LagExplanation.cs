@@ -71,6 +71,13 @@ public static class LagExplanation
         return causes.Count == 0 ? Explanation.None : new(causes, []);
     }
 
+    /// <summary>The cause of a crash loop or a rebalance loop; null if deployments explain the rebalances.</summary>
+    public static Cause? OfLoop(LagFacts facts)
+    {
+        var isLoop = TimelineRules.IsRestartLoop(facts) || MemberRules.IsRebalanceStorm(facts);
+        return isLoop && OfInstability(facts).Causes is [var cause, ..] ? cause : null;
+    }
+
     private static bool HasSeriousCause(LagFacts facts) => TimelineRules.HasDropouts(facts)
         || (MemberRules.Rebalancing(facts) ?? SpeedRules.Expiring(facts) ?? BlockedRules.NoLeader(facts)) is not null;
 

@@ -114,6 +114,12 @@ public sealed record LagPartition
 
     public double WrittenPerSecond { get; init; }
 
+    /// <summary>Whether the latest commit left more than a few seconds of records unprocessed.</summary>
+    public bool HasBacklog { get; init; }
+
+    /// <summary>Whether its consumer works through a backlog, so that this partition may wait for its turn.</summary>
+    public bool IsOwnerBusy { get; init; }
+
     /// <summary>Offsets between the log start offset and the log end offset; 0 if unknown.</summary>
     public long LogSize { get; init; }
 

@@ -19,6 +19,9 @@ internal static class MemberRules
     /// <summary>A consumer this much slower than its peers is the one to look at.</summary>
     private const double SlowerBy = 3;
 
+    /// <summary>A smaller difference is enough if the peers keep up, because the producers limit their rate.</summary>
+    private const double SlowerThanIdlePeersBy = 1.25;
+
     private static readonly TimeSpan LongRebalance = TimeSpan.FromSeconds(30);
 
     public static Cause? Rebalancing(LagFacts facts)
@@ -39,21 +42,26 @@ internal static class MemberRules
         };
     }
 
+    /// <summary>Whether the coordinator reports many recent rebalances without a change of the members.</summary>
+    public static bool IsRebalanceStorm(LagFacts facts)
+    {
+        var limit = Math.Min(RebalancesPerMemberChange * Math.Max(1, facts.Members.Count) + 2, RebalanceStorm);
+        return TimelineRules.RecentRebalances(facts) - Explained(facts, TimelineRules.Settled) >= limit;
+    }
+
     // Scale-outs and rolling restarts are normal, and a member that keeps dropping out has its own rule. So only the
     // rebalances that no change of the members explains are counted.
     private static (int Count, TimeSpan Period) CountRebalances(LagFacts facts)
     {
-        int Explained(TimeSpan period) => RebalancesPerMemberChange
-            * facts.Timeline.Count(one => one.Age <= period && (one.IsArrival || one.IsDeparture));
-
         // The coordinator's timeline also covers the time before the watch began.
-        var recent = TimelineRules.RecentRebalances(facts);
-        var limit = Math.Min(RebalancesPerMemberChange * Math.Max(1, facts.Members.Count) + 2, RebalanceStorm);
-        if (recent - Explained(TimelineRules.Settled) >= limit && recent > facts.Rebalances)
-            return (recent, TimelineRules.Settled);
-        var isUnusual = facts.Rebalances - Explained(facts.Watched) >= ManyRebalances;
+        if (IsRebalanceStorm(facts))
+            return (TimelineRules.RecentRebalances(facts), TimelineRules.Settled);
+        var isUnusual = facts.Rebalances - Explained(facts, facts.Watched) >= ManyRebalances;
         return (isUnusual ? facts.Rebalances : 0, facts.Watched);
     }
+
+    private static int Explained(LagFacts facts, TimeSpan period) => RebalancesPerMemberChange
+        * facts.Timeline.Count(one => one.Age <= period && (one.IsArrival || one.IsDeparture));
 
     public static Cause? Throttled(LagFacts facts)
     {
@@ -74,14 +82,17 @@ internal static class MemberRules
 
     public static Cause? SlowMember(LagFacts facts)
     {
-        var speeds = facts.Partitions.Where(static partition => partition is { Owner: not null, Lag: > 0 })
+        var speeds = facts.Partitions
+            .Where(static one => one.Owner is not null && (one.Lag > 0 || one.ReadPerSecond > 0))
             .GroupBy(static partition => partition.Owner!, StringComparer.Ordinal)
             .Select(static owned => (Id: owned.Key, Speed: owned.Sum(static partition => partition.ReadPerSecond), Owned: owned.ToList()))
             .OrderBy(static member => member.Speed).ToList();
         if (speeds.Count < 2)
             return null;
         var (slowest, others) = (speeds[0], speeds.Skip(1).Average(static member => member.Speed));
-        if (slowest.Speed * SlowerBy > others || facts.Share(slowest.Owned) < 1.0 / speeds.Count)
+        var behind = speeds.FindAll(static member => member.Owned.Exists(static partition => partition.HasBacklog));
+        var factor = behind is [var only] && only.Id == slowest.Id ? SlowerThanIdlePeersBy : SlowerBy;
+        if (slowest.Speed * factor > others || facts.Share(slowest.Owned) < 1.0 / speeds.Count)
             return null;
         var name = facts.Members.FirstOrDefault(member => member.Id == slowest.Id)?.Name ?? slowest.Id;
         return new("slow-member", $"{name} consumes {Rate(slowest.Speed)}, while the other consumers average {Rate(others)}.",

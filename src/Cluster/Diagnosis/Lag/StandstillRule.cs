@@ -19,14 +19,14 @@ internal static class StandstillRule
 
     public static Cause? Stuck(LagFacts facts)
     {
-        var stuck = StandingStill(facts, facts.StallLimit);
+        var stuck = StandingStill(facts, facts.StallLimit).FindAll(static partition => !partition.IsOwnerBusy);
         // Consumers that use assign() may commit only every few minutes, for all partitions at once.
         if (stuck.Count == 0 || (facts.CommitsWithoutMembers && stuck.Count == facts.Partitions.Count(static partition => partition.Lag > 0)))
             return null;
         var first = stuck.MaxBy(static partition => partition.StandsStill)!;
         var reader = facts.Members.FirstOrDefault(member => member.Id == first.Owner);
         var isMemberSilent = reader is { IsHeard: true } && !(reader.SinceCommit < facts.StallLimit);
-        var (rule, answer, next) = stuck.Count == facts.Owned ? Everybody(facts, first)
+        var (rule, answer, next) = stuck.Count == facts.Owned ? Everybody(facts, first, stuck)
             : reader is not null && (isMemberSilent || !first.HasCommit) ? OneConsumer(reader, first)
             : OneRecord(reader, first);
         return new(rule, answer, next, facts.Share(stuck))
@@ -47,10 +47,18 @@ internal static class StandstillRule
         && partition is { HasLeader: true, Lag: > 0, IsAtOpenTransaction: false }
         && partition.StandsStill > longerThan)];
 
-    private static (string Rule, string Answer, string Next) Everybody(LagFacts facts, LagPartition first) => ("stalled",
+    private static (string Rule, string Answer, string Next) Everybody(
+        LagFacts facts, LagPartition first, List<LagPartition> stuck) => ("stalled",
         $"{Count(facts.Members.Count, "consumer")} {(facts.Members.Count == 1 ? "is connected but has" : "are connected but have")} "
-        + $"committed no offsets for {Time(first.StandsStill)}.",
-        "Check the consumers' logs. They may be blocked, failing repeatedly, or not committing offsets.");
+        + $"committed no offsets for {Time(first.StandsStill)}.{OldestRecord(stuck)}",
+        "Check the consumers' logs. They may be blocked, failing repeatedly, or not committing offsets. "
+        + "If they are only slow, lower max.poll.records.");
+
+    // A Java consumer that retries a record that it cannot deserialize returns nothing from its other partitions.
+    private static string OldestRecord(List<LagPartition> stuck) =>
+        stuck.Where(static one => one.OldestUnread is not null).MaxBy(static one => one.OldestUnread) is { } oldest
+            ? $" The oldest unconsumed record is in {oldest.Name} at offset {oldest.NextOffset ?? oldest.Committed}."
+            : "";
 
     private static (string Rule, string Answer, string Next) OneConsumer(LagMember reader, LagPartition first) => ("silent-member",
         $"{reader.Name} is connected but has committed no offsets for {Time(reader.SinceCommit ?? first.StandsStill)}, while other consumers are committing.",

@@ -9,6 +9,15 @@ internal static class TimelineRules
     private const int ManyReturns = 3;
     private const int MaxSuspects = 5;
 
+    /// <summary>No deployment restarts one consumer this often within <see cref="Settled"/>.</summary>
+    private const int LoopingReturns = 4;
+
+    /// <summary>Each crash costs a session timeout, so the third would come only after the alert.</summary>
+    private const int ManyCrashesInStall = 2;
+
+    /// <summary>A rebalance of running consumers takes one heartbeat interval.</summary>
+    private static readonly TimeSpan SlowRebalance = TimeSpan.FromSeconds(10);
+
     /// <summary>A consumer that has stayed in, or away, for this long has stopped flapping.</summary>
     public static readonly TimeSpan Settled = TimeSpan.FromMinutes(2);
 
@@ -70,7 +79,7 @@ internal static class TimelineRules
     // The partitions that did not advance during the last two runs of the consumer, the oldest record first.
     private static List<LagPartition> SuspectPartitions(LagFacts facts, List<MemberEvent> exits)
     {
-        var previousExit = exits[^2];
+        var previousExit = exits[Math.Max(0, exits.Count - 2)];
         var stalled = facts.Partitions
             .Where(static partition => partition is { Lag: > 0, HasCommit: true, HasLeader: true })
             .Where(static partition => !partition.IsAtOpenTransaction)
@@ -92,6 +101,18 @@ internal static class TimelineRules
 
     public static bool HasDropouts(LagFacts facts) => (LatePoll(facts) ?? Flapping(facts)) is not null;
 
+    /// <summary>Whether a consumer restarts or crashes more often than deployments explain.</summary>
+    public static bool IsRestartLoop(LagFacts facts)
+    {
+        if (FlappingEvents(facts) is not { } events)
+            return false;
+        // A Kafka Streams instance does not leave its group, so a rolling restart looks like one crash per member.
+        if (Crashes(events) >= Math.Max(ManyReturns, facts.Members.Count + 1))
+            return true;
+        var recent = events.FindAll(static one => one.Age < Settled);
+        return Math.Max(Returns(recent), StaticReturns(facts, recent)) >= LoopingReturns;
+    }
+
     /// <summary>Number of rebalances that the coordinator reports for the last <see cref="Settled"/>.</summary>
     public static int RecentRebalances(LagFacts facts) =>
         facts.Timeline.Where(static one => one.Age < Settled).DistinctBy(static one => one.Age).Count();
@@ -99,15 +120,34 @@ internal static class TimelineRules
     // The whole group is the last candidate, because a restarted consumer may get a new client id, such as a pod name.
     private static List<MemberEvent>? FlappingEvents(LagFacts facts)
     {
-        if (facts.IsBatchJob)
+        if (facts.IsBatchJob || new RunHistory(facts).IsScheduledJob)
             return null;
         return ByClient(facts).OrderByDescending(events => Restarts(facts, events))
             .Append([.. ArrivalsAndDepartures(facts)])
-            .FirstOrDefault(events => Restarts(facts, events) >= ManyReturns && events[^1].Age < Settled);
+            .FirstOrDefault(events =>
+                (Restarts(facts, events) >= ManyReturns || CrashesInStall(facts, events) >= ManyCrashesInStall)
+                && events[^1].Age < Settled);
     }
 
     private static int Restarts(LagFacts facts, List<MemberEvent> events) =>
-        Math.Max(Returns(events), Math.Max(Crashes(events), StaticReturns(facts, events)));
+        ((int[])[Returns(events), Crashes(events), CrashesInStall(facts, events), StaticReturns(facts, events)]).Max();
+
+    // The rebalances since a partition stalled in which a session expired. A rebalance in which a successor is
+    // still waiting for that counts as well.
+    private static int CrashesInStall(LagFacts facts, List<MemberEvent> events)
+    {
+        var stall = facts.Partitions.Where(static partition => partition is { Lag: > 0, IsAtOpenTransaction: false })
+            .Select(static partition => partition.StandsStill).DefaultIfEmpty().Max();
+        if (stall <= facts.StallLimit)
+            return 0;
+        var expired = events.FindAll(one =>
+            one.Kind == RebalanceCauseKind.SessionExpired && one.Age <= stall + SlowRebalance);
+        if (expired.Count == 0 || !events.Exists(one => one.IsArrival && one.Age <= expired[0].Age))
+            return 0;
+        var last = events[^1];
+        var isWaiting = facts.State == "PreparingRebalance" && last.IsArrival && last.Age > SlowRebalance;
+        return expired.Concat(isWaiting ? [last] : []).DistinctBy(static one => one.Age).Count();
+    }
 
     // A killed consumer does not leave, so its successor joins before its session expires. This counts the members
     // that expired soon after they had joined, provided that the consumer was started again after the first of them.

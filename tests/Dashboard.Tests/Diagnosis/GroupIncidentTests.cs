@@ -1,0 +1,257 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Platform.Cluster.Diagnosis.Lag;
+using Platform.Dashboard.Diagnosis;
+using static Platform.Protocol.RebalanceCauseKind;
+
+namespace Platform.Dashboard.Tests.Diagnosis;
+
+/// <summary>Incidents of consumer groups, next to the healthy behavior that resembles them.</summary>
+public sealed class GroupIncidentTests : IDisposable
+{
+    private const int Rate = 10;
+
+    private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1).WithTopic("orders", partitions: 2);
+    private readonly FakeClock _clock = new();
+    private readonly ClusterMonitor _monitor;
+    private readonly List<string> _problems = [];
+    private int _second;
+    private long _committed;
+
+    public GroupIncidentTests()
+    {
+        _monitor = new(_cluster, new DashboardOptions { TimeProvider = _clock }, NullLogger<ClusterMonitor>.Instance);
+        _cluster.RecordAt = position => new NextRecord(position.Offset, NextRecordKind.Record)
+        {
+            TimestampMs = FakeClock.StartMs + position.Offset * 1_000 / Rate,
+        };
+    }
+
+    private Verdict Verdict => _monitor.Current.Verdict;
+
+    public void Dispose() => _monitor.Dispose();
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(35)]
+    public async Task One_commit_of_a_slow_consumer_is_enough_for_a_short_watch(int commitSecond)
+    {
+        Skip(seconds: 200);
+
+        await WatchAsync(seconds: 40, second => Flow(members: 1, committed: second - 200 < commitSecond ? 100 : 200));
+
+        Assert.Contains("records/s, but producers write 10 records/s", Verdict.Sentence);
+    }
+
+    [Theory]
+    [InlineData(5, "but producers write 20 records/s")]
+    [InlineData(60, "no consumer is falling behind")]
+    public async Task A_partition_that_waits_for_its_turn_is_not_stalled(int readPerSecond, string sentence)
+    {
+        _cluster.RecordAt = position => new NextRecord(position.Offset, NextRecordKind.Unreadable);
+
+        await WatchAsync(seconds: 120, second => _cluster
+            .At("orders", 0, 0, 20_000 + second * Rate).At("orders", 1, 0, 20_000 + second * Rate)
+            .WithGroup("billing", "Stable", 1, "orders", (second - second % 5) * readPerSecond, 0));
+
+        Assert.Contains(sentence, Verdict.Sentence);
+        Assert.DoesNotContain(_problems, problem => problem.Contains("stalled", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_slow_member_is_named_although_the_producers_limit_the_rate_of_the_others()
+    {
+        await WatchAsync(seconds: 90, second => _cluster
+            .At("orders", 0, 0, second * 20).At("orders", 1, 0, second * 20)
+            .WithGroup("billing", "Stable", 2, "orders", second * 10, second * 20));
+
+        Assert.Contains("consumes 10 records/s, while the other consumers average 20", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task A_stall_of_all_partitions_names_the_oldest_record()
+    {
+        await WatchAsync(seconds: 90, second => _cluster
+            .At("orders", 0, 0, second * Rate).At("orders", 1, 0, second * Rate)
+            .WithGroup("billing", "Stable", 1, "orders", Math.Min(second * Rate, 140), Math.Min(second * Rate, 137)));
+
+        Assert.EndsWith("The oldest unconsumed record is in orders-1 at offset 137.", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task A_service_that_stops_right_after_a_restart_is_not_a_batch_job()
+    {
+        await RunAsync(seconds: 200, pause: 30);
+
+        await RunAsync(seconds: 8, pause: 70);
+
+        Assert.EndsWith("The group has no active consumers.", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task A_service_that_is_restarted_quickly_and_then_stays_down_is_not_a_batch_job()
+    {
+        for (var restart = 0; restart < 3; restart++)
+            await RunAsync(seconds: 8, pause: 4);
+
+        await RunAsync(seconds: 0, pause: 70);
+
+        Assert.Equal(HealthLevel.Degraded, Verdict.Level);
+    }
+
+    [Fact]
+    public async Task A_job_that_runs_for_a_fixed_time_is_recognized_from_its_second_run_on()
+    {
+        await RunAsync(seconds: 40, pause: 120);
+        await RunAsync(seconds: 40, pause: 0);
+        _problems.Clear();
+
+        await RunAsync(seconds: 0, pause: 120);
+
+        Assert.Empty(_problems);
+    }
+
+    [Fact]
+    public async Task A_job_that_reads_up_to_the_end_offsets_of_its_start_is_a_batch_job()
+    {
+        Skip(seconds: 300);
+        await WatchAsync(seconds: 30, second => Flow(members: 1, committed: (second - 300) * 100));
+
+        await WatchAsync(seconds: 200, _ => Flow(members: 0, committed: 3_000));
+
+        Assert.Empty(_problems);
+    }
+
+    [Theory]
+    [InlineData(600, 100, Left, HealthLevel.Degraded)]
+    [InlineData(110, 100, SessionExpired, HealthLevel.Degraded)]
+    [InlineData(110, 100, Left, HealthLevel.Healthy)]
+    [InlineData(9_000, 8_000, Left, HealthLevel.Healthy)]
+    public async Task The_history_shows_that_a_service_has_stopped_before_the_watch(
+        int joinedAgo, int exitedAgo, RebalanceCauseKind exit, HealthLevel level)
+    {
+        Skip(seconds: 10_000);
+        await WatchAsync(seconds: 1, second => Flow(members: 0, committed: (second - exitedAgo) * Rate));
+
+        History(("first", Joined, joinedAgo), ("first", exit, exitedAgo));
+
+        Assert.Equal(level, Verdict.Level);
+    }
+
+    [Theory]
+    [InlineData(12, HealthLevel.Degraded)]
+    [InlineData(60, HealthLevel.Healthy)]
+    public async Task A_restart_loop_is_a_problem_without_lag_unlike_deployments(int period, HealthLevel level)
+    {
+        await WatchAsync(seconds: 1, second => Flow(members: 1, committed: second * Rate));
+
+        History(Runs(period, seconds: period - 4));
+
+        Assert.Equal(level, Verdict.Level);
+        Assert.Equal(level == HealthLevel.Degraded, Verdict.Sentence.Contains("is unstable. app dropped out and came"));
+    }
+
+    [Fact]
+    public async Task A_frequent_batch_job_is_not_flapping_for_an_observer_that_did_not_see_it_run()
+    {
+        Skip(seconds: 600);
+        await WatchAsync(seconds: 1, second => Flow(members: 0, committed: (second - 20) * Rate));
+
+        History(Runs(period: 25, seconds: 5));
+
+        Assert.Equal(HealthLevel.Healthy, Verdict.Level);
+        Assert.DoesNotContain(_monitor.Current.Findings, active => active.Finding.Summary.Contains("dropped out"));
+    }
+
+    [Fact]
+    public async Task A_crash_loop_is_named_while_the_second_session_has_not_expired_yet()
+    {
+        await WatchAsync(seconds: 130, second => _cluster.At("orders", 0, 0, second * Rate).At("orders", 1, 0, second)
+            .WithGroup("billing", "PreparingRebalance", 2, "orders", 0, 0));
+
+        History(("a", Joined, 900), ("b", Joined, 85), ("a", SessionExpired, 85), ("c", Joined, 38));
+
+        Assert.Contains("app dropped out and came back 2 times", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task Restarts_that_the_dashboard_saw_count_if_the_coordinator_has_no_history()
+    {
+        await WatchAsync(seconds: 60, second => Flow(members: 1 + second / 5 % 2, committed: second * Rate));
+
+        History();
+
+        Assert.StartsWith("Group billing is unstable.", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task A_queue_whose_workers_never_came_is_a_problem()
+    {
+        _monitor.Services = new() { Queues = new([new QueueFacts("billing", WebhookState: null, NewDeadLetters: 0)]) };
+
+        await WatchAsync(seconds: 70, _ => Flow(members: 0, committed: 0));
+
+        Assert.Equal(HealthLevel.Degraded, Verdict.Level);
+        Assert.EndsWith("No worker receives the messages of queue billing.", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task The_status_is_unknown_if_the_log_end_offset_of_a_consumed_partition_is()
+    {
+        await WatchAsync(seconds: 1, _ => _cluster.At("orders", 0, 0, -1)
+            .WithGroup("billing", "Stable", 1, "orders", 5));
+
+        Assert.Equal(HealthLevel.Unknown, Verdict.Level);
+    }
+
+    private static (string, RebalanceCauseKind, int)[] Runs(int period, int seconds) => [.. Enumerable.Range(1, 8)
+        .Reverse().SelectMany(run =>
+            new[] { ($"member-{run}", Joined, run * period), ($"member-{run}", Left, run * period - seconds) })];
+
+    private void History(params (string Member, RebalanceCauseKind Kind, int SecondsAgo)[] events)
+    {
+        var rebalances = events.Select(one =>
+            new GroupRebalance(_clock.GetUtcNow().AddSeconds(-one.SecondsAgo), TimeSpan.Zero, null, "", 0)
+            {
+                Causes = [new RebalanceCause(one.Member, "app", "") { Kind = one.Kind }],
+            });
+        var details =
+            new LagDetails(new Dictionary<TopicPartition, OpenTransaction>(), new Dictionary<string, long>(), null);
+        _monitor.LagDetails = new Dictionary<string, LagDetails>
+        {
+            ["billing"] = details with { Rebalances = [.. rebalances] },
+        };
+        _monitor.Reevaluate();
+    }
+
+    /// <summary>A consumer keeps up for some seconds, and is then gone for the pause.</summary>
+    private async Task RunAsync(int seconds, int pause)
+    {
+        await WatchAsync(seconds, second => Flow(members: 1, committed: second * Rate - 1));
+        await WatchAsync(pause, _ => Flow(members: 0, _committed));
+    }
+
+    private void Flow(int members, long committed)
+    {
+        _committed = committed;
+        _cluster.At("orders", 0, 0, _second * Rate)
+            .WithGroup("billing", members == 0 ? "Empty" : "Stable", members, "orders", committed);
+    }
+
+    private void Skip(int seconds)
+    {
+        _second += seconds;
+        _clock.Advance(seconds * 1_000L);
+    }
+
+    private async Task WatchAsync(int seconds, Action<int> change)
+    {
+        for (var step = 0; step < seconds; step++)
+        {
+            Skip(seconds: 1);
+            change(_second);
+            await _monitor.SampleAsync(default);
+            if (Verdict.Level != HealthLevel.Healthy)
+                _problems.Add(Verdict.Sentence);
+        }
+    }
+}
