@@ -69,6 +69,9 @@ internal static class LaggingGroupsRule
 
     private static bool IsLagging(GroupState group, AlertLimits limits)
     {
+        // Retention keeps the lag of such a group from growing. A single offset can be a transaction marker.
+        if (group.Partitions.Any(static partition => partition is { Lag: > 0, ExpiredOffsets: > 1 }))
+            return true;
         var isLate = IsLate(group, limits);
         if (group is { Run.IsBatchJob: true, HasConsumers: false })
             return isLate;

@@ -42,7 +42,13 @@ internal static class GroupBuilder
             memory = WithoutMembers(memory);
         var story = before.Story.Next(listing.State, before.Description, memory.Description, nowMs);
         memory = memory with { Story = story };
-        return found?.Committed is { } committed ? WithOffsets(memory, committed, state, facts, nowMs) : memory;
+        if (found?.Committed is not { } committed)
+            return memory;
+        memory = WithOffsets(memory, committed, state, facts, nowMs);
+        // SQL servers join a group only to find each other, and never commit.
+        return GroupIds.IsInternal(listing.GroupId)
+            ? memory
+            : memory with { Uncommitted = Uncommitted(memory, state, nowMs) };
     }
 
     private static GroupMemory WithOffsets(
@@ -66,7 +72,7 @@ internal static class GroupBuilder
         memory = memory with { CommittedAtMs = nowMs, Paces = paces };
         if (longestWaitMs is { } waitMs)
             memory = memory with { AdvancedAtMs = nowMs, Cadence = memory.Cadence.After(waitMs) };
-        return memory with { Uncommitted = Uncommitted(memory, state, nowMs) };
+        return memory;
     }
 
     private static IReadOnlyDictionary<TopicPartition, FirstCommitWait> Uncommitted(
@@ -143,6 +149,7 @@ internal static class GroupBuilder
         return new GroupPartition(partition, pace.Committed, pace.End, lag, Owner: null)
         {
             Backlog = lag is null or 0 || waitMs > memory.Cadence.OverdueMs ? lag : pace.LagAtCommit,
+            ExpiredOffsets = pace.ExpiredOffsets,
             NextOffset = pace.FirstUnconsumed,
             ReadPerSecond = waitMs > memory.Cadence.IdleMs ? 0 : pace.Consumed.PerSecond,
             MaxReadPerSecond = waitMs > memory.Cadence.OverdueMs ? null : pace.MaxReadPerSecond(memory.CommittedAtMs),

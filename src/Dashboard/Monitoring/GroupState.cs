@@ -175,6 +175,9 @@ public sealed record GroupPartition(
     /// <summary>An upper bound of the consume rate while only one commit was seen; null if there is none.</summary>
     internal double? MaxReadPerSecond { get; init; }
 
+    /// <summary>The offsets that retention has deleted before the group committed them.</summary>
+    internal long ExpiredOffsets { get; init; }
+
     /// <summary>Without a committed offset, the number of records that arrived since the assignment.</summary>
     internal long ArrivedRecords { get; init; }
 

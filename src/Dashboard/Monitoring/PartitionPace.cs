@@ -51,6 +51,9 @@ internal readonly record struct PartitionPace
     /// <summary>The offset of the next record that the group would receive, as far as it is known.</summary>
     public long FirstUnconsumed => NextRecord?.Offset ?? Position;
 
+    /// <summary>The offsets that retention has deleted before the group committed them.</summary>
+    public long ExpiredOffsets => Position - Committed;
+
     /// <summary>The committed offset, or the log start offset if retention has deleted the records before it.</summary>
     private long Position { get; init; }
 

@@ -31,7 +31,10 @@ from harness.process import (
 from harness.programs import KAFKA_JARS
 
 HERE = Path(__file__).parent
-JVM = ["java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f".:{KAFKA_JARS}/*"]
+JVM = [
+    *["java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"],
+    *["-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-Djava.io.tmpdir=.", "-cp", f".:{KAFKA_JARS}/*"],
+]
 # Few internal partitions save CPU time, and retention must act within the drill.
 BROKER_CONFIGS = [
     "offsets.topic.num.partitions=3",

@@ -203,6 +203,28 @@ public sealed class GroupIncidentTests : IDisposable
         Assert.Equal(HealthLevel.Unknown, Verdict.Level);
     }
 
+    [Fact]
+    public async Task A_group_whose_lag_is_steady_because_retention_deletes_its_records_is_at_risk()
+    {
+        Skip(seconds: 100);
+
+        await WatchAsync(seconds: 5, second => _cluster.At("orders", 0, (second - 20) * Rate, second * Rate)
+            .WithGroup("billing", "Stable", 1, "orders", second));
+
+        Assert.Equal(HealthLevel.AtRisk, Verdict.Level);
+        Assert.Contains("expired before the group consumed them", Verdict.Sentence);
+    }
+
+    [Fact]
+    public async Task The_group_in_which_SQL_servers_find_each_other_needs_no_commits()
+    {
+        await WatchAsync(seconds: 90, second => _cluster.At("orders", 0, 0, second)
+            .WithGroup("_confluent-ksql-default__platform_servers", "Stable", 1, "orders", -1));
+
+        Assert.Empty(_problems);
+        Assert.EndsWith("no consumer is falling behind.", Verdict.Sentence);
+    }
+
     private static (string, RebalanceCauseKind, int)[] Runs(int period, int seconds) => [.. Enumerable.Range(1, 8)
         .Reverse().SelectMany(run =>
             new[] { ($"member-{run}", Joined, run * period), ($"member-{run}", Left, run * period - seconds) })];

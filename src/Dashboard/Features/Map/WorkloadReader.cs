@@ -3,7 +3,6 @@ using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Features.Queues;
 using Platform.Dashboard.Features.Sql;
 using Platform.Dashboard.Monitoring;
-using Platform.Dashboard.Shared;
 using Platform.Dashboard.Shell;
 
 namespace Platform.Dashboard.Features.Map;

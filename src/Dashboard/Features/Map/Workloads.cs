@@ -2,7 +2,6 @@ using Platform.Api.Queues;
 using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Features.Sql;
 using Platform.Dashboard.Monitoring;
-using Platform.Dashboard.Shared;
 
 namespace Platform.Dashboard.Features.Map;
 

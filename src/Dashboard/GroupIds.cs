@@ -1,6 +1,4 @@
-using Platform.Cluster.Diagnosis.Lag;
-
-namespace Platform.Dashboard.Shared;
+namespace Platform.Dashboard;
 
 /// <summary>The conventions in the ids of consumer groups.</summary>
 internal static class GroupIds
@@ -15,7 +13,7 @@ internal static class GroupIds
     /// <summary>The part of a persistent query's group id that names the query; null for other groups.</summary>
     public static string? QueryOf(string groupId)
     {
-        if (!ServiceGroups.IsOfSqlServer(groupId))
+        if (!Cluster.Diagnosis.Lag.ServiceGroups.IsOfSqlServer(groupId))
             return null;
         var marker = groupId.IndexOf(QueryMarker, StringComparison.Ordinal);
         return marker < 0 ? null : groupId[(marker + QueryMarker.Length)..];
