@@ -18,6 +18,9 @@ public sealed record LagDetails(
     /// <summary>The newest rebalances, the oldest first; null when the coordinator does not tell.</summary>
     public IReadOnlyList<GroupRebalance>? Rebalances { get; init; }
 
+    /// <summary>The <c>consumer_byte_rate</c> by client id. It is read only without <see cref="ThrottleMs"/>.</summary>
+    public IReadOnlyDictionary<string, double?>? ByteRateQuotas { get; init; }
+
     /// <summary>False when <see cref="Transactions"/> may be incomplete.</summary>
     public bool AreTransactionsKnown { get; init; }
 
@@ -65,6 +68,7 @@ public static class GroupLag
             Members = [.. group.Members.Select(member => new LagMember(member.MemberId, member.ClientId, member.Host)
             {
                 ThrottleMs = details?.ThrottleMs?.GetValueOrDefault(member.ClientId),
+                ByteRateQuota = details?.ByteRateQuotas?.GetValueOrDefault(member.ClientId),
                 SinceHeartbeat = details?.Activity?.GetValueOrDefault(member.MemberId)?.SinceHeartbeat,
                 SinceCommit = details?.Activity?.GetValueOrDefault(member.MemberId)?.SinceCommit,
             })],

@@ -20,6 +20,7 @@ internal static class UnstableGroupRule
     {
         var lagKeys = lagging.Where(static finding => finding.RaisesAlert)
             .ToDictionary(static finding => finding.Subject, static finding => finding.Key, StringComparer.Ordinal);
+        var holdMs = snapshot.Limits.Hold.TotalMilliseconds;
         foreach (var (id, found) in details.OrderBy(static entry => entry.Key, StringComparer.Ordinal))
         {
             if (snapshot.Group(id) is not { } group
@@ -27,7 +28,9 @@ internal static class UnstableGroupRule
                 continue;
             var finding = About(id, cause.NextStep);
             // A group with a lag alert needs no second alert, but one that has begun must not resolve because of it.
-            if (!lagKeys.TryGetValue(id, out var lagKey) || before.ContainsKey(finding.Key))
+            var hasLagAlert = lagKeys.TryGetValue(id, out var lagKey)
+                && snapshot.TakenAtMs - before.GetValueOrDefault(lagKey)?.SinceMs >= holdMs;
+            if (!hasLagAlert || before.ContainsKey(finding.Key))
                 yield return finding with { Summary = $"{finding.Summary} {cause.Answer}", CauseKey = lagKey };
         }
     }

@@ -1,8 +1,10 @@
 using Platform.Client.Metadata;
 using Platform.Client.Observability;
 using Platform.Cluster.Diagnosis.Lag;
+using Platform.Cluster.Quotas;
 using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Monitoring;
+using QuotaEntity = Platform.Cluster.Metadata.QuotaEntity;
 
 namespace Platform.Dashboard.Live;
 
@@ -31,9 +33,14 @@ internal sealed class LagInquiry(AdminClient admin)
         var activity = _questions.TryAsync(limited => admin.DescribeMemberActivityAsync(group.GroupId, limited), cancellation);
         var rebalances = RebalancesAsync(group, cancellation);
         var isEveryPartitionAsked = group.Partitions.Count(partition => partition.MinLag > 0) == behind.Length;
-        return new LagDetails((await transactions)?.Open ?? [], await retention ?? [], await throttles)
+        var throttleMs = await throttles;
+        // Only brokers with platform.http.listener report throttle times. For others, an empty result proves nothing.
+        if (throttleMs is { Count: 0 } && snapshot.Brokers.Any(static one => one is { IsUp: true, TellsRates: false }))
+            throttleMs = null;
+        return new LagDetails((await transactions)?.Open ?? [], await retention ?? [], throttleMs)
         {
             Activity = await activity,
+            ByteRateQuotas = throttleMs is null ? await _questions.TryAsync(QuotasAsync, cancellation) : null,
             Rebalances = await rebalances,
             AreTransactionsKnown = isEveryPartitionAsked && await transactions is { IsComplete: true },
             IsRetentionKnown = isEveryPartitionAsked && await retention is not null,
@@ -102,6 +109,19 @@ internal sealed class LagInquiry(AdminClient admin)
         return (await _throttles.ReadAsync(alive, cancellation))
             .GroupBy(static sample => sample.Labels["client_id"])
             .ToDictionary(static client => client.Key, static client => client.Max(static one => one.Value));
+    }
+
+    // A default quota applies to every client, so it is no evidence against one of them.
+    private async Task<Dictionary<string, double?>> QuotasAsync(CancellationToken cancellation)
+    {
+        var rates = new Dictionary<string, double?>(StringComparer.Ordinal);
+        foreach (var quota in await admin.DescribeClientQuotasAsync(QuotaEntity.ClientIdType, cancellation))
+        {
+            if (quota.Entity.GetValueOrDefault(QuotaEntity.ClientIdType) is { } clientId
+                && quota.Values.TryGetValue(ClientQuotaKeys.ConsumerByteRate, out var rate))
+                rates[clientId] = rate;
+        }
+        return rates;
     }
 
     /// <param name="Open">The oldest open transaction of each partition that has one.</param>

@@ -69,10 +69,27 @@ internal static class GroupBuilder
             if (before.Committed >= 0 && commit.Offset > before.Committed)
                 longestWaitMs = Math.Max(longestWaitMs ?? 0, memory.CommittedAtMs - before.MovedAtMs);
         }
+        if (longestWaitMs is not null)
+            MarkWaitingPartitions(memory, paces);
         memory = memory with { CommittedAtMs = nowMs, Paces = paces };
         if (longestWaitMs is { } waitMs)
             memory = memory with { AdvancedAtMs = nowMs, Cadence = memory.Cadence.After(waitMs) };
         return memory;
+    }
+
+    // A consumer commits its positions in all its partitions at once. One that did not advance is not between two
+    // commits: its records are waiting to be processed.
+    private static void MarkWaitingPartitions(GroupMemory before, Dictionary<TopicPartition, PartitionPace> paces)
+    {
+        foreach (var member in before.Description?.Members ?? [])
+        {
+            var byAdvance = member.Assignment.Where(one => paces.ContainsKey(one) && before.Paces.ContainsKey(one))
+                .ToLookup(one => paces[one].Committed != before.Paces[one].Committed);
+            if (!byAdvance.Contains(true))
+                continue;
+            foreach (var waiting in byAdvance[false].Where(one => paces[one].Lag > 0))
+                paces[waiting] = paces[waiting] with { LagAtOwnersCommit = before.Paces[waiting].Lag };
+        }
     }
 
     private static IReadOnlyDictionary<TopicPartition, FirstCommitWait> Uncommitted(
@@ -148,7 +165,8 @@ internal static class GroupBuilder
         var waitMs = memory.CommittedAtMs - pace.MovedAtMs;
         return new GroupPartition(partition, pace.Committed, pace.End, lag, Owner: null)
         {
-            Backlog = lag is null or 0 || waitMs > memory.Cadence.OverdueMs ? lag : pace.LagAtCommit,
+            Backlog = lag is null or 0 || waitMs > memory.Cadence.OverdueMs ? lag
+                : pace.LagAtOwnersCommit ?? pace.LagAtCommit,
             ExpiredOffsets = pace.ExpiredOffsets,
             NextOffset = pace.FirstUnconsumed,
             ReadPerSecond = waitMs > memory.Cadence.IdleMs ? 0 : pace.Consumed.PerSecond,

@@ -81,6 +81,9 @@ public sealed record GroupState(
     internal HashSet<string> BusyMembers(TimeSpan limit)
     {
         var sinceMs = SampledAtMs - StallLimit(limit).TotalMilliseconds;
+        // A consumer that keeps restarting also leaves a backlog, but never gets to its stalled partition.
+        if (Story.MemberChanges.Count(change => change.Kind == RebalanceCauseKind.Left && change.AtMs >= sinceMs) > 1)
+            return [];
         return [.. Partitions.Where(partition => partition.HasBacklog && partition.MovedAtMs >= sinceMs)
             .Select(static partition => partition.Owner?.MemberId).OfType<string>()];
     }
@@ -107,14 +110,17 @@ public sealed record GroupState(
     public bool IsFallingBehind => LagSlope > SteadySlope && LagHistory[^1].Lag > NormalLag;
 
     /// <summary>
-    /// Whether commits are too rare for a trend so far, but leave a backlog and cover far fewer records than are
+    /// Whether commits are too rare for a timely trend, but leave a backlog and cover far fewer records than are
     /// produced. A slow Java consumer commits only once per poll of 500 records.
     /// </summary>
     internal bool IsTooSlowForTrend
     {
         get
         {
-            if (LagSlope is not null || Run.IsBatchJob || !Partitions.Any(static partition => partition.HasBacklog))
+            // If there is a trend, it still describes the time before the consumer became slow.
+            var isGrowing = LagSlope is null
+                || (LagHistory is [.., var earlier, var last] && earlier.Lag > NormalLag && last.Lag > earlier.Lag);
+            if (!isGrowing || Run.IsBatchJob || !Partitions.Any(static partition => partition.HasBacklog))
                 return false;
             var lagging = Partitions.Where(static partition => partition.MinLag > 0).ToList();
             var waitMs = lagging.Max(partition => SampledAtMs - partition.MovedAtMs) ?? 0;

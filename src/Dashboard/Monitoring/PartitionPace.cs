@@ -22,6 +22,9 @@ internal readonly record struct PartitionPace
     /// </summary>
     public long? LagAtCommit { get; private init; }
 
+    /// <summary>The lag when its consumer last advanced only other partitions; null if it has not.</summary>
+    public long? LagAtOwnersCommit { get; init; }
+
     /// <summary>The consume rate, measured from commit to commit.</summary>
     public OffsetRate Consumed { get; private init; }
 
@@ -106,6 +109,7 @@ internal readonly record struct PartitionPace
         return next with
         {
             LagAtCommit = hasCommitted ? Math.Max(0, Math.Min(End, end) - position) : 0,
+            LagAtOwnersCommit = null,
             OnlyCommit = hasCommitted && LagAtCommit is null ? (committed - Committed, nowMs - MovedAtMs) : default,
             Consumed = LagAtCommit is null ? OffsetRate.Start(committed, nowMs) : Consumed.Next(committed, nowMs),
         };

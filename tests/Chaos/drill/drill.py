@@ -15,7 +15,7 @@ from stage import Stage, until
 ROUNDS = [
     "slow_consumer,hot_partition,hung_consumer,poison_with_restarts,crash_loop,dead_group,hung_transaction,quota",
     "slow_member,retention,rebalance_loop,failed_sink,failed_query,dead_letters,idle_queue,overdue_backup",
-    "broker_down,slow_with_backlog,poison_with_retries",
+    "broker_down,slow_with_backlog,poison_with_retries,quota",
     "under_min_isr",
     "offline_partition",
     "full_disk",

@@ -12,8 +12,6 @@ from stage import Stage, stop
 TOPIC = "orders"
 SECONDS_BETWEEN_OPERATIONS = 45
 SECONDS_BETWEEN_INSTANCES = 10
-# After this long, every group has committed offsets.
-FIRST_COMMIT_SECONDS = 180
 
 
 class Deployment:
@@ -85,12 +83,13 @@ def run(binary: Path, minutes: float) -> bool:
             if examination["status"] != "Healthy":
                 problems.append(f"doctor: {examination['summary']}")
                 log(problems[-1])
-            if time.monotonic() - begin > max(minutes * 60, FIRST_COMMIT_SECONDS):
+            if time.monotonic() - begin > minutes * 60:
                 break
             log(operation.__name__.replace("_", " "))
             operation()
-        problems += [f"webhook: {alert}" for alert in stage.alerts] + sorted(firing) + idle_groups(stage)
+        problems += [f"webhook: {alert}" for alert in stage.alerts] + sorted(firing)
         log(f"{len(stage.alerts)} notifications, {len(firing)} alerts, {len(problems)} problems")
+        check_progress(stage)
     for problem in problems:
         print(problem)
     return not problems
@@ -128,8 +127,9 @@ def watch(stage: Stage, log: Callable[[str], None]) -> set[str]:
     return firing
 
 
-def idle_groups(stage: Stage) -> list[str]:
+def check_progress(stage: Stage) -> None:
     """Applications that never ran would raise no alert either."""
     groups = ["streams", "java-classic", "java-kip-848", "librdkafka", "frequent-job", "rare-job"]
     groups += ["connect-archive", "connect-audit"]
-    return [f"Group {group} has committed no offsets." for group in groups if stage.committed(group, TOPIC) <= 0]
+    for group in groups:
+        stage.wait_for_commit(group, TOPIC)

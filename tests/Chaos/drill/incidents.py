@@ -13,8 +13,7 @@ from pathlib import Path
 from harness.process import execute, new_directory
 from stage import Stage, stop
 
-# Applications run for this long before they fail, so that they have joined their group and committed.
-HEALTHY_SECONDS = 45
+HEALTHY_SECONDS = 30
 TOO_SLOW = r"reads? [\d.]+ records?/s, but producers write"
 RESTARTS = r"dropped out and came back"
 ABOUT_BROKERS = r"[Bb]roker \d|Controller \d|of \d+ partitions"
@@ -46,6 +45,11 @@ def busy_topic(stage: Stage, name: str, per_second: int = 10, **options: object)
     stage.traffic(name, per_second)
 
 
+def run_healthily(stage: Stage, name: str) -> None:
+    stage.wait_for_commit(name, name)
+    time.sleep(HEALTHY_SECONDS)
+
+
 @incident()
 def slow_consumer(stage: Stage, name: str) -> str:
     """Its polls grow to 500 records, so it commits only every 50 seconds."""
@@ -60,7 +64,7 @@ def slow_with_backlog(stage: Stage, name: str) -> str:
     stage.topic(name)
     consumer = stage.librdkafka(name)
     stage.traffic(name, 30)
-    time.sleep(HEALTHY_SECONDS)
+    run_healthily(stage, name)
     stop(consumer)
     for number in range(9000):
         stage.producer.produce(name, "{}", str(number))
@@ -89,7 +93,7 @@ def hot_partition(stage: Stage, name: str) -> str:
 def hung_consumer(stage: Stage, name: str) -> str:
     busy_topic(stage, name)
     stage.librdkafka(name)
-    time.sleep(HEALTHY_SECONDS)
+    run_healthily(stage, name)
     stage.send(name, "hang")
     return "connected but has committed no offsets"
 
@@ -97,7 +101,7 @@ def hung_consumer(stage: Stage, name: str) -> str:
 def poison(stage: Stage, name: str, kind: str) -> str:
     busy_topic(stage, name)
     stage.java(name, kind=kind)
-    time.sleep(HEALTHY_SECONDS)
+    run_healthily(stage, name)
     return rf"{name}-1\b.* at offset {stage.send(name, 'poison', partition=1)}\b"
 
 
@@ -113,17 +117,17 @@ def poison_with_retries(stage: Stage, name: str) -> str:
 
 @incident()
 def crash_loop(stage: Stage, name: str) -> str:
-    """Each successor waits for the session of the killed consumer to expire, and is killed before it commits."""
+    """A killed consumer does not leave its group, so each successor waits for a session timeout."""
     busy_topic(stage, name)
     consumer = stage.librdkafka(name)
-    time.sleep(HEALTHY_SECONDS)
+    run_healthily(stage, name)
 
     def crash() -> None:
         nonlocal consumer
         consumer.kill()
         consumer = stage.librdkafka(name)
 
-    stage.repeat(crash, pause=47)
+    stage.repeat(crash, pause=30)
     return RESTARTS
 
 
@@ -146,7 +150,7 @@ def rebalance_loop(stage: Stage, name: str) -> str:
 def dead_group(stage: Stage, name: str) -> str:
     busy_topic(stage, name)
     consumer = stage.java(name)
-    time.sleep(HEALTHY_SECONDS + 15)
+    run_healthily(stage, name)
     stop(consumer)
     return "has no active consumers"
 
@@ -155,7 +159,7 @@ def dead_group(stage: Stage, name: str) -> str:
 def hung_transaction(stage: Stage, name: str) -> str:
     busy_topic(stage, name)
     stage.librdkafka(name)
-    time.sleep(HEALTHY_SECONDS)
+    run_healthily(stage, name)
     stage.java("checkout", name, kind="transaction")
     return "Transaction checkout has been open"
 
@@ -165,9 +169,9 @@ def quota(stage: Stage, name: str) -> str:
     stage.topic(name)
     stage.traffic(name, 30, padding=1000)
     stage.java(name)
-    time.sleep(HEALTHY_SECONDS)
+    run_healthily(stage, name)
     stage.cluster.cli("quotas", "alter", "--client-id", name, "--add", "consumer_byte_rate=10000")
-    return "A quota throttles"
+    return "A quota (throttles|may throttle)"
 
 
 @incident()

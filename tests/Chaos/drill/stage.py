@@ -53,6 +53,9 @@ class Stage(contextlib.ExitStack):
         self.files = new_directory()
         replicas = [f"{topic}.replication.factor={brokers}" for topic in ("default", "transaction.state.log")]
         configs = [*BROKER_CONFIGS, *replicas, "transaction.state.log.min.isr=1"]
+        # The larger clusters have no metrics, like Apache Kafka.
+        if brokers == 1:
+            configs.append(f"platform.http.listener=127.0.0.1:{free_port()}")
         self.cluster = Cluster(Side("platform", binary), brokers, configs)
         # The base URLs of Connect, the SQL server and the REST proxy.
         names = ["connect", "sql", "rest_proxy"] if has_services else []
@@ -162,11 +165,10 @@ class Stage(contextlib.ExitStack):
 
         self.repeat(work, pause=2)
 
-    def committed(self, group: str, topic: str) -> int:
-        """The committed offset of the first partition."""
+    def wait_for_commit(self, group: str, topic: str) -> None:
         consumer = Consumer({"bootstrap.servers": self.cluster.servers, "group.id": group})
         with contextlib.closing(consumer):
-            return int(consumer.committed([TopicPartition(topic, 0)], timeout=60)[0].offset)
+            until(lambda: consumer.committed([TopicPartition(topic, 0)], 60)[0].offset > 0, f"a commit of {group}")
 
     def stop_broker(self, node: int) -> None:
         stop(self.cluster.nodes[node])

@@ -58,6 +58,28 @@ public sealed class GroupIncidentTests : IDisposable
     }
 
     [Fact]
+    public async Task A_partition_that_a_restarting_consumer_never_passes_is_not_waiting_for_its_turn()
+    {
+        await WatchAsync(seconds: 135, second => _cluster
+            .At("orders", 0, 0, 500 + second * Rate).At("orders", 1, 0, second * Rate)
+            .WithGroup("billing", "Stable", second % 10 < 7 ? 1 : 0, "orders", second / 10 * 10 * Rate, 0));
+
+        Assert.True(_monitor.Current.Snapshot!.Group("billing")!.IsStalled(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
+    public async Task A_consumer_that_becomes_slow_and_commits_one_partition_per_poll_is_found_within_two_polls()
+    {
+        void Consume(int second, long first, long other) => _cluster.At("orders", 0, 0, second * Rate)
+            .At("orders", 1, 0, second * Rate).WithGroup("billing", "Stable", 1, "orders", first, other);
+        await WatchAsync(seconds: 600, second => Consume(second, second * Rate, second * Rate));
+
+        await WatchAsync(seconds: 105, second => Consume(second, 6_000 + (second - 600) / 50 * 200, 6_000));
+
+        Assert.Contains("but producers write 20 records/s", Verdict.Sentence);
+    }
+
+    [Fact]
     public async Task A_slow_member_is_named_although_the_producers_limit_the_rate_of_the_others()
     {
         await WatchAsync(seconds: 90, second => _cluster

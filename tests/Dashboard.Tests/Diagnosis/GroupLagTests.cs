@@ -67,6 +67,19 @@ public sealed class GroupLagTests
         Assert.Equal("late-poll", Explain(WithHistory([rebalance])).Causes[0].RuleId);
     }
 
+    [Fact]
+    public void Without_throttle_times_a_quota_of_the_client_id_is_suspected_and_not_ruled_out()
+    {
+        Watch(seconds: 60, second => _cluster
+            .At("orders", 0, 0, second * 30).WithGroup("billing", "Stable", 1, "orders", second * 10));
+        var quotas = new Dictionary<string, double?> { ["billing-client"] = 10_000 };
+
+        var explanation = Explain(WithHistory([]) with { ByteRateQuotas = quotas });
+
+        Assert.Equal("maybe-throttled", explanation.Causes[0].RuleId);
+        Assert.DoesNotContain("no quota throttles the consumers", explanation.RuledOut);
+    }
+
     private static LagDetails WithHistory(IReadOnlyList<GroupRebalance>? rebalances) =>
         new(new Dictionary<TopicPartition, OpenTransaction>(), new Dictionary<string, long>(), null) { Rebalances = rebalances };
 

@@ -48,6 +48,7 @@ public static class LagExplanation
             IsInDoubt = static facts => facts.Members.Count < 2 || !StandstillRule.IsEverythingMoving(facts),
         },
         new(SpeedRules.CatchingUp, ""),
+        new(MemberRules.MaybeThrottled, ""),
         new(SpeedRules.TooSlow, ""),
     ];
 

@@ -74,6 +74,9 @@ public sealed record LagMember(string Id, string ClientId, string Host)
     /// <summary>How long brokers delay its requests because of a quota, in ms a request; null where they don't tell.</summary>
     public double? ThrottleMs { get; init; }
 
+    /// <summary>The <c>consumer_byte_rate</c> that is set for its client id; null if there is none.</summary>
+    public double? ByteRateQuota { get; init; }
+
     /// <summary>Time since its last heartbeat; null where the coordinator does not tell.</summary>
     public TimeSpan? SinceHeartbeat { get; init; }
 

@@ -80,6 +80,22 @@ internal static class MemberRules
         };
     }
 
+    /// <summary>For brokers that report no throttle times, such as Apache Kafka's.</summary>
+    public static Cause? MaybeThrottled(LagFacts facts)
+    {
+        var limited = facts.Members.FirstOrDefault(static one => one is { ThrottleMs: null, ByteRateQuota: not null });
+        if (limited is null || SpeedRules.TooSlow(facts) is not { } slow)
+            return null;
+        var quota = Bytes((long)limited.ByteRateQuota.GetValueOrDefault());
+        return slow with
+        {
+            RuleId = "maybe-throttled",
+            Answer = $"A quota may throttle {limited.Name}: its consumer_byte_rate is {quota}/s. {slow.Answer}",
+            NextStep = "Compare the quota with the topic's byte rate, or check the consumer's fetch-throttle-time-avg.",
+            Repairs = [new(RepairKind.ChangeQuota, limited.ClientId)],
+        };
+    }
+
     public static Cause? SlowMember(LagFacts facts)
     {
         var speeds = facts.Partitions

@@ -85,7 +85,7 @@ internal static class TimelineRules
             .Where(static partition => !partition.IsAtOpenTransaction)
             .Where(partition => partition.ReadPerSecond == 0 || partition.StandsStill > previousExit.Age + CommitDelay)
             // A record that was written after the restarts cannot have caused them.
-            .Where(partition => !(partition.OldestUnread < previousExit.Age))
+            .Where(partition => !(partition.OldestUnread + CommitDelay < previousExit.Age))
             .OrderByDescending(static partition => partition.OldestUnread).ToList();
         if (stalled.Count < 2)
             return stalled;
