@@ -100,6 +100,8 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
     {
         var alert = Open.GetValueOrDefault(active.Finding.Key) ?? new Alert(active.Finding, active.SinceMs, nowMs);
         alert = alert with { Finding = active.Finding, SeenMs = nowMs };
+        if (!alert.IsFiring)
+            alert = alert with { SinceMs = active.SinceMs };
         if (!alert.IsFiring && nowMs - alert.SinceMs < Limits.Hold.TotalMilliseconds)
             return alert;
         return alert with

@@ -14,12 +14,13 @@ internal static class BrokerFaults
     public static IEnumerable<Finding> Attribute(ClusterSnapshot snapshot, IReadOnlyList<Finding> findings)
     {
         var missing = new Lazy<List<int>>(() => MissingReplicas(snapshot));
-        foreach (var finding in findings)
+        foreach (var found in findings)
         {
-            var brokers = BrokersBehind(snapshot, finding, missing);
+            var brokers = BrokersBehind(snapshot, found, missing);
+            var finding = brokers is [var first, ..] ? found with { FirstBroker = first } : found;
             var causes = brokers.Select(id => FaultOf(snapshot, id, findings)).OfType<Finding>().ToList();
             // A follower that lags on a healthy broker has another cause.
-            if (causes.Count == 0 || causes.Count < brokers.Count)
+            if (causes.Count == 0 || causes.Count < brokers.Count || finding.RuleId == UnreachableBrokerRule.Id)
             {
                 yield return finding;
                 continue;
@@ -44,6 +45,8 @@ internal static class BrokerFaults
 
     private static List<int> BrokersBehind(ClusterSnapshot snapshot, Finding effect, Lazy<List<int>> missing)
     {
+        if (effect.RuleId == UnreachableBrokerRule.Id)
+            return [.. snapshot.Brokers.Where(static broker => !broker.IsAlive).Select(static broker => broker.Id)];
         if (effect.RuleId == VoterDownRule.Id)
             return [.. snapshot.Voters.Where(static voter => voter.IsDown).Select(static voter => voter.Id)];
         if (effect.RuleId == RefusedWritesRule.Id && snapshot.Totals.UnderMinIsr == 0)

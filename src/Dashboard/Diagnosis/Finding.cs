@@ -34,6 +34,9 @@ public sealed record Finding(string RuleId, HealthLevel Level, string Summary, s
     /// <summary>The key of another finding that causes this one; null if there is none.</summary>
     internal string? CauseKey { get; init; }
 
+    /// <summary>The lowest id of the brokers that are down or out of sync; null for other findings.</summary>
+    internal int? FirstBroker { get; init; }
+
     /// <summary>Whether it becomes an alert if it lasts.</summary>
     internal bool RaisesAlert => Level >= HealthLevel.Degraded || RuleId == UncheckedRule.ServiceId;
 

@@ -45,11 +45,20 @@ internal static class HealthRules
             .Concat(OffsetOutOfRangeRule.Evaluate(snapshot))
             .Concat(UncheckedRule.Evaluate(snapshot))
             .Select(finding =>
-                new ActiveFinding(finding, earlier.GetValueOrDefault(finding.Key)?.SinceMs ?? snapshot.TakenAtMs));
+                new ActiveFinding(finding, SinceMs(snapshot, finding, earlier.GetValueOrDefault(finding.Key))));
         var lasting = earlier.Values.Where(active => LastingFindings.Lasts(snapshot, active))
             .Select(static active => active with { IsUnconfirmed = true });
         return [.. found.Concat(lasting).DistinctBy(static active => active.Finding.Key)
             .OrderByDescending(static active => active.Finding.Urgency).ThenBy(RankWithinLevel)];
+    }
+
+    // A rolling restart passes the same finding from broker to broker. Each broker gets the full time before an alert.
+    private static long SinceMs(ClusterSnapshot snapshot, Finding finding, ActiveFinding? earlier)
+    {
+        if (earlier is null)
+            return snapshot.TakenAtMs;
+        var isYoung = snapshot.TakenAtMs - earlier.SinceMs < snapshot.Limits.Hold.TotalMilliseconds;
+        return isYoung && earlier.Finding.FirstBroker != finding.FirstBroker ? snapshot.TakenAtMs : earlier.SinceMs;
     }
 
     // Lag is often the effect of another problem, and an old backup stops nothing.

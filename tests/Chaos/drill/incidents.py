@@ -95,7 +95,7 @@ def hung_consumer(stage: Stage, name: str) -> str:
     stage.librdkafka(name)
     run_healthily(stage, name)
     stage.send(name, "hang")
-    return "connected but has committed no offsets"
+    return "committed no offsets for"
 
 
 def poison(stage: Stage, name: str, kind: str) -> str:

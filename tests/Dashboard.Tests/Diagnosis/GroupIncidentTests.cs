@@ -172,6 +172,19 @@ public sealed class GroupIncidentTests : IDisposable
         Assert.Equal(level == HealthLevel.Degraded, Verdict.Sentence.Contains("is unstable. app dropped out and came"));
     }
 
+    [Theory]
+    [InlineData(300, true)]
+    [InlineData(0, false)]
+    public async Task A_consumer_that_left_five_minutes_after_it_hung_had_a_poll_timeout(int hungSeconds, bool isNamed)
+    {
+        Skip(seconds: 1_000);
+        await WatchAsync(seconds: 1, second => Flow(members: 0, committed: (second - 100 - hungSeconds) * Rate));
+
+        History(("first", Joined, 900), ("first", Left, 100));
+
+        Assert.Equal(isNamed, Verdict.Sentence.Contains("probably exceeded max.poll.interval.ms"));
+    }
+
     [Fact]
     public async Task A_frequent_batch_job_is_not_flapping_for_an_observer_that_did_not_see_it_run()
     {

@@ -65,6 +65,26 @@ public sealed class RootCausesTests
         Assert.Equal(HealthLevel.Impaired, finding.Level);
     }
 
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(40, true)]
+    public void A_rolling_restart_raises_an_alert_only_if_one_broker_takes_too_long(int secondsEach, bool isFiring)
+    {
+        int[] all = [1, 2, 3];
+        IReadOnlyList<ActiveFinding> findings = [];
+        var book = AlertBook.Empty;
+
+        for (var second = 0; second < all.Length * secondsEach; second++)
+        {
+            int[] up = [.. all.Where(id => id != all[second / secondsEach])];
+            var snapshot = new FakeCluster().WithBrokers(up).WithTopic("orders", 1, all, up, up[0]).Snapshot();
+            findings = HealthRules.Evaluate(snapshot with { TakenAtMs = second * 1_000 }, findings);
+            book = book.Next(findings, second * 1_000);
+        }
+
+        Assert.Equal(isFiring, book.Firing.Any());
+    }
+
     private static VoterState Voter(int id) => new(id, HasFetched: true, IdleMs: id == 3 ? VoterState.DownAfterMs : 0);
 
     private IReadOnlyList<ActiveFinding> Fold(Func<ClusterSnapshot, ClusterSnapshot>? change = null)

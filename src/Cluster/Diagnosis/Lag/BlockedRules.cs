@@ -9,14 +9,27 @@ internal static class BlockedRules
     /// <summary>A transaction of less is usual.</summary>
     private static readonly TimeSpan LongTransaction = TimeSpan.FromSeconds(10);
 
+    private static readonly TimeSpan DefaultMaxPollInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PollTimeoutSlack = TimeSpan.FromSeconds(15);
+
     public static Cause? NoMembers(LagFacts facts) => facts.Members.Count > 0 || facts.CommitsWithoutMembers ? null : new(
-        "no-members", "The group has no active consumers.",
+        "no-members", $"The group has no active consumers.{PollTimeout(facts)}",
         ServiceGroups.IsOfSqlServer(facts.GroupId)
             ? "The group belongs to a SQL query that is paused or has failed, or whose servers are down. SHOW QUERIES EXTENDED reports its error."
             : "Start its consumers, or delete the group if it is no longer used.", Share: 1)
     {
         Evidence = [new("Consumers", "0"), new("Lag", Count(facts.Lag, "record")), new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable")],
     };
+
+    // Older versions of librdkafka give no reason when they leave after a poll timeout.
+    private static string PollTimeout(LagFacts facts)
+    {
+        var exit = facts.Timeline.LastOrDefault(static one => one.IsDeparture);
+        var waited = facts.Partitions.Max(static partition => partition.OldestUnread) - exit?.Age;
+        return exit?.Kind == RebalanceCauseKind.Left && (waited - DefaultMaxPollInterval)?.Duration() < PollTimeoutSlack
+            ? " The last one had committed no offsets for 5 min, so it probably exceeded max.poll.interval.ms."
+            : "";
+    }
 
     public static Cause? NoLeader(LagFacts facts)
     {
