@@ -92,7 +92,8 @@ internal static class LaggingGroupsRule
         var history = new RunHistory(GroupLag.Facts(snapshot, group, details));
         if (history.SinceLastExit is not { } sinceExit || sinceExit > RetiredAfter)
             return false;
-        if (history.IsBatchJob)
+        // The history cannot tell a long job from a service that was shut down, but a dashboard that saw the run can.
+        if (history.IsBatchJob || (history.IsExitClean && snapshot.HasDashboardAlerts))
             return IsLate(group, snapshot.Limits);
         return (group.BehindMs ?? sinceExit.TotalMilliseconds) > snapshot.Limits.Standstill.TotalMilliseconds;
     }

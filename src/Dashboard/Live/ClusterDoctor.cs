@@ -212,6 +212,8 @@ public sealed class ClusterDoctor : IAsyncDisposable
         using var checks = new ServiceChecks(_options, _admin);
         _monitor.Services = await checks.CheckAsync(cancellation);
         await _stored.LoadIntoAsync(_monitor, cancellation);
+        _monitor.HasDashboardAlerts =
+            _stored.Failure is null && _monitor.Current.Snapshot?.Topic(_options.ConsoleTopic ?? "") is not null;
         _monitor.Reevaluate();
     }
 

@@ -46,6 +46,9 @@ internal sealed class ClusterMonitor(
     /// <summary>The findings of the firing alerts, which may be older than this process.</summary>
     public IReadOnlyList<ActiveFinding> Alerted { get; set; } = [];
 
+    /// <inheritdoc cref="ClusterSnapshot.HasDashboardAlerts"/>
+    public bool HasDashboardAlerts { get; set; }
+
     /// <summary>The thresholds, except those of single groups.</summary>
     public AlertLimits Limits { get; set; } = options.Alerts;
 
@@ -164,7 +167,12 @@ internal sealed class ClusterMonitor(
     private void Evaluate()
     {
         var limits = thresholds is null ? Limits : Limits with { LagByGroup = thresholds.ByGroup };
-        var snapshot = _state.Snapshot! with { Limits = limits, Services = Services };
+        var snapshot = _state.Snapshot! with
+        {
+            Limits = limits,
+            Services = Services,
+            HasDashboardAlerts = HasDashboardAlerts,
+        };
         // An alert knows since when its problem has lasted, and the previous sample has the latest text.
         var alerted = Alerted.ToDictionary(static active => active.Finding.Key);
         var earlier = Current.Findings.Select(active => alerted.TryGetValue(active.Finding.Key, out var alert)

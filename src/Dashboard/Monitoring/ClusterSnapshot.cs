@@ -37,6 +37,9 @@ public sealed record ClusterSnapshot(
     /// <summary>When this process took its first snapshot, in ms since 1970.</summary>
     internal long WatchedSinceMs { get; init; }
 
+    /// <summary>Whether the doctor has the alerts of a dashboard, which has watched the groups for longer.</summary>
+    internal bool HasDashboardAlerts { get; init; }
+
     /// <summary>The topic of this name, or null.</summary>
     public TopicState? Topic(string name) => Find(Topics, static topic => topic.Name, name);
 

@@ -186,6 +186,18 @@ public sealed class GroupIncidentTests : IDisposable
     }
 
     [Fact]
+    public async Task After_a_long_run_with_a_clean_exit_the_doctor_follows_the_dashboard()
+    {
+        Skip(seconds: 1_000);
+        await WatchAsync(seconds: 1, second => Flow(members: 0, committed: (second - 100) * Rate));
+        _monitor.HasDashboardAlerts = true;
+
+        History(("first", Joined, 200), ("first", Left, 100));
+
+        Assert.Equal(HealthLevel.Healthy, Verdict.Level);
+    }
+
+    [Fact]
     public async Task A_frequent_batch_job_is_not_flapping_for_an_observer_that_did_not_see_it_run()
     {
         Skip(seconds: 600);

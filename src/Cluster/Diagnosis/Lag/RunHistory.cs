@@ -45,6 +45,9 @@ public sealed class RunHistory
     /// <summary>The time since a member last left or expired; null if the timeline has no such event.</summary>
     public TimeSpan? SinceLastExit => _facts.Timeline.LastOrDefault(static one => one.IsDeparture)?.Age;
 
+    /// <summary>Whether the last complete run may have been a long job, because its last member left cleanly.</summary>
+    public bool IsExitClean => _runs is [.., { IsExitClean: true }];
+
     /// <summary>Whether the last complete run was brief, consumed its backlog, and ended cleanly.</summary>
     public bool IsBatchJob
     {
