@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from harness.process import execute, new_directory
-from stage import Stage, stop
+from stage import Stage, stop, until
 
 HEALTHY_SECONDS = 30
 TOO_SLOW = r"reads? [\d.]+ records?/s, but producers write"
@@ -254,6 +254,9 @@ def add_log_dir(stage: Stage, disk: Path) -> None:
         print(f"log.dirs={stage.cluster.directory}/3,{disk}/logs", file=properties)
     stage.cluster.start(3)
     stage.wait_for_full_isr()
+    # On a busy machine, this restart can take long enough for an alert of its own.
+    until(lambda: "platform_alert_firing{" not in stage.page("/metrics"), "the end of the restart's alerts")
+    stage.alerts.clear()
 
 
 @incident(ABOUT_BROKERS, brokers=3)

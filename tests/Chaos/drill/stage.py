@@ -166,7 +166,7 @@ class Stage(contextlib.ExitStack):
         self.repeat(work, pause=2)
 
     def wait_for_commit(self, group: str, topic: str) -> None:
-        consumer = Consumer({"bootstrap.servers": self.cluster.servers, "group.id": group})
+        consumer = Consumer({"bootstrap.servers": self.cluster.servers, "group.id": group, "log_level": 0})
         with contextlib.closing(consumer):
             until(lambda: consumer.committed([TopicPartition(topic, 0)], 60)[0].offset > 0, f"a commit of {group}")
 

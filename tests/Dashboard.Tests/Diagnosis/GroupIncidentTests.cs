@@ -221,6 +221,17 @@ public sealed class GroupIncidentTests : IDisposable
     }
 
     [Fact]
+    public async Task A_crash_loop_is_named_although_its_only_rebalance_never_completes()
+    {
+        await WatchAsync(seconds: 200, second => _cluster.At("orders", 0, 0, second * Rate).At("orders", 1, 0, second)
+            .WithGroup("billing", "CompletingRebalance", 2, "orders", 0, 0));
+
+        History(("b", Joined, 150), ("c", Joined, 150), ("a", SessionExpired, 150), ("b", SessionExpired, 150));
+
+        Assert.Contains("app dropped out and came back 3 times", Verdict.Sentence);
+    }
+
+    [Fact]
     public async Task Restarts_that_the_dashboard_saw_count_if_the_coordinator_has_no_history()
     {
         await WatchAsync(seconds: 60, second => Flow(members: 1 + second / 5 % 2, committed: second * Rate));

@@ -126,8 +126,10 @@ internal static class TimelineRules
             .Append([.. ArrivalsAndDepartures(facts)])
             .FirstOrDefault(events =>
                 (Restarts(facts, events) >= ManyReturns || CrashesInStall(facts, events) >= ManyCrashesInStall)
-                && events[^1].Age < Settled);
+                && (events[^1].Age < Settled || IsRebalancing(facts)));
     }
+
+    private static bool IsRebalancing(LagFacts facts) => facts.State is "PreparingRebalance" or "CompletingRebalance";
 
     private static int Restarts(LagFacts facts, List<MemberEvent> events) =>
         ((int[])[Returns(events), Crashes(events), CrashesInStall(facts, events), StaticReturns(facts, events)]).Max();
@@ -140,6 +142,12 @@ internal static class TimelineRules
             .Select(static partition => partition.StandsStill).DefaultIfEmpty().Max();
         if (stall <= facts.StallLimit)
             return 0;
+        // If each successor dies before the rebalance completes, all the crashes belong to that one rebalance.
+        if (IsRebalancing(facts) && events is [.., var latest] && latest.Age > facts.StallLimit)
+        {
+            return 1 + events.Count(one => one.Age == latest.Age
+                && one.Kind is RebalanceCauseKind.SessionExpired or RebalanceCauseKind.SyncTimeout);
+        }
         var expired = events.FindAll(one =>
             one.Kind == RebalanceCauseKind.SessionExpired && one.Age <= stall + SlowRebalance);
         if (expired.Count == 0 || !events.Exists(one => one.IsArrival && one.Age <= expired[0].Age))
