@@ -99,9 +99,9 @@ internal sealed record AlertBook(ImmutableDictionary<string, Alert> Open, Immuta
     private Alert Found(ActiveFinding active, long nowMs)
     {
         var alert = Open.GetValueOrDefault(active.Finding.Key) ?? new Alert(active.Finding, active.SinceMs, nowMs);
-        alert = alert with { Finding = active.Finding, SeenMs = nowMs };
-        if (!alert.IsFiring)
+        if (!alert.IsFiring && alert.Finding.FirstBroker != active.Finding.FirstBroker)
             alert = alert with { SinceMs = active.SinceMs };
+        alert = alert with { Finding = active.Finding, SeenMs = nowMs };
         if (!alert.IsFiring && nowMs - alert.SinceMs < Limits.Hold.TotalMilliseconds)
             return alert;
         return alert with
