@@ -111,7 +111,7 @@ internal sealed class LagInquiry(AdminClient admin)
             .ToDictionary(static client => client.Key, static client => client.Max(static one => one.Value));
     }
 
-    // A default quota applies to every client, so it is no evidence against one of them.
+    // A default quota applies to every client, so it does not point to one of them.
     private async Task<Dictionary<string, double?>> QuotasAsync(CancellationToken cancellation)
     {
         var rates = new Dictionary<string, double?>(StringComparer.Ordinal);

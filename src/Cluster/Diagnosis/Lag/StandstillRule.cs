@@ -26,7 +26,7 @@ internal static class StandstillRule
         var first = stuck.MaxBy(static partition => partition.StandsStill)!;
         var reader = facts.Members.FirstOrDefault(member => member.Id == first.Owner);
         var isMemberSilent = reader is { IsHeard: true } && !(reader.SinceCommit < facts.StallLimit);
-        var (rule, answer, next) = stuck.Count == facts.Owned ? Everybody(facts, first, stuck)
+        var (rule, answer, next) = stuck.Count == facts.Owned ? AllConsumers(facts, first, stuck)
             : reader is not null && (isMemberSilent || !first.HasCommit) ? OneConsumer(reader, first)
             : OneRecord(reader, first);
         return new(rule, answer, next, facts.Share(stuck))
@@ -47,7 +47,7 @@ internal static class StandstillRule
         && partition is { HasLeader: true, Lag: > 0, IsAtOpenTransaction: false }
         && partition.StandsStill > longerThan)];
 
-    private static (string Rule, string Answer, string Next) Everybody(
+    private static (string Rule, string Answer, string Next) AllConsumers(
         LagFacts facts, LagPartition first, List<LagPartition> stuck) => ("stalled",
         $"{Count(facts.Members.Count, "consumer")} {(facts.Members.Count == 1 ? "is connected but has" : "are connected but have")} "
         + $"committed no offsets for {Time(first.StandsStill)}.{OldestRecord(stuck)}",
