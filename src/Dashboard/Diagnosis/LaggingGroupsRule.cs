@@ -35,8 +35,9 @@ internal static class LaggingGroupsRule
         var unused = new List<GroupState>();
         foreach (var group in snapshot.Groups.Where(static group => group.MinLag > 0))
         {
-            var isLagging = group.Activity.WasActive || queues.Contains(group.GroupId)
-                ? IsLagging(group, snapshot.Limits)
+            var isQueue = queues.Contains(group.GroupId);
+            var isLagging = group.Activity.WasActive || isQueue
+                ? IsLagging(group, snapshot.Limits) || (isQueue && HasOldMessagesAndNoWorker(snapshot, group))
                 : HasStopped(snapshot, group, details.GetValueOrDefault(group.GroupId));
             // The lag has not gone when the last consumer stops, so neither does the finding.
             if (isLagging || (!group.HasConsumers && reported.Contains(group.GroupId)))
@@ -97,6 +98,11 @@ internal static class LaggingGroupsRule
             return IsLate(group, snapshot.Limits);
         return (group.BehindMs ?? sinceExit.TotalMilliseconds) > snapshot.Limits.Standstill.TotalMilliseconds;
     }
+
+    // The doctor does not watch a group without members for long enough to see a stall.
+    private static bool HasOldMessagesAndNoWorker(ClusterSnapshot snapshot, GroupState queue) =>
+        !queue.Activity.WasActive && !queue.HasConsumers && !snapshot.HasDashboardAlerts
+        && queue.BehindMs > snapshot.Limits.Standstill.TotalMilliseconds;
 
     private static bool IsUnused(GroupState group) =>
         group is { State: "Empty", HasConsumers: false, Run.IsBatchJob: false } && !(group.BehindMs < MinUnusedLagMs);

@@ -241,12 +241,15 @@ public sealed class GroupIncidentTests : IDisposable
         Assert.StartsWith("Group billing is unstable.", Verdict.Sentence);
     }
 
-    [Fact]
-    public async Task A_queue_whose_workers_never_came_is_a_problem()
+    [Theory]
+    [InlineData(70)]
+    [InlineData(1)]
+    public async Task A_queue_without_workers_is_a_problem_however_briefly_it_was_watched(int seconds)
     {
+        Skip(70 - seconds);
         _monitor.Services = new() { Queues = new([new QueueFacts("billing", WebhookState: null, NewDeadLetters: 0)]) };
 
-        await WatchAsync(seconds: 70, _ => Flow(members: 0, committed: 0));
+        await WatchAsync(seconds, _ => Flow(members: 0, committed: 0));
 
         Assert.Equal(HealthLevel.Degraded, Verdict.Level);
         Assert.EndsWith("No worker receives the messages of queue billing.", Verdict.Sentence);
