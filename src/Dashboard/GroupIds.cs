@@ -3,7 +3,6 @@ namespace Platform.Dashboard;
 /// <summary>The conventions in the ids of consumer groups.</summary>
 internal static class GroupIds
 {
-    private const string SqlPrefix = "_confluent-ksql-";
     private const string QueryMarker = "query_";
     private const string SchemaRegistryGroup = "schema-registry";
 
@@ -14,7 +13,7 @@ internal static class GroupIds
     /// <summary>The part of a persistent query's group id that names the query; null for other groups.</summary>
     public static string? QueryOf(string groupId)
     {
-        if (!groupId.StartsWith(SqlPrefix, StringComparison.Ordinal))
+        if (!Cluster.Diagnosis.Lag.ServiceGroups.IsOfSqlServer(groupId))
             return null;
         var marker = groupId.IndexOf(QueryMarker, StringComparison.Ordinal);
         return marker < 0 ? null : groupId[(marker + QueryMarker.Length)..];

@@ -18,6 +18,9 @@ public sealed record LagDetails(
     /// <summary>The newest rebalances, the oldest first; null when the coordinator does not tell.</summary>
     public IReadOnlyList<GroupRebalance>? Rebalances { get; init; }
 
+    /// <summary>The <c>consumer_byte_rate</c> by client id. It is read only without <see cref="ThrottleMs"/>.</summary>
+    public IReadOnlyDictionary<string, double?>? ByteRateQuotas { get; init; }
+
     /// <summary>False when <see cref="Transactions"/> may be incomplete.</summary>
     public bool AreTransactionsKnown { get; init; }
 
@@ -39,6 +42,13 @@ public static class GroupLag
     {
         var states = group.Topics.Select(snapshot.Topic).OfType<TopicState>().SelectMany(topic => topic.Partitions)
             .ToDictionary(state => new TopicPartition(state.Topic, state.Index));
+        var busy = group.BusyMembers(snapshot.Limits.Standstill);
+        LagPartition Of(GroupPartition row) =>
+            Partition(row, states.GetValueOrDefault(row.Partition), group.SampledAtMs, details) with
+            {
+                IsOwnerBusy = row.Owner is { } owner && busy.Contains(owner.MemberId),
+            };
+
         return new LagFacts
         {
             GroupId = group.GroupId,
@@ -58,18 +68,20 @@ public static class GroupLag
             Members = [.. group.Members.Select(member => new LagMember(member.MemberId, member.ClientId, member.Host)
             {
                 ThrottleMs = details?.ThrottleMs?.GetValueOrDefault(member.ClientId),
+                ByteRateQuota = details?.ByteRateQuotas?.GetValueOrDefault(member.ClientId),
                 SinceHeartbeat = details?.Activity?.GetValueOrDefault(member.MemberId)?.SinceHeartbeat,
                 SinceCommit = details?.Activity?.GetValueOrDefault(member.MemberId)?.SinceCommit,
             })],
             Partitions = [.. group.Partitions.Where(partition => partition is { Lag: not null, Committed: not null }
                     or { ArrivedRecords: > 0 })
-                .Select(partition => Partition(partition, states.GetValueOrDefault(partition.Partition), group.SampledAtMs, details))],
+                .Select(Of)],
         };
     }
 
     private static IEnumerable<MemberEvent> Timeline(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
     {
-        if (details?.Rebalances is not { } rebalances)
+        // Apache Kafka responds without a history.
+        if (details?.Rebalances is not [_, ..] rebalances)
         {
             return group.Story.MemberChanges.Select(change => new MemberEvent(
                 change.ClientId, change.Kind == RebalanceCauseKind.Left ? "left" : "joined",
@@ -104,7 +116,8 @@ public static class GroupLag
             IsNextRecordKeyed = partition.IsNextRecordKeyed,
             Start = Math.Max(0, state?.StartOffset ?? 0),
             WrittenPerSecond = partition.WrittenPerSecond,
-            ReadPerSecond = partition.ReadPerSecond,
+            ReadPerSecond = partition.MaxReadPerSecond ?? partition.ReadPerSecond,
+            HasBacklog = partition.HasBacklog,
             StandsStill = partition.MovedAtMs is { } moved ? TimeSpan.FromMilliseconds(Math.Max(0, sampledAtMs - moved)) : TimeSpan.Zero,
             Owner = partition.Owner?.MemberId,
             HasLeader = state is not { IsOffline: true },

@@ -1,8 +1,10 @@
 using Platform.Client.Metadata;
 using Platform.Client.Observability;
 using Platform.Cluster.Diagnosis.Lag;
+using Platform.Cluster.Quotas;
 using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Monitoring;
+using QuotaEntity = Platform.Cluster.Metadata.QuotaEntity;
 
 namespace Platform.Dashboard.Live;
 
@@ -29,16 +31,31 @@ internal sealed class LagInquiry(AdminClient admin)
         var retention = _questions.TryAsync(limited => RetentionAsync(behind, limited), cancellation);
         var throttles = _questions.TryAsync(limited => ThrottlesAsync(snapshot.Brokers, limited), cancellation);
         var activity = _questions.TryAsync(limited => admin.DescribeMemberActivityAsync(group.GroupId, limited), cancellation);
-        var rebalances = _questions.TryAsync(limited => admin.DescribeRebalancesAsync(group.GroupId, limited), cancellation);
+        var rebalances = RebalancesAsync(group, cancellation);
         var isEveryPartitionAsked = group.Partitions.Count(partition => partition.MinLag > 0) == behind.Length;
-        return new LagDetails((await transactions)?.Open ?? [], await retention ?? [], await throttles)
+        var throttleMs = await throttles;
+        // Only brokers with platform.http.listener report throttle times. For others, an empty result proves nothing.
+        if (throttleMs is { Count: 0 } && snapshot.Brokers.Any(static one => one is { IsUp: true, TellsRates: false }))
+            throttleMs = null;
+        return new LagDetails((await transactions)?.Open ?? [], await retention ?? [], throttleMs)
         {
             Activity = await activity,
+            ByteRateQuotas = throttleMs is null ? await _questions.TryAsync(QuotasAsync, cancellation) : null,
             Rebalances = await rebalances,
             AreTransactionsKnown = isEveryPartitionAsked && await transactions is { IsComplete: true },
             IsRetentionKnown = isEveryPartitionAsked && await retention is not null,
         };
     }
+
+    /// <summary>Reads only the rebalance history of a group, which costs one request.</summary>
+    public async Task<LagDetails> AskHistoryAsync(GroupState group, CancellationToken cancellation) =>
+        new(new Dictionary<TopicPartition, OpenTransaction>(), new Dictionary<string, long>(), ThrottleMs: null)
+        {
+            Rebalances = await RebalancesAsync(group, cancellation),
+        };
+
+    private Task<IReadOnlyList<GroupRebalance>?> RebalancesAsync(GroupState group, CancellationToken cancellation) =>
+        _questions.TryAsync(limited => admin.DescribeRebalancesAsync(group.GroupId, limited), cancellation);
 
     private async Task<Transactions> TransactionsAsync(TopicPartition[] partitions, long nowMs, CancellationToken cancellation)
     {
@@ -92,6 +109,19 @@ internal sealed class LagInquiry(AdminClient admin)
         return (await _throttles.ReadAsync(alive, cancellation))
             .GroupBy(static sample => sample.Labels["client_id"])
             .ToDictionary(static client => client.Key, static client => client.Max(static one => one.Value));
+    }
+
+    // A default quota applies to every client, so it does not point to one of them.
+    private async Task<Dictionary<string, double?>> QuotasAsync(CancellationToken cancellation)
+    {
+        var rates = new Dictionary<string, double?>(StringComparer.Ordinal);
+        foreach (var quota in await admin.DescribeClientQuotasAsync(QuotaEntity.ClientIdType, cancellation))
+        {
+            if (quota.Entity.GetValueOrDefault(QuotaEntity.ClientIdType) is { } clientId
+                && quota.Values.TryGetValue(ClientQuotaKeys.ConsumerByteRate, out var rate))
+                rates[clientId] = rate;
+        }
+        return rates;
     }
 
     /// <param name="Open">The oldest open transaction of each partition that has one.</param>

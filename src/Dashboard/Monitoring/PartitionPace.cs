@@ -22,6 +22,9 @@ internal readonly record struct PartitionPace
     /// </summary>
     public long? LagAtCommit { get; private init; }
 
+    /// <summary>The lag when its consumer last advanced only other partitions; null if it has not.</summary>
+    public long? LagAtOwnersCommit { get; init; }
+
     /// <summary>The consume rate, measured from commit to commit.</summary>
     public OffsetRate Consumed { get; private init; }
 
@@ -51,6 +54,9 @@ internal readonly record struct PartitionPace
     /// <summary>The offset of the next record that the group would receive, as far as it is known.</summary>
     public long FirstUnconsumed => NextRecord?.Offset ?? Position;
 
+    /// <summary>The offsets that retention has deleted before the group committed them.</summary>
+    public long ExpiredOffsets => Position - Committed;
+
     /// <summary>The committed offset, or the log start offset if retention has deleted the records before it.</summary>
     private long Position { get; init; }
 
@@ -61,6 +67,21 @@ internal readonly record struct PartitionPace
 
     /// <summary>The first committed offset that was seen beyond <see cref="End"/>, and when; the offset is 0 if there is none.</summary>
     private (long Offset, long SeenAtMs) Ahead { get; init; }
+
+    /// <summary>The records in the first commit that was seen, and the wait for it; zeros after the next.</summary>
+    private (long Records, long WaitMs) OnlyCommit { get; init; }
+
+    /// <summary>
+    /// An upper bound of the consume rate until a second commit gives the rate; null if there is none. The commit
+    /// interval is at least as long as the waits that were seen before and after the only commit.
+    /// </summary>
+    public double? MaxReadPerSecond(long nowMs)
+    {
+        var intervalMs = Math.Max(OnlyCommit.WaitMs, nowMs - MovedAtMs);
+        return OnlyCommit.Records > 0 && intervalMs >= CommitCadence.RareMs
+            ? SnapshotBuilder.PerSecond(OnlyCommit.Records, intervalMs)
+            : null;
+    }
 
     /// <summary>The state after another sample.</summary>
     public PartitionPace Next(long committed, long start, long end, long nowMs)
@@ -88,6 +109,8 @@ internal readonly record struct PartitionPace
         return next with
         {
             LagAtCommit = hasCommitted ? Math.Max(0, Math.Min(End, end) - position) : 0,
+            LagAtOwnersCommit = null,
+            OnlyCommit = hasCommitted && LagAtCommit is null ? (committed - Committed, nowMs - MovedAtMs) : default,
             Consumed = LagAtCommit is null ? OffsetRate.Start(committed, nowMs) : Consumed.Next(committed, nowMs),
         };
     }

@@ -48,6 +48,7 @@ public static class LagExplanation
             IsInDoubt = static facts => facts.Members.Count < 2 || !StandstillRule.IsEverythingMoving(facts),
         },
         new(SpeedRules.CatchingUp, ""),
+        new(MemberRules.MaybeThrottled, ""),
         new(SpeedRules.TooSlow, ""),
     ];
 
@@ -69,6 +70,13 @@ public static class LagExplanation
     {
         var causes = Instability.Append(Rebalancing).Explain(facts).Causes;
         return causes.Count == 0 ? Explanation.None : new(causes, []);
+    }
+
+    /// <summary>The cause of a crash loop or a rebalance loop; null if deployments explain the rebalances.</summary>
+    public static Cause? OfLoop(LagFacts facts)
+    {
+        var isLoop = TimelineRules.IsRestartLoop(facts) || MemberRules.IsRebalanceStorm(facts);
+        return isLoop && OfInstability(facts).Causes is [var cause, ..] ? cause : null;
     }
 
     private static bool HasSeriousCause(LagFacts facts) => TimelineRules.HasDropouts(facts)

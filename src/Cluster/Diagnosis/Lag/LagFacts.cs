@@ -74,6 +74,9 @@ public sealed record LagMember(string Id, string ClientId, string Host)
     /// <summary>How long brokers delay its requests because of a quota, in ms a request; null where they don't tell.</summary>
     public double? ThrottleMs { get; init; }
 
+    /// <summary>The <c>consumer_byte_rate</c> that is set for its client id; null if there is none.</summary>
+    public double? ByteRateQuota { get; init; }
+
     /// <summary>Time since its last heartbeat; null where the coordinator does not tell.</summary>
     public TimeSpan? SinceHeartbeat { get; init; }
 
@@ -113,6 +116,12 @@ public sealed record LagPartition
     public long Lag => Math.Max(0, End - Math.Max(Committed, Start));
 
     public double WrittenPerSecond { get; init; }
+
+    /// <summary>Whether the latest commit left more than a few seconds of records unprocessed.</summary>
+    public bool HasBacklog { get; init; }
+
+    /// <summary>Whether its consumer works through a backlog, so that this partition may wait for its turn.</summary>
+    public bool IsOwnerBusy { get; init; }
 
     /// <summary>Offsets between the log start offset and the log end offset; 0 if unknown.</summary>
     public long LogSize { get; init; }
