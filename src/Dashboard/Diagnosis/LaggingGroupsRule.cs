@@ -9,6 +9,7 @@ internal static class LaggingGroupsRule
     public const string Id = "group-lag";
 
     private const string Expiring = "expiring";
+    private const string NormalLag = "between-commits";
 
     /// <summary>Every lagging group gets a finding, but only this many get a cause, because the rules run every second.</summary>
     public const int MaxExplainedGroups = 100;
@@ -82,8 +83,10 @@ internal static class LaggingGroupsRule
         return isLate || group.IsStalled(limits.Standstill);
     }
 
+    // The default spares groups that commit rarely. An operator who sets a group's threshold means exactly that.
     private static bool IsLate(GroupState group, AlertLimits limits) =>
-        group.BehindMs > limits.LagOf(group.GroupId).TotalMilliseconds && group.IsLagUnusual;
+        group.BehindMs > limits.LagOf(group.GroupId).TotalMilliseconds
+        && (group.IsLagUnusual || limits.LagByGroup.ContainsKey(group.GroupId));
 
     // For a group whose consumers were never seen, only the coordinator's history shows that it was in use.
     private static bool HasStopped(ClusterSnapshot snapshot, GroupState group, LagDetails? details)
@@ -112,6 +115,16 @@ internal static class LaggingGroupsRule
         var finding = Unexplained(group);
         if (GroupLag.Explain(snapshot, group, details).Causes is not [var cause, ..])
             return finding;
+        // A lag that commits explain can still exceed a low threshold.
+        if (cause.RuleId == NormalLag && IsLate(group, snapshot.Limits))
+        {
+            var threshold = Words.Time(snapshot.Limits.LagOf(group.GroupId));
+            return finding with
+            {
+                Summary = $"{finding.Summary} Its time lag exceeds the threshold of {threshold}.",
+                NextStep = "Check that its consumers poll and commit, or raise its lag threshold.",
+            };
+        }
         return finding with
         {
             Level = cause.RuleId == Expiring ? HealthLevel.AtRisk : HealthLevel.Degraded,

@@ -97,7 +97,7 @@ internal sealed class EventMonitor : BackgroundService
     private void Remember(string key, ClusterEventView? told)
     {
         lock (_lock)
-            if (told is not null)
+            if (told is { Key: not null, Kind: not null, Subject: not null, Text: not null, Nodes: not null })
                 _heard.TryAdd(key, told);
     }
 

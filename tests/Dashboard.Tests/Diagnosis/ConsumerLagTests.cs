@@ -266,6 +266,21 @@ public sealed class ConsumerLagTests : IDisposable
     }
 
     [Fact]
+    public async Task An_alert_of_a_low_threshold_names_the_threshold_and_never_calls_the_lag_normal()
+    {
+        var limits = new AlertLimits();
+        _monitor.Limits = limits with { LagByGroup = limits.LagByGroup.SetItem("billing", TimeSpan.FromSeconds(20)) };
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs + position.Offset * 10);
+
+        await WatchAsync(seconds: 60, second => Flow(produced: second * 100, members: 1, second / 5 * 500));
+        await WatchAsync(seconds: 50, second => Flow(produced: second * 100, members: 1, committed: 6_000));
+
+        var summaries = _everReported.ConvertAll(finding => finding.Summary);
+        Assert.Contains(summaries, summary => summary.EndsWith("exceeds the threshold of 20 s."));
+        Assert.DoesNotContain(summaries, summary => summary.Contains("is normal"));
+    }
+
+    [Fact]
     public async Task A_batch_job_is_healthy_until_its_lag_is_older_than_the_threshold()
     {
         _cluster.RecordAt = position => Record(position, FakeClock.StartMs + position.Offset * 100);
