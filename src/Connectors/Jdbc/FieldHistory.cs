@@ -14,8 +14,11 @@ internal enum FieldFact
     /// <summary>A value of the field was not an encoding of bytes, so its other values are not either.</summary>
     IsText,
 
-    /// <summary>A value of the field for a numeric column was base64 with padding.</summary>
+    /// <summary>A value of the field for a numeric column was base64, and neither a number nor a word.</summary>
     IsBase64,
+
+    /// <summary>The table has a number that was stored from digits which are also valid base64.</summary>
+    HasAmbiguousDigits,
 }
 
 /// <summary>
@@ -31,6 +34,9 @@ internal sealed class FieldHistory
     private const int MaxFacts = 400;
 
     private readonly HashSet<string> _facts = [];
+
+    /// <summary>Facts about rows that the database has not committed yet.</summary>
+    private readonly HashSet<string> _pending = [];
 
     /// <summary>Empty until a fact is known.</summary>
     public string Metadata { get; private set; } = "";
@@ -50,6 +56,20 @@ internal sealed class FieldHistory
     }
 
     public bool Has(string fact) => _facts.Contains(fact);
+
+    /// <summary>A full history may have dropped the fact.</summary>
+    public bool MayHave(string fact) => _facts.Count >= MaxFacts || Has(fact);
+
+    public void AddPending(string fact) => _pending.Add(fact);
+
+    public void DiscardPending() => _pending.Clear();
+
+    public void CommitPending()
+    {
+        foreach (var fact in _pending)
+            Add(fact);
+        _pending.Clear();
+    }
 
     public void Add(string fact)
     {

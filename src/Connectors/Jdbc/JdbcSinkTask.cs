@@ -44,11 +44,13 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         {
             if (!await TryWriteTogetherAsync(records, cancellation))
                 await WriteOneByOneAsync(records, cancellation);
+            _history.CommitPending();
             if (_history.Metadata != known)
                 context.RequestCommit();
         }
         catch (Exception error)
         {
+            _history.DiscardPending();
             // Closing the connection rolls back its transaction.
             await DisconnectAsync();
             if (DatabaseErrors.IsFromDatabase(error))
@@ -153,6 +155,7 @@ internal sealed class JdbcSinkTask(SinkTaskContext context) : SinkTask
         // The failure may come from a table that was altered, so the tables are described again. That precedes BEGIN, because MySQL commits on DDL.
         _mapper = CreateMapper(connection);
         await LearnFieldsAsync(_mapper, records, cancellation);
+        _history.DiscardPending();
         var steps = new List<(SinkRecord Record, RowRun? Row, DataException? Error)>();
         foreach (var record in records)
         {

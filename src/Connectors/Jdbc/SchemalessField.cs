@@ -18,11 +18,13 @@ internal sealed class SchemalessField(
     private readonly Value _placeholder = UnavailableValue.For(Schema.String, context.Config.Get(SinkKeys.Placeholder));
     private readonly string _textFact = FieldHistory.Fact(FieldFact.IsText, table, name);
     private readonly string _base64Fact = FieldHistory.Fact(FieldFact.IsBase64, table, name);
+    private readonly string _digitsFact = FieldHistory.Fact(FieldFact.HasAmbiguousDigits, table, name);
     private bool _hasDecimalStrings = context.Config.Get(SinkKeys.SchemalessDecimals) == "string";
     private bool _isText;
 
     /// <summary>Returns the value to store. <paramref name="changeEvent"/> is null for any other record.</summary>
     /// <exception cref="DataException">The value is ambiguous for its column.</exception>
+    /// <exception cref="ConnectException">The value shows that earlier values may have been misread.</exception>
     public Value Interpret(Value value, SqlColumn column, SinkRecord? changeEvent)
     {
         if (value.Kind == ValueKind.Array && column.Item is { } item)
@@ -91,13 +93,34 @@ internal sealed class SchemalessField(
                 RememberText();
             return true;
         }
-        // Without padding, it could also be a word in a bad record.
-        if (text.EndsWith('='))
+        if (IsClearlyBase64(text))
         {
+            ThrowIfDigitsWereStored(column);
             history.Add(_base64Fact);
             return false;
         }
-        return !history.Has(_base64Fact) || IsKnownText() || OverflowsAsBase64(text, column);
+        if (IsKnownText() || OverflowsAsBase64(text, column))
+            return true;
+        if (history.Has(_base64Fact))
+            return false;
+        if (BigDecimal.TryParse(text, out _))
+            history.AddPending(_digitsFact);
+        return true;
+    }
+
+    // Valid base64 without padding could also be a word in a bad record, such as "none" or "NULL".
+    private static bool IsClearlyBase64(string text) =>
+        text.EndsWith('=') || (text.Any(char.IsAsciiLetterLower) && text.Skip(1).Any(char.IsAsciiLetterUpper));
+
+    // Skipping this record would leave wrong numbers in the table unnoticed.
+    private void ThrowIfDigitsWereStored(SqlColumn column)
+    {
+        if (!history.MayHave(_digitsFact) || IsKnownText())
+            return;
+        throw new ConnectException($"The field {name} has a decimal in base64, so its earlier values of digits may "
+            + $"have been base64 too. The sink has stored those as numbers in the column {column.Name} of {table}. "
+            + "Use a converter with schemas or decimal.handling.mode=string in the source, and copy the table again. "
+            + $"If the digits were numbers, set {SinkKeys.SchemalessDecimals.Name}=string.");
     }
 
     private bool IsDecimalString(string text, SqlColumn column, SinkRecord changeEvent)

@@ -105,6 +105,8 @@ public sealed partial class JdbcSinkTests
 
     [Theory]
     [InlineData("AeI=", 0)]
+    [InlineData("AYag", 0)]
+    [InlineData("None", 1)]
     [InlineData("test", 1)]
     public async Task Digits_of_unknown_origin_are_rejected_once_their_field_had_base64(string other, int stored)
     {
@@ -114,6 +116,31 @@ public sealed partial class JdbcSinkTests
         await sink.PutAsync("items", Json("""{"v":"1234"}"""), Json($$"""{"v":"{{other}}"}"""));
 
         Assert.Equal([$"{stored}"], await target.RunAsync("select count(*) from items"));
+    }
+
+    [Theory]
+    [InlineData("AeI=")]
+    [InlineData("AYag")]
+    public async Task Base64_fails_a_tolerant_task_that_has_stored_digits_of_the_field_as_a_number(string encoded)
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "postgres", "create table items (v numeric)");
+        await using var sink = await StartAsync(target.Config(Tolerant));
+        await sink.PutAsync("items", Json("""{"v":"1234"}"""));
+
+        await AssertFailsAcrossRestartAsync(sink, "copy the table again", Json($$"""{"v":"{{encoded}}"}"""));
+    }
+
+    [Fact]
+    public async Task Base64_is_a_bad_record_once_another_value_has_shown_that_the_stored_digits_were_a_number()
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "postgres", "create table items (v numeric)");
+        await using var sink = await StartAsync(target.Config(Tolerant));
+        await sink.PutAsync("items", Json("""{"v":"1234"}"""));
+
+        await sink.PutAsync("items", Json("""{"v":"AeI="}"""), Json("""{"v":"12.5"}"""));
+
+        Assert.Equal(["1234", "12.5"], await target.RunAsync("table items"));
+        Assert.Single(sink.Errors);
     }
 
     [Theory]
