@@ -42,6 +42,16 @@ public sealed class StartResolverTests
     }
 
     [Fact]
+    public void A_leader_without_the_epoch_of_a_compacted_record_stops_the_count_until_a_reset()
+    {
+        _found = new(Fingerprint: null) { IsEpochUnknown = true };
+
+        Assert.Contains("may have been truncated", FailureOf(reset: null));
+        Assert.Equal(10, Resolve(reset: 10));
+        Assert.Equal(10, Resolve(reset: 0));
+    }
+
+    [Fact]
     public void An_input_with_a_new_id_is_continued_only_if_it_has_the_same_record()
     {
         _log = _log with { TopicId = "restored" };

@@ -17,6 +17,9 @@ internal readonly record struct RecordFingerprint(long Offset, uint Hash)
     /// <summary>Whether it has a value and no committed record follows it, so that its absence is a loss.</summary>
     public bool SurvivesCompaction { get; init; }
 
+    /// <summary>Whether it is the last tombstone of a transaction, so that the next offset is a marker.</summary>
+    public bool PrecedesMarker { get; init; }
+
     public static RecordFingerprint Of(
         long offset, long timestamp, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
         new(offset, (uint)HashOf(value, HashOf(key, timestamp)));

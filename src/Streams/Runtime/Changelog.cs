@@ -91,8 +91,9 @@ internal sealed class Changelog(TopicPartition partition, RocksStore store, Time
         _minNextOffset = isTransactional ? end + 1 : end;
         var (key, value) = writes[^1];
         var record = RecordFingerprint.Of(_lastWrite.Offset, _lastWrite.Timestamp, key, value);
-        var survives = isTransactional && value is not null;
-        LastRecord = record.Offset < 0 ? null : record with { SurvivesCompaction = survives };
+        if (isTransactional)
+            record = record with { SurvivesCompaction = value is not null, PrecedesMarker = value is null };
+        LastRecord = record.Offset < 0 ? null : record;
     }
 
     /// <summary>Adds the leader epoch to the last write, because a produce response has none.</summary>

@@ -15,6 +15,12 @@ internal sealed record FoundRecord(RecordFingerprint? Fingerprint, bool IsInAnot
     /// <summary>Whether the offset belongs to an aborted transaction, as after the loss of a commit marker.</summary>
     public bool IsAborted { get; init; }
 
+    /// <summary>
+    /// Whether the leader does not know the record's epoch. It has either lost the record, or copied the log after
+    /// compaction had removed all records of that epoch.
+    /// </summary>
+    public bool IsEpochUnknown { get; init; }
+
     /// <summary>Whether the log has lost the record by other means than compaction.</summary>
     public bool Contradicts(RecordFingerprint expected) => Fingerprint is { } found
         ? found.Hash != expected.Hash
@@ -56,8 +62,9 @@ internal sealed class RecordLookup(KafkaCluster cluster)
                 return new(Fingerprint: null);
             // Leader epochs never decrease along a log, and the fetched batch does not end before the offset.
             var nextEpoch = fetched.LastBatchOf(partition)?.PartitionLeaderEpoch;
-            var isInEarlierEpoch = nextEpoch >= 0 && nextEpoch < expected.LeaderEpoch;
-            return new(null, isInEarlierEpoch || await IsInLaterEpochAsync(partition, expected, cancellation));
+            if (nextEpoch >= 0 && nextEpoch < expected.LeaderEpoch)
+                return new(Fingerprint: null, IsInAnotherEpoch: true);
+            return await CompareEpochAsync(partition, expected, cancellation);
         }
         catch (StreamsException)
         {
@@ -94,14 +101,15 @@ internal sealed class RecordLookup(KafkaCluster cluster)
     }
 
     // A leader knows the end offset of an epoch even after compaction has removed its records (KIP-320).
-    private async Task<bool> IsInLaterEpochAsync(
+    private async Task<FoundRecord> CompareEpochAsync(
         TopicPartition partition, RecordFingerprint expected, CancellationToken cancellation)
     {
-        var (error, end) = await new LeaderRequests<long>(cluster).RunOneAsync(partition, async (leader, token) =>
+        var requests = new LeaderRequests<(int Epoch, long End)>(cluster);
+        var (error, (knownEpoch, end)) = await requests.RunOneAsync(partition, async (leader, token) =>
         {
             var connection = await cluster.ConnectAsync(leader, ConnectionUse.General, token);
             if (!connection.Versions.SupportsFrom(ApiKey.OffsetForLeaderEpoch, FirstVersionForConsumers))
-                return (ErrorCode.None, -1);
+                return (ErrorCode.None, (-1, -1));
             var epoch = new OffsetForLeaderEpochRequest.OffsetForLeaderPartition
             {
                 Partition = partition.Partition,
@@ -114,9 +122,14 @@ internal sealed class RecordLookup(KafkaCluster cluster)
                 Topics = [new() { Topic = partition.Topic, Partitions = [epoch] }],
             };
             var found = (await connection.SendAsync(request, default, token)).Topics[0].Partitions[0];
-            return (found.ErrorCode, found.EndOffset);
+            return (found.ErrorCode, (found.LeaderEpoch, found.EndOffset));
         }, cancellation);
         KafkaException.ThrowIfError(error, $"finding the end of leader epoch {expected.LeaderEpoch} of {partition}");
-        return end >= 0 && end <= expected.Offset;
+        // If the log has lost only the commit marker, the transaction was aborted in a later epoch.
+        var lastOffset = expected.PrecedesMarker ? expected.Offset + 1 : expected.Offset;
+        return new(Fingerprint: null, IsInAnotherEpoch: end >= 0 && end <= lastOffset)
+        {
+            IsEpochUnknown = end >= 0 && knownEpoch < expected.LeaderEpoch,
+        };
     }
 }

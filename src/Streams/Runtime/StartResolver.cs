@@ -41,6 +41,9 @@ internal sealed class StartResolver
     /// <summary>The inputs and changelogs that have lost the expected record.</summary>
     private readonly HashSet<TopicPartition> _diverged = [];
 
+    /// <summary>The inputs whose leader can neither confirm nor contradict the expected record.</summary>
+    private readonly HashSet<TopicPartition> _unverified = [];
+
     public StartResolver(TopologyPlan plan, StreamsOptions options, TaskFacts task, Action<string> warn)
     {
         _plan = plan;
@@ -83,6 +86,8 @@ internal sealed class StartResolver
             _diverged.Add(partition);
         else if (found.Fingerprint is { } same)
             _records[partition] = expected with { LeaderEpoch = same.LeaderEpoch };
+        else if (found.IsEpochUnknown && _feedsState && !IsInternal(partition))
+            _unverified.Add(partition);
         else if (!IsReplaced(partition))
             _records[partition] = expected;
     }
@@ -148,6 +153,12 @@ internal sealed class StartResolver
             return WithoutPosition(input, reset);
         if (offset > log.End || _diverged.Contains(input))
             return AfterTruncation(input, offset, reset);
+        if (reset is null && _unverified.Contains(input))
+        {
+            var doubt = $"{input} may have been truncated: compaction has removed the record that was read at offset "
+                + $"{ExpectedRecordOf(input)?.Offset}, and the leader has no trace of its leader epoch.";
+            return AfterLoss(input, doubt, _task.History.GroupOffsets.ContainsKey(input) ? IntoRange : ToEarliest);
+        }
         if (reset > offset || (reset < offset && !_feedsState))
         {
             _warn($"The group's offset of {input} was reset from {offset} to {reset}, so processing continues there.");

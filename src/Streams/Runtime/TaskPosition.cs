@@ -25,6 +25,8 @@ internal sealed class TaskPosition
     private const string VersionName = "version";
     private const string SequenceName = "sequence";
     private const string TransactionalName = "transactional";
+    private const int SurvivesCompactionFlag = 1;
+    private const int PrecedesMarkerFlag = 2;
 
     /// <summary>The default of the broker config <c>offset.metadata.max.bytes</c>.</summary>
     private const int MaxMetadataBytes = 4_096;
@@ -86,10 +88,12 @@ internal sealed class TaskPosition
             return null;
         var isSameTopic = IdOf(topic) == topicId || parts.ElementAtOrDefault(4) == HashOf(topicId);
         var epoch = isSameTopic ? NumberIn(parts.ElementAtOrDefault(2)) : null;
+        var flags = NumberIn(parts.ElementAtOrDefault(3));
         return new(offset, (uint)hash)
         {
             LeaderEpoch = (int)(epoch ?? -1),
-            SurvivesCompaction = NumberIn(parts.ElementAtOrDefault(3)) == 1,
+            SurvivesCompaction = flags == SurvivesCompactionFlag,
+            PrecedesMarker = flags == PrecedesMarkerFlag,
         };
     }
 
@@ -139,7 +143,10 @@ internal sealed class TaskPosition
         long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static string TextOf(RecordFingerprint record) => string.Create(CultureInfo.InvariantCulture,
-        $"{record.Offset}/{record.Hash}/{record.LeaderEpoch}/{(record.SurvivesCompaction ? 1 : 0)}");
+        $"{record.Offset}/{record.Hash}/{record.LeaderEpoch}/{FlagsOf(record)}");
+
+    private static int FlagsOf(RecordFingerprint record) =>
+        (record.SurvivesCompaction ? SurvivesCompactionFlag : 0) | (record.PrecedesMarker ? PrecedesMarkerFlag : 0);
 
     private string TextOf(IEnumerable<string> names) =>
         Prefix + string.Join(',', names.Select(name => $"{name}={_entries[name]}"));

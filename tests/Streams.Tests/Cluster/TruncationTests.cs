@@ -128,6 +128,37 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_compacted_tombstone_is_contradicted_only_if_the_offset_of_its_marker_was_lost(bool isLost)
+    {
+        await ProduceAsync("a", "marker");
+        await broker.RestartAsync(_input, keptOffsets: isLost ? 1 : 2);
+        await CompactAsync(_input, removedOffset: 0, () => ProduceAsync("marker", "a"));
+        var tombstone = new RecordFingerprint(Offset: 0, Hash: 0) { LeaderEpoch = 0, PrecedesMarker = true };
+
+        Assert.Equal(isLost, (await FindInInputAsync(tombstone)).Contradicts(tombstone));
+    }
+
+    [Fact]
+    public async Task A_lookup_reports_that_the_leader_does_not_know_the_epoch_of_a_compacted_record()
+    {
+        // The cleaner keeps the header of an idempotent producer's last batch, which would show its epoch.
+        var options = ProducerOptions.From(_deployment.Options.Client) with { EnableIdempotence = false };
+        await using (var producer = new KafkaProducer(options))
+            await producer.SendAsync(new ProducerRecord(_input, new byte[1], "a"u8.ToArray()));
+        // The log has no record of the epoch between the two restarts, as if a stale replica had become the leader.
+        await broker.RestartAsync(_input, keptOffsets: long.MaxValue);
+        var partition = new TopicPartition(_input, 0);
+        var lostEpoch = (await LogRange.ReadAsync(_deployment.Admin, [partition], default))[partition].LeaderEpoch;
+        await broker.RestartAsync(_input, keptOffsets: long.MaxValue);
+        await CompactAsync(_input, removedOffset: 0, () => ProduceAsync("a"));
+
+        Assert.True((await FindInInputAsync(new(Offset: 0, Hash: 0) { LeaderEpoch = lostEpoch })).IsEpochUnknown);
+        Assert.False((await FindInInputAsync(new(Offset: 0, Hash: 0) { LeaderEpoch = 0 })).IsEpochUnknown);
+    }
+
+    [Theory]
     [InlineData("truncation")]
     [InlineData("retention")]
     [InlineData("compaction")]
@@ -185,6 +216,10 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
         var instance = await CountAsync("end");
         Assert.Null(instance.App.LastError);
     }
+
+    private async Task<FoundRecord> FindInInputAsync(RecordFingerprint record) =>
+        (await new RecordLookup(_deployment.Admin.Cluster)
+            .FindAsync(new(_input, 0), new("", 0, long.MaxValue), record, IsolationLevel.ReadCommitted, default))!;
 
     private Deployment.Instance Start() =>
         _deployment.Start(_topology, _deployment.Options with { ProcessingGuarantee = _guarantee });
