@@ -13,8 +13,14 @@ internal static class QueryProblem
     {
         foreach (var parameter in context.GetEndpoint()?.Metadata.GetOrderedMetadata<IParameterBindingMetadata>() ?? [])
         {
-            var name = parameter.ParameterInfo.GetCustomAttributes(inherit: false).OfType<IFromQueryMetadata>()
-                .FirstOrDefault()?.Name ?? parameter.Name;
+            var query = parameter.ParameterInfo.GetCustomAttributes(inherit: false).OfType<IFromQueryMetadata>()
+                .FirstOrDefault();
+            var name = query?.Name ?? parameter.Name;
+            // A missing list is an empty one, although the binding does not call it optional.
+            var isRequired = query is not null && !parameter.IsOptional
+                && !parameter.ParameterInfo.ParameterType.IsArray;
+            if (isRequired && !context.Request.Query.ContainsKey(name))
+                return $"The query parameter {name} is required.";
             if (context.Request.Query[name].ToString() is { Length: > 0 } text
                 && Expected(parameter.ParameterInfo.ParameterType, text) is { } expected)
                 return $"{name} is '{text}', but must be {expected}.";

@@ -26,7 +26,7 @@ public static class ApiHost
     /// <summary>Builds the application; <c>StartAsync</c> binds the ports, and fails when one is in use.</summary>
     public static WebApplication Build(ApiOptions options) => Build(options, _ => { });
 
-    /// <summary>As <see cref="Build(ApiOptions)"/>; tests replace services by <paramref name="replace"/>.</summary>
+    /// <summary>As <see cref="Build(ApiOptions)"/>; <paramref name="replace"/> adds or replaces services.</summary>
     internal static WebApplication Build(ApiOptions options, Action<IServiceCollection> replace)
     {
         RecordProducer.Validate(options);

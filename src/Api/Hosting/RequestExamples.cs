@@ -22,6 +22,7 @@ internal static class RequestExamples
         {"resource_type":"TOPIC","resource_name":"audit","pattern_type":"LITERAL","principal":"User:alice","host":"*","operation":"READ",
          "permission":"ALLOW"}
         """;
+    private const string Mirrors = """{"mirror_topic_names":["payments"]}""";
     private const string Partition = """{"partitions":[{"topic":"orders","partition":0}]}""";
     private const string Offset = """{"offsets":[{"topic":"orders","partition":0,"offset":0}]}""";
     private const string CleanerThreads = """{"data":[{"name":"log.cleaner.threads","value":"2"}]}""";
@@ -70,6 +71,14 @@ internal static class RequestExamples
         ["startKafkaReassignment"] = """{"replicas":[1]}""",
         ["createKafkaAcls"] = Rule,
         ["batchCreateKafkaAcls"] = $$"""{"data":[{{Rule}}]}""",
+        ["createKafkaLink"] = """{"configs":[{"name":"bootstrap.servers","value":"127.0.0.1:19092"}]}""",
+        ["updateKafkaLinkConfig"] = """{"value":"1000"}""",
+        ["updateKafkaLinkConfigBatch"] = """{"data":[{"name":"consumer.offset.sync.ms","value":"1000"}]}""",
+        ["createKafkaMirrorTopic"] = """{"source_topic_name":"payments"}""",
+        ["updateKafkaMirrorTopicsPause"] = Mirrors,
+        ["updateKafkaMirrorTopicsResume"] = Mirrors,
+        ["updateKafkaMirrorTopicsPromote"] = Mirrors,
+        ["updateKafkaMirrorTopicsFailover"] = Mirrors,
         ["produceRecord"] = """{"key":{"type":"STRING","data":"a"},"value":{"type":"JSON","data":{"amount":7}}}""",
         ["produceRecordsBatch"] = """{"entries":[{"id":"1","value":{"type":"JSON","data":{"amount":7}}}]}""",
         ["commitTransaction"] = """

@@ -14,6 +14,7 @@ using Platform.Api.RestProxy.V3.Configs;
 using Platform.Api.RestProxy.V3.Consume;
 using Platform.Api.RestProxy.V3.Consume.Viewer;
 using Platform.Api.RestProxy.V3.ConsumerGroups;
+using Platform.Api.RestProxy.V3.Links;
 using Platform.Api.RestProxy.V3.Partitions;
 using Platform.Api.RestProxy.V3.Records;
 using Platform.Api.RestProxy.V3.Topics;
@@ -47,6 +48,9 @@ internal static class RestProxyEndpoints
         v3.MapGroupWrites();
         v3.MapReassignments();
         v3.MapAcls();
+        v3.MapLinks();
+        v3.MapLinkConfigs();
+        v3.MapMirrors();
         v3.MapRecords();
         v3.MapBatches();
         v3.MapTransactions();

@@ -9,6 +9,7 @@ using Platform.Api.RestProxy.V3.Configs;
 using Platform.Api.RestProxy.V3.Consume;
 using Platform.Api.RestProxy.V3.Consume.Viewer;
 using Platform.Api.RestProxy.V3.ConsumerGroups;
+using Platform.Api.RestProxy.V3.Links;
 using Platform.Api.RestProxy.V3.Partitions;
 using Platform.Api.RestProxy.V3.Records;
 using Platform.Api.RestProxy.V3.Topics;
@@ -77,6 +78,13 @@ namespace Platform.Api.Hosting;
 [JsonSerializable(typeof(CreateAclRequest))]
 [JsonSerializable(typeof(BatchCreateAclRequest))]
 [JsonSerializable(typeof(DeletedAcls))]
+[JsonSerializable(typeof(ResourceList<KafkaLinkResource>))]
+[JsonSerializable(typeof(ResourceList<KafkaLinkConfigResource>))]
+[JsonSerializable(typeof(ResourceList<KafkaMirrorResource>))]
+[JsonSerializable(typeof(ResourceList<MirrorActionResult>))]
+[JsonSerializable(typeof(CreateLinkRequest))]
+[JsonSerializable(typeof(CreateMirrorRequest))]
+[JsonSerializable(typeof(AlterMirrorsRequest))]
 [JsonSerializable(typeof(PutQueueRequest))]
 [JsonSerializable(typeof(QueueList))]
 [JsonSerializable(typeof(PutWebhookRequest))]

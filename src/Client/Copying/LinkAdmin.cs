@@ -1,11 +1,24 @@
 using System.Text;
 using Platform.Client.Admin;
+using Platform.Client.Metadata;
 using Platform.Client.Producing;
 
 namespace Platform.Client.Copying;
 
 /// <summary>The mirror topics of a link, and its problems that belong to no mirror topic.</summary>
-internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirrors, IReadOnlyList<string> Problems);
+internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirrors, IReadOnlyList<string> Problems)
+{
+    /// <summary>Whether a task has reported recently.</summary>
+    public bool IsRunning { get; init; }
+
+    /// <summary>Null until a task has reached the source.</summary>
+    public string? SourceClusterId { get; init; }
+
+    /// <summary>False for a deleted link, of which only stopped topics or outdated reports remain.</summary>
+    public bool IsInUse => IsRunning || Mirrors.Any(mirror => !mirror.Topic.IsStopped);
+
+    public List<MirrorStatus> ReadOnlyMirrors() => [.. Mirrors.Where(mirror => !mirror.Topic.IsStopped)];
+}
 
 /// <summary>Reads and controls links through the target cluster alone, so it needs neither worker nor source.</summary>
 internal sealed class LinkAdmin(AdminClient admin)
@@ -16,29 +29,19 @@ internal sealed class LinkAdmin(AdminClient admin)
     /// <summary>All links that have mirror topics or reports, ordered by name.</summary>
     public async Task<List<LinkStatus>> ListAsync(CancellationToken cancellation)
     {
-        var topics = await MirrorTopic.ReadAsync(admin, await admin.ListTopicsAsync(false, cancellation), cancellation);
-        topics.RemoveAll(topic => topic.Link.Length == 0);
-        var reports = await TryReadReportsAsync(cancellation);
-        var ends = await ReadEndOffsetsAsync(topics, cancellation);
-        var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
-        var links = new List<LinkStatus>();
-        foreach (var link in topics.Select(topic => topic.Link).Union(reports.Keys.Select(key => key.Link)))
-        {
-            var tasks = new List<LinkReport>();
-            while (reports.TryGetValue((link, LinkReports.TaskPrefix + tasks.Count), out var task))
-                tasks.Add(task);
-            var mirrors = new List<MirrorStatus>();
-            foreach (var topic in topics.Where(topic => topic.Link == link))
-            {
-                var report = reports.GetValueOrDefault((link, topic.Name));
-                var current = report?.TopicId == topic.Metadata.Id.ToString() ? report : null;
-                var offsets = topic.Partitions().ConvertAll(partition => ends.GetValueOrDefault(partition, -1));
-                var seenMs = tasks.Count == 0 ? 0 : tasks[TaskOf(topic.Name, tasks.Count)].UpdatedMs;
-                mirrors.Add(new MirrorStatus(topic, offsets, current, nowMs) { TaskSeenMs = seenMs });
-            }
-            links.Add(new LinkStatus(link, mirrors, [.. tasks.SelectMany(task => task.Warnings ?? []).Distinct()]));
-        }
-        return [.. links.OrderBy(link => link.Name, StringComparer.Ordinal)];
+        var listed = await admin.ListTopicsAsync(false, cancellation);
+        return await DescribeAsync(listed, await TryReadReportsAsync(cancellation), cancellation);
+    }
+
+    /// <summary>Only the topics that a link has reported on, so the cost does not grow with the other topics.</summary>
+    public async Task<List<LinkStatus>> ListReportedAsync(CancellationToken cancellation)
+    {
+        var reports = await LinkReports.ReadAsync(admin, cancellation);
+        var names = reports.Keys.Select(key => key.Subject).Where(name => !name.StartsWith(LinkReports.Special));
+        var listed = new List<TopicMetadata>();
+        foreach (var chunk in names.Distinct().Order(StringComparer.Ordinal).Chunk(ClusterQueries.TopicsPerRequest))
+            listed.AddRange(await admin.DescribeTopicsAsync(chunk, cancellation));
+        return await DescribeAsync(listed.FindAll(topic => topic.Error == ErrorCode.None), reports, cancellation);
     }
 
     /// <summary>Asks the link to pause or promote topics.</summary>
@@ -61,10 +64,42 @@ internal sealed class LinkAdmin(AdminClient admin)
     public async Task DeleteReportsAsync(string link, CancellationToken cancellation)
     {
         var reports = await LinkReports.ReadAsync(admin, cancellation);
-        await using var producer = new KafkaProducer(ProducerOptions.From(admin.Cluster.Options));
+        await using var producer = LinkReports.CreateProducer(admin.Cluster.Options);
         var records = reports.Keys.Where(key => key.Link == link)
             .Select(key => LinkReports.RecordOf(link, key.Subject, null));
         await Task.WhenAll(records.Select(record => producer.SendAsync(record, cancellation).AsTask()));
+    }
+
+    private async Task<List<LinkStatus>> DescribeAsync(
+        IReadOnlyCollection<TopicMetadata> listed, Dictionary<(string Link, string Subject), LinkReport> reports,
+        CancellationToken cancellation)
+    {
+        var topics = await MirrorTopic.ReadAsync(admin, listed, cancellation);
+        topics.RemoveAll(topic => topic.Link.Length == 0);
+        var ends = await ReadEndOffsetsAsync(topics, cancellation);
+        var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
+        var links = new List<LinkStatus>();
+        foreach (var link in topics.Select(topic => topic.Link).Union(reports.Keys.Select(key => key.Link)))
+        {
+            var tasks = new List<LinkReport>();
+            while (reports.TryGetValue((link, LinkReports.TaskPrefix + tasks.Count), out var task))
+                tasks.Add(task);
+            var mirrors = new List<MirrorStatus>();
+            foreach (var topic in topics.Where(topic => topic.Link == link))
+            {
+                var report = reports.GetValueOrDefault((link, topic.Name));
+                var current = report?.TopicId == topic.Metadata.Id.ToString() ? report : null;
+                var offsets = topic.Partitions().ConvertAll(partition => ends.GetValueOrDefault(partition, -1));
+                var seenMs = tasks.Count == 0 ? 0 : tasks[TaskOf(topic.Name, tasks.Count)].UpdatedMs;
+                mirrors.Add(new MirrorStatus(topic, offsets, current, nowMs) { TaskSeenMs = seenMs });
+            }
+            links.Add(new LinkStatus(link, mirrors, [.. tasks.SelectMany(task => task.Warnings ?? []).Distinct()])
+            {
+                IsRunning = tasks.Exists(task => nowMs - task.UpdatedMs <= MirrorStatus.MaxSilenceMs),
+                SourceClusterId = tasks.Select(task => task.SourceClusterId).FirstOrDefault(id => id is not null),
+            });
+        }
+        return [.. links.OrderBy(link => link.Name, StringComparer.Ordinal)];
     }
 
     // A failover must work in a degraded cluster too.

@@ -11,13 +11,17 @@ namespace Platform.Client.Copying;
 /// <param name="SourceEnd">The source's high watermark, or -1.</param>
 /// <param name="CaughtUpMs">The mirror has all records that the source had at this time; 0 during the first
 /// copy.</param>
-internal readonly record struct PartitionReport(long SourceEnd, long CaughtUpMs);
+/// <param name="SourceStart">The source's log start offset.</param>
+internal readonly record struct PartitionReport(long SourceEnd, long CaughtUpMs, long SourceStart = 0);
 
 /// <summary>One record of <see cref="LinkReports.Topic"/>. It is about a topic, a task, or the copied ACLs.</summary>
 internal sealed record LinkReport(long UpdatedMs)
 {
     /// <summary>The id of the mirror topic. A report about another one is outdated.</summary>
     public string? TopicId { get; init; }
+
+    /// <summary>Only in the report of a task.</summary>
+    public string? SourceClusterId { get; init; }
 
     public IReadOnlyList<PartitionReport>? Partitions { get; init; }
 
@@ -45,6 +49,9 @@ internal static class LinkReports
 
     private const int MaxReplicas = 3;
 
+    /// <summary>A write to a deleted topic must fail before readers take its task for dead.</summary>
+    private const int WriteTimeoutMs = 10_000;
+
     private static readonly TopicPartition Partition = new(Topic, 0);
 
     /// <summary>A null report deletes the earlier one.</summary>
@@ -54,10 +61,24 @@ internal static class LinkReports
         return new ProducerRecord(Topic, value, Encoding.UTF8.GetBytes($"{link}/{subject}")) { Partition = 0 };
     }
 
-    public static async Task CreateTopicAsync(AdminClient admin, CancellationToken cancellation)
+    /// <summary>A producer that does not create the topic, because the brokers would not compact it.</summary>
+    public static KafkaProducer CreateProducer(ClientOptions options)
     {
-        if ((await admin.DescribeTopicsAsync([Topic], cancellation))[0].Error == ErrorCode.None)
-            return;
+        var producer = new KafkaProducer(ProducerOptions.From(options) with
+        {
+            MaxBlockMs = WriteTimeoutMs,
+            DeliveryTimeoutMs = WriteTimeoutMs,
+            RequestTimeoutMs = WriteTimeoutMs / 2,
+        });
+        producer.Cluster.MetadataCache.AllowAutoTopicCreation = false;
+        return producer;
+    }
+
+    /// <summary>Creates the topic if it is missing. Returns its id, or null if it was missing.</summary>
+    public static async Task<Uuid?> EnsureTopicAsync(AdminClient admin, CancellationToken cancellation)
+    {
+        if ((await admin.DescribeTopicsAsync([Topic], cancellation))[0] is { Error: ErrorCode.None } existing)
+            return existing.Id;
         var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers.Count;
         // Every command reads the whole topic, so its active segment must stay small.
         var configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact", ["segment.bytes"] = "1048576" };
@@ -65,6 +86,7 @@ internal static class LinkReports
         var result = (await admin.CreateTopicsAsync([topic], cancellation: cancellation))[0];
         if (result.Error != ErrorCode.TopicAlreadyExists && result.Exception is { } error)
             throw error;
+        return null;
     }
 
     /// <summary>The latest reports, by link and subject.</summary>

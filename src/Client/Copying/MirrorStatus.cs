@@ -1,3 +1,6 @@
+using System.Globalization;
+using System.Text.Json;
+
 namespace Platform.Client.Copying;
 
 /// <summary>The states of Confluent's <c>mirror_status</c>, and one for a link without a running task.</summary>
@@ -43,6 +46,44 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
         }
     }
 
+    /// <summary>Why a promotion cannot start; null if it can.</summary>
+    public string? PromotionBlocker => State switch
+    {
+        MirrorState.Failed or MirrorState.LinkUnavailable => Problem,
+        MirrorState.Paused => $"It is paused. Run 'platform links resume {Topic.Link}'.",
+        _ => null,
+    };
+
+    /// <summary>Describes the records that a failover leaves in the source.</summary>
+    public string PossibleLoss
+    {
+        get
+        {
+            if (CaughtUpMs is not { } caughtUpMs)
+                return "The first copy is not known to have finished, so any record may be missing.";
+            var time = DateTimeOffset.FromUnixTimeMilliseconds(caughtUpMs).ToString("u", CultureInfo.InvariantCulture);
+            var known = Lag switch
+            {
+                null or 0 => "",
+                1 => " At least 1 offset of the source was not copied.",
+                var lag => $" At least {lag} offsets of the source were not copied.",
+            };
+            return $"Records that the source received after {time} may be missing.{known}";
+        }
+    }
+
+    /// <summary>Problems that do not stop the copy, and writes to the source of a stopped topic.</summary>
+    public IReadOnlyList<string> Warnings
+    {
+        get
+        {
+            List<string> warnings = [.. Report?.Warnings ?? []];
+            if (Topic.IsStopped && Lag is > 0 and var lag)
+                warnings.Add($"The source has {lag} offset{(lag == 1 ? "" : "s")} beyond those that were copied.");
+            return warnings;
+        }
+    }
+
     public string? Problem => State switch
     {
         MirrorState.Failed => Topic.Error,
@@ -58,14 +99,22 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
     {
         get
         {
-            // A stopped topic has records of its own.
-            var copied = Topic.IsStopped ? Topic.SwitchOffsets : EndOffsets;
-            if (Report?.Partitions is not { } partitions || partitions.Count < copied.Count || copied.Count == 0)
+            if (Report?.Partitions is not { } partitions || partitions.Count < Copied.Count || Copied.Count == 0)
                 return null;
-            if (copied.Contains(-1) || partitions.Any(partition => partition.SourceEnd < 0))
+            var lags = Enumerable.Range(0, partitions.Count).Select(LagOf).ToList();
+            return lags.Contains(null) ? null : lags.Sum();
+        }
+    }
+
+    /// <summary>The share of the source's offsets that has been copied, from 0 to 1; null if unknown.</summary>
+    public double? Progress
+    {
+        get
+        {
+            if (Lag is not { } lag)
                 return null;
-            return partitions.Index()
-                .Sum(one => Math.Max(0, one.Item.SourceEnd - copied.ElementAtOrDefault(one.Index)));
+            var total = Report!.Partitions!.Sum(one => Math.Max(0, one.SourceEnd - Math.Max(0, one.SourceStart)));
+            return total == 0 ? 1 : Math.Max(0, 1 - ((double)lag / total));
         }
     }
 
@@ -78,4 +127,25 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
     /// <summary>The age of the oldest record that may be missing; null during the first copy.</summary>
     public long? LagMs =>
         Lag == 0 && State is MirrorState.Active or MirrorState.PendingStopped ? 0 : NowMs - CaughtUpMs;
+
+    // A stopped topic has records of its own.
+    private IReadOnlyList<long> Copied => Topic.IsStopped ? Topic.SwitchOffsets : EndOffsets;
+
+    /// <summary>The name that users see, such as SOURCE_UNAVAILABLE.</summary>
+    public static string NameOf(MirrorState state) => JsonNamingPolicy.SnakeCaseUpper.ConvertName(state.ToString());
+
+    /// <summary>The source's high watermark when it was last seen; null if unknown.</summary>
+    public long? SourceEndOf(int partition) =>
+        Report?.Partitions is { } all && partition < all.Count && all[partition].SourceEnd is >= 0 and var end
+            ? end
+            : null;
+
+    /// <summary>The part of <see cref="Lag"/> that belongs to a partition.</summary>
+    public long? LagOf(int partition)
+    {
+        var copied = Copied.ElementAtOrDefault(partition);
+        if (Copied.Count == 0 || copied < 0 || SourceEndOf(partition) is not { } end)
+            return null;
+        return Math.Max(0, end - copied);
+    }
 }

@@ -114,7 +114,8 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         var latest = digests.ToHashSet();
         if (latest.SetEquals(CopiedOf(subject)))
             return;
-        await reporter.WriteAsync(subject, new LinkReport(state.Settings.NowMs) { Copied = [.. latest] }, cancellation);
+        await reporter.WriteDigestsAsync(
+            subject, new LinkReport(state.Settings.NowMs) { Copied = [.. latest] }, cancellation);
         _copied[subject] = latest;
     }
 

@@ -18,6 +18,9 @@ public sealed partial class ClusterLinkConnector : SourceConnector
     internal static readonly ConfigKey<string> SourceServers = ConfigKey.String("source.cluster.bootstrap.servers",
         "The source cluster. Its other client configs also follow the prefix source.cluster.");
 
+    internal static readonly ConfigKey<string?> SourceId = ConfigKey.OptionalString("expected.source.cluster.id",
+        "The id that the source cluster must have. By default, the link accepts any other cluster.");
+
     internal static readonly ConfigKey<IReadOnlyList<string>> Topics = ConfigKey.List("topics",
         "The topics to mirror, with * and ? as wildcards. A name that starts with _ needs a pattern that does.", "*");
 
@@ -91,8 +94,8 @@ public sealed partial class ClusterLinkConnector : SourceConnector
         {
             return error.IsRetriable ? [] : [new ConfigException(SourceServers.Name, error.Message)];
         }
-        return LinkRules.IsSameCluster(source.Cluster.Metadata, target.Cluster.Metadata)
-            ? [new ConfigException(SourceServers.Name, LinkRules.LinkToItself)]
+        return settings.ProblemOfSource(source.Cluster.Metadata, target.Cluster.Metadata) is { } problem
+            ? [new ConfigException(SourceServers.Name, problem)]
             : [];
     }
 

@@ -11,8 +11,15 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
     /// <summary>How often a topic is reported if nothing but the time has changed.</summary>
     private const int IdleIntervalMs = 60_000;
 
-    private readonly KafkaProducer _producer = new(ProducerOptions.From(state.Settings.Target));
+    private readonly KafkaProducer _producer = LinkReports.CreateProducer(state.Settings.Target);
+
+    /// <summary>The digests of the copied ACLs and quotas, which are otherwise written only when they change.</summary>
+    private readonly Dictionary<string, LinkReport> _digests = new(
+        state.EarlierReports.Where(one => one.Value.Copied is not null && state.Settings.Context.TaskId == 0));
+
+    private readonly SemaphoreSlim _writingDigests = new(1);
     private Dictionary<string, LinkReport> _written = new(state.EarlierReports);
+    private Uuid? _topicId;
 
     public async Task ReportAsync(CancellationToken cancellation)
     {
@@ -24,10 +31,18 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         var warning = string.Join('\n', failures.Order(StringComparer.Ordinal).Concat(problems));
         settings.Context.SetWarning("link", warning.Length == 0 ? null : warning);
 
+        var topicId = await LinkReports.EnsureTopicAsync(state.Target, cancellation);
+        // A topic that was deleted and created again has lost the earlier reports.
+        var isNewTopic = topicId is null || topicId != _topicId;
+        if (isNewTopic)
+            await RestoreDigestsAsync(cancellation);
         var due = new Dictionary<string, LinkReport?>
         {
-            [LinkReports.TaskPrefix + settings.Context.TaskId] =
-                new(nowMs) { Warnings = [.. problems.Take(LinkState.MaxWarnings)] },
+            [LinkReports.TaskPrefix + settings.Context.TaskId] = new(nowMs)
+            {
+                SourceClusterId = state.Source.Cluster.Metadata.ClusterId,
+                Warnings = [.. problems.Take(LinkState.MaxWarnings)],
+            },
         };
         // Readers count the reports of the tasks, so a lower tasks.max must remove the others.
         if (_written.ContainsKey(LinkReports.TaskPrefix + state.Tasks))
@@ -36,7 +51,7 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         foreach (var topic in state.Topics.Values.Where(topic => topic.Partitions.Count > 0))
         {
             var report = topic.ToReport(nowMs);
-            if (_written.TryGetValue(topic.Name, out var written) && !IsNews(report, written))
+            if (!isNewTopic && _written.TryGetValue(topic.Name, out var written) && !IsNews(report, written))
                 report = written;
             else
                 due[topic.Name] = report;
@@ -44,13 +59,45 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         }
         await Task.WhenAll(due.Select(one => WriteAsync(one.Key, one.Value, cancellation)));
         _written = latest;
+        _topicId = topicId;
     }
 
-    public async Task WriteAsync(string subject, LinkReport? report, CancellationToken cancellation) =>
+    public async Task WriteDigestsAsync(string subject, LinkReport report, CancellationToken cancellation)
+    {
+        await _writingDigests.WaitAsync(cancellation);
+        try
+        {
+            await WriteAsync(subject, report, cancellation);
+            _digests[subject] = report;
+        }
+        finally
+        {
+            _writingDigests.Release();
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _writingDigests.Dispose();
+        return _producer.DisposeAsync();
+    }
+
+    private async Task RestoreDigestsAsync(CancellationToken cancellation)
+    {
+        await _writingDigests.WaitAsync(cancellation);
+        try
+        {
+            await Task.WhenAll(_digests.Select(one => WriteAsync(one.Key, one.Value, cancellation)));
+        }
+        finally
+        {
+            _writingDigests.Release();
+        }
+    }
+
+    private async Task WriteAsync(string subject, LinkReport? report, CancellationToken cancellation) =>
         await _producer.SendAsync(LinkReports.RecordOf(state.Settings.Link, subject, report), cancellation)
             .AsTask().WaitAsync(cancellation);
-
-    public ValueTask DisposeAsync() => _producer.DisposeAsync();
 
     private static bool IsNews(LinkReport report, LinkReport written)
     {

@@ -1,6 +1,7 @@
 using System.IO.Enumeration;
 using Platform.Client;
 using Platform.Client.Copying;
+using Platform.Client.Metadata;
 using Platform.Connectors.Mirror;
 using Platform.Connectors.Registry;
 using Platform.Serialization.Registry;
@@ -57,7 +58,8 @@ internal sealed class LinkSettings
     public long NowMs => Context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public static ClientOptions SourceOptions(PluginContext context) =>
-        new MirrorClusters(context).Admin(MirrorClusters.Source);
+        new MirrorClusters(context with { Config = ClientFiles.Resolve(context.Config, context.Files) })
+            .Admin(MirrorClusters.Source);
 
     public static bool Matches(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
@@ -65,11 +67,24 @@ internal sealed class LinkSettings
     /// <summary>
     /// Topics that start with _ hold the state of the source's own servers, so * does not match them.
     /// </summary>
-    public bool IncludesTopic(string topic)
+    public static bool Selects(IEnumerable<string> patterns, IEnumerable<string> excluded, string topic)
     {
-        if (topic == LinkReports.Topic || _excludedTopics.Any(pattern => Matches(pattern, topic)))
+        if (topic == LinkReports.Topic || excluded.Any(pattern => Matches(pattern, topic)))
             return false;
-        return _topics.Any(pattern => Matches(pattern, topic) && (pattern.StartsWith('_') || !topic.StartsWith('_')));
+        return patterns.Any(pattern => Matches(pattern, topic) && (pattern.StartsWith('_') || !topic.StartsWith('_')));
+    }
+
+    public bool IncludesTopic(string topic) => Selects(_topics, _excludedTopics, topic);
+
+    /// <summary>Why the link must not copy this cluster; null if it may.</summary>
+    public string? ProblemOfSource(ClusterMetadata source, ClusterMetadata target)
+    {
+        if (LinkRules.IsSameCluster(source, target))
+            return LinkRules.LinkToItself;
+        var expected = Config.Get(ClusterLinkConnector.SourceId);
+        if (string.IsNullOrEmpty(expected) || source.ClusterId is null || source.ClusterId == expected)
+            return null;
+        return $"The source cluster has the id {source.ClusterId}, not {expected}. Check its bootstrap servers.";
     }
 
     public bool IncludesGroup(string group) => !_excludedGroups.Any(pattern => Matches(pattern, group));

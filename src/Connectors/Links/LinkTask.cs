@@ -34,7 +34,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
     {
         _state.EarlierReports = await MirrorClusters.RetryOutageAsync(async () =>
         {
-            await LinkReports.CreateTopicAsync(_state.Target, cancellation);
+            await LinkReports.EnsureTopicAsync(_state.Target, cancellation);
             var reports = await LinkReports.ReadAsync(_state.Target, cancellation);
             return reports.Where(one => one.Key.Link == context.ConnectorName)
                 .ToDictionary(one => one.Key.Subject, one => one.Value);

@@ -54,7 +54,7 @@ internal sealed class LinkedTopic(MirrorTopic target)
     public LinkReport ToReport(long nowMs) => new(nowMs)
     {
         TopicId = Target.Metadata.Id.ToString(),
-        Partitions = [.. Partitions.Select(partition => partition.Report)],
+        Partitions = [.. Partitions.Select(one => one.Report with { SourceStart = one.SourceStart })],
         Problem = Problem ?? Partitions.Select(partition => partition.Problem).FirstOrDefault(one => one is not null),
         Warnings = Warnings.IsEmpty
             ? null

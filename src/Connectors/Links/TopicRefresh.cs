@@ -30,8 +30,8 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
                 topic.Problem = $"The source cluster is unavailable: {error.Message}";
             throw;
         }
-        if (LinkRules.IsSameCluster(state.Source.Cluster.Metadata, state.Target.Cluster.Metadata))
-            throw new ConnectException(LinkRules.LinkToItself);
+        if (Settings.ProblemOfSource(state.Source.Cluster.Metadata, state.Target.Cluster.Metadata) is { } wrong)
+            throw new ConnectException(wrong);
 
         var problems = listed.Where(topic => !sources.ContainsKey(topic.Name) && !state.Topics.ContainsKey(topic.Name))
             .Select(topic => $"The topic {topic.Name} is not copied. Allow DescribeConfigs on it in the source.")

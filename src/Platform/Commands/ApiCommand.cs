@@ -20,7 +20,7 @@ internal static class ApiCommand
             StreamingConnectionMaxDurationMs, StreamingConnectionGracePeriodMs, AllowOrigin, PathPrefix, KmsTimeoutMs, KmsMaxCalls,
             MaxExporters, ExporterTimeoutMs, ExporterHost, PreserveProtoFieldNames, RejectEmptySubject, ProduceBatchMaximumEntries,
             ConsumerInstanceTimeoutMs, IncompatibleSchemaErrorCode, MaxBodyBytes, IdempotencyKeysTopic, IdempotencyKeyLifetimeMs,
-            HttpConfigs.Queues.Topic, HttpConfigs.Queues.AllowedTargets, .. Callers.Options,
+            HttpConfigs.Queues.Topic, HttpConfigs.Queues.AllowedTargets, HttpConfigs.Connect.Url, .. Callers.Options,
         ]);
         command.SetServer((parsed, token) => ServeAsync(settings(parsed), token));
         return command;
@@ -28,7 +28,9 @@ internal static class ApiCommand
 
     private static async Task ServeAsync(ProcessConfig settings, CancellationToken cancellation)
     {
-        await using var api = ApiHost.Build(settings.ForApi() with { Admission = HttpAdmission.Limit });
+        var connect = HttpConfigs.Connect.ClientProperties(settings);
+        await using var api = ApiHost.Build(
+            settings.ForApi() with { Admission = HttpAdmission.Limit }, ProxyLinks.Register(() => connect));
         await api.StartAsync(cancellation);
         var addresses = api.Addresses();
         await Console.Out.WriteLineAsync($"ready: registry {addresses.Registry}, rest {addresses.Rest}");

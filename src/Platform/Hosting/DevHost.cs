@@ -229,7 +229,8 @@ internal sealed class DevHost : IAsyncDisposable
 
     private async Task StartApiAsync(DevOptions options, CancellationToken cancellation)
     {
-        _api = ApiHost.Build(ApiOptionsOf(options));
+        _api = ApiHost.Build(ApiOptionsOf(options), ProxyLinks.Register(
+            () => _connect is null ? null : DevConnect.ClientPropertiesOf(options, Connect)));
         await _api.StartAsync(cancellation);
         await ApiHost.WhenReadyAsync(_api, cancellation);
         _registry = options.Security is { Login: var login } ? new UriBuilder(Api.Registry) { UserName = DevSecurity.User, Password = login.Split(':')[1] }.Uri

@@ -179,7 +179,7 @@ internal static partial class HttpConfigs
     public static readonly CallerConfigs Callers = new(Group);
 
     public static readonly ServiceConfigs Connect = new(Group, ConnectHttp.Prefix, "Kafka Connect",
-        "Kafka Connect worker for the dashboard and for SQL statements about connectors. platform dev uses its own worker.");
+        "Kafka Connect worker for the dashboard, SQL statements and cluster links. platform dev uses its own worker.");
 
     public static readonly ServiceConfigs SqlClient = new(Group, SqlHttpClient.Prefix, "the SQL server",
         "SQL server on which the dashboard runs statements. platform dev uses its own server.");

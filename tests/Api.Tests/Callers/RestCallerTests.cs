@@ -90,6 +90,20 @@ public sealed class RestCallerTests(SecuredCluster cluster) : IClassFixture<Secu
         Assert.Equal((403, 40301), (older.Status, older.ErrorCode()));
     }
 
+    [Theory]
+    [InlineData(SecuredCluster.Bobs, 403, "ALTER permission")]
+    [InlineData(SecuredCluster.Admins, 503, "connect.url")]
+    public async Task Only_a_caller_with_Alter_on_the_cluster_gets_as_far_as_the_worker_of_a_link(
+        string login, int status, string message)
+    {
+        using var caller = cluster.Rest(login);
+
+        var answer = await caller.CallAsync(HttpMethod.Post, cluster.Cluster + "/links?link_name=move", "{}");
+
+        Assert.Equal(status, answer.Status);
+        Assert.Contains(message, answer.Body.Text(), StringComparison.Ordinal);
+    }
+
     [Fact, Against(Attempt.ThingsOfAnotherCaller)]
     public async Task A_deleted_topic_is_listed_undeleted_and_purged_with_the_callers_ACLs()
     {

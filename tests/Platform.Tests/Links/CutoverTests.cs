@@ -38,6 +38,35 @@ public sealed class CutoverTests(CliCluster cli, ClusterPair clusters) : LinkTes
         Assert.EndsWith(":moved", await Target.ValuesAsync(Name));
     }
 
+    [Fact, Requires(Need.Kcat)]
+    public async Task After_a_promotion_a_librdkafka_group_continues_and_old_avro_records_are_decoded()
+    {
+        using var sourceRegistry = await Source.StartRegistryAsync();
+        using var targetRegistry = await Target.StartRegistryAsync();
+        var source = $"--schema-registry {Source.RegistryUrl}";
+        var schema = """{"type":"record","name":"Order","fields":[{"name":"id","type":"int"}]}""";
+        await Source.CreateTopicAsync(Name);
+        // The target would give its first schema the id 1.
+        await CliCluster.SucceedAsync($"schemas register {Name}other {source}", Cli.Write("\"int\"", ".avsc"));
+        await CliCluster.SucceedAsync($"schemas register {Name}-value {source}", Cli.Write(schema, ".avsc"));
+        var orders = string.Concat(Enumerable.Range(1, 4).Select(id => $"{{\"id\":{id}}}\n"));
+        var produced = await Cli.ProduceAsync($"{Name} -b {Source.Servers} {source} --subject {Name}-value", orders);
+        Assert.True(produced.ExitCode == 0, produced.Errors);
+        await using var link = StartLink(
+            $"source.schema.registry.url={Source.RegistryUrl}", $"target.schema.registry.url={Target.RegistryUrl}");
+        await UntilEqualAsync();
+        Assert.Equal("0 1 ", await ConsumeAsync(Source));
+
+        Assert.Equal(0, (await RunAsync("promote")).ExitCode);
+
+        Assert.Equal("2 3 ", await ConsumeAsync(Target));
+        var target = $"-b {Target.Servers} --schema-registry {Target.RegistryUrl}";
+        Assert.Equal(orders, (await Cli.ConsumeAsync($"{Name} {target} --decode")).Output);
+
+        Task<string> ConsumeAsync(BackupCluster cluster) => ClientScript.KcatAsync(
+            null, "-b", cluster.Servers, "-X", "auto.offset.reset=earliest", "-qc", "2", "-f", "%o ", "-G", Name, Name);
+    }
+
     [Fact]
     public async Task A_failover_needs_no_task_and_reports_the_records_that_it_leaves_behind()
     {
@@ -51,7 +80,7 @@ public sealed class CutoverTests(CliCluster cli, ClusterPair clusters) : LinkTes
             {
                 await SendAsync("maybe");
                 return (await RunAsync("failover", "--dry-run")).Output.Contains(
-                    "were not copied", StringComparison.Ordinal);
+                    "not copied.", StringComparison.Ordinal);
             });
         }
         var before = await Target.ValuesAsync(Name);

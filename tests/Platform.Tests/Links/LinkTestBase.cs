@@ -9,6 +9,8 @@ namespace Platform.Tests.Links;
 /// <summary>Gives each test a link of its own, which copies the topics that start with the link's name.</summary>
 public abstract class LinkTestBase(CliCluster cli, ClusterPair clusters) : IClassFixture<ClusterPair>
 {
+    protected CliCluster Cli { get; } = cli;
+
     protected BackupCluster Source => clusters.Source;
 
     protected BackupCluster Target => clusters.Target;

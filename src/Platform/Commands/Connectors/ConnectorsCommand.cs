@@ -112,16 +112,24 @@ internal static class ConnectorsCommand
         return edited;
     }
 
-    /// <summary>Returns whether the command is to continue.</summary>
-    private static async Task<bool> ValidateAsync(
-        ConnectClient connect, IReadOnlyDictionary<string, string> config, ParseResult parsed, Output output, CancellationToken cancellation)
+    /// <summary>Prints the worker's warnings about the configs, and fails with its errors.</summary>
+    public static async Task RequireValidAsync(
+        ConnectClient connect, IReadOnlyDictionary<string, string> config, string noun, CancellationToken cancellation)
     {
         var result = await connect.ValidateAsync(config, cancellation);
         foreach (var warning in result.Warnings ?? [])
             Output.Warning(warning);
-        var errors = result.Configs.SelectMany(entry => entry.Value.Errors, (entry, error) => $"\n  {entry.Value.Name}: {error}").ToList();
+        var errors = result.Configs.SelectMany(
+            entry => entry.Value.Errors, (entry, error) => $"\n  {entry.Value.Name}: {error}").ToList();
         if (errors.Count > 0)
-            throw new CommandException($"the connector's configs are invalid:{string.Concat(errors)}");
+            throw new CommandException($"the {noun}'s configs are invalid:{string.Concat(errors)}");
+    }
+
+    /// <summary>Returns whether the command is to continue.</summary>
+    private static async Task<bool> ValidateAsync(
+        ConnectClient connect, IReadOnlyDictionary<string, string> config, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        await RequireValidAsync(connect, config, "connector", cancellation);
         if (parsed.GetValue(DryRun))
             Done(output, "validated", config["name"]);
         return !parsed.GetValue(DryRun);

@@ -1,4 +1,5 @@
 using Platform.Client.Configuration;
+using Platform.Commands.Connectors;
 using Platform.Connect;
 using Platform.Connect.Rest;
 using Platform.Connectors.Links;
@@ -58,17 +59,10 @@ internal static class CreateLinkCommand
         var name = parsed.GetValue(LinksCommand.Name)!;
         var config = ConfigOf(name, parsed);
         using var connect = new Connection(parsed).OpenConnect();
-        var workerCluster = (await connect.GetServerInfoAsync(cancellation)).KafkaClusterId;
-        if (workerCluster != (await admin.DescribeClusterAsync(cancellation)).ClusterId)
+        if (!await LinkConnector.IsWorkerOfAsync(connect, admin, cancellation))
             throw new CommandException(
                 $"the worker at {connect.Url} belongs to another cluster. Specify {Connection.ConnectUrl.Name}");
-        var result = await connect.ValidateAsync(config, cancellation);
-        foreach (var warning in result.Warnings ?? [])
-            Output.Warning(warning);
-        var errors = result.Configs.SelectMany(
-            entry => entry.Value.Errors, (entry, error) => $"\n  {entry.Value.Name}: {error}").ToList();
-        if (errors.Count > 0)
-            throw new CommandException($"the link's configs are invalid:{string.Concat(errors)}");
+        await ConnectorsCommand.RequireValidAsync(connect, config, "link", cancellation);
         if (parsed.GetValue(DryRun))
         {
             await SurveyAsync(admin, name, config, output, cancellation);
@@ -81,16 +75,12 @@ internal static class CreateLinkCommand
 
     private static Dictionary<string, string> ConfigOf(string name, ParseResult parsed)
     {
-        var config = new Dictionary<string, string>
-        {
-            ["name"] = name,
-            ["connector.class"] = ClusterLinkConnector.ClassName,
-        };
+        var config = LinkConnector.NewConfig(name);
         var properties = parsed.GetValue(SourceConfig) is { } path ? ClientProperties.Load(path) : [];
         // Without providers of its own, the file's variables are those of the workers, which then store no secret.
         var resolved = ConfigProviders.AreDeclaredIn(properties) ? ConfigProviders.Resolve(properties) : properties;
         foreach (var (key, value) in resolved.Where(property => !ConfigProviders.Covers(property.Key)))
-            config[(PropertyGroups.Of(key) == PropertyGroup.Registry ? "source." : "source.cluster.") + key] = value;
+            config[LinkConnector.NameOfSourceProperty(key)] = value;
         config[ClusterLinkConnector.SourceServers.Name] = parsed.GetValue(Source)!;
         if (parsed.GetValue(SourceRegistry) is { } registry)
             config[ClusterLinkConnector.SourceRegistry.Name] = registry;

@@ -27,11 +27,11 @@ internal static class CutoverCommands
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
-        var mirrors = LinksCommand.ReadOnlyTopicsOf(link);
+        var mirrors = link.ReadOnlyMirrors();
         if (!parsed.GetValue(DryRun))
             await new LinkAdmin(admin).FailOverAsync(mirrors, cancellation);
         var rows = mirrors.ConvertAll(mirror =>
-            new { Topic = mirror.Topic.Name, mirror.Lag, mirror.CaughtUpMs, Loss = LinkOutput.LossOf(mirror) });
+            new { Topic = mirror.Topic.Name, mirror.Lag, mirror.CaughtUpMs, Loss = mirror.PossibleLoss });
         var action = parsed.GetValue(DryRun) ? "would fail over" : "failed over";
         var lines = rows.Select(row => $"{row.Topic}: {row.Loss}").Concat(link.Problems);
         output.Done(
@@ -43,7 +43,7 @@ internal static class CutoverCommands
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
-        var mirrors = LinksCommand.ReadOnlyTopicsOf(link);
+        var mirrors = link.ReadOnlyMirrors();
         if (parsed.GetValue(DryRun))
             LinkOutput.Print(link with { Mirrors = mirrors }, output);
         ThrowIfBlocked(mirrors);
@@ -109,10 +109,8 @@ internal static class CutoverCommands
 
     private static void ThrowIfBlocked(List<MirrorStatus> mirrors)
     {
-        if (mirrors.Find(mirror =>
-            mirror.State is MirrorState.Failed or MirrorState.Paused or MirrorState.LinkUnavailable) is not { } blocked)
-            return;
-        var reason = blocked.Problem ?? $"It is paused. Run 'platform links resume {blocked.Topic.Link}'.";
-        throw new UnfinishedException($"the mirror topic {blocked.Topic.Name} cannot be promoted. {reason}");
+        if (mirrors.Find(mirror => mirror.PromotionBlocker is not null) is { } blocked)
+            throw new UnfinishedException(
+                $"the mirror topic {blocked.Topic.Name} cannot be promoted. {blocked.PromotionBlocker}");
     }
 }

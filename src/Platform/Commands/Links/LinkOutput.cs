@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
 using Platform.Client.Copying;
 
 namespace Platform.Commands.Links;
@@ -12,12 +10,12 @@ internal static class LinkOutput
         var rows = link.Mirrors.Select(mirror => new
         {
             Topic = mirror.Topic.Name,
-            State = JsonNamingPolicy.SnakeCaseUpper.ConvertName(mirror.State.ToString()),
+            State = MirrorStatus.NameOf(mirror.State),
             Partitions = mirror.EndOffsets.Count,
             mirror.Lag,
             LagSeconds = mirror.Topic.IsStopped ? null : mirror.LagMs / 1000,
             mirror.Problem,
-            Warnings = WarningsOf(mirror),
+            mirror.Warnings,
         }).ToList();
         if (output.IsJson)
         {
@@ -39,24 +37,4 @@ internal static class LinkOutput
     public static void Done(Output output, string action, IReadOnlyCollection<MirrorStatus> mirrors) => output.Done(
         $"{action} {Output.Count(mirrors.Count, "mirror topic")}",
         new { Action = action, Topics = mirrors.Select(mirror => mirror.Topic.Name) });
-
-    /// <summary>Describes the records that a failover leaves in the source.</summary>
-    public static string LossOf(MirrorStatus mirror)
-    {
-        if (mirror.CaughtUpMs is not { } caughtUpMs)
-            return "The first copy is not known to have finished, so any record may be missing.";
-        var time = DateTimeOffset.FromUnixTimeMilliseconds(caughtUpMs).ToString("u", CultureInfo.InvariantCulture);
-        var known = mirror.Lag > 0
-            ? $" At least {Output.Count(mirror.Lag.Value, "offset")} of the source were not copied."
-            : "";
-        return $"Records that the source received after {time} may be missing.{known}";
-    }
-
-    private static List<string> WarningsOf(MirrorStatus mirror)
-    {
-        List<string> warnings = [.. mirror.Report?.Warnings ?? []];
-        if (mirror.Topic.IsStopped && mirror.Lag > 0)
-            warnings.Add($"The source has {Output.Count(mirror.Lag.Value, "offset")} beyond those that were copied.");
-        return warnings;
-    }
 }

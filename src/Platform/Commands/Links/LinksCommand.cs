@@ -1,6 +1,6 @@
 using Platform.Client.Copying;
-using Platform.Connect.Rest;
 using Platform.Connectors.Links;
+using Platform.Hosting;
 
 namespace Platform.Commands.Links;
 
@@ -54,15 +54,12 @@ internal static class LinksCommand
         };
     }
 
-    public static List<MirrorStatus> ReadOnlyTopicsOf(LinkStatus link) =>
-        [.. link.Mirrors.Where(mirror => !mirror.Topic.IsStopped)];
-
     private static async Task ListAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var rows = (await new LinkAdmin(admin).ListAsync(cancellation)).ConvertAll(link =>
         {
-            var running = ReadOnlyTopicsOf(link);
+            var running = link.ReadOnlyMirrors();
             return new
             {
                 Link = link.Name,
@@ -83,7 +80,7 @@ internal static class LinksCommand
     private static async Task PauseAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var mirrors = ReadOnlyTopicsOf(await FindAsync(admin, parsed, cancellation));
+        var mirrors = (await FindAsync(admin, parsed, cancellation)).ReadOnlyMirrors();
         await new LinkAdmin(admin).RequestAsync(mirrors, MirrorTopic.PauseRequest, cancellation);
         LinkOutput.Done(output, "paused", mirrors);
     }
@@ -91,7 +88,7 @@ internal static class LinksCommand
     private static async Task ResumeAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var mirrors = ReadOnlyTopicsOf(await FindAsync(admin, parsed, cancellation));
+        var mirrors = (await FindAsync(admin, parsed, cancellation)).ReadOnlyMirrors();
         await new LinkAdmin(admin).ResumeAsync(mirrors, cancellation);
         LinkOutput.Done(output, "resumed", mirrors);
     }
@@ -102,15 +99,14 @@ internal static class LinksCommand
         var name = parsed.GetValue(Name)!;
         var links = new LinkAdmin(admin);
         var link = (await links.ListAsync(cancellation)).Find(link => link.Name == name);
-        if (link is not null && ReadOnlyTopicsOf(link) is { Count: > 0 } mirrors && !parsed.GetValue(Force))
+        if (link is not null && link.ReadOnlyMirrors() is { Count: > 0 } mirrors && !parsed.GetValue(Force))
         {
             throw new CommandException(
                 $"the link has {Output.Count(mirrors.Count, "mirror topic")}, which would stay read-only. "
                 + $"Promote them or fail them over first, or add {Force.Name}");
         }
         using var connect = new Connection(parsed).OpenConnect();
-        var connector = (await connect.ListAsync(cancellation)).GetValueOrDefault(name)?.Info;
-        var isLink = connector is not null && ConnectClient.ClassOf(connector.Config) == ClusterLinkConnector.ClassName;
+        var isLink = (await LinkConnector.ListAsync(connect, cancellation)).ContainsKey(name);
         if (!isLink && link is null)
             throw new CommandException($"the link {name} does not exist; see 'platform links list'");
         if (isLink)

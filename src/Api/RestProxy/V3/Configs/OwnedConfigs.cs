@@ -43,7 +43,7 @@ internal sealed class OwnedConfigs(
         ? ChangeAsync([.. request.Data.Select(ToChange)], request.ValidateOnly)
         : throw ProblemException.Invalid("\"data\" is missing or empty: list the configs to change.");
 
-    private static AlterConfig ToChange(AlterConfigItem item) => item.Operation?.ToUpperInvariant() switch
+    public static AlterConfig ToChange(AlterConfigItem item) => item.Operation?.ToUpperInvariant() switch
     {
         null or "SET" => new AlterConfig(item.Name, AlterConfigOperation.Set, item.Value),
         "DELETE" => AlterConfig.Delete(item.Name),

@@ -1,0 +1,100 @@
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Mvc;
+using Platform.Api.Http;
+using Platform.Api.Kafka;
+using Platform.Client.Copying;
+using Platform.Protocol.JavaRegex;
+
+namespace Platform.Api.RestProxy.V3.Links;
+
+/// <summary>Pauses, resumes, promotes and fails over mirror topics. These actions need no worker.</summary>
+internal static class MirrorActions
+{
+    private enum Verb
+    {
+        Pause,
+        Resume,
+        Promote,
+        Failover,
+    }
+
+    public static void MapMirrorActions(this RouteGroupBuilder links)
+    {
+        Map(links, Verb.Pause, "Pause mirror topics");
+        Map(links, Verb.Resume, "Resume paused mirror topics, retry failed ones, and cancel a pending promotion");
+        Map(links, Verb.Promote, "Make mirror topics writable once their source is copied and idle");
+        Map(links, Verb.Failover, "Make mirror topics writable at once, without the source");
+    }
+
+    private static void Map(RouteGroupBuilder group, Verb verb, string summary) => group
+        .MapPost($"/{{linkName}}/mirrors:{verb.ToString().ToLowerInvariant()}", async (
+            HttpContext context, ClusterGateway gateway, CallerLinks links, string clusterId, string linkName,
+            [FromQuery(Name = "validate_only")] bool? validateOnly) =>
+        {
+            var urls = await ResourceLinks.ForAsync(context, gateway, clusterId);
+            return await RunAsync(context, urls, links, linkName, verb, validateOnly == true);
+        })
+        .WithName($"updateKafkaMirrorTopics{verb}").Takes<AlterMirrorsRequest>().WithSummary(summary);
+
+    private static async Task<V3Answer<ResourceList<MirrorActionResult>>> RunAsync(
+        HttpContext context, ResourceLinks urls, CallerLinks links, string linkName, Verb verb, bool validateOnly)
+    {
+        var cancellation = context.RequestAborted;
+        var request = await JsonBody.ReadAsync<AlterMirrorsRequest>(context);
+        var link = await links.RequireMirrorsAsync(linkName, cancellation);
+        var mirrors = link.Mirrors.ToDictionary(mirror => mirror.Topic.Name);
+        var accepted = new List<MirrorStatus>();
+        var results = new List<MirrorActionResult>();
+        foreach (var name in Select(request, link))
+        {
+            var mirror = mirrors.GetValueOrDefault(name);
+            var problem = mirror is null ? LinkProblems.MirrorNotFound(linkName, name) : ProblemOf(mirror, verb);
+            if (problem is null)
+                accepted.Add(mirror!);
+            results.Add(new MirrorActionResult(
+                "AlterMirrorsData", MirrorEndpoints.MetadataOf(urls, linkName, name), name, problem?.ErrorCode,
+                problem?.Message, mirror is null ? [] : MirrorEndpoints.LagsOf(mirror),
+                problem is null && verb == Verb.Failover ? mirror!.PossibleLoss : null));
+        }
+        if (!validateOnly)
+        {
+            await (verb switch
+            {
+                Verb.Pause => links.Admin.RequestAsync(accepted, MirrorTopic.PauseRequest, cancellation),
+                Verb.Resume => links.Admin.ResumeAsync(accepted, cancellation),
+                Verb.Promote => links.Admin.RequestAsync(accepted, MirrorTopic.PromoteRequest, cancellation),
+                _ => links.Admin.FailOverAsync(accepted, cancellation),
+            });
+        }
+        var metadata = new ListMetadata(urls.Url("links", linkName, "mirrors"), null);
+        return new(new("AlterMirrorsDataList", metadata, results));
+    }
+
+    private static ProblemException? ProblemOf(MirrorStatus mirror, Verb verb)
+    {
+        if (mirror.Topic.IsStopped)
+            return new(StatusCodes.Status409Conflict, "The topic has already been promoted or failed over.");
+        if (verb == Verb.Promote && mirror.PromotionBlocker is { } blocker)
+            return new(StatusCodes.Status409Conflict, $"The topic cannot be promoted. {blocker}");
+        return null;
+    }
+
+    private static List<string> Select(AlterMirrorsRequest request, LinkStatus link)
+    {
+        var hasNames = request.MirrorTopicNames is { Count: > 0 };
+        if (hasNames != string.IsNullOrEmpty(request.MirrorTopicNamePattern))
+            throw ProblemException.Invalid("Set either mirror_topic_names or mirror_topic_name_pattern.");
+        if (hasNames)
+            return [.. request.MirrorTopicNames!.Distinct()];
+        try
+        {
+            var pattern = JavaPattern.Whole(request.MirrorTopicNamePattern!);
+            return [.. link.ReadOnlyMirrors().Select(mirror => mirror.Topic.Name).Where(name => pattern.IsMatch(name))];
+        }
+        catch (Exception error) when (error is ArgumentException or RegexMatchTimeoutException)
+        {
+            throw ProblemException.Invalid(
+                $"mirror_topic_name_pattern must be a regular expression, such as orders.*: {error.Message}");
+        }
+    }
+}

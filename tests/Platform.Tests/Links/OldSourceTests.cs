@@ -1,0 +1,35 @@
+using Platform.Protocol.Messages;
+using Platform.Tests.Backups;
+using Platform.Tests.Cli;
+
+namespace Platform.Tests.Links;
+
+/// <summary>A source that offers only the API versions of Kafka 2.8.</summary>
+[Collection(nameof(CliCluster))]
+[Trait("Suite", "Slow")]
+public sealed class OldSourceTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+{
+    [Fact]
+    public async Task The_check_the_copy_and_the_promotion_work()
+    {
+        await using var old = new OldBrokerProxy(Source.Servers);
+        await Source.CreateTopicAsync(Name, 1, "retention.ms=86400000");
+        await SendAsync("first", "second");
+        await CommitAsync(Source, Name, 1);
+        var check = await CliCluster.SucceedAsync($"links create {Name} --source {old.Servers} --dry-run");
+        Assert.Contains("would copy 1 topic", check);
+
+        await using var link = new RunningLink(Name, old.Servers, Target.Client, $"topics={Name}");
+        await UntilEqualAsync();
+        await SendAsync("third");
+        var promotion = await RunAsync("promote", "--timeout 60");
+
+        Assert.True(promotion.ExitCode == 0, promotion.Errors);
+        Assert.DoesNotContain("warning", promotion.Errors, StringComparison.OrdinalIgnoreCase);
+        await UntilEqualAsync();
+        Assert.Equal(1, await CommittedAsync(Name));
+        Assert.Contains("retention.ms=86400000", await Target.OwnConfigsAsync(Name));
+        Assert.Equal(12, old.Versions[(short)ApiKey.Fetch]);
+        Assert.Empty(old.Unsupported);
+    }
+}
