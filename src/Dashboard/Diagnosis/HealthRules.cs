@@ -40,6 +40,7 @@ internal static class HealthRules
             .Concat(ConnectorRule.Evaluate(snapshot))
             .Concat(FailedQueryRule.Evaluate(snapshot))
             .Concat(QueueRule.Evaluate(snapshot))
+            .Concat(LinkRule.Evaluate(snapshot))
             .Concat(lagging.Select(finding => GroupOwners.Attribute(snapshot, finding)))
             .Concat(UnstableGroupRule.Evaluate(snapshot, lag, lagging, earlier))
             .Concat(OffsetOutOfRangeRule.Evaluate(snapshot))

@@ -25,6 +25,7 @@ internal static class LastingFindings
             QueueRule.WebhookId => services.Queues is { Items: null },
             QueueRule.DeadLettersId => IsUnknown(services.Queues, queue =>
                 queue.Name == subject && queue.NewDeadLetters is null),
+            LinkRule.FailedId or LinkRule.UnavailableId or LinkRule.LagId => LinkRule.IsUnknown(snapshot),
             BackupOverdueRule.Id => snapshot.Missed.IsBackupUnknown,
             VoterDownRule.Id => snapshot.ControllerId is null or < 0,
             NoControllerRule.Id => snapshot.ControllerId is null,

@@ -210,7 +210,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
         if (!isFirst || _stored is null || !_monitor.Current.IsLive)
             return;
         using var checks = new ServiceChecks(_options, _admin);
-        _monitor.Services = await checks.CheckAsync(cancellation);
+        _monitor.Services = await checks.CheckAsync(_monitor.Current.Snapshot, cancellation);
         await _stored.LoadIntoAsync(_monitor, cancellation);
         _monitor.HasDashboardAlerts =
             _stored.Failure is null && _monitor.Current.Snapshot?.Topic(_options.ConsoleTopic ?? "") is not null;

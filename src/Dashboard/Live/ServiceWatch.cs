@@ -21,7 +21,7 @@ internal sealed class ServiceWatch(ClusterMonitor monitor, ServiceChecks checks,
             while (IsStarting)
                 await Task.Delay(StartInterval, options.TimeProvider, stoppingToken);
             for (; ; await Task.Delay(Interval, options.TimeProvider, stoppingToken))
-                monitor.Services = await checks.CheckAsync(stoppingToken);
+                monitor.Services = await checks.CheckAsync(monitor.Current.Snapshot, stoppingToken);
         }
         catch (Exception) when (stoppingToken.IsCancellationRequested)
         {

@@ -70,7 +70,7 @@ internal sealed class StoredHealth : IDisposable
                 ? new(Error: "the dashboard has an alert about them, but the doctor has no URL for their service")
                 : null;
 
-        return new ServiceFacts
+        return services with
         {
             Connectors = services.Connectors ?? IfAlerted<ConnectorFacts>(
                 "connectors", ConnectorRule.FailedId, ConnectorRule.StalledId, ConnectorRule.SlotId),

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using Platform.Api.Queues;
+using Platform.Client.Copying;
 using Platform.Connect.Rest;
 using Platform.Sql.Remote;
 
@@ -27,6 +28,14 @@ internal sealed class ServiceChecks(DashboardOptions options, AdminClient admin)
         var queues = TryAsync(options.RestProxy is not null, ListQueuesAsync, cancellation);
         await Task.WhenAll(connectors, queries, queues);
         return new ServiceFacts { Connectors = await connectors, Queries = await queries, Queues = await queues };
+    }
+
+    /// <summary>Also checks the cluster links. Without their topic in the snapshot, that sends no request.</summary>
+    public async Task<ServiceFacts> CheckAsync(ClusterSnapshot? snapshot, CancellationToken cancellation)
+    {
+        var hasLinks = snapshot?.Topic(LinkReports.Topic) is not null;
+        var links = TryAsync(hasLinks, new LinkAdmin(admin).ListReportedAsync, cancellation);
+        return await CheckAsync(cancellation) with { Links = await links };
     }
 
     public void Dispose()

@@ -1,4 +1,5 @@
 using Platform.Api.Queues;
+using Platform.Client.Copying;
 
 namespace Platform.Dashboard.Monitoring;
 
@@ -12,6 +13,9 @@ internal sealed record ServiceFacts
     public ServiceCheck<QueryFacts>? Queries { get; init; }
 
     public ServiceCheck<QueueFacts>? Queues { get; init; }
+
+    /// <summary>Null if the cluster has never had a cluster link, and before the first check.</summary>
+    public ServiceCheck<LinkStatus>? Links { get; init; }
 
     /// <summary>Whether a configured service has not had its first check.</summary>
     public bool IsPending => Connectors is { Items: null, Error: null } || Queries is { Items: null, Error: null }

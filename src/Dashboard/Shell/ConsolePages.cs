@@ -45,6 +45,7 @@ internal static class ConsolePages
         new("/transactions", "Transactions", Icons.Material.Outlined.SwapHoriz) { Key = 'x' },
         new("/brokers", "Brokers", Icons.Material.Outlined.Dns, cluster => cluster.Brokers.Count) { Key = 'b', Section = "Cluster", Keywords = "quorum" },
         new("/moves", "Reassignments", Icons.Material.Outlined.Balance) { Key = 'm', Keywords = "partition balance preferred leader election" },
+        new("/links", "Cluster links", Icons.Material.Outlined.SyncAlt) { Key = 'n', Keywords = "mirror failover" },
         new("/quotas", "Quotas", Icons.Material.Outlined.Speed) { Key = 'q' },
         new("/acls", "ACLs", Icons.Material.Outlined.Shield) { Key = 'a', Section = "Security", Keywords = "access authorization" },
         new("/users", "Users", Icons.Material.Outlined.People) { Key = 'p', Keywords = "SCRAM" },

@@ -51,6 +51,7 @@ public sealed class EveryPageTests(Chromium chromium) : ConsolePage(chromium)
         { "/transactions", "Transactions" },
         { "/transactions/payments-7", "payments-7" },
         { "/transaction?id=..", ".." },
+        { "/links", "Cluster links" },
         { "/quotas", "Quotas" },
         { "/users", "Users" },
         { "/acls", "ACLs" },
