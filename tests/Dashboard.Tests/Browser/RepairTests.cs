@@ -61,7 +61,7 @@ public sealed class RepairTests(Chromium chromium) : PlatformPage(chromium)
         await Page.OpenAsync("/c/local/topics/copy/produce");
         var file = new FilePayload { Name = "a.json", MimeType = "text/plain", Buffer = await export.BodyAsync() };
         await Page.SetInputFilesAsync("[data-import] input[type=file]", file);
-        await Expect(Page.Locator("[data-preview]")).ToContainTextAsync("2 messages, including 0 tombstones", Patient);
+        await Expect(Page.Locator("[data-preview]")).ToContainTextAsync("2 messages will be produced", Patient);
         await Page.AssertUsableAsync();
         await Button("Import").ClickAsync();
         await Expect(Page.Locator("[data-import] [role=status]")).ToContainTextAsync("2 messages", Patient);

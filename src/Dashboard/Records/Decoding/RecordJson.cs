@@ -8,7 +8,7 @@ namespace Platform.Dashboard.Records.Decoding;
 /// <summary>Reads the JSON of records, which others wrote.</summary>
 internal static class RecordJson
 {
-    private const int MaxDepth = 1_000;
+    public const int MaxDepth = 1_000;
 
     private static readonly JsonDocumentOptions Options = new() { MaxDepth = MaxDepth };
 

@@ -6,8 +6,8 @@ using Platform.Protocol.Records;
 namespace Platform.Dashboard.Records.Export;
 
 /// <summary>
-/// Ties the text of an exported key or header to its Base64 field, so that an import detects an edit of either. The
-/// import cannot derive the text from the bytes, because that may need a schema of another cluster.
+/// Ties the text of an exported key, value or header to its Base64 field, so that an import detects an edit of either.
+/// The import cannot derive the text from the bytes, because that may need a schema of another cluster.
 /// </summary>
 internal static class ExportChecksum
 {

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Platform.Dashboard.Records.Decoding;
+using Platform.Dashboard.Records.Masking;
 using Platform.Dashboard.Records.Views;
 
 namespace Platform.Dashboard.Records.Export;
@@ -14,7 +15,14 @@ internal sealed class JsonExport(bool isLines) : ExportFormat
     /// <summary>Marks a record that lacks some of its original data.</summary>
     public const string MaskedField = "masked";
 
-    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    /// <summary>Starts the format of a Protobuf message that is not the first of its schema.</summary>
+    public const string Protobuf = "Protobuf ";
+
+    /// <summary>The deepest JSON of a record, within the record's object and the file's array.</summary>
+    public const int MaxDepth = RecordJson.MaxDepth + 2;
+
+    private static readonly JsonWriterOptions Options =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = MaxDepth };
 
     public override string Extension => isLines ? "ndjson" : "json";
 
@@ -42,33 +50,41 @@ internal sealed class JsonExport(bool isLines) : ExportFormat
         to.WriteNumber("timestamp", record.TimestampMs);
         if (record.Transaction != TransactionMark.None)
             to.WriteString("transaction", record.Transaction == TransactionMark.Aborted ? "aborted" : "undecided");
-        Write("key", record.Key, to);
-        if (IsKeyAltered(record.Key))
-        {
-            var text = record.Key.Json is { } json ? ExportChecksum.TextOf(json) : record.Key.Text.ToString();
-            WriteOriginal("key", text, record.Key.RawBytes!.Value.Span, to);
-        }
-        WriteFormat("keyFormat", record.Key.Content, to);
-        Write("value", record.Value, to);
-        WriteFormat("valueFormat", record.Value.Content, to);
+        WritePart("key", record.Key, to);
+        WritePart("value", record.Value, to);
         WriteHeaders(record, to);
         if (record.Key.IsMasked || record.Value.IsMasked || record.HasHeaderMask)
             to.WriteBoolean(MaskedField, true);
         to.WriteEndObject();
     }
 
-    // Compaction compares the bytes of keys, so a window or the spaces in a JSON key must survive an import.
-    private static bool IsKeyAltered(ContentView key)
+    private static void WritePart(string name, ContentView content, Utf8JsonWriter to)
     {
-        var isPlain = key.Content is { Kind: ContentKind.Text or ContentKind.Json, Schema: null, PlainType: null };
-        if (!isPlain || key.RawBytes is not { } original)
-            return false;
-        if (key.Json is null)
-            return !key.Content.Bytes.Span.SequenceEqual(original.Span);
-        var compact = new ArrayBufferWriter<byte>();
-        JsonLayout.Compact(key.Content.Bytes.Span, compact);
-        return !compact.WrittenSpan.SequenceEqual(original.Span);
+        Write(name, content, to);
+        if (content is { Content.Kind: ContentKind.Text or ContentKind.Json, RawBytes: { } original })
+        {
+            var text = content.Json is { } json ? ExportChecksum.TextOf(json) : content.Text.ToString();
+            if (!IsRestorable(content.Content, text, original.Span))
+                WriteOriginal(name, text, original.Span, to);
+        }
+        WriteFormat($"{name}Format", content.Content, to);
     }
+
+    private static bool IsRestorable(Decoded content, string text, ReadOnlySpan<byte> original)
+    {
+        // An import would serialize the text with the destination's schema, which can differ.
+        if (content.Schema is not null)
+            return false;
+        // A double that is not a JSON number can be one of many NaNs.
+        if (content.PlainType is { } type)
+            return type != ContentFormat.Double || content.Kind == ContentKind.Json;
+        return IsRestorable(text, original);
+    }
+
+    // An import rejects text that looks masked, unless its bytes are in the file.
+    private static bool IsRestorable(string text, ReadOnlySpan<byte> original) =>
+        original.SequenceEqual(Encoding.UTF8.GetBytes(text))
+        && !text.Contains(MaskingRule.Hidden, StringComparison.Ordinal);
 
     private static void WriteOriginal(string name, string text, ReadOnlySpan<byte> bytes, Utf8JsonWriter to)
     {
@@ -78,9 +94,9 @@ internal sealed class JsonExport(bool isLines) : ExportFormat
 
     private static void WriteFormat(string name, Decoded content, Utf8JsonWriter to)
     {
-        // An import serializes with a schema's first message, so it must reject the others.
+        // An import can serialize only the first message of a schema, so it must recognize the others.
         if (content.Schema is { } schema)
-            to.WriteString(name, schema.Message is null ? nameof(ContentFormat.Schema) : $"Protobuf {schema.Message}");
+            to.WriteString(name, schema.Message is null ? nameof(ContentFormat.Schema) : Protobuf + schema.Message);
         else if (content.PlainType is { } type)
             to.WriteString(name, type.ToString());
     }
@@ -94,8 +110,7 @@ internal sealed class JsonExport(bool isLines) : ExportFormat
             to.WriteStartObject();
             to.WriteString("name", name);
             to.WriteString("value", value);
-            if (index < originals.Length && originals[index].Value is { } bytes
-                && !bytes.Span.SequenceEqual(Encoding.UTF8.GetBytes(value!)))
+            if (index < originals.Length && originals[index].Value is { } bytes && !IsRestorable(value!, bytes.Span))
                 WriteOriginal("value", value!, bytes.Span, to);
             to.WriteEndObject();
         }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Platform.Dashboard.Records.Export;
 
 namespace Platform.Dashboard.Records.Writing;
 
@@ -13,9 +14,18 @@ internal sealed record ExportedFile(IReadOnlyList<RecordDraft> Records, int Unco
     private static readonly UTF8Encoding StrictUtf8 =
         new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
+    /// <summary>The number of records whose bytes refer to a schema in the registry of the export.</summary>
+    public int WithSchemaIds { get; private init; }
+
+    /// <summary>Whether a value other than a tombstone has no schema.</summary>
+    public bool HasPlainValues { get; private init; }
+
     /// <summary>Reads a file for an import into a topic, whose subjects provide the schemas.</summary>
+    /// <param name="file">The content of the file.</param>
+    /// <param name="topic">The destination.</param>
+    /// <param name="usesTopicSchemas">Serializes content that has a schema again, instead of keeping its bytes.</param>
     /// <exception cref="DraftException">The file is not an export, or a record cannot be imported.</exception>
-    public static ExportedFile Read(byte[] file, string topic)
+    public static ExportedFile Read(byte[] file, string topic, bool usesTopicSchemas = false)
     {
         var records = new List<ExportedRecord>();
         foreach (var (index, (line, element)) in Parse(ToUtf8(file)).Index())
@@ -23,11 +33,16 @@ internal sealed record ExportedFile(IReadOnlyList<RecordDraft> Records, int Unco
             var place = $"Record {index + 1} in line {line}";
             try
             {
-                records.Add(ExportedRecord.Read(element, topic, place));
+                records.Add(ExportedRecord.Read(element, topic, place, usesTopicSchemas));
             }
-            catch (Exception error) when (error is DraftException or InvalidOperationException or FormatException)
+            catch (DraftException error)
             {
                 throw new DraftException($"{place}: {error.Message}", error);
+            }
+            // The types of the fields are checked, so only the content of a string can fail.
+            catch (InvalidOperationException error)
+            {
+                throw new DraftException($"{place}: a string has an unpaired surrogate. Remove that escape.", error);
             }
         }
 
@@ -42,7 +57,11 @@ internal sealed record ExportedFile(IReadOnlyList<RecordDraft> Records, int Unco
             throw new DraftException($"The file has {Words.Count(committed.Count, "committed record")}. "
                 + $"An import takes between 1 and {Words.Number(RecordWriter.MaxRecords)}.");
         }
-        return new ExportedFile(committed.ConvertAll(static record => record.Draft), records.Count - committed.Count);
+        return new ExportedFile(committed.ConvertAll(static record => record.Draft), records.Count - committed.Count)
+        {
+            WithSchemaIds = committed.Count(static record => record.HasSchemaId),
+            HasPlainValues = committed.Exists(static record => record.HasPlainValue),
+        };
     }
 
     // Editors on Windows add a byte order mark, and PowerShell writes UTF-16.
@@ -62,12 +81,13 @@ internal sealed record ExportedFile(IReadOnlyList<RecordDraft> Records, int Unco
 
     private static List<(int Line, JsonElement Record)> Parse(byte[] json)
     {
-        if (json.AsSpan().TrimStart(" \t\r\n"u8) is not ([] or [(byte)'[' or (byte)'{', ..]))
-            throw new DraftException("The file is not a JSON or NDJSON export. CSV cannot be imported.");
+        if (json.AsSpan().StartsWith("partition,offset"u8))
+            throw new DraftException("CSV cannot be imported. Export the messages as JSON or NDJSON.");
         var elements = new List<(int, JsonElement)>();
         var line = 1;
         var start = 0;
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { AllowMultipleValues = true });
+        var options = new JsonReaderOptions { AllowMultipleValues = true, MaxDepth = JsonExport.MaxDepth };
+        var reader = new Utf8JsonReader(json, options);
         try
         {
             while (reader.Read())
@@ -81,7 +101,8 @@ internal sealed record ExportedFile(IReadOnlyList<RecordDraft> Records, int Unco
         }
         catch (JsonException error)
         {
-            throw new DraftException($"Line {error.LineNumber + 1} is not valid JSON. Is the file complete?", error);
+            throw new DraftException($"Line {error.LineNumber + 1} is not valid JSON at byte "
+                + $"{error.BytePositionInLine + 1}. Select a complete JSON or NDJSON export.", error);
         }
         return elements;
     }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json;
+using Platform.Dashboard.Records.Decoding;
 
 namespace Platform.Dashboard.Records.Writing;
 
@@ -43,7 +44,7 @@ internal static class PlainEncoder
         var bytes = Utf8(what, text);
         try
         {
-            using var _ = JsonDocument.Parse(bytes);
+            using var _ = JsonDocument.Parse(bytes, new JsonDocumentOptions { MaxDepth = RecordJson.MaxDepth });
             return bytes;
         }
         catch (JsonException error)

@@ -15,7 +15,7 @@ public sealed class ExportTests
     [Fact]
     public async Task Json_keeps_numbers_and_says_what_is_no_text()
     {
-        Append("""{"id": 9007199254740993, "price": 1.10}"""u8.ToArray(), new RecordHeader("source", "shop"u8.ToArray()));
+        Append("""{"id":9007199254740993,"price":1.10}"""u8.ToArray(), new RecordHeader("source", "shop"u8.ToArray()));
         Append([0xff, 0xfe]);
         Append(null);
 
@@ -27,6 +27,16 @@ public sealed class ExportTests
             ]
 
             """, await ExportAsync("json"));
+    }
+
+    [Fact]
+    public async Task Json_with_spaces_is_readable_and_has_its_original_bytes()
+    {
+        Append("""{"id": 1}"""u8.ToArray());
+
+        Assert.Contains("""
+            "value":{"id":1},"valueBase64":"eyJpZCI6IDF9","valueChecksum":
+            """, await ExportAsync("ndjson"), StringComparison.Ordinal);
     }
 
     [Fact]

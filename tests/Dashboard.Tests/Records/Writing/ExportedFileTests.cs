@@ -91,6 +91,31 @@ public sealed class ExportedFileTests
     }
 
     [Fact]
+    public async Task Another_registry_gets_its_own_schema_ids_on_request()
+    {
+        await using var registry = await RegistryStub.StartAsync();
+        registry.Add(1, "orders-value", "AVRO", "\"long\"").Add(9, "copy-value", "AVRO", "\"long\"");
+        using var schemas = new SchemaCache(registry.Options) { Timeout = TimeSpan.FromSeconds(30) };
+        _topic[0].Append(batch => batch.Append(7, null, Convert.FromHexString("00000000010e")));
+        var export = await ExportAsync("json", schemas);
+
+        var exact = ExportedFile.Read(export, "copy");
+        var value = Assert.Single(ExportedFile.Read(export, "copy", usesTopicSchemas: true).Records).Value;
+
+        Assert.Equal((1, false), (exact.WithSchemaIds, exact.HasPlainValues));
+        var bytes = await new ContentEncoder(schemas).EncodeAsync("value", value, default);
+        Assert.Equal("00000000090e", Convert.ToHexStringLower(bytes!));
+    }
+
+    [Fact]
+    public void Fields_that_another_tool_has_rewritten_keep_their_meaning()
+    {
+        var text = """{"value":"a","partition":2.0,"headers":null,"masked":false,"transaction":null}"""u8;
+
+        Assert.Equal(2, Assert.Single(ExportedFile.Read(text.ToArray(), "orders").Records).Partition);
+    }
+
+    [Fact]
     public void Text_and_bytes_that_are_equal_need_no_checksum()
     {
         var file = ExportedFile.Read("""{"value":"a","valueBase64":"YQ=="}"""u8.ToArray(), "orders");
@@ -164,7 +189,14 @@ public sealed class ExportedFileTests
     [InlineData("{\"value\":{},\"valueFormat\":\"Protobuf Second\"}", "cannot be imported")]
     [InlineData("{\"valueBase64\":\"?\"}", "valueBase64 is not valid Base64")]
     [InlineData("{\"value\":\"a\",\"partition\":\"0\"}", "the partition must be")]
-    [InlineData("{\"value\":\"a\",\"headers\":{}}", "Record 1 in line 1:")]
+    [InlineData("""{"value":"a","partition":0.5}""", "the partition must be")]
+    [InlineData("""{"value":"a","headers":{"a":"b"}}""", "Record 1 in line 1: headers must be an array")]
+    [InlineData("""{"value":"a","headers":["a"]}""", "headers must be an array")]
+    [InlineData("""{"value":"a","headers":[{"name":1}]}""", "a header's name must be a string")]
+    [InlineData("""{"value":"a","headers":[{"name":"h","value":1}]}""", "header h: value must be a string")]
+    [InlineData("""{"value":"a","valueFormat":1}""", "valueFormat must be a string")]
+    [InlineData("""{"value":"\ud83d"}""", "a string has an unpaired surrogate")]
+    [InlineData("# orders\n{\"value\":\"a\"}", "Line 1 is not valid JSON at byte 1")]
     [InlineData("[{\"value\":\"a\"}", "is not valid JSON")]
     [InlineData("[\n\n{\"value\":\"a\",\"valueBase64\":\"Yg==\"}]", "line 3: value and valueBase64 disagree")]
     [InlineData("{\"value\":null,\"valueBase64\":\"\"}", "value and valueBase64 disagree")]
