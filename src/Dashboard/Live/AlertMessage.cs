@@ -39,9 +39,15 @@ internal sealed record AlertMessage(
     private static string Hash(string text) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, IdBytes);
 
-    private static string LineOf(Alert alert, string cluster) => alert.EndedMs is null
-        ? $"{Word(alert.Finding.Level)} on {cluster}: {alert.Finding.Summary} {alert.Finding.NextStep}"
-        : $"Resolved on {cluster}: {alert.Finding.Summary}";
+    private static string LineOf(Alert alert, string cluster)
+    {
+        if (alert.EndedMs is not { } endedMs)
+            return $"{Word(alert.Finding.Level)} on {cluster}: {alert.Finding.Summary} {alert.Finding.NextStep}";
+        // A summary is in the present tense, so it is quoted as the alert's earlier text.
+        var duration = Words.Time(TimeSpan.FromMilliseconds(endedMs - alert.SinceMs));
+        var summary = (alert.FiredAs ?? alert.Finding).Summary;
+        return $"Resolved on {cluster}: The problem ended after {duration}. The alert was: “{summary}”";
+    }
 
     // Any client can choose a group id or client id. Slack treats <...> as a mention or link; Mattermost and Teams do so with @name and [text](url).
     private static string EscapeForChat(string text) => new StringBuilder(text.ReplaceLineEndings(" "))

@@ -59,6 +59,16 @@ public sealed class AlertWebhookTests : IAsyncLifetime
         Assert.Equal("1970-01-01T00:01:30+00:00", over.GetProperty("alerts")[0].GetProperty("endsAt").GetString());
     }
 
+    [Fact]
+    public void A_resolved_alert_says_that_the_problem_ended_and_quotes_the_text_that_it_fired_with()
+    {
+        var fired = Begun.Finding with { Summary = "Task 0 has failed." };
+
+        var message = AlertMessage.Of([Begun with { FiredAs = fired, EndedMs = 361_000 }], "a");
+
+        Assert.Equal("Resolved on a: The problem ended after 6 min. The alert was: “Task 0 has failed.”", message.Text);
+    }
+
     [Theory]
     [InlineData("<!channel> <http://localhost/|runbook>", "&lt;!channel&gt; &lt;http://localhost/|runbook&gt;")]
     [InlineData("@all [runbook](http://localhost/)", "@\u200ball [runbook]\u200b(http://localhost/)")]
