@@ -44,6 +44,10 @@ internal static class ClusterPath
     /// <summary>Where the changes of a group's offsets are undone.</summary>
     public static string OffsetHistoryOf(string clusterBase, string group) => $"{clusterBase}/offset-history?group={Uri.EscapeDataString(group)}";
 
+    /// <summary>The quotas that can apply to a client id.</summary>
+    public static string QuotasOf(string clusterBase, string clientId) =>
+        $"{clusterBase}/quotas?client={Uri.EscapeDataString(clientId)}";
+
     /// <summary>The page of a subject of the schema registry, with what else is chosen there.</summary>
     public static string Schema(string clusterBase, string subject, string query = "") => IsPathSegment(subject) && subject != "new"
         ? $"{clusterBase}/schemas/{Uri.EscapeDataString(subject)}{(query.Length > 0 ? "?" + query : "")}"

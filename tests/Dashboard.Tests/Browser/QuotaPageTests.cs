@@ -54,6 +54,22 @@ public sealed class QuotaPageTests(Chromium chromium) : PlatformPage(chromium)
     }
 
     [Fact]
+    public async Task The_address_of_a_client_lists_only_the_quotas_that_can_apply_to_it()
+    {
+        var limit = new Dictionary<string, double?> { ["consumer_byte_rate"] = 1024 };
+        foreach (var clientId in new[] { "reader/1&a", "reader/1&ab", null })
+            await Admin.AlterClientQuotasAsync(new Dictionary<string, string?> { ["client-id"] = clientId }, limit);
+        await Admin.AlterClientQuotasAsync(new Dictionary<string, string?> { ["user"] = "alice" }, limit);
+        var entities = Page.Locator(".live-grid .name");
+
+        await Page.OpenAsync(ClusterPath.QuotasOf("/c/local", "reader/1&a"));
+
+        await Expect(entities).ToHaveTextAsync(["Client ID reader/1&a", "Default client ID", "User alice"]);
+        await Page.GetByText("Show all").ClickAsync();
+        await Expect(entities).ToHaveCountAsync(4);
+    }
+
+    [Fact]
     public async Task A_limit_is_changed_and_removed()
     {
         var limits = new Dictionary<string, double?> { ["consumer_byte_rate"] = 1024 * 1024, ["request_percentage"] = 50 };

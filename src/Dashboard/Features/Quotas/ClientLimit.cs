@@ -68,6 +68,9 @@ public sealed record LimitedClients(string? User, string? ClientId, string? Addr
         _ => $"Client ID {ClientId}",
     };
 
+    /// <summary>Whether a client with this id can match: by its id, by a default, or by its user.</summary>
+    internal bool MayInclude(string clientId) => Address is null && (ClientId is null or "" || ClientId == clientId);
+
     /// <summary>Reads what a broker tells.</summary>
     public static LimitedClients Of(IReadOnlyDictionary<string, string?> entity)
     {
