@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Platform.Client.Observability;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;
@@ -19,6 +21,29 @@ public sealed class InternalNameTests(Chromium chromium) : ConsolePage(chromium)
 
         await Expect(Page.Locator("tbody .name")).ToHaveCountAsync(2);
         await Expect(Page.Locator(".facts")).ToContainTextAsync("2 of 2");
+    }
+
+    [Fact]
+    public async Task Routine_events_of_internal_topics_are_listed_only_on_request()
+    {
+        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        ClusterEventView Event(string kind, string subject) =>
+            new(nowMs++, kind, subject, $"{subject}: {kind}", [1], subject);
+        App.Services.GetRequiredService<EventMonitor>().Tell(
+            [Event("TopicCreated", "_schemas"), Event("TopicCreated", "orders"), Event("IsrShrank", "_offsets-7")]);
+        var events = Page.Locator("table.events");
+
+        foreach (var path in new[] { "/c/test", "/c/test/events" })
+        {
+            await Page.OpenAsync(path);
+            await Expect(events).ToContainTextAsync("orders: TopicCreated");
+            await Expect(events).ToContainTextAsync("_offsets-7: IsrShrank");
+            await Expect(events).Not.ToContainTextAsync("_schemas");
+            await Expect(Page.Locator("[data-chart-events*='_schemas']")).ToHaveCountAsync(0);
+        }
+        await Page.GetByText("Internal topics and groups").ClickAsync();
+
+        await Expect(events).ToContainTextAsync("_schemas: TopicCreated");
     }
 
     [Theory]
