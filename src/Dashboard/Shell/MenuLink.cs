@@ -6,5 +6,10 @@ namespace Platform.Dashboard.Shell;
 public sealed class MenuLink : NavLink
 {
     /// <inheritdoc/>
-    protected override bool ShouldMatch(string uriAbsolute) => base.ShouldMatch(uriAbsolute.Replace("/?", "?", StringComparison.Ordinal).TrimEnd('/'));
+    protected override bool ShouldMatch(string uriAbsolute)
+    {
+        var address = uriAbsolute.Replace("/?", "?", StringComparison.Ordinal).TrimEnd('/');
+        // A name that cannot be part of a path has an address such as group?id=a/b, which belongs to the groups.
+        return base.ShouldMatch(address) || base.ShouldMatch($"{address.Split('?')[0]}s");
+    }
 }

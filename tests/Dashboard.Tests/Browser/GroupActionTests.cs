@@ -110,6 +110,8 @@ public sealed class GroupActionTests(Chromium chromium) : PlatformPage(chromium)
         await Page.OpenAsync("/c/local/groups");
 
         await Page.GetByText("Offset history").ClickAsync();
+        await Page.SetViewportSizeAsync(Usability.PhoneWidth, 844);
+        await Expect(Page.GetByText("Preview undo")).ToBeInViewportAsync(new() { Ratio = 1 });
         await Page.GetByText("Preview undo").ClickAsync();
         await Expect(Page.Locator("[data-plan]")).ToContainTextAsync("offset restored", Patient);
         await Page.AssertUsableAsync();

@@ -6,6 +6,24 @@ namespace Platform.Dashboard.Tests.Browser;
 [Requires(Need.Linux)]
 public sealed class IsrChartTests(Chromium chromium) : PlatformPage(chromium)
 {
+    // A canvas has no elements, so the script records the labels of the value axis and the colors of the curves.
+    private const string Drawn = """
+        expected => {
+          const chart = document.querySelector("live-chart[data-title='ISR']");
+          const context = chart.canvas.getContext("2d");
+          const drawn = new Set();
+          context.fillText = text => context.textAlign === "right" && drawn.add(text);
+          context.stroke = () => context.lineWidth > 1 && drawn.add(context.strokeStyle);
+          chart.draw();
+          delete context.fillText;
+          delete context.stroke;
+          return [...drawn].join(" ") === expected;
+        }
+        """;
+
+    private const string Green = "#3fca8b";
+    private const string Amber = "#f2b23e";
+
     protected override int Brokers => 2;
 
     protected override Dictionary<string, string> Settings => new()
@@ -22,10 +40,12 @@ public sealed class IsrChartTests(Chromium chromium) : PlatformPage(chromium)
         await Page.OpenAsync("/c/local");
         var underReplicated = Page.Locator("live-chart[data-title='ISR'] .chart-key b").First;
         await Expect(underReplicated).ToHaveTextAsync("0", new() { Timeout = Patient.Timeout });
+        await Page.WaitForFunctionAsync(Drawn, $"0 1 2 3 4 {Green}");
 
         await Nodes.KillAsync(2);
 
         await Expect(underReplicated).ToHaveTextAsync("4", new() { Timeout = Patient.Timeout });
+        await Page.WaitForFunctionAsync(Drawn, $"0 2 4 6 8 {Green} {Amber}");
         await Expect(Page.Locator(".verdict")).ToContainTextAsync("Broker 2 is down. Of 4 partitions: 4 under-replicated.", Patient);
         foreach (var title in new[] { "Throughput", "Consumer lag", "ISR" })
             await Expect(Page.Locator($"live-chart[data-title='{title}']")).ToBeInViewportAsync(new() { Ratio = 1 });

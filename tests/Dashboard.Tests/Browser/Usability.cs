@@ -6,7 +6,7 @@ namespace Platform.Dashboard.Tests.Browser;
 /// <summary>Whether people can use a page who do not see, use no mouse, or have a phone.</summary>
 internal static class Usability
 {
-    private const int PhoneWidth = 390;
+    public const int PhoneWidth = 390;
 
     // All that another theme changes.
     private const string Contrast = "color-contrast";
@@ -17,7 +17,8 @@ internal static class Usability
     private const string Check = """
         async only => {
           const found = await axe.run(document, { resultTypes: ["violations"], ...(only && { runOnly: { type: "rule", values: [only] } }) });
-          return found.violations.filter(rule => only || rule.impact === "serious" || rule.impact === "critical").map(rule => `${rule.id}: `
+          const matters = rule => only || /serious|critical/.test(rule.impact) || rule.id === "empty-table-header";
+          return found.violations.filter(matters).map(rule => `${rule.id}: `
             + rule.nodes.slice(0, 4).map(node => [node.html, ...node.any.map(check => check.message)].join(" ")).join("\n    "));
         }
         """;

@@ -24,6 +24,8 @@ public sealed class SchemaDiffTests : ComponentTest
         var diff = Show(isSideBySide: false);
 
         Assert.Equal(["  old,", "  new,", "  <b>more</b>"], TextsOf(diff, ".removed, .added"));
+        // A wider cell would add empty columns, which take their width from the text.
+        Assert.Equal("4", diff.Find(".diff-fold td").GetAttribute("colspan"));
     }
 
     [Fact]

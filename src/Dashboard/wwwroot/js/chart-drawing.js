@@ -6,12 +6,13 @@ import { format } from "./chart-format.js";
 export const gridLines = 4;
 
 const markSize = 5;
+const maxTimeLabels = 8;
 const minute = 60_000;
 const hour = 60 * minute;
 const day = 24 * hour;
 const timeSteps = [
-  1_000, 5_000, 15_000, 30_000, minute, 2 * minute, 5 * minute, 15 * minute, 30 * minute, hour, 3 * hour, 6 * hour,
-  12 * hour, day, 2 * day,
+  1_000, 2_000, 5_000, 10_000, 15_000, 30_000, minute, 2 * minute, 5 * minute, 10 * minute, 15 * minute, 30 * minute,
+  hour, 2 * hour, 3 * hour, 6 * hour, 12 * hour, day, 2 * day,
 ];
 // Points that are further apart are downsampled ones, and are drawn as steps.
 const maxSlopeMs = 6_000;
@@ -50,14 +51,15 @@ export function drawAxes(frame, unit) {
   context.textAlign = "center";
   context.textBaseline = "alphabetic";
   // A label with seconds is wider.
-  const room = step => Math.max(1, Math.floor((width - left) / (step < minute ? 72 : 48)));
+  const labelWidth = step => step < minute ? 56 : 42;
+  const room = step => Math.min(maxTimeLabels, Math.max(1, (width - left) / labelWidth(step)));
   const span = frame.end - frame.begin;
   const stepMs = timeSteps.find(step => span / step <= room(step)) ?? Math.ceil(span / room(day) / day) * day;
   const offset = zoneOffset(frame.begin);
   for (let local = Math.ceil((frame.begin + offset) / stepMs) * stepMs; local - offset <= frame.end; local += stepMs) {
     const time = local - offset;
     const x = frame.x(time);
-    if (x > left + 24 && x < width - 24)
+    if (x <= width - labelWidth(stepMs) / 2 + 3)
       context.fillText(local % day === 0 ? date(time) : platform.clock(time, stepMs < minute), x, frame.height - 4);
   }
 }
