@@ -10,7 +10,10 @@ internal static class InternalEvents
         // A problem of an internal topic affects applications, and an event of several partitions names only one.
         if (EventLevel.Of(one.Kind) is not null || one.Count > 1)
             return false;
-        return ChartMarker.IsGroupEvent(one) ? GroupIds.IsInternal(one.Subject) : one.Subject.StartsWith('_');
+        if (ChartMarker.IsGroupEvent(one))
+            return GroupIds.IsInternal(one.Subject);
+        // The subject of a group's config, such as one that a SQL server sets, has a prefix.
+        return one.Subject.StartsWith('_') || one.Subject.StartsWith("group _", StringComparison.Ordinal);
     }
 
     /// <summary>Removes them from rows of similar events, and drops the rows that have no other event.</summary>

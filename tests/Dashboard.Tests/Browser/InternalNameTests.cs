@@ -30,7 +30,10 @@ public sealed class InternalNameTests(Chromium chromium) : ConsolePage(chromium)
         ClusterEventView Event(string kind, string subject) =>
             new(nowMs++, kind, subject, $"{subject}: {kind}", [1], subject);
         App.Services.GetRequiredService<EventMonitor>().Tell(
-            [Event("TopicCreated", "_schemas"), Event("TopicCreated", "orders"), Event("IsrShrank", "_offsets-7")]);
+        [
+            Event("TopicCreated", "_schemas"), Event("TopicCreated", "orders"), Event("IsrShrank", "_offsets-7"),
+            Event("SettingChanged", "group _schemas"),
+        ]);
         var events = Page.Locator("table.events");
 
         foreach (var path in new[] { "/c/test", "/c/test/events" })
