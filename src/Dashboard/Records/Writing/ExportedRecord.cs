@@ -100,6 +100,8 @@ internal sealed record ExportedRecord(RecordDraft Draft, long? Offset, bool IsCo
     {
         var name = Text(header, "name", "a header's ") ?? throw new DraftException("a header has no name.");
         var prefix = $"header {name}: ";
+        if (name.Contains('\uFFFD', StringComparison.Ordinal))
+            throw new DraftException($"{prefix}the export has replaced invalid UTF-8 in the name. Rename the header.");
         if (Bytes(header, "value", prefix) is { } bytes)
             return new RecordHeader(name, bytes);
         if (Text(header, "value", prefix) is not { } text)

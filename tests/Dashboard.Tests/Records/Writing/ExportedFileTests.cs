@@ -192,6 +192,7 @@ public sealed class ExportedFileTests
     [InlineData("""{"value":"a","partition":0.5}""", "the partition must be")]
     [InlineData("""{"value":"a","headers":{"a":"b"}}""", "Record 1 in line 1: headers must be an array")]
     [InlineData("""{"value":"a","headers":["a"]}""", "headers must be an array")]
+    [InlineData("""{"value":"a","headers":[{"name":"a\ufffd"}]}""", "replaced invalid UTF-8 in the name")]
     [InlineData("""{"value":"a","headers":[{"name":1}]}""", "a header's name must be a string")]
     [InlineData("""{"value":"a","headers":[{"name":"h","value":1}]}""", "header h: value must be a string")]
     [InlineData("""{"value":"a","valueFormat":1}""", "valueFormat must be a string")]
