@@ -43,6 +43,9 @@ internal sealed class FakeCluster : IClusterSource
     /// <summary>Groups whose offsets the dashboard may not read.</summary>
     public HashSet<string> Denied { get; } = [];
 
+    /// <summary>Whether the coordinators are still loading their groups, and list none.</summary>
+    public bool IsLoadingGroups { get; set; }
+
     public bool DescribesLogDirs { get; set; } = true;
 
     /// <summary>0 without a backup; null if the dashboard may not read it.</summary>
@@ -115,8 +118,9 @@ internal sealed class FakeCluster : IClusterSource
         Logs = _brokers.Where(_ => DescribesLogDirs)
             .ToDictionary(broker => broker.Id,
                 _ => new BrokerLogs(_ends.ToDictionary(end => end.Key, end => end.Value * 100), Disk)),
-        GroupList = [.. _groupList],
-        Groups = [.. _groups.Values.Where(group => !Unanswered.Contains(group.GroupId))
+        GroupList = IsLoadingGroups ? [] : [.. _groupList],
+        IsGroupListIncomplete = IsLoadingGroups,
+        Groups = [.. _groups.Values.Where(group => !IsLoadingGroups && !Unanswered.Contains(group.GroupId))
             .Select(group => Denied.Contains(group.GroupId) ? new GroupFacts(group.GroupId, null, null) : group)],
         Counters = Counters.ToDictionary(),
     };

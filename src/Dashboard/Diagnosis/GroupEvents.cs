@@ -16,6 +16,9 @@ internal sealed record KnownGroups(ClusterSnapshot? Last, IReadOnlyDictionary<st
     public GroupState? Find(string id) => Last?.Group(id) ?? Missing.GetValueOrDefault(id).State;
 }
 
+/// <summary>Offsets that advanced between two samples without members, in a group whose consumers join it.</summary>
+internal sealed record OffsetAdvance(GroupState Group, long SinceMs, long Records);
+
 /// <summary>What happened to consumer groups between two rounds. No broker keeps that; whoever looks each second sees it. Pure.</summary>
 internal static class GroupEvents
 {
@@ -23,6 +26,7 @@ internal static class GroupEvents
     public const string Rebalanced = "GroupRebalanced";
     public const string Stuck = "GroupStuck";
     public const string Reset = "GroupOffsetsReset";
+    public const string Advanced = "GroupOffsetsAdvanced";
     public const string Deleted = "GroupDeleted";
 
     /// <summary>A group whose coordinator changes is listed by nobody for a moment.</summary>
@@ -34,13 +38,23 @@ internal static class GroupEvents
     /// <summary>Between samples that are further apart, a consumer may have joined, committed and left.</summary>
     private const long MaxUnobservedMs = 5_000;
 
-    /// <summary>What happened, and the groups to be given in the next round.</summary>
-    public static (IReadOnlyList<ClusterEventView> Told, KnownGroups Known) Next(KnownGroups known, ClusterSnapshot snapshot)
+    /// <summary>The members of a sample can be this much older than its offsets.</summary>
+    private const long MaxMembersAgeMs = 5_000;
+
+    /// <summary>What happened, the advances for <see cref="Explain"/>, and the groups for the next round.</summary>
+    public static (IReadOnlyList<ClusterEventView> Told, IReadOnlyList<OffsetAdvance> Advances, KnownGroups Known) Next(
+        KnownGroups known, ClusterSnapshot snapshot)
     {
         var told = new List<ClusterEventView>();
+        var advances = new List<OffsetAdvance>();
         foreach (var group in snapshot.Groups)
-            if (known.Find(group.GroupId) is { } before && !ReferenceEquals(before, group))
-                told.AddRange(Between(before, group, snapshot));
+        {
+            if (known.Find(group.GroupId) is not { } before || ReferenceEquals(before, group))
+                continue;
+            told.AddRange(Between(before, group, snapshot));
+            if (AdvanceWithoutMembers(before, group) is { } advance)
+                advances.Add(advance);
+        }
         var missing = new Dictionary<string, KnownGroup>(StringComparer.Ordinal);
         foreach (var group in known.All.Where(group => snapshot.Group(group.State.GroupId) is null))
             if (!snapshot.Brokers.All(static broker => broker.IsUp))
@@ -49,7 +63,26 @@ internal static class GroupEvents
                 missing[group.State.GroupId] = group;
             else
                 told.Add(Event(Deleted, group.State, group.SeenMs, $"Group {group.State.GroupId} was deleted, or its offsets expired."));
-        return (told, new KnownGroups(snapshot, missing));
+        return (told, advances, new KnownGroups(snapshot, missing));
+    }
+
+    /// <summary>
+    /// A member can join, commit and leave between two samples, so only the coordinator's history shows a reset.
+    /// Returns null if a member explains the advance.
+    /// </summary>
+    public static ClusterEventView? Explain(OffsetAdvance advance, IReadOnlyList<GroupRebalance>? history)
+    {
+        var group = advance.Group;
+        var records = Words.Count(advance.Records, "record");
+        if (history is not [.., var last])
+        {
+            return Event(Advanced, group, group.SampledAtMs, $"The offsets of group {group.GroupId} advanced by "
+                + $"{records} while it had no known members: a short-lived consumer committed, or they were reset.");
+        }
+        if (last.StartedAt.ToUnixTimeMilliseconds() >= advance.SinceMs - MaxMembersAgeMs)
+            return null;
+        return Event(Reset, group, group.SampledAtMs,
+            $"The offsets of group {group.GroupId} were reset: {records} will be skipped.");
     }
 
     private static IEnumerable<ClusterEventView> Between(GroupState before, GroupState now, ClusterSnapshot snapshot)
@@ -61,34 +94,43 @@ internal static class GroupEvents
                 + $"{Words.Count(now.Members.Sum(static member => member.Assignment.Count), "partition")} assigned.");
         if (now.SampledAtMs == before.SampledAtMs)
             yield break;
-        if (DescribeOffsetJump(before, now) is { } jump)
+        if (DescribeRewind(before, now) is { } jump)
             yield return Event(Reset, now, now.SampledAtMs, jump);
         else if (IsStalled(now, snapshot.Limits) && !IsStalled(before, snapshot.Limits))
             yield return Event(Stuck, now, now.SampledAtMs,
                 $"Group {now.GroupId} is stalled with a lag of {Words.Count(now.MinLag, "record")}.");
     }
 
-    private static string? DescribeOffsetJump(GroupState before, GroupState now)
+    private static string? DescribeRewind(GroupState before, GroupState now)
+    {
+        var back = -Moves(before, now).Where(static move => move < 0).Sum();
+        if (back == 0)
+            return null;
+        var verb = before.HasConsumers || now.Members.Count > 0 ? "moved back" : "were reset";
+        return $"The offsets of group {now.GroupId} {verb}: {Words.Count(back, "record")} will be consumed again.";
+    }
+
+    // Consumers that use assign() commit without being members, so only groups that have had members count.
+    private static OffsetAdvance? AdvanceWithoutMembers(GroupState before, GroupState now)
+    {
+        if (now.Members.Count > 0 || !now.Activity.HadMembers || now.Activity.LastCommitMs != now.SampledAtMs
+            || now.SampledAtMs - before.SampledAtMs is 0 or > MaxUnobservedMs || before.HasConsumers)
+            return null;
+        var moves = Moves(before, now).ToList();
+        return moves.Sum() > 0 && moves.Min() >= 0 ? new OffsetAdvance(now, before.SampledAtMs, moves.Sum()) : null;
+    }
+
+    private static IEnumerable<long> Moves(GroupState before, GroupState now)
     {
         // A share group has no committed offsets. Its position is estimated from its lag, and moves both ways.
         if (now.Type == GroupDescription.Share)
-            return null;
-        var offsets = before.Partitions.ToDictionary(static partition => partition.Partition, static partition => partition.Committed);
-        var moves = now.Partitions.Select(partition => partition.Committed - offsets.GetValueOrDefault(partition.Partition)).OfType<long>().ToList();
-        var hasConsumers = before.HasConsumers || now.Members.Count > 0;
-
-        var back = -moves.Where(static move => move < 0).Sum();
-        if (back > 0)
-            return $"The offsets of group {now.GroupId} {(hasConsumers ? "moved back" : "were reset")}: {Words.Count(back, "record")} will be consumed again.";
-
-        // Consumers that use assign() commit without being members, so an advance is a reset only if the group's consumers normally join it.
-        var forward = moves.Where(static move => move > 0).Sum();
-        if (forward > 0 && !hasConsumers && now.Activity.HadMembers && now.SampledAtMs - before.SampledAtMs <= MaxUnobservedMs)
-            return $"The offsets of group {now.GroupId} were reset: {Words.Count(forward, "record")} will be skipped.";
-        return null;
+            return [];
+        var offsets = before.Partitions.ToDictionary(static one => one.Partition, static one => one.Committed);
+        return now.Partitions.Select(one => one.Committed - offsets.GetValueOrDefault(one.Partition)).OfType<long>();
     }
 
-    private static bool IsStalled(GroupState group, AlertLimits limits) => group.HasConsumers && group.IsStalled(limits.Standstill);
+    private static bool IsStalled(GroupState group, AlertLimits limits) =>
+        group.HasConsumers && group.IsStalled(limits.Standstill) && !RollingRestart.IsInProgress(group, limits);
 
     private static ClusterEventView Event(string kind, GroupState group, long atMs, string text) =>
         new(atMs, kind, group.GroupId, text, [group.CoordinatorId], $"{kind}/{group.GroupId}/{atMs / TogetherMs}");

@@ -43,7 +43,7 @@ internal static class HealthRules
             .Concat(lagging.Select(finding => GroupOwners.Attribute(snapshot, finding)))
             .Concat(UnstableGroupRule.Evaluate(snapshot, lag, lagging, earlier))
             .Concat(OffsetOutOfRangeRule.Evaluate(snapshot))
-            .Concat(UncheckedRule.Evaluate(snapshot))
+            .Concat(UncheckedRule.Evaluate(snapshot, earlier))
             .Select(finding =>
                 new ActiveFinding(finding, SinceMs(snapshot, finding, earlier.GetValueOrDefault(finding.Key))));
         var lasting = earlier.Values.Where(active => LastingFindings.Lasts(snapshot, active))

@@ -40,6 +40,8 @@ internal static class LaggingGroupsRule
             var isLagging = group.Activity.WasActive || isQueue
                 ? IsLagging(group, snapshot.Limits) || (isQueue && HasOldMessagesAndNoWorker(snapshot, group))
                 : HasStopped(snapshot, group, details.GetValueOrDefault(group.GroupId));
+            if (isLagging && !reported.Contains(group.GroupId) && IsOnlyRestarting(group, snapshot.Limits))
+                continue;
             // The lag has not gone when the last consumer stops, so neither does the finding.
             if (isLagging || (!group.HasConsumers && reported.Contains(group.GroupId)))
                 lagging.Add(group);
@@ -66,22 +68,28 @@ internal static class LaggingGroupsRule
         var limitMs = group.StallLimit(limits.Standstill).TotalMilliseconds;
         if (unseen.Count > 0)
             return unseen.Exists(partition => !(partition.BehindMs <= limitMs));
-        return group.IsLagUnusual && group.LagSlope is null;
+        return group.IsLagUnusual && group.BacklogSlope is null;
     }
 
     private static bool IsLagging(GroupState group, AlertLimits limits)
     {
-        // Retention keeps the lag of such a group from growing. A single offset can be a transaction marker.
-        if (group.Partitions.Any(static partition => partition is { Lag: > 0, ExpiredOffsets: > 1 }))
+        if (LosesRecords(group))
             return true;
         var isLate = IsLate(group, limits);
         if (group is { Run.IsBatchJob: true, HasConsumers: false })
             return isLate;
         // Consumers that use assign() may commit only every few minutes, and then their lag grows in between.
-        if (group.Activity.HadMembers && (group.IsFallingBehind || group.IsTooSlowForTrend))
+        if (group.Activity.HadMembers && (group.IsBacklogGrowing || group.IsTooSlowForTrend))
             return true;
         return isLate || group.IsStalled(limits.Standstill);
     }
+
+    // Retention keeps the lag of such a group from growing. A single offset can be a transaction marker.
+    private static bool LosesRecords(GroupState group) =>
+        group.Partitions.Any(static partition => partition is { Lag: > 0, ExpiredOffsets: > 1 });
+
+    private static bool IsOnlyRestarting(GroupState group, AlertLimits limits) =>
+        RollingRestart.IsInProgress(group, limits) && !IsLate(group, limits) && !LosesRecords(group);
 
     // The default spares groups that commit rarely. An operator who sets a group's threshold means exactly that.
     private static bool IsLate(GroupState group, AlertLimits limits) =>

@@ -6,7 +6,7 @@ namespace Platform.Dashboard.Diagnosis;
 internal static class LastingFindings
 {
     /// <summary>The time that the lag rules need to see a trend, besides the limit for a stalled group.</summary>
-    private static readonly TimeSpan TrendTime = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan TrendTime = TimeSpan.FromMinutes(1);
 
     public static bool Lasts(ClusterSnapshot snapshot, ActiveFinding earlier)
     {

@@ -10,9 +10,10 @@ internal static class UncheckedRule
     /// <summary>A configured service has failed its check. Unlike other unknowns, this raises an alert.</summary>
     public const string ServiceId = "service-unavailable";
 
-    private const string OffsetsTopic = "__consumer_offsets";
-
-    public static IEnumerable<Finding> Evaluate(ClusterSnapshot snapshot)
+    /// <param name="snapshot">The cluster now.</param>
+    /// <param name="before">The earlier findings, by key.</param>
+    public static IEnumerable<Finding> Evaluate(
+        ClusterSnapshot snapshot, IReadOnlyDictionary<string, ActiveFinding> before)
     {
         var services = snapshot.Services;
         Finding?[] findings =
@@ -24,6 +25,7 @@ internal static class UncheckedRule
             LogDirs(snapshot),
             Groups(snapshot),
             Lag(snapshot),
+            Progress(snapshot, before),
             Slots(services),
             Queries(services),
             DeadLetters(services),
@@ -35,7 +37,12 @@ internal static class UncheckedRule
     /// <summary>Whether a group coordinator is unavailable, so that groups may be missing from the snapshot.</summary>
     public static bool LacksCoordinator(ClusterSnapshot snapshot) =>
         snapshot.Brokers.Any(static broker => broker is { IsAlive: true, IsSilent: true })
-        || snapshot.Topic(OffsetsTopic)?.Offline > 0;
+        || snapshot.Topic(SnapshotBuilder.OffsetsTopic)?.Offline > 0 || snapshot.Warmup.GroupsListedAtMs is null;
+
+    /// <summary>The finding about groups that may be stalled or too slow.</summary>
+    public static Finding Undecided(IEnumerable<string> groups) => Unknown("progress",
+        $"The watch has been too short to tell whether these groups keep up: {Words.Names(groups)}.",
+        "Wait for their next commits. For 'platform doctor', raise --seconds.", "groups");
 
     private static Finding? Service<T>(
         ServiceCheck<T>? check, string subject, string server, string prefix, string path)
@@ -83,6 +90,28 @@ internal static class UncheckedRule
             $"The lag of {Words.Names(groups)} cannot be checked, because some log end offsets are unknown.",
             "Check that the partitions have a leader that responds.", "groups");
     }
+
+    // Consumers that start later are watched from their start on, so the lag rules miss nothing about them.
+    private static Finding? Progress(ClusterSnapshot snapshot, IReadOnlyDictionary<string, ActiveFinding> before)
+    {
+        var readAtMs = snapshot.Warmup.GroupsReadAtMs ?? snapshot.TakenAtMs;
+        var turnMs = readAtMs - snapshot.WatchedSinceMs;
+        var watchMs = (snapshot.Limits.Standstill + LastingFindings.TrendTime).TotalMilliseconds;
+        if (snapshot.TakenAtMs - readAtMs > turnMs + watchMs)
+            return null;
+        var groups = snapshot.Groups
+            .Where(group => group.Run.StartedAtMs <= readAtMs && IsInDoubt(group, snapshot.Limits))
+            .Select(static group => group.GroupId)
+            .Where(id => before.GetValueOrDefault($"{LaggingGroupsRule.Id}/{id}") is not { Finding.RaisesAlert: true })
+            .ToList();
+        return groups.Count == 0 ? null : Undecided(groups);
+    }
+
+    // After a commit that leaves only a few seconds of records, the status does not wait for a trend.
+    private static bool IsInDoubt(GroupState group, AlertLimits limits) =>
+        !group.Run.IsBatchJob
+        && group.Partitions.Any(static partition => partition is { MinLag: > 0, Backlog: null } or { HasBacklog: true })
+        && LaggingGroupsRule.IsUndecided(group, limits);
 
     private static Finding? Slots(ServiceFacts services)
     {

@@ -23,7 +23,10 @@ internal sealed class OpenMinute
         foreach (var broker in snapshot.Brokers)
             Add(ChartSeries.BrokerPrefix, $"{broker.Id}", ChartSeries.BrokerPoint(broker), durationMs, isRanked: false);
         foreach (var topic in snapshot.Topics)
-            Add(ChartSeries.TopicPrefix, topic.Name, ChartSeries.TopicPoint(topic), durationMs, !topic.IsHidden);
+        {
+            var point = ChartSeries.TopicPoint(snapshot, topic);
+            Add(ChartSeries.TopicPrefix, topic.Name, point, durationMs, !topic.IsHidden);
+        }
         foreach (var group in snapshot.Groups)
         {
             var isRanked = !GroupIds.IsInternal(group.GroupId);

@@ -275,10 +275,9 @@ public sealed class ClusterDoctor : IAsyncDisposable
         var undecided = UndecidedGroups(_monitor.Current.Snapshot!).Except(reported).ToList();
         if (undecided.Count == 0)
             return examination;
-        var unknown = new Finding(UncheckedRule.Id, HealthLevel.Unknown,
-            $"The watch was too short to tell whether these groups keep up: {Words.Names(undecided)}.",
-            "Raise --seconds.", "groups");
-        examination = examination with { Complaints = [.. examination.Complaints, new(unknown, Explanation.None)] };
+        var unknown = UncheckedRule.Undecided(undecided);
+        var others = examination.Complaints.Where(complaint => complaint.Finding.Key != unknown.Key);
+        examination = examination with { Complaints = [.. others, new(unknown, Explanation.None)] };
         return examination.Status == HealthLevel.Healthy
             ? examination with { Status = unknown.Level, Summary = unknown.Summary }
             : examination;

@@ -1,32 +1,55 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Platform.Dashboard.Diagnosis;
 
 namespace Platform.Dashboard.Live;
 
 /// <summary>Adds to the story of the cluster what happens to its consumer groups.</summary>
-internal sealed class GroupWatch(ClusterMonitor monitor, EventMonitor story) : IHostedService
+internal sealed class GroupWatch(ClusterMonitor monitor, EventMonitor story, LagInquiry inquiry) : BackgroundService
 {
+    private const int MaxPendingAdvances = 100;
+
+    private readonly Channel<OffsetAdvance> _advances = Channel.CreateBounded<OffsetAdvance>(MaxPendingAdvances);
     private KnownGroups _known = KnownGroups.None;
     private IDisposable? _rounds;
 
-    public Task StartAsync(CancellationToken cancellationToken)
+    public override Task StartAsync(CancellationToken cancellationToken)
     {
         _rounds = monitor.OnRound(Look);
-        return Task.CompletedTask;
+        return base.StartAsync(cancellationToken);
     }
 
-    public Task StopAsync(CancellationToken cancellationToken)
+    public override Task StopAsync(CancellationToken cancellationToken)
     {
         _rounds?.Dispose();
-        return Task.CompletedTask;
+        return base.StopAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            await foreach (var advance in _advances.Reader.ReadAllAsync(stoppingToken))
+            {
+                var details = await inquiry.AskHistoryAsync(advance.Group, stoppingToken);
+                if (GroupEvents.Explain(advance, details.Rebalances) is { } explained)
+                    story.Tell([explained]);
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            return;
+        }
     }
 
     private void Look()
     {
         if (monitor.Current is not { IsLive: true, Snapshot: { } snapshot })
             return;
-        (var told, _known) = GroupEvents.Next(_known, snapshot);
+        (var told, var advances, _known) = GroupEvents.Next(_known, snapshot);
         if (told.Count > 0)
             story.Tell(told);
+        foreach (var advance in advances)
+            _advances.Writer.TryWrite(advance);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class ChartHistory
             foreach (var broker in snapshot.Brokers)
                 Add(kept, ChartSeries.Broker(broker.Id), snapshot.TakenAtMs, ChartSeries.BrokerPoint(broker));
             foreach (var topic in snapshot.Topics.Take(MaxItems - kept.Count))
-                Add(kept, ChartSeries.Topic(topic.Name), snapshot.TakenAtMs, ChartSeries.TopicPoint(topic));
+                Add(kept, ChartSeries.Topic(topic.Name), snapshot.TakenAtMs, ChartSeries.TopicPoint(snapshot, topic));
             foreach (var group in snapshot.Groups.Take(MaxItems - kept.Count))
                 Add(kept, ChartSeries.Group(group.GroupId), snapshot.TakenAtMs, ChartSeries.GroupPoint(group));
             _items = kept;
@@ -87,7 +87,7 @@ internal sealed class ChartHistory
         else if (snapshot.Brokers.FirstOrDefault(broker => ChartSeries.Broker(broker.Id) == series) is { } broker)
             point = ChartSeries.BrokerPoint(broker);
         else if (series == ChartSeries.Topic(id) && snapshot.Topic(id) is { } topic)
-            point = ChartSeries.TopicPoint(topic);
+            point = ChartSeries.TopicPoint(snapshot, topic);
         else if (series == ChartSeries.Group(id) && snapshot.Group(id) is { } group)
             point = ChartSeries.GroupPoint(group);
         if (point is null)

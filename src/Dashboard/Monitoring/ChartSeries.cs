@@ -43,7 +43,9 @@ internal static class ChartSeries
         var totals = snapshot.Totals;
         return
         [
-            totals.MessagesInPerSecond, totals.ConsumedPerSecond, totals.BytesInPerSecond, totals.BytesOutPerSecond,
+            snapshot.Warmup.HasProduceRates ? totals.MessagesInPerSecond : null,
+            snapshot.Warmup.HasConsumeRates ? totals.ConsumedPerSecond : null,
+            totals.BytesInPerSecond, totals.BytesOutPerSecond,
             totals.RequestsPerSecond, totals.TotalLag, totals.UnderReplicated, totals.UnderMinIsr, totals.Offline,
             snapshot.Brokers.Max(static broker => broker.Rates?.ProduceLatencyMs),
         ];
@@ -57,8 +59,12 @@ internal static class ChartSeries
     ];
 
     /// <summary>Messages in, size on disk; under-replicated, under-min-ISR and offline partitions.</summary>
-    public static double?[] TopicPoint(TopicState topic) => [topic.MessagesPerSecond, topic.SizeBytes, topic.UnderReplicated, topic.UnderMinIsr, topic.Offline];
+    public static double?[] TopicPoint(ClusterSnapshot snapshot, TopicState topic) =>
+    [
+        snapshot.Warmup.HasProduceRates ? topic.MessagesPerSecond : null,
+        topic.SizeBytes, topic.UnderReplicated, topic.UnderMinIsr, topic.Offline,
+    ];
 
     /// <summary>Lag, consumed.</summary>
-    public static double?[] GroupPoint(GroupState group) => [group.Lag, group.ConsumedPerSecond];
+    public static double?[] GroupPoint(GroupState group) => [group.Lag, group.HasRate ? group.ConsumedPerSecond : null];
 }

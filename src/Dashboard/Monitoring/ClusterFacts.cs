@@ -38,6 +38,10 @@ internal sealed record ClusterFacts
     public BackupFacts? Backup { get; init; }
 
     public IReadOnlyList<GroupListing>? GroupList { get; init; }
+
+    /// <summary>Whether a broker has not listed its groups yet, for example because it is still loading them.</summary>
+    public bool IsGroupListIncomplete { get; init; }
+
     public IReadOnlyList<GroupFacts> Groups { get; init; } = [];
 
     /// <summary>The oldest unconsumed records at the positions that <see cref="NextRecordPlan"/> chose.</summary>

@@ -37,6 +37,9 @@ public sealed record ClusterSnapshot(
     /// <summary>When this process took its first snapshot, in ms since 1970.</summary>
     internal long WatchedSinceMs { get; init; }
 
+    /// <summary>The measurements that this process has completed.</summary>
+    internal Warmup Warmup { get; init; } = Warmup.None;
+
     /// <summary>Whether the doctor has the alerts of a dashboard, which has watched the groups for longer.</summary>
     internal bool HasDashboardAlerts { get; init; }
 

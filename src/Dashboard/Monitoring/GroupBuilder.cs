@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Platform.Cluster.Diagnosis.Lag;
 
 namespace Platform.Dashboard.Monitoring;
 
@@ -22,7 +23,7 @@ internal static class GroupBuilder
                 continue;
             }
             var remembered = Update(listing, before, found.GetValueOrDefault(listing.GroupId), state, facts, nowMs);
-            var partitions = Partitions(remembered, state);
+            var partitions = Partitions(listing, remembered, state);
             remembered = WithActivity(before, remembered, partitions, nowMs);
             if (remembered.CommittedAtMs == nowMs)
                 remembered = WithLagPoint(remembered, partitions, nowMs);
@@ -141,19 +142,38 @@ internal static class GroupBuilder
         return memory with { LagHistory = history, LagSlope = LagTrend.Slope(history.AsSpan()) };
     }
 
-    private static IReadOnlyList<GroupPartition> Partitions(GroupMemory memory, SampleState state)
+    private static IReadOnlyList<GroupPartition> Partitions(GroupListing listing, GroupMemory memory, SampleState state)
     {
         var owners = new Dictionary<TopicPartition, GroupMemberState>();
         foreach (var member in memory.Description?.Members ?? [])
             foreach (var partition in member.Assignment)
                 owners[partition] = Member(member);
         var read = owners.Keys.Select(partition => partition.Topic).ToHashSet(StringComparer.Ordinal);
-        return [.. memory.Paces.Keys.Union(owners.Keys)
-            .OrderBy(partition => partition.Topic, StringComparer.Ordinal).ThenBy(partition => partition.Partition)
-            .Select(partition => Partition(partition, memory, state, isRead: read.Count == 0 || read.Contains(partition.Topic)) with
+        var rows = memory.Paces.Keys.Union(owners.Keys).Select(partition =>
+            Partition(partition, memory, state, isRead: read.Count == 0 || read.Contains(partition.Topic)) with
             {
                 Owner = owners.GetValueOrDefault(partition),
-            })];
+            });
+        if (listing.State == "Empty" && ServiceGroups.SinkOf(listing.GroupId) is not null)
+            rows = rows.Concat(UnconsumedPartitions(memory, state));
+        return [.. rows.OrderBy(static row => row.Partition.Topic, StringComparer.Ordinal)
+            .ThenBy(static row => row.Partition.Partition)];
+    }
+
+    // A sink consumes all partitions of its topics, and starts at the log start offset where it has not committed.
+    private static IEnumerable<GroupPartition> UnconsumedPartitions(GroupMemory memory, SampleState state)
+    {
+        foreach (var topic in memory.Paces.Keys.Select(static partition => partition.Topic).Distinct())
+        {
+            for (var index = 0; state.EndOffsets.TryGetValue(new TopicPartition(topic, index), out var end); index++)
+            {
+                var partition = new TopicPartition(topic, index);
+                var lag = end - state.StartOffsets.GetValueOrDefault(partition, end);
+                if (lag <= 0 || memory.Paces.ContainsKey(partition))
+                    continue;
+                yield return new GroupPartition(partition, Committed: null, end, lag, Owner: null) { Backlog = lag };
+            }
+        }
     }
 
     private static GroupPartition Partition(TopicPartition partition, GroupMemory memory, SampleState state, bool isRead)
@@ -192,18 +212,49 @@ internal static class GroupBuilder
     }
 
     private static GroupState State(
-        GroupListing listing, GroupMemory memory, IReadOnlyList<GroupPartition> partitions) => new(
-        listing.GroupId, listing.State.Length > 0 ? listing.State : memory.Description?.State ?? "", listing.Type,
-        memory.Description?.Assignor ?? "", memory.Description?.CoordinatorId ?? -1,
-        [.. (memory.Description?.Members ?? []).Select(Member)], partitions,
-        partitions.Sum(static partition => partition.ReadPerSecond),
-        memory.LagHistory, memory.LagSlope, memory.CommittedAtMs)
+        GroupListing listing, GroupMemory memory, IReadOnlyList<GroupPartition> partitions)
+    {
+        var growth = GrowthWithoutCommits(memory, partitions);
+        return new GroupState(
+            listing.GroupId, listing.State.Length > 0 ? listing.State : memory.Description?.State ?? "", listing.Type,
+            memory.Description?.Assignor ?? "", memory.Description?.CoordinatorId ?? -1,
+            [.. (memory.Description?.Members ?? []).Select(Member)], partitions,
+            partitions.Sum(static partition => partition.ReadPerSecond),
+            memory.LagHistory, growth ?? memory.LagSlope, memory.CommittedAtMs)
         {
             Story = memory.Story,
             Activity = memory.Activity,
             Cadence = memory.Cadence,
             Run = memory.Run,
+            BacklogSlope = memory.LagSlope,
+            IsGrowingWithoutCommits = growth is not null,
+            HasRate = memory.Shown?.State.HasRate == true || HasRate(memory, partitions),
         };
+    }
+
+    // The slope of the backlog needs commits, or minutes without them. Null unless commits are missing and lag grows.
+    private static double? GrowthWithoutCommits(GroupMemory memory, IReadOnlyList<GroupPartition> partitions)
+    {
+        // Without a slope, the commit interval may not be known yet either.
+        var limitMs = memory.LagSlope is null ? memory.Cadence.OverdueMs : memory.Cadence.IdleMs;
+        var stalled = 0.0;
+        var others = 0.0;
+        for (var index = 0; index < partitions.Count; index++)
+        {
+            var partition = partitions[index];
+            if (partition.Lag > 0 && memory.CommittedAtMs - partition.MovedAtMs > limitMs)
+                stalled += partition.WrittenPerSecond;
+            else if (partition.HasBacklog)
+                others += partition.WrittenPerSecond - partition.ReadPerSecond;
+        }
+        return stalled > 0 && stalled + others > 0 ? stalled + others : null;
+    }
+
+    // A rate takes two commits. Once the next commit is overdue, a rate of 0 is a measurement too.
+    private static bool HasRate(GroupMemory memory, IReadOnlyList<GroupPartition> partitions) =>
+        memory.CommittedAtMs > 0 && partitions.Where(static one => one is { Owner: not null, Committed: not null })
+            .All(one => memory.Paces[one.Partition].HasRate
+                || memory.CommittedAtMs - one.MovedAtMs > memory.Cadence.OverdueMs);
 
     private static GroupMemberState Member(GroupMember member) =>
         new(member.MemberId, member.InstanceId, member.ClientId, member.Host, member.Assignment);

@@ -10,7 +10,11 @@ namespace Platform.Dashboard.Monitoring;
 /// </summary>
 internal sealed class GroupLists(KafkaCluster cluster, LimitedQuestions questions)
 {
+    private readonly HashSet<int> _listed = [];
     private Dictionary<int, IReadOnlyList<GroupListing>> _byBroker = [];
+
+    /// <summary>Whether a broker has never responded with its groups.</summary>
+    public bool IsIncomplete => !_listed.IsSupersetOf(_byBroker.Keys);
 
     /// <summary>Brokers that the cluster lists as alive and that did not answer.</summary>
     public IReadOnlySet<int> Silent { get; private set; } = new HashSet<int>();
@@ -32,6 +36,7 @@ internal sealed class GroupLists(KafkaCluster cluster, LimitedQuestions question
         var answers = await Task.WhenAll(brokers.Select(async broker => (broker.Id, List: await ListAsync(broker.Id, cancellation))));
         var silent = answers.Where(answer => answer.List is null).Select(answer => answer.Id).ToHashSet();
         var byBroker = answers.ToDictionary(answer => answer.Id, answer => Newest(_byBroker.GetValueOrDefault(answer.Id, []), answer.List));
+        _listed.UnionWith(answers.Where(one => one.List is { ErrorCode: ErrorCode.None }).Select(one => one.Id));
         Unresponsive = silent.Intersect(Silent).ToHashSet();
         if (silent.SetEquals(Silent) && byBroker.SequenceEqual(_byBroker))
             return;

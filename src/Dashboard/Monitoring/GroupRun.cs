@@ -21,7 +21,7 @@ internal readonly record struct GroupRun
     public long ResumedAtMs { get; private init; }
 
     /// <summary>When the run began; null before the first run.</summary>
-    private long? StartedAtMs { get; init; }
+    public long? StartedAtMs { get; private init; }
 
     /// <summary>When the last member left; null while the group has members.</summary>
     private long? EndedAtMs { get; init; }

@@ -107,7 +107,19 @@ public sealed record GroupState(
     }
 
     /// <summary>True when the lag grows, and is more than what lies between two commits.</summary>
-    public bool IsFallingBehind => LagSlope > SteadySlope && LagHistory[^1].Lag > NormalLag;
+    public bool IsFallingBehind => IsGrowingWithoutCommits || IsBacklogGrowing;
+
+    /// <summary>Whether the lag that commits leave keeps growing.</summary>
+    internal bool IsBacklogGrowing => BacklogSlope > SteadySlope && LagHistory[^1].Lag > NormalLag;
+
+    /// <summary>The slope of <see cref="LagHistory"/> in records per second; null while it is too short.</summary>
+    internal double? BacklogSlope { get; init; }
+
+    /// <summary>Whether the lag grows because commits are missing. It is a problem only once it is a stall.</summary>
+    internal bool IsGrowingWithoutCommits { get; init; }
+
+    /// <summary>Whether <see cref="ConsumedPerSecond"/> has been measured.</summary>
+    internal bool HasRate { get; init; }
 
     /// <summary>
     /// Whether commits are too rare for a timely trend, but leave a backlog and cover far fewer records than are
@@ -118,7 +130,7 @@ public sealed record GroupState(
         get
         {
             // If there is a trend, it still describes the time before the consumer became slow.
-            var isGrowing = LagSlope is null
+            var isGrowing = BacklogSlope is null
                 || (LagHistory is [.., var earlier, var last] && earlier.Lag > NormalLag && last.Lag > earlier.Lag);
             if (!isGrowing || Run.IsBatchJob || !Partitions.Any(static partition => partition.HasBacklog))
                 return false;
@@ -132,7 +144,7 @@ public sealed record GroupState(
     }
 
     /// <summary>True when the lag shrinks, and is more than what lies between two commits.</summary>
-    public bool IsCatchingUp => LagSlope < -SteadySlope && LagHistory[^1].Lag > NormalLag;
+    public bool IsCatchingUp => BacklogSlope < -SteadySlope && LagHistory[^1].Lag > NormalLag;
 
     private double SteadySlope => Math.Max(LagTrend.MinSlope, LagTrend.MinShare * ConsumedPerSecond);
 

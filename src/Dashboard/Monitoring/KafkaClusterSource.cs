@@ -23,6 +23,7 @@ internal sealed class KafkaClusterSource : IClusterSource
     private readonly LeaderOffsets _offsets;
     private readonly NextRecordReader _nextRecords;
     private readonly LastBackup _backup;
+    private readonly SharePositions _shares;
     private readonly ClusterNews _news = new();
     private string? _lastGroup;
     private long _lastSecond = -1;
@@ -41,6 +42,7 @@ internal sealed class KafkaClusterSource : IClusterSource
         _missing = new MissingCopies(admin, controller, _questions);
         _offsets = new LeaderOffsets(admin, _questions);
         _backup = new LastBackup(admin, _questions);
+        _shares = new SharePositions(admin);
         _nextRecords = new NextRecordReader(new KafkaRecordSource(admin.Cluster, admin), _questions);
     }
 
@@ -89,6 +91,7 @@ internal sealed class KafkaClusterSource : IClusterSource
             StartOffsets = starts is null ? null : await starts,
             Logs = sizes is null ? null : await sizes,
             GroupList = plan.GroupList ? _groups.All : null,
+            IsGroupListIncomplete = _groups.IsIncomplete,
             Groups = groups,
             Backup = await backup,
             Counters = await counters ?? new Dictionary<int, BrokerCounters>(),
@@ -194,6 +197,7 @@ internal sealed class KafkaClusterSource : IClusterSource
     {
         var turn = SamplePlan.Turn(_groups.Answering, _lastGroup, pause);
         _lastGroup = turn.LastOrDefault()?.GroupId;
+        _shares.Trim(_groups.All);
         var describes = plan.Describes(_groups.Answering.Count);
         return await Task.WhenAll(turn.Select(group => GroupAsync(group, describes, cancellation)));
     }
@@ -204,8 +208,10 @@ internal sealed class KafkaClusterSource : IClusterSource
         var found = await _questions.TryAsync(async limited =>
         {
             if (group.Type == GroupDescription.Share)
-                return new GroupFacts(
-                    id, describe ? await _admin.DescribeShareGroupAsync(id, limited) : null, await _admin.ListShareGroupOffsetsAsync(id, limited));
+            {
+                var description = describe ? await _admin.DescribeShareGroupAsync(id, limited) : null;
+                return new GroupFacts(id, description, await _shares.ReadAsync(id, limited));
+            }
             var committed = await _admin.ListGroupOffsetsAsync(id, cancellation: limited);
             return new GroupFacts(id, describe ? await DescribeAsync(group, limited) : null, committed);
         }, cancellation);

@@ -22,14 +22,18 @@ internal sealed record MissedChecks(
 
     public bool IsBackupUnknown => Backup >= Limit;
 
-    public static MissedChecks Next(MissedChecks? previous, ClusterFacts facts)
+    public static MissedChecks Next(ClusterSnapshot? snapshot, ClusterFacts facts)
     {
-        var step = previous is null ? Limit : 1;
+        var step = snapshot is null ? Limit : 1;
+        var previous = snapshot?.Missed ?? None;
         // Of many groups, a sample reads only a part. The others are unknown until their first turn.
         var listed = (facts.GroupList ?? []).Select(static group => group.GroupId);
-        previous ??= None with { Groups = listed.ToImmutableDictionary(static id => id, static _ => Limit) };
-
         var groups = previous.Groups;
+        if (snapshot?.Warmup.GroupsListedAtMs is null)
+        {
+            var unread = listed.Where(id => snapshot?.Group(id) is not { SampledAtMs: > 0 });
+            groups = groups.SetItems(unread.Select(static id => KeyValuePair.Create(id, Limit)));
+        }
         foreach (var group in facts.Groups)
             groups = Count(groups, group.GroupId, isMissed: group.Committed is null, step);
         if (facts.GroupList is not null && !groups.IsEmpty)

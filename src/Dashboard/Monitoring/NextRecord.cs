@@ -15,6 +15,9 @@ internal sealed record NextRecord(long Offset, NextRecordKind Kind)
 
     /// <summary>Whether the record has a key; null if no record was found.</summary>
     public bool? HasKey { get; init; }
+
+    /// <summary>Whether the record belongs to a transaction whose outcome is unknown.</summary>
+    public bool MayBeAborted { get; init; }
 }
 
 /// <summary>What a read at a group's position found.</summary>

@@ -37,7 +37,7 @@ internal static class NextRecordPlan
             var start = (facts.StartOffsets ?? state.StartOffsets).GetValueOrDefault(partition);
             var end = (facts.EndOffsets ?? state.EndOffsets).GetValueOrDefault(partition, -1);
             var pace = memory.Paces.GetValueOrDefault(partition, PartitionPace.Unseen).Next(commit.Offset, start, end, nowMs);
-            if (pace.OffsetToRead(nowMs) is { } offset)
+            if (pace.OffsetToRead(memory.Activity.WasActive, nowMs) is { } offset)
                 yield return new Candidate(new LogPosition(partition, offset), hasMembers, pace.ReadAtMs);
         }
     }

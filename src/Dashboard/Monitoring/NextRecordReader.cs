@@ -53,7 +53,26 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
         // Without this, positions for which a broker never sends data would be read again every second.
         if (found.Count == 0)
             found[positions[0]] = new NextRecord(positions[0].Offset, NextRecordKind.Unreadable);
+        await SkipAbortedAsync(topic, found, cancellation);
         return found;
+    }
+
+    // The marker of a long transaction is not in the response. A read_committed fetch lists the aborted transactions.
+    private async Task SkipAbortedAsync(
+        string topic, Dictionary<LogPosition, NextRecord> found, CancellationToken cancellation)
+    {
+        var positions = found.Keys.Where(position => found[position].MayBeAborted)
+            .ToDictionary(static position => position.Partition.Partition);
+        if (positions.Count == 0)
+            return;
+        FetchFrom[] from = [.. positions.Select(one => new FetchFrom(one.Key, one.Value.Offset, IsStable: true))];
+        using var response = await records.FetchAsync(topic, from, MaxBytesPerPartition, cancellation);
+        foreach (var data in response.Partitions)
+        {
+            var position = positions[data.Partition];
+            if (Find(data, position.Offset) is { } next && next.Offset > found[position].Offset)
+                found[position] = next;
+        }
     }
 
     // Twice the first batch leaves room for a larger one. A transactional batch must be read together with its marker.
@@ -72,7 +91,7 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
             return new NextRecord(offset, NextRecordKind.Unreadable);
         try
         {
-            return Find(data.Records, offset);
+            return FindInBatches(data, offset);
         }
         catch (CorruptRecordException)
         {
@@ -80,17 +99,19 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
         }
     }
 
-    private static NextRecord? Find(ReadOnlyMemory<byte> bytes, long offset)
+    private static NextRecord? FindInBatches(PartitionData data, long offset)
     {
         var batches = new List<RecordBatch>();
-        foreach (var batch in RecordBatches.In(bytes))
+        foreach (var batch in RecordBatches.In(data.Records))
             batches.Add(batch);
         if (batches.Count == 0)
             return null;
 
+        var aborted = new AbortedTransactions(data.Aborted);
         for (var index = 0; index < batches.Count; index++)
         {
-            if (batches[index].Header.IsControl || IsAborted(batches, index))
+            var isAborted = data.IsStable ? false : IsAborted(batches, index);
+            if (aborted.Hides(batches[index]) || isAborted == true)
                 continue;
             foreach (var record in batches[index].Records(MaxDecompressedBytes))
             {
@@ -100,19 +121,20 @@ internal sealed class NextRecordReader(IRecordSource records, LimitedQuestions q
                 {
                     TimestampMs = record.Timestamp >= 0 ? record.Timestamp : null,
                     HasKey = record.Key is not null,
+                    MayBeAborted = isAborted is null,
                 };
             }
         }
         return new NextRecord(Math.Max(offset, batches[^1].Header.NextOffset), NextRecordKind.NoRecord);
     }
 
-    // A read_committed fetch would list the aborted transactions, but it returns nothing behind an open one.
-    private static bool IsAborted(List<RecordBatch> batches, int index)
+    // Null without the marker. The first fetch is not read_committed, which returns nothing behind an open transaction.
+    private static bool? IsAborted(List<RecordBatch> batches, int index)
     {
         var header = batches[index].Header;
         if (!header.IsTransactional)
             return false;
         var marker = batches.FindIndex(index, batch => batch.Header.IsControl && batch.Header.ProducerId == header.ProducerId);
-        return marker >= 0 && AbortedTransactions.IsAbortMarker(batches[marker]);
+        return marker >= 0 ? AbortedTransactions.IsAbortMarker(batches[marker]) : null;
     }
 }

@@ -28,6 +28,9 @@ internal readonly record struct PartitionPace
     /// <summary>The consume rate, measured from commit to commit.</summary>
     public OffsetRate Consumed { get; private init; }
 
+    /// <summary>Whether the consumer's position was known twice, so that <see cref="Consumed"/> is measured.</summary>
+    public bool HasRate { get; private init; }
+
     public OffsetRate Produced { get; private init; }
 
     /// <summary>The result of the last read at <see cref="Position"/>; null if the group has moved since.</summary>
@@ -110,6 +113,7 @@ internal readonly record struct PartitionPace
         {
             LagAtCommit = hasCommitted ? Math.Max(0, Math.Min(End, end) - position) : 0,
             LagAtOwnersCommit = null,
+            HasRate = LagAtCommit is not null,
             OnlyCommit = hasCommitted && LagAtCommit is null ? (committed - Committed, nowMs - MovedAtMs) : default,
             Consumed = LagAtCommit is null ? OffsetRate.Start(committed, nowMs) : Consumed.Next(committed, nowMs),
         };
@@ -127,23 +131,30 @@ internal readonly record struct PartitionPace
     }
 
     /// <summary>The offset at which the partition should be read now; null if a read would add nothing.</summary>
-    public long? OffsetToRead(long nowMs)
+    /// <param name="isInUse">Whether an application uses the group, so that its next record may need a repair.</param>
+    /// <param name="nowMs">The time.</param>
+    public long? OffsetToRead(bool isInUse, long nowMs)
     {
         if (Lag is null or 0 || IsKeepingUp(nowMs))
             return null;
         return NextRecord?.Kind switch
         {
-            NextRecordKind.Record => null,
+            // Compaction can remove the record, and its transaction can be aborted.
+            NextRecordKind.Record when !isInUse || nowMs - ReadAtMs < RetryReadMs => null,
             NextRecordKind.Unreadable when nowMs - ReadAtMs < RetryReadMs => null,
             _ => FirstUnconsumed,
         };
     }
 
     /// <summary>Takes the result of a read at this group's position, whichever group it was made for.</summary>
-    public PartitionPace With(TopicPartition partition, IReadOnlyDictionary<LogPosition, NextRecord> read, long nowMs) =>
-        read.TryGetValue(new LogPosition(partition, FirstUnconsumed), out var found)
-            ? (this with { NextRecord = found, ReadAtMs = nowMs }).WithAge(nowMs)
-            : this;
+    public PartitionPace With(TopicPartition partition, IReadOnlyDictionary<LogPosition, NextRecord> read, long nowMs)
+    {
+        if (!read.TryGetValue(new LogPosition(partition, FirstUnconsumed), out var found))
+            return this;
+        if (found.Kind == NextRecordKind.Unreadable && NextRecord?.Kind == NextRecordKind.Record)
+            return this with { ReadAtMs = nowMs };
+        return (this with { NextRecord = found, ReadAtMs = nowMs }).WithAge(nowMs);
+    }
 
     /// <summary>The age of the oldest unconsumed record; null if it is unknown.</summary>
     public long? TimeLagMs(long nowMs)

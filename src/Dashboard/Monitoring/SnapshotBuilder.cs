@@ -5,6 +5,9 @@ namespace Platform.Dashboard.Monitoring;
 /// <summary>Turns what one round found, and what earlier rounds found, into the next snapshot. Pure.</summary>
 internal static class SnapshotBuilder
 {
+    /// <summary>The leaders of its partitions are the group coordinators.</summary>
+    public const string OffsetsTopic = "__consumer_offsets";
+
     /// <summary>The state after a round that ended at <paramref name="nowMs"/>.</summary>
     public static SampleState Next(SampleState previous, ClusterFacts facts, long nowMs)
     {
@@ -21,13 +24,18 @@ internal static class SnapshotBuilder
         // Of a large cluster most rounds ask nothing about topics.
         var topics = previous.Snapshot is { } last && previous.TopicsMadeOf == state.TopicsMadeOf ? last.Topics
             : [.. facts.Topics.OrderBy(topic => topic.Name, StringComparer.Ordinal).Select(topic => Topic(topic, state, facts))];
+        var hasCoordinators = !topics.Any(static topic => topic is { Offline: > 0, Name: OffsetsTopic });
+        var warmup = (previous.Snapshot?.Warmup ?? Warmup.None)
+            .Next(previous, facts, groups.States, hasCoordinators && !facts.IsGroupListIncomplete, nowMs);
+        var totalLag = hasCoordinators && warmup.GroupsReadAtMs is not null ? TotalLag(groups.States, facts) : null;
         var snapshot = new ClusterSnapshot(
             facts.Cluster.ClusterId, nowMs, facts.ControllerId,
             BrokerBuilder.Build(facts, topics, state, previous.Snapshot), topics, groups.States,
-            Totals(topics, groups.States, state, facts))
+            Totals(topics, groups.States, state, totalLag))
         {
+            Warmup = warmup,
             Voters = VoterState.AllOf(facts.Quorum, previous.Snapshot, nowMs),
-            Missed = MissedChecks.Next(previous.Snapshot?.Missed, facts),
+            Missed = MissedChecks.Next(previous.Snapshot, facts),
             LastBackupMs = facts.Backup?.CompletedAtMs ?? previous.Snapshot?.LastBackupMs ?? 0,
             WatchedSinceMs = previous.Snapshot?.WatchedSinceMs ?? nowMs,
         };
@@ -118,7 +126,7 @@ internal static class SnapshotBuilder
     }
 
     private static ClusterTotals Totals(
-        IReadOnlyList<TopicState> topics, IReadOnlyList<GroupState> groups, SampleState state, ClusterFacts facts)
+        IReadOnlyList<TopicState> topics, IReadOnlyList<GroupState> groups, SampleState state, long? totalLag)
     {
         var rates = state.BrokerPaces.Values.Select(static broker => broker.Rates).OfType<BrokerRates>().ToList();
         double? Rate(Func<BrokerRates, double> part) => rates.Count == 0 ? null : rates.Sum(part);
@@ -127,7 +135,7 @@ internal static class SnapshotBuilder
             groups.Sum(group => group.ConsumedPerSecond),
             Rate(static broker => broker.BytesIn), Rate(static broker => broker.BytesOut), Rate(static broker => broker.Requests),
             topics.Sum(topic => topic.Partitions.Count), topics.Sum(topic => topic.UnderReplicated),
-            topics.Sum(topic => topic.Offline), TotalLag(groups, facts),
+            topics.Sum(topic => topic.Offline), totalLag,
             state.Logs.Count == 0 ? null : topics.Sum(topic => topic.SizeBytes ?? 0))
         {
             UnderMinIsr = topics.Sum(topic => topic.UnderMinIsr),

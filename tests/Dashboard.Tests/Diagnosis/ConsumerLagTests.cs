@@ -147,6 +147,7 @@ public sealed class ConsumerLagTests : IDisposable
     [Fact]
     public async Task A_group_is_not_stalled_because_it_has_not_been_sampled()
     {
+        _cluster.RecordAt = position => Record(position, _clock.NowMs);
         await WatchAsync(seconds: 5, second => Flow(produced: second * 100, members: 1, committed: second * 100 - 1));
         _cluster.Unanswered.Add("billing");
 
@@ -230,6 +231,7 @@ public sealed class ConsumerLagTests : IDisposable
     public async Task A_group_that_commits_rarely_is_healthy_and_has_a_steady_rate(string id, int interval, int phase)
     {
         var rates = new List<double>();
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs + position.Offset * 40);
 
         await WatchAsync(seconds: 900, second =>
         {
@@ -301,6 +303,7 @@ public sealed class ConsumerLagTests : IDisposable
     [Fact]
     public async Task A_restart_that_waits_for_a_session_timeout_is_not_a_stall()
     {
+        _cluster.RecordAt = position => Record(position, FakeClock.StartMs + position.Offset * 100);
         await WatchAsync(seconds: 120, second => Flow(second * 10, members: 2, (second - second % 30) * 10));
 
         await WatchAsync(seconds: 45, second => Flow(second * 10, members: 2, committed: 1_200));

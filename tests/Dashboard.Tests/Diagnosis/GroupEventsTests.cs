@@ -7,6 +7,7 @@ public sealed class GroupEventsTests
 {
     private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1, 2).WithTopic("orders", partitions: 2).At("orders", 0, 0, 100);
     private readonly List<string> _told = [];
+    private IReadOnlyList<GroupRebalance> _history = [RebalanceAt(-60_000)];
     private KnownGroups _known = KnownGroups.None;
     private SampleState _state = SampleState.Empty;
     private long _nowMs;
@@ -54,6 +55,26 @@ public sealed class GroupEventsTests
     }
 
     [Fact]
+    public void The_commit_of_a_member_that_came_and_went_between_two_samples_is_not_a_reset()
+    {
+        _history = [RebalanceAt(4_500)];
+
+        AdvanceWithoutMembers();
+
+        Assert.Empty(_told);
+    }
+
+    [Fact]
+    public void Without_a_rebalance_history_an_advance_is_not_known_to_be_a_reset()
+    {
+        _history = [];
+
+        AdvanceWithoutMembers();
+
+        Assert.StartsWith("The offsets of group billing advanced by 3 records while it had no", Assert.Single(_told));
+    }
+
+    [Fact]
     public void Commits_of_consumers_that_use_assign_are_not_resets()
     {
         for (var offset = 10; offset <= 100; offset += 10)
@@ -79,13 +100,25 @@ public sealed class GroupEventsTests
         Assert.Equal(["Group billing was deleted, or its offsets expired."], _told);
     }
 
+    private static GroupRebalance RebalanceAt(long atMs) =>
+        new(DateTimeOffset.FromUnixTimeMilliseconds(atMs), TimeSpan.Zero, null, "", 0);
+
+    private void AdvanceWithoutMembers()
+    {
+        Look(seconds: 2, _cluster.WithGroup("billing", "Stable", 1, "orders", 40, 0));
+        Look(seconds: 2, _cluster.WithGroup("billing", "Empty", 0, "orders", 40, 0));
+        _told.Clear();
+        Look(seconds: 2, _cluster.WithGroup("billing", "Empty", 0, "orders", 43, 0));
+    }
+
     private void Look(int seconds, FakeCluster cluster)
     {
         for (var i = 0; i < seconds; i++)
         {
             _state = SnapshotBuilder.Next(_state, cluster.Facts, _nowMs += 1_000);
-            (var told, _known) = GroupEvents.Next(_known, _state.Snapshot!);
+            (var told, var advances, _known) = GroupEvents.Next(_known, _state.Snapshot!);
             _told.AddRange(told.Select(one => one.Text));
+            _told.AddRange(advances.Select(one => GroupEvents.Explain(one, _history)?.Text).OfType<string>());
         }
     }
 }

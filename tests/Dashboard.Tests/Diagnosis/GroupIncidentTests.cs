@@ -1,35 +1,11 @@
-using Microsoft.Extensions.Logging.Abstractions;
-using Platform.Cluster.Diagnosis.Lag;
 using Platform.Dashboard.Diagnosis;
 using static Platform.Protocol.RebalanceCauseKind;
 
 namespace Platform.Dashboard.Tests.Diagnosis;
 
 /// <summary>Incidents of consumer groups, next to the healthy behavior that resembles them.</summary>
-public sealed class GroupIncidentTests : IDisposable
+public sealed class GroupIncidentTests : WatchedGroup
 {
-    private const int Rate = 10;
-
-    private readonly FakeCluster _cluster = new FakeCluster().WithBrokers(1).WithTopic("orders", partitions: 2);
-    private readonly FakeClock _clock = new();
-    private readonly ClusterMonitor _monitor;
-    private readonly List<string> _problems = [];
-    private int _second;
-    private long _committed;
-
-    public GroupIncidentTests()
-    {
-        _monitor = new(_cluster, new DashboardOptions { TimeProvider = _clock }, NullLogger<ClusterMonitor>.Instance);
-        _cluster.RecordAt = position => new NextRecord(position.Offset, NextRecordKind.Record)
-        {
-            TimestampMs = FakeClock.StartMs + position.Offset * 1_000 / Rate,
-        };
-    }
-
-    private Verdict Verdict => _monitor.Current.Verdict;
-
-    public void Dispose() => _monitor.Dispose();
-
     [Theory]
     [InlineData(5)]
     [InlineData(35)]
@@ -47,30 +23,30 @@ public sealed class GroupIncidentTests : IDisposable
     [InlineData(60, "no consumer is falling behind")]
     public async Task A_partition_that_waits_for_its_turn_is_not_stalled(int readPerSecond, string sentence)
     {
-        _cluster.RecordAt = position => new NextRecord(position.Offset, NextRecordKind.Unreadable);
+        Orders.RecordAt = position => new NextRecord(position.Offset, NextRecordKind.Unreadable);
 
-        await WatchAsync(seconds: 120, second => _cluster
+        await WatchAsync(seconds: 120, second => Orders
             .At("orders", 0, 0, 20_000 + second * Rate).At("orders", 1, 0, 20_000 + second * Rate)
             .WithGroup("billing", "Stable", 1, "orders", (second - second % 5) * readPerSecond, 0));
 
         Assert.Contains(sentence, Verdict.Sentence);
-        Assert.DoesNotContain(_problems, problem => problem.Contains("stalled", StringComparison.Ordinal));
+        Assert.DoesNotContain(Problems, problem => problem.Contains("stalled", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task A_partition_that_a_restarting_consumer_never_passes_is_not_waiting_for_its_turn()
     {
-        await WatchAsync(seconds: 135, second => _cluster
+        await WatchAsync(seconds: 135, second => Orders
             .At("orders", 0, 0, 500 + second * Rate).At("orders", 1, 0, second * Rate)
             .WithGroup("billing", "Stable", second % 10 < 7 ? 1 : 0, "orders", second / 10 * 10 * Rate, 0));
 
-        Assert.True(_monitor.Current.Snapshot!.Group("billing")!.IsStalled(TimeSpan.FromMinutes(1)));
+        Assert.True(Sampler.Current.Snapshot!.Group("billing")!.IsStalled(TimeSpan.FromMinutes(1)));
     }
 
     [Fact]
     public async Task A_consumer_that_becomes_slow_and_commits_one_partition_per_poll_is_found_within_two_polls()
     {
-        void Consume(int second, long first, long other) => _cluster.At("orders", 0, 0, second * Rate)
+        void Consume(int second, long first, long other) => Orders.At("orders", 0, 0, second * Rate)
             .At("orders", 1, 0, second * Rate).WithGroup("billing", "Stable", 1, "orders", first, other);
         await WatchAsync(seconds: 600, second => Consume(second, second * Rate, second * Rate));
 
@@ -82,7 +58,7 @@ public sealed class GroupIncidentTests : IDisposable
     [Fact]
     public async Task A_slow_member_is_named_although_the_producers_limit_the_rate_of_the_others()
     {
-        await WatchAsync(seconds: 90, second => _cluster
+        await WatchAsync(seconds: 90, second => Orders
             .At("orders", 0, 0, second * 20).At("orders", 1, 0, second * 20)
             .WithGroup("billing", "Stable", 2, "orders", second * 10, second * 20));
 
@@ -92,7 +68,7 @@ public sealed class GroupIncidentTests : IDisposable
     [Fact]
     public async Task A_stall_of_all_partitions_names_the_oldest_record()
     {
-        await WatchAsync(seconds: 90, second => _cluster
+        await WatchAsync(seconds: 90, second => Orders
             .At("orders", 0, 0, second * Rate).At("orders", 1, 0, second * Rate)
             .WithGroup("billing", "Stable", 1, "orders", Math.Min(second * Rate, 140), Math.Min(second * Rate, 137)));
 
@@ -125,22 +101,23 @@ public sealed class GroupIncidentTests : IDisposable
     {
         await RunAsync(seconds: 40, pause: 120);
         await RunAsync(seconds: 40, pause: 0);
-        _problems.Clear();
+        Problems.Clear();
 
         await RunAsync(seconds: 0, pause: 120);
 
-        Assert.Empty(_problems);
+        Assert.Empty(Problems);
     }
 
     [Fact]
     public async Task A_job_that_reads_up_to_the_end_offsets_of_its_start_is_a_batch_job()
     {
-        Skip(seconds: 300);
+        Skip(seconds: 299);
+        await WatchAsync(seconds: 1, _ => Flow(members: 0, committed: 0));
         await WatchAsync(seconds: 30, second => Flow(members: 1, committed: (second - 300) * 100));
 
         await WatchAsync(seconds: 200, _ => Flow(members: 0, committed: 3_000));
 
-        Assert.Empty(_problems);
+        Assert.Empty(Problems);
     }
 
     [Theory]
@@ -190,7 +167,7 @@ public sealed class GroupIncidentTests : IDisposable
     {
         Skip(seconds: 1_000);
         await WatchAsync(seconds: 1, second => Flow(members: 0, committed: (second - 100) * Rate));
-        _monitor.HasDashboardAlerts = true;
+        Sampler.HasDashboardAlerts = true;
 
         History(("first", Joined, 200), ("first", Left, 100));
 
@@ -206,13 +183,13 @@ public sealed class GroupIncidentTests : IDisposable
         History(Runs(period: 25, seconds: 5));
 
         Assert.Equal(HealthLevel.Healthy, Verdict.Level);
-        Assert.DoesNotContain(_monitor.Current.Findings, active => active.Finding.Summary.Contains("dropped out"));
+        Assert.DoesNotContain(Sampler.Current.Findings, active => active.Finding.Summary.Contains("dropped out"));
     }
 
     [Fact]
     public async Task A_crash_loop_is_named_while_the_second_session_has_not_expired_yet()
     {
-        await WatchAsync(seconds: 130, second => _cluster.At("orders", 0, 0, second * Rate).At("orders", 1, 0, second)
+        await WatchAsync(seconds: 130, second => Orders.At("orders", 0, 0, second * Rate).At("orders", 1, 0, second)
             .WithGroup("billing", "PreparingRebalance", 2, "orders", 0, 0));
 
         History(("a", Joined, 900), ("b", Joined, 85), ("a", SessionExpired, 85), ("c", Joined, 38));
@@ -223,7 +200,7 @@ public sealed class GroupIncidentTests : IDisposable
     [Fact]
     public async Task A_crash_loop_is_named_although_its_only_rebalance_never_completes()
     {
-        await WatchAsync(seconds: 200, second => _cluster.At("orders", 0, 0, second * Rate).At("orders", 1, 0, second)
+        await WatchAsync(seconds: 200, second => Orders.At("orders", 0, 0, second * Rate).At("orders", 1, 0, second)
             .WithGroup("billing", "CompletingRebalance", 2, "orders", 0, 0));
 
         History(("b", Joined, 150), ("c", Joined, 150), ("a", SessionExpired, 150), ("b", SessionExpired, 150));
@@ -247,7 +224,7 @@ public sealed class GroupIncidentTests : IDisposable
     public async Task A_queue_without_workers_is_a_problem_however_briefly_it_was_watched(int seconds)
     {
         Skip(70 - seconds);
-        _monitor.Services = new() { Queues = new([new QueueFacts("billing", WebhookState: null, NewDeadLetters: 0)]) };
+        Sampler.Services = new() { Queues = new([new QueueFacts("billing", WebhookState: null, NewDeadLetters: 0)]) };
 
         await WatchAsync(seconds, _ => Flow(members: 0, committed: 0));
 
@@ -258,7 +235,7 @@ public sealed class GroupIncidentTests : IDisposable
     [Fact]
     public async Task The_status_is_unknown_if_the_log_end_offset_of_a_consumed_partition_is()
     {
-        await WatchAsync(seconds: 1, _ => _cluster.At("orders", 0, 0, -1)
+        await WatchAsync(seconds: 1, _ => Orders.At("orders", 0, 0, -1)
             .WithGroup("billing", "Stable", 1, "orders", 5));
 
         Assert.Equal(HealthLevel.Unknown, Verdict.Level);
@@ -269,7 +246,7 @@ public sealed class GroupIncidentTests : IDisposable
     {
         Skip(seconds: 100);
 
-        await WatchAsync(seconds: 5, second => _cluster.At("orders", 0, (second - 20) * Rate, second * Rate)
+        await WatchAsync(seconds: 5, second => Orders.At("orders", 0, (second - 20) * Rate, second * Rate)
             .WithGroup("billing", "Stable", 1, "orders", second));
 
         Assert.Equal(HealthLevel.AtRisk, Verdict.Level);
@@ -279,62 +256,10 @@ public sealed class GroupIncidentTests : IDisposable
     [Fact]
     public async Task The_group_in_which_SQL_servers_find_each_other_needs_no_commits()
     {
-        await WatchAsync(seconds: 90, second => _cluster.At("orders", 0, 0, second)
+        await WatchAsync(seconds: 90, second => Orders.At("orders", 0, 0, second)
             .WithGroup("_confluent-ksql-default__platform_servers", "Stable", 1, "orders", -1));
 
-        Assert.Empty(_problems);
+        Assert.Empty(Problems);
         Assert.EndsWith("no consumer is falling behind.", Verdict.Sentence);
-    }
-
-    private static (string, RebalanceCauseKind, int)[] Runs(int period, int seconds) => [.. Enumerable.Range(1, 8)
-        .Reverse().SelectMany(run =>
-            new[] { ($"member-{run}", Joined, run * period), ($"member-{run}", Left, run * period - seconds) })];
-
-    private void History(params (string Member, RebalanceCauseKind Kind, int SecondsAgo)[] events)
-    {
-        var rebalances = events.Select(one =>
-            new GroupRebalance(_clock.GetUtcNow().AddSeconds(-one.SecondsAgo), TimeSpan.Zero, null, "", 0)
-            {
-                Causes = [new RebalanceCause(one.Member, "app", "") { Kind = one.Kind }],
-            });
-        var details =
-            new LagDetails(new Dictionary<TopicPartition, OpenTransaction>(), new Dictionary<string, long>(), null);
-        _monitor.LagDetails = new Dictionary<string, LagDetails>
-        {
-            ["billing"] = details with { Rebalances = [.. rebalances] },
-        };
-        _monitor.Reevaluate();
-    }
-
-    /// <summary>A consumer keeps up for some seconds, and is then gone for the pause.</summary>
-    private async Task RunAsync(int seconds, int pause)
-    {
-        await WatchAsync(seconds, second => Flow(members: 1, committed: second * Rate - 1));
-        await WatchAsync(pause, _ => Flow(members: 0, _committed));
-    }
-
-    private void Flow(int members, long committed)
-    {
-        _committed = committed;
-        _cluster.At("orders", 0, 0, _second * Rate)
-            .WithGroup("billing", members == 0 ? "Empty" : "Stable", members, "orders", committed);
-    }
-
-    private void Skip(int seconds)
-    {
-        _second += seconds;
-        _clock.Advance(seconds * 1_000L);
-    }
-
-    private async Task WatchAsync(int seconds, Action<int> change)
-    {
-        for (var step = 0; step < seconds; step++)
-        {
-            Skip(seconds: 1);
-            change(_second);
-            await _monitor.SampleAsync(default);
-            if (Verdict.Level != HealthLevel.Healthy)
-                _problems.Add(Verdict.Sentence);
-        }
     }
 }

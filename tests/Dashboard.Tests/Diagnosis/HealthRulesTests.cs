@@ -202,7 +202,7 @@ public sealed class HealthRulesTests
 
     private static GroupState Lagging(GroupState group) => group with
     {
-        LagSlope = 120,
+        BacklogSlope = 120,
         ConsumedPerSecond = 80,
         LagHistory = [new LagPoint(60_000, 3_900)],
         Partitions = [.. group.Partitions.Select(partition => partition with { Lag = 2_000, EndOffset = 2_000, MovedAtMs = 0 })],

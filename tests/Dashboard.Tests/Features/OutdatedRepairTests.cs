@@ -53,6 +53,27 @@ public sealed class OutdatedRepairTests : IAsyncLifetime
         Assert.Equal(after != plan![0].Next, error?.Contains("since the preview") ?? false);
     }
 
+    [Fact]
+    public async Task The_preview_counts_neither_markers_nor_aborted_records()
+    {
+        // Offsets 1 to 3 are a commit marker, an aborted record and an abort marker.
+        await using var producer = await BeginAsync();
+        await producer.CommitTransactionAsync();
+        producer.BeginTransaction();
+        await SendAsync(producer, partition: 0);
+        await producer.AbortTransactionAsync();
+        producer.BeginTransaction();
+        await SendAsync(producer, partition: 0);
+        await producer.CommitTransactionAsync();
+        await CommitAsync(1);
+
+        await Eventually.AssertAsync(async () =>
+        {
+            var (plan, _) = await _commands.PlanAsync("billing", [Orders], new ResetWish(ResetTo.Offset, 5, ""));
+            Assert.Equal((5, 1), (plan![0].Next, plan[0].Skipped));
+        });
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

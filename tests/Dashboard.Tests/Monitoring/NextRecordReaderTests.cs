@@ -40,6 +40,20 @@ public sealed class NextRecordReaderTests
     }
 
     [Fact]
+    public async Task An_aborted_record_is_skipped_although_its_marker_is_not_in_the_response()
+    {
+        _topic[0].Append(batch =>
+        {
+            (batch.IsTransactional, batch.ProducerId) = (true, ProducerId);
+            batch.Append(1_000, null, new byte[20_000]);
+        });
+        AppendTransaction(isCommitted: false);
+        _topic[0].Aborted.Add(new() { ProducerId = ProducerId, FirstOffset = 0 });
+
+        Assert.Equal(new NextRecord(1, NextRecordKind.NoRecord), await ReadAsync(offset: 0));
+    }
+
+    [Fact]
     public async Task A_record_without_a_timestamp_has_no_age()
     {
         _topic.Append(0, timestampMs: -1, "old client");

@@ -12,14 +12,39 @@ internal static class BlockedRules
     private static readonly TimeSpan DefaultMaxPollInterval = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollTimeoutSlack = TimeSpan.FromSeconds(15);
 
-    public static Cause? NoMembers(LagFacts facts) => facts.Members.Count > 0 || facts.CommitsWithoutMembers ? null : new(
-        "no-members", $"The group has no active consumers.{PollTimeout(facts)}",
-        ServiceGroups.IsOfSqlServer(facts.GroupId)
-            ? "The group belongs to a SQL query that is paused or has failed, or whose servers are down. SHOW QUERIES EXTENDED reports its error."
-            : "Start its consumers, or delete the group if it is no longer used.", Share: 1)
+    public static Cause? NoMembers(LagFacts facts)
     {
-        Evidence = [new("Consumers", "0"), new("Lag", Count(facts.Lag, "record")), new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable")],
-    };
+        if (facts.Members.Count > 0 || facts.CommitsWithoutMembers)
+            return null;
+        var cause = new Cause("no-members", $"The group has no active consumers.{PollTimeout(facts)}",
+            "Start its consumers, or delete the group if it is no longer used.", Share: 1)
+        {
+            Evidence =
+            [
+                new("Consumers", "0"),
+                new("Lag", Count(facts.Lag, "record")),
+                new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable"),
+            ],
+        };
+        if (ServiceGroups.IsOfSqlServer(facts.GroupId))
+        {
+            return cause with
+            {
+                NextStep = "The group belongs to a SQL query that is paused or has failed, or whose servers are down. "
+                    + "SHOW QUERIES EXTENDED reports its error.",
+            };
+        }
+        // A record can be skipped only while the consumers are stopped.
+        if (StandstillRule.SuspectsAtExit(facts) is not [_, ..] suspects)
+            return cause;
+        return cause with
+        {
+            Answer = $"{cause.Answer} It had already stalled on {TimelineRules.Positions(suspects)}.",
+            NextStep = "Inspect the record and the consumer's log, and skip the record if it is the cause. "
+                + "Then start the consumers.",
+            Repairs = [.. suspects.Select(static partition => partition.SkipNextRecord)],
+        };
+    }
 
     // Older versions of librdkafka give no reason when they leave after a poll timeout.
     private static string PollTimeout(LagFacts facts)

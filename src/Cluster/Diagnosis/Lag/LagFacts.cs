@@ -54,8 +54,18 @@ public sealed record LagFacts
     /// speeds of single partitions may add up to more than is read.</summary>
     public double? LagGrowth { get; init; }
 
-    public double ReadPerSecond =>
-        LagGrowth is { } growth ? Math.Max(0, WrittenPerSecond - growth) : Partitions.Sum(static partition => partition.ReadPerSecond);
+    public double ReadPerSecond
+    {
+        get
+        {
+            var committed = Partitions.Sum(static partition => partition.ReadPerSecond);
+            if (LagGrowth is not { } growth)
+                return committed;
+            // The growth covers a minute and the produce rate ten seconds. After a burst, their difference is too low.
+            var derived = WrittenPerSecond - growth;
+            return derived <= 0 || (derived < committed / 2 && committed < WrittenPerSecond) ? committed : derived;
+        }
+    }
 
     /// <summary>Partitions that somebody reads.</summary>
     public int Owned => Partitions.Count(static partition => partition.Owner is not null);
@@ -148,11 +158,14 @@ public sealed record LagPartition
     /// fetch, and a group beyond it uses <c>read_uncommitted</c>.
     /// </summary>
     public bool IsAtOpenTransaction => Transaction is { } open
-        && (!HasCommit || (Committed <= open.FirstOffset && (NextOffset ?? Committed) >= open.FirstOffset));
+        && (!HasCommit || (Committed <= open.FirstOffset && NextRecord >= open.FirstOffset));
+
+    /// <summary>The offset of the record that the consumer receives next, as far as it is known.</summary>
+    internal long NextRecord => NextOffset ?? Committed;
 
     /// <summary>The repair for a consumer that fails on its next record.</summary>
     internal Repair SkipNextRecord =>
-        new(RepairKind.SkipRecord, Id.Topic) { Partition = Id.Partition, Offset = NextOffset ?? Committed };
+        new(RepairKind.SkipRecord, Id.Topic) { Partition = Id.Partition, Offset = NextRecord };
 
     /// <summary>How old the next record is that the group would read; null when not known.</summary>
     public TimeSpan? OldestUnread { get; init; }

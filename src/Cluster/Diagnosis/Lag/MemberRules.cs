@@ -108,13 +108,15 @@ internal static class MemberRules
         var (slowest, others) = (speeds[0], speeds.Skip(1).Average(static member => member.Speed));
         var behind = speeds.FindAll(static member => member.Owned.Exists(static partition => partition.HasBacklog));
         var factor = behind is [var only] && only.Id == slowest.Id ? SlowerThanIdlePeersBy : SlowerBy;
-        if (slowest.Speed * factor > others || facts.Share(slowest.Owned) < 1.0 / speeds.Count)
+        if (others == 0 || slowest.Speed * factor > others || facts.Share(slowest.Owned) < 1.0 / speeds.Count)
             return null;
         var name = facts.Members.FirstOrDefault(member => member.Id == slowest.Id)?.Name ?? slowest.Id;
-        return new("slow-member", $"{name} consumes {Rate(slowest.Speed)}, while the other consumers average {Rate(others)}.",
+        // A rate takes two recent commits, so 0 does not mean that the consumer processes nothing.
+        var pace = slowest.Speed > 0 ? $"consumes {Rate(slowest.Speed)}" : "has too few recent commits for a rate";
+        return new("slow-member", $"{name} {pace}, while the other consumers average {Rate(others)}.",
             "Compare its host and version with those of the other consumers.", facts.Share(slowest.Owned))
         {
-            Evidence = [new("Consume rate", Rate(slowest.Speed), Rate(others))],
+            Evidence = [new("Consume rate", slowest.Speed > 0 ? Rate(slowest.Speed) : "unknown", Rate(others))],
         };
     }
 }

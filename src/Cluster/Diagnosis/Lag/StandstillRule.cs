@@ -42,6 +42,18 @@ internal static class StandstillRule
         };
     }
 
+    /// <summary>The partitions whose next record may have blocked the consumers before they stopped.</summary>
+    public static List<LagPartition> SuspectsAtExit(LagFacts facts)
+    {
+        if (TimelineRules.SuspectsOfFailedRuns(facts) is [_, ..] suspects)
+            return suspects;
+        var sinceExit = new RunHistory(facts).SinceLastExit ?? facts.StateAge;
+        var stalled = facts.Partitions.Where(partition =>
+            partition is { Lag: > 0, HasCommit: true, HasLeader: true, IsAtOpenTransaction: false }
+            && partition.StandsStill - sinceExit > facts.StallLimit).ToList();
+        return stalled.Count == 1 ? stalled : [];
+    }
+
     private static List<LagPartition> StandingStill(LagFacts facts, TimeSpan longerThan) => [.. facts.Partitions.Where(partition =>
         (partition.Owner is not null || facts.CommitsWithoutMembers)
         && partition is { HasLeader: true, Lag: > 0, IsAtOpenTransaction: false }
@@ -57,7 +69,7 @@ internal static class StandstillRule
     // A Java consumer that retries a record that it cannot deserialize returns nothing from its other partitions.
     private static string OldestRecord(List<LagPartition> stuck) =>
         stuck.Where(static one => one.OldestUnread is not null).MaxBy(static one => one.OldestUnread) is { } oldest
-            ? $" The oldest unconsumed record is in {oldest.Name} at offset {oldest.NextOffset ?? oldest.Committed}."
+            ? $" The oldest unconsumed record is in {oldest.Name} at offset {oldest.NextRecord}."
             : "";
 
     private static (string Rule, string Answer, string Next) OneConsumer(LagMember reader, LagPartition first) => ("silent-member",
@@ -65,9 +77,10 @@ internal static class StandstillRule
         "Check its log. It may be blocked, failing repeatedly, or not committing offsets. If you stop it, other consumers take over its partitions.");
 
     private static (string Rule, string Answer, string Next) OneRecord(LagMember? reader, LagPartition first) => ("stuck-partition",
-        $"{first.Name} has been stalled at offset {first.Committed} for {Time(first.StandsStill)} while other partitions advance: "
-        + $"{reader?.Name ?? "its consumer"} may be failing on that record.",
-        "Inspect the record and the consumer's log. To skip the record, stop the group and shift the partition's offset by 1.");
+        $"{first.Name} has been stalled at offset {first.NextRecord} for {Time(first.StandsStill)} "
+        + $"while other partitions advance: {reader?.Name ?? "its consumer"} may be failing on that record.",
+        "Inspect the record and the consumer's log. "
+        + $"To skip the record, stop the group and reset the partition's offset to {first.NextRecord + 1}.");
 
     private static IEnumerable<Evidence> SignsOf(LagMember? reader) => reader is not { IsHeard: true } ? [] :
     [

@@ -64,17 +64,39 @@ internal static class TimelineRules
         var stalled = SuspectPartitions(facts, [.. events.Where(static one => one.IsExit)]);
         if (stalled.Count == 0)
             return null;
-        var positions = Names(stalled.Select(static partition => $"{partition.Name} at offset {partition.Committed}"));
+        var offset = stalled is [var only] ? $"{only.NextRecord + 1}" : "that of the following record";
         return new("poison-record",
             $"A record may be crashing the consumer: it restarted {Restarts(facts, events)} times "
-            + $"and has not passed {positions}.",
-            "Inspect the records from that offset and the consumer's log. To skip one, stop the group and shift the partition's offset by 1.",
+            + $"and has not passed {Positions(stalled)}.",
+            "Inspect the record and the consumer's log. "
+            + $"To skip the record, stop the group and reset the partition's offset to {offset}.",
             Share: 1)
         {
             Evidence = [new("Stalled partitions", $"{stalled.Count} of {facts.Partitions.Count}", "0")],
             Repairs = [.. stalled.Take(MaxSuspects).Select(static partition => partition.SkipNextRecord)],
         };
     }
+
+    /// <summary>The next records of some partitions, for a sentence.</summary>
+    public static string Positions(IEnumerable<LagPartition> partitions) =>
+        Names(partitions.Select(static partition => $"{partition.Name} at offset {partition.NextRecord}"));
+
+    /// <summary>The partitions that several runs of a consumer have not passed, however long ago those were.</summary>
+    public static List<LagPartition> SuspectsOfFailedRuns(LagFacts facts) => HasFailedRuns(facts)
+        ? [.. SuspectPartitions(facts, [.. facts.Timeline.Where(static one => one.IsExit)]).Take(MaxSuspects)]
+        : [];
+
+    // Whether a consumer has come and gone repeatedly since a partition with lag last advanced.
+    private static bool HasFailedRuns(LagFacts facts)
+    {
+        var stall = LongestStall(facts) - CommitDelay;
+        var events = facts.Timeline.Where(one => one.Age < stall && (one.IsArrival || one.IsDeparture));
+        return Returns([.. events]) >= ManyReturns;
+    }
+
+    private static TimeSpan LongestStall(LagFacts facts) => facts.Partitions
+        .Where(static partition => partition is { Lag: > 0, IsAtOpenTransaction: false })
+        .Select(static partition => partition.StandsStill).DefaultIfEmpty().Max();
 
     // The partitions that did not advance during the last two runs of the consumer, the oldest record first.
     private static List<LagPartition> SuspectPartitions(LagFacts facts, List<MemberEvent> exits)
@@ -120,7 +142,8 @@ internal static class TimelineRules
     // The whole group is the last candidate, because a restarted consumer may get a new client id, such as a pod name.
     private static List<MemberEvent>? FlappingEvents(LagFacts facts)
     {
-        if (facts.IsBatchJob || new RunHistory(facts).IsScheduledJob)
+        // A consumer that exits on a record soon after its start looks like a job, but its later runs make no progress.
+        if ((facts.IsBatchJob && !HasFailedRuns(facts)) || new RunHistory(facts).IsScheduledJob)
             return null;
         return ByClient(facts).OrderByDescending(events => Restarts(facts, events))
             .Append([.. ArrivalsAndDepartures(facts)])
@@ -138,8 +161,7 @@ internal static class TimelineRules
     // still waiting for that counts as well.
     private static int CrashesInStall(LagFacts facts, List<MemberEvent> events)
     {
-        var stall = facts.Partitions.Where(static partition => partition is { Lag: > 0, IsAtOpenTransaction: false })
-            .Select(static partition => partition.StandsStill).DefaultIfEmpty().Max();
+        var stall = LongestStall(facts);
         if (stall <= facts.StallLimit)
             return 0;
         // If each successor dies before the rebalance completes, all the crashes belong to that one rebalance.

@@ -16,8 +16,12 @@ public static class Words
         $"{Number(count)} {(count == 1 ? noun : plural ?? noun + "s")}";
 
     /// <summary>"0.5 a second", "1,200 a second".</summary>
-    public static string Rate(double perSecond) => perSecond is > 0 and < 10
-        ? perSecond.ToString("0.#", CultureInfo.InvariantCulture) + " records/s" : $"{Number(perSecond)} records/s";
+    public static string Rate(double perSecond) => perSecond switch
+    {
+        > 0 and < 0.1 => perSecond.ToString("0.###", CultureInfo.InvariantCulture),
+        > 0 and < 10 => perSecond.ToString("0.#", CultureInfo.InvariantCulture),
+        _ => Number(perSecond),
+    } + " records/s";
 
     /// <summary>Bytes in binary units: "950 B", "12.3 MiB".</summary>
     public static string Bytes(double bytes)

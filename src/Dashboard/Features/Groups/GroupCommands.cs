@@ -1,5 +1,7 @@
 using Platform.Client.Metadata;
 using Platform.Dashboard.Actions;
+using Platform.Dashboard.Monitoring;
+using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Shared;
 
 namespace Platform.Dashboard.Features.Groups;
@@ -45,7 +47,10 @@ internal static class GroupCommands
                 ResetTo.Group => await CommittedAsync(admin, wish.Other, cancellation),
                 _ => [],
             };
-            return ResetPlan.Of(wish, await CommittedAsync(admin, group, cancellation), starts, ends, found);
+            var plan = ResetPlan.Of(wish, await CommittedAsync(admin, group, cancellation), starts, ends, found);
+            var source = new KafkaRecordSource(admin.Cluster, admin);
+            var questions = new LimitedQuestions(admin.Cluster.Options.TimeProvider);
+            return await new SkippedRecords(source, questions).CountAsync(plan, cancellation);
         });
 
     private static async Task<Dictionary<TopicPartition, long>> CommittedAsync(AdminClient admin, string group, CancellationToken cancellation) =>

@@ -32,6 +32,12 @@ internal sealed record ResetRow(TopicPartition Partition, long? Now, long Next)
     /// <summary>Records that will be read a second time, or less than nothing when records are left out.</summary>
     public long Again => Now is { } now ? Math.Min(now, End) - Next : 0;
 
+    /// <summary>The records that the group will not consume. Unless they were counted, each offset is one.</summary>
+    public long Skipped => CountedSkips ?? Math.Max(0, -Again);
+
+    /// <summary>The skipped records without markers, aborted records and gaps; null if they were not read.</summary>
+    public long? CountedSkips { get; init; }
+
     /// <summary>The log end offset. A committed offset beyond it stands for no records.</summary>
     public long End { get; init; } = long.MaxValue;
 

@@ -13,6 +13,15 @@ public sealed class ConnectorTrafficTests
         Assert.Equal(30, Sink("a-cluster").TrafficIn(_cluster.Snapshot()).Lag);
 
     [Fact]
+    public void A_sink_that_failed_before_its_first_commit_in_a_partition_has_the_lag_of_its_group()
+    {
+        var snapshot = _cluster.WithGroup("connect-archive", "Empty", members: 0, "orders", 10, -1).Snapshot();
+
+        Assert.Equal(20, Sink("a-cluster").TrafficIn(snapshot).Lag);
+        Assert.Equal(20, snapshot.Group("connect-archive")!.Lag);
+    }
+
+    [Fact]
     public void A_task_has_the_lag_of_its_consumers_partitions_and_a_task_without_a_consumer_has_unknown_lag()
     {
         var snapshot = _cluster.WithGroup("connect-archive", "Stable", members: 2, "orders", 7, 15).Snapshot();
