@@ -44,7 +44,7 @@ internal static class GroupOwners
         if (services.Queries?.Items?.FirstOrDefault(query => query.ConsumerGroupId == id) is { } query)
             return Of(query);
         if (services.Queues?.Items?.FirstOrDefault(queue => queue.Name == id) is { } queue)
-            return Of(queue, isIdle: !group.HasConsumers || group.IsStalled(snapshot.Limits.Standstill));
+            return Of(queue, IsIdle(group, snapshot.Limits));
         if (group.HasConsumers)
             return null;
 
@@ -80,7 +80,11 @@ internal static class GroupOwners
         _ => Of(FailedQueryRule.ProblemOf(query)),
     };
 
-    // The members of a queue's group are REST proxies, which fetch only while workers wait for messages.
+    // The members of a queue's group are REST proxies, which stay for a while after the last worker has gone.
+    private static bool IsIdle(GroupState queue, AlertLimits limits) =>
+        !queue.HasConsumers || queue.IsStalled(limits.Standstill)
+        || queue.Partitions.All(one => one.MinLag == 0 || queue.SampledAtMs - one.MovedAtMs >= CommitCadence.RareMs);
+
     private static Owner? Of(QueueFacts queue, bool isIdle) => queue.WebhookState is null && isIdle
         ? new Owner($"No worker receives the messages of queue {queue.Name}.",
             "Start its workers, or delete the queue if it is no longer used.", ClusterPath.Queue(queue.Name))

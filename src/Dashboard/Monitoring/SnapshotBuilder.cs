@@ -24,10 +24,11 @@ internal static class SnapshotBuilder
         // Of a large cluster most rounds ask nothing about topics.
         var topics = previous.Snapshot is { } last && previous.TopicsMadeOf == state.TopicsMadeOf ? last.Topics
             : [.. facts.Topics.OrderBy(topic => topic.Name, StringComparer.Ordinal).Select(topic => Topic(topic, state, facts))];
-        var hasCoordinators = !topics.Any(static topic => topic is { Offline: > 0, Name: OffsetsTopic });
+        var offsetsTopic = topics.FirstOrDefault(static topic => topic.Name == OffsetsTopic);
         var warmup = (previous.Snapshot?.Warmup ?? Warmup.None)
-            .Next(previous, facts, groups.States, hasCoordinators && !facts.IsGroupListIncomplete, nowMs);
-        var totalLag = hasCoordinators && warmup.GroupsReadAtMs is not null ? TotalLag(groups.States, facts) : null;
+            .Next(previous, facts, groups.States, offsetsTopic, nowMs);
+        var hasAllGroups = warmup.GroupsReadAtMs is not null && offsetsTopic is null or { Offline: 0 };
+        var totalLag = hasAllGroups ? TotalLag(groups.States, facts) : null;
         var snapshot = new ClusterSnapshot(
             facts.Cluster.ClusterId, nowMs, facts.ControllerId,
             BrokerBuilder.Build(facts, topics, state, previous.Snapshot), topics, groups.States,

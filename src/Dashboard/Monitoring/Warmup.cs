@@ -29,14 +29,15 @@ internal sealed record Warmup
     /// <param name="previous">The state before this sample.</param>
     /// <param name="facts">This sample.</param>
     /// <param name="groups">The groups after this sample.</param>
-    /// <param name="isListComplete">Whether all coordinators are available, and have listed their groups.</param>
+    /// <param name="offsetsTopic">The topic of the committed offsets; null if the cluster does not list it.</param>
     /// <param name="nowMs">The time of this sample.</param>
     public Warmup Next(
-        SampleState previous, ClusterFacts facts, IReadOnlyList<GroupState> groups, bool isListComplete, long nowMs)
+        SampleState previous, ClusterFacts facts, IReadOnlyList<GroupState> groups, TopicState? offsetsTopic,
+        long nowMs)
     {
         if (HasProduceRates && HasConsumeRates)
             return this;
-        var listedAtMs = GroupsListedAtMs ?? (isListComplete ? nowMs : null);
+        var listedAtMs = GroupsListedAtMs ?? (IsListComplete(previous, facts, offsetsTopic, nowMs) ? nowMs : null);
         var turnMs = 1_000L * groups.Count / SamplePlan.MaxGroupsPerSecond;
         var isRead = listedAtMs is not null && (nowMs - listedAtMs > MaxReadDelayMs + 2 * turnMs || groups.All(IsRead));
         var readAtMs = GroupsReadAtMs ?? (isRead ? nowMs : null);
@@ -49,6 +50,23 @@ internal sealed record Warmup
                 && (nowMs - readAtMs > MaxRateDelayMs + 2 * turnMs || groups.All(static group => group.HasRate))),
         };
     }
+
+    private static bool IsListComplete(SampleState previous, ClusterFacts facts, TopicState? offsetsTopic, long nowMs)
+    {
+        if (facts.GroupList is not { } listed || facts.IsGroupListIncomplete)
+            return false;
+        if (offsetsTopic is null)
+            return true;
+        if (nowMs - previous.Snapshot?.WatchedSinceMs > MaxReadDelayMs)
+            return offsetsTopic.Offline == 0;
+        // A broker that is starting lists no groups, without an error, until it has opened its partitions. The groups
+        // are listed before the offsets are read, so an empty list counts only after an earlier sample had the offsets.
+        return IsOpen(offsetsTopic) && (listed.Count > 0 || offsetsTopic.Messages == 0
+            || (previous.Snapshot?.Topic(offsetsTopic.Name) is { } earlier && IsOpen(earlier)));
+    }
+
+    private static bool IsOpen(TopicState topic) =>
+        topic.Partitions.All(static partition => partition is { IsOffline: false, EndOffset: >= 0 });
 
     private static bool IsRead(GroupState group) => group is { SampledAtMs: > 0, CoordinatorId: >= 0 }
         && group.Partitions.All(static partition => partition.EndOffset >= 0);

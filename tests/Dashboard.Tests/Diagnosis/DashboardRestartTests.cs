@@ -88,6 +88,23 @@ public sealed class DashboardRestartTests : WatchedGroup
         Assert.Equal([null, null, null, null, 410], Curve(ChartSeries.Cluster, TotalLag));
     }
 
+    [Theory]
+    [InlineData(true, 400)]
+    [InlineData(false, 0)]
+    public async Task The_empty_group_list_of_a_broker_that_is_starting_is_not_a_lag_of_zero(bool hasGroup, int lag)
+    {
+        const string Offsets = "__consumer_offsets";
+        Orders.At("orders", 0, 0, 500).WithTopic(Offsets, isInternal: true);
+
+        await WatchAsync(seconds: 3, second => Orders.At(Offsets, 0, 0, end: second < 3 ? -1 : 90));
+        if (hasGroup)
+            Orders.WithGroup("billing", "Empty", 0, "orders", 100);
+        await WatchAsync(seconds: 1, _ => { });
+
+        Assert.Equal(3, Problems.Count);
+        Assert.Equal([null, null, null, lag], Curve(ChartSeries.Cluster, TotalLag));
+    }
+
     [Fact]
     public async Task A_group_that_cannot_be_read_does_not_hide_the_total_lag_for_long()
     {

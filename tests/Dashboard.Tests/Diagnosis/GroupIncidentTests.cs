@@ -233,6 +233,18 @@ public sealed class GroupIncidentTests : WatchedGroup
     }
 
     [Fact]
+    public async Task A_queue_whose_worker_received_only_once_is_not_blamed_on_slow_consumers()
+    {
+        Sampler.Services = new() { Queues = new([new QueueFacts("billing", WebhookState: null, NewDeadLetters: 0)]) };
+        await WatchAsync(seconds: 1, _ => { });
+
+        await WatchAsync(seconds: 100, second => Flow(members: 1, committed: second < 12 ? 0 : 15));
+
+        Assert.NotEmpty(Problems);
+        Assert.All(Problems, problem => Assert.EndsWith("No worker receives the messages of queue billing.", problem));
+    }
+
+    [Fact]
     public async Task The_status_is_unknown_if_the_log_end_offset_of_a_consumed_partition_is()
     {
         await WatchAsync(seconds: 1, _ => Orders.At("orders", 0, 0, -1)
