@@ -42,8 +42,9 @@ internal static class LaggingGroupsRule
                 : HasStopped(snapshot, group, details.GetValueOrDefault(group.GroupId));
             if (isLagging && !reported.Contains(group.GroupId) && IsOnlyRestarting(group, snapshot.Limits))
                 continue;
-            // The lag has not gone when the last consumer stops, so neither does the finding.
-            if (isLagging || (!group.HasConsumers && reported.Contains(group.GroupId)))
+            // The lag has not gone when the last consumer stops, so neither does the finding. A job has caught up.
+            var hasStopped = group is { HasConsumers: false, Run.IsBatchJob: false };
+            if (isLagging || (hasStopped && reported.Contains(group.GroupId)))
                 lagging.Add(group);
             else if (IsUnused(group))
                 unused.Add(group);

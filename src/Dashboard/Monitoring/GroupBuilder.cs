@@ -24,7 +24,7 @@ internal static class GroupBuilder
             }
             var remembered = Update(listing, before, found.GetValueOrDefault(listing.GroupId), state, facts, nowMs);
             var partitions = Partitions(listing, remembered, state);
-            remembered = WithActivity(before, remembered, partitions, nowMs);
+            remembered = WithActivity(before, remembered, partitions, state, nowMs);
             if (remembered.CommittedAtMs == nowMs)
                 remembered = WithLagPoint(remembered, partitions, nowMs);
             states.Add(State(listing, remembered, partitions));
@@ -108,12 +108,14 @@ internal static class GroupBuilder
     }
 
     private static GroupMemory WithActivity(
-        GroupMemory before, GroupMemory now, IReadOnlyList<GroupPartition> partitions, long nowMs)
+        GroupMemory before, GroupMemory now, IReadOnlyList<GroupPartition> partitions, SampleState state, long nowMs)
     {
+        // A group that appears after the first complete list is new, so its start has been observed.
+        var isFirstSample = before.Shown is null && state.Snapshot?.Warmup.GroupsListedAtMs is null;
         // A consumer commits once more when it closes, and the sample that sees this commit no longer sees the member.
         var hasMembers = now.Description?.Members.Count > 0 || before.Description?.Members.Count > 0;
         var run = hasMembers
-            ? before.Run.WithMembers(partitions, isFirstSample: before.Shown is null, nowMs)
+            ? before.Run.WithMembers(partitions, isFirstSample, nowMs)
             : before.Run.WithoutMembers(nowMs);
         now = now with { Activity = before.Activity.Next(hasMembers, now.AdvancedAtMs == nowMs, nowMs), Run = run };
         // The lag that accumulated before the consumers started says nothing about their speed.

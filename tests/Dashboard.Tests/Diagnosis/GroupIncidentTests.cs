@@ -109,6 +109,33 @@ public sealed class GroupIncidentTests : WatchedGroup
     }
 
     [Fact]
+    public async Task A_new_job_that_is_first_seen_without_an_assignment_is_a_batch_job()
+    {
+        await WatchAsync(seconds: 10, second => Orders.At("orders", 0, 0, second * Rate));
+        await WatchAsync(seconds: 1, _ => Orders.WithGroup("billing", "PreparingRebalance", 1, "orders"));
+        await WatchAsync(seconds: 3, _ => Flow(members: 1, committed: -1));
+        var committed = Billing.Partitions[0].EndOffset;
+
+        await WatchAsync(seconds: 200, _ => Flow(members: 0, committed));
+
+        Assert.Empty(Problems);
+    }
+
+    [Fact]
+    public async Task A_run_that_catches_up_like_a_job_ends_the_finding_about_the_stopped_group()
+    {
+        await RunAsync(seconds: 40, pause: 240);
+        Assert.Equal(HealthLevel.Degraded, Verdict.Level);
+        // The alert fires until the problem has been gone for a minute.
+        Sampler.Alerted = Sampler.Current.Findings;
+
+        await WatchAsync(seconds: 20, second => Flow(members: 1, committed: 400 + (second - 280) * 125));
+        await WatchAsync(seconds: 100, _ => Flow(members: 0, committed: 2_900));
+
+        Assert.Equal(HealthLevel.Healthy, Verdict.Level);
+    }
+
+    [Fact]
     public async Task A_job_that_reads_up_to_the_end_offsets_of_its_start_is_a_batch_job()
     {
         Skip(seconds: 299);
