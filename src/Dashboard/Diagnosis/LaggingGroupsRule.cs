@@ -59,11 +59,11 @@ internal static class LaggingGroupsRule
 
     /// <summary>
     /// Whether a short watch cannot tell yet if the group lags: its lag is older than a commit interval and no commit
-    /// was seen, or its commits leave a lag whose trend is not known.
+    /// was seen, or its commits leave a lag whose trend is not known. The runs of a batch job never show a trend.
     /// </summary>
     public static bool IsUndecided(GroupState group, AlertLimits limits)
     {
-        if (!group.Activity.HadMembers || group.MinLag == 0 || IsLagging(group, limits))
+        if (!group.Activity.HadMembers || group.Run.IsBatchJob || group.MinLag == 0 || IsLagging(group, limits))
             return false;
         var unseen = group.Partitions.Where(static partition => partition is { MinLag: > 0, Backlog: null }).ToList();
         var limitMs = group.StallLimit(limits.Standstill).TotalMilliseconds;

@@ -109,8 +109,7 @@ internal static class UncheckedRule
 
     // After a commit that leaves only a few seconds of records, the status does not wait for a trend.
     private static bool IsInDoubt(GroupState group, AlertLimits limits) =>
-        !group.Run.IsBatchJob
-        && group.Partitions.Any(static partition => partition is { MinLag: > 0, Backlog: null } or { HasBacklog: true })
+        group.Partitions.Any(static partition => partition is { MinLag: > 0, Backlog: null } or { HasBacklog: true })
         && LaggingGroupsRule.IsUndecided(group, limits);
 
     private static Finding? Slots(ServiceFacts services)

@@ -136,6 +136,17 @@ public sealed class GroupIncidentTests : WatchedGroup
     }
 
     [Fact]
+    public async Task A_short_watch_does_not_wait_for_the_trend_of_a_batch_job()
+    {
+        await RunAsync(seconds: 5, pause: 50);
+
+        Assert.True(Billing is { Run.IsBatchJob: true, MinLag: > 0 });
+        Assert.False(LaggingGroupsRule.IsUndecided(Billing, new AlertLimits()));
+        await WatchAsync(seconds: 1, _ => Flow(members: 1, committed: 60));
+        Assert.False(LaggingGroupsRule.IsUndecided(Billing, new AlertLimits()));
+    }
+
+    [Fact]
     public async Task A_job_that_reads_up_to_the_end_offsets_of_its_start_is_a_batch_job()
     {
         Skip(seconds: 299);
