@@ -3,6 +3,7 @@
 # ./chaos.sh [scenario[,scenario]|all|help] [minutes in all] [--secured] [--report FILE] [--seed N]
 # ./chaos.sh pipeline-restore [--runs N] [--seed N]
 # ./chaos.sh drill [alone | INCIDENT[,INCIDENT]...] and ./chaos.sh healthy [minutes] test the dashboard's diagnosis.
+# ./chaos.sh link [KILLS [SEED]] tests a cluster link from Apache Kafka.
 # As root everything runs in namespaces of its own: a network to break, mounts and processes that end with the run.
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -11,11 +12,11 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 export TEST_TIERS=long
 configuration=${CHAOS_CONFIGURATION:-Release}
 build() { [ -n "${CHAOS_NO_BUILD:-}" ] || dotnet build "$1" -c "$configuration" --nologo -v q; }
-if [[ ${1:-} =~ ^(drill|healthy)$ ]]; then
+if [[ ${1:-} =~ ^(drill|healthy|link)$ ]]; then
   [ -n "${TEST_PUBLISHED:-}" ] || build src/Platform
   export PYTHONPATH=$PWD/bench
   binary=${TEST_PUBLISHED:-artifacts/bin/Platform/${configuration,,}}
-  program=(/usr/bin/python3 -B -u "$PWD/tests/Chaos/drill/main.py" "$binary")
+  program=(/usr/bin/python3 -B -u "$PWD/tests/Chaos/${1/healthy/drill}/main.py" "$binary")
 else
   build tests/Chaos
   program=(dotnet "artifacts/bin/Chaos/${configuration,,}/Platform.Chaos.dll")

@@ -35,6 +35,11 @@ public sealed class CampaignTests
     public Task Healthy_traffic_with_scale_outs_and_rolling_restarts_raises_no_alert() =>
         RunAsync(["healthy", "30"], TimeSpan.FromMinutes(38));
 
+    [Fact, Requires(Need.ApacheKafka, Need.Kcat)]
+    [Trait("Suite", "Long")]
+    public Task A_link_copies_every_committed_record_with_its_offset_through_50_kills() =>
+        RunAsync(["link", "50", "1"], TimeSpan.FromMinutes(35));
+
     private static Task RunAsync(string scenario, string minutes, TimeSpan? limit = null) =>
         RunAsync([scenario, minutes, "--seed", "1"], limit ?? Limit);
 
