@@ -78,7 +78,9 @@ final class ShareScenarios {
         run.configureGroup(EARLIEST, "share.delivery.count.limit=" + limit);
         run.produce(0, "record-", 40);
         var bad = "record-" + run.random.nextInt(40);
-        var consumer = run.newShareConsumer(EXPLICIT);
+        // A slow consumer can get two fetch responses from one poll, with any broker. With this limit, a poll returns
+        // exactly one response, which still has all that the broker has acquired from the batch of 40 records.
+        var consumer = run.newShareConsumer(EXPLICIT, "max.poll.records=1");
         var accepted = new TreeSet<Long>();
         var archived = new TreeSet<Long>();
         run.await("the last delivery of every record", () -> {
