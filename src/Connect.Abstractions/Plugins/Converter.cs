@@ -5,6 +5,12 @@ namespace Platform.Connect;
 /// temporary failure. The worker disposes a converter that implements <see cref="IDisposable"/>.</remarks>
 public abstract class Converter : Plugin
 {
+    /// <summary>The header of a record for which <see cref="WroteAmbiguousDecimal"/> holds. It has no value.</summary>
+    internal const string AmbiguousDecimalHeader = "__decimal.base64";
+
+    /// <summary>Whether the last serialized data has a decimal whose base64 text reads as another number.</summary>
+    internal virtual bool WroteAmbiguousDecimal => false;
+
     /// <summary>Reads the configs. The worker also calls it to validate them, so it must not connect to anything.</summary>
     /// <exception cref="ConfigException">A config is invalid.</exception>
     public virtual void Configure(PluginContext context, bool isKey)

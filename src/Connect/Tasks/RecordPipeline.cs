@@ -56,6 +56,8 @@ internal sealed class RecordPipeline : IDisposable
         var key = await _keys.Plugin.FromConnectDataAsync(record.Topic, record.Key, cancellation);
         CurrentStage = _values.Stage;
         var value = await _values.Plugin.FromConnectDataAsync(record.Topic, record.Value, cancellation);
+        if (_keys.Plugin.WroteAmbiguousDecimal || _values.Plugin.WroteAmbiguousDecimal)
+            headers = [.. headers, new RecordHeader(Converter.AmbiguousDecimalHeader, null)];
         return new ProducerRecord(record.Topic, value, key)
         {
             Partition = record.Partition,

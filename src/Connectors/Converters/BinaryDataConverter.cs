@@ -15,9 +15,12 @@ public sealed class BinaryDataConverter : Converter, IHeaderConverter, IDisposab
 
     private readonly ByteArrayConverter _bytes = new();
     private Converter? _delegate;
+    private Converter? _lastUsed;
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> ConfigPrefixes => [DelegatePrefix];
+
+    internal override bool WroteAmbiguousDecimal => _lastUsed?.WroteAmbiguousDecimal == true;
 
     /// <inheritdoc/>
     public override void Configure(PluginContext context, bool isKey)
@@ -45,8 +48,11 @@ public sealed class BinaryDataConverter : Converter, IHeaderConverter, IDisposab
 
     /// <inheritdoc/>
     public override ValueTask<ReadOnlyMemory<byte>?> FromConnectDataAsync(
-        string topic, SchemaAndValue data, CancellationToken cancellation) =>
-        ConverterOf(data).FromConnectDataAsync(topic, data, cancellation);
+        string topic, SchemaAndValue data, CancellationToken cancellation)
+    {
+        _lastUsed = ConverterOf(data);
+        return _lastUsed.FromConnectDataAsync(topic, data, cancellation);
+    }
 
     /// <inheritdoc/>
     public override ValueTask<SchemaAndValue> ToConnectDataAsync(

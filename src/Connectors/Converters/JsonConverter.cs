@@ -27,6 +27,8 @@ public sealed class JsonConverter : LocalConverter
     /// <inheritdoc/>
     public override IReadOnlyList<ConfigKey> ConfigKeys => [SchemasEnable, CacheSize, NumericDecimals, NullDefaults.Replace, SchemaContent];
 
+    internal override bool WroteAmbiguousDecimal => !Current.HasEnvelope && Current.Writer.WroteAmbiguousDecimal;
+
     private Settings Current => _settings ??= new Settings(new PluginContext(new Config()), _output);
 
     /// <inheritdoc/>
@@ -35,9 +37,10 @@ public sealed class JsonConverter : LocalConverter
     /// <inheritdoc/>
     public override ReadOnlyMemory<byte>? Serialize(SchemaAndValue data)
     {
+        var settings = Current;
+        settings.Writer.WroteAmbiguousDecimal = false;
         if (data.Schema is null && data.Value.IsNull)
             return null;
-        var settings = Current;
         var (layout, prefix) = data.Schema is null ? settings.Schemaless : settings.Layouts[data.Schema];
         _output.Clear();
         _output.Raw(prefix);

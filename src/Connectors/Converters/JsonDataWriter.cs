@@ -1,3 +1,4 @@
+using System.Buffers;
 using Platform.Connect.Java;
 using Platform.Connect.Mappings;
 
@@ -6,6 +7,11 @@ namespace Platform.Connectors.Converters;
 /// <summary>Writes the payload of JsonConverter.</summary>
 internal sealed class JsonDataWriter(JsonOutput output, NullDefaults defaults, bool writesDecimalsAsNumbers)
 {
+    private static readonly SearchValues<byte> QuotedNumber = SearchValues.Create("\"0123456789+eE"u8);
+
+    /// <summary>Set when the base64 text of a decimal has only the characters of a number, such as "1234".</summary>
+    public bool WroteAmbiguousDecimal { get; set; }
+
     /// <summary>Writes a value. Without a layout, the value is schemaless.</summary>
     public void Write(JsonLayout? layout, Value value)
     {
@@ -65,10 +71,17 @@ internal sealed class JsonDataWriter(JsonOutput output, NullDefaults defaults, b
         else if (writesDecimalsAsNumbers)
             output.Raw(JavaText.Of(value));
         else if (value.AsDecimal() is var number && (number.Scale == layout.Scale || number.Unscaled.IsZero))
-            output.Bytes(DecimalBytes.Write(layout.Schema.DataType, number));
+            WriteDecimal(DecimalBytes.Write(layout.Schema.DataType, number));
         else
             throw new DataException($"Decimal value{SchemaRules.Where(layout.Field)} has mismatching scale for given Decimal schema. "
                 + $"Schema has scale {layout.Scale}, value has scale {number.Scale}.");
+    }
+
+    private void WriteDecimal(ReadOnlySpan<byte> unscaled)
+    {
+        var start = output.Written.Length;
+        output.Bytes(unscaled);
+        WroteAmbiguousDecimal |= !output.Written.Span[start..].ContainsAnyExcept(QuotedNumber);
     }
 
     // All records of a snapshot share their source struct, which is about half of each record.

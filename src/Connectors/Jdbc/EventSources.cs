@@ -8,6 +8,10 @@ internal sealed class EventSources(SinkTaskContext context)
 {
     private readonly Dictionary<string, bool> _isUnwrapped = [];
 
+    /// <summary>Whether the source's worker has marked the record, because a decimal reads as a number.</summary>
+    public static bool HasAmbiguousDecimal(SinkRecord record) =>
+        record.Headers.Count > 0 && record.Headers.Any(header => header.Name == Converter.AmbiguousDecimalHeader);
+
     /// <summary>Whether a record without an envelope has the row of a change event.</summary>
     public bool IsUnwrapped(SinkRecord record, RecordLayout layout)
     {

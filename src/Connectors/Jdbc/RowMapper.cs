@@ -47,7 +47,7 @@ internal sealed class RowMapper(
             _plans[identity] = plan = created;
         }
         var isNewRow = operation == "c" || HasOldKey(record);
-        var isChangeEvent = operation is not null
+        var isChangeEvent = operation is not null || EventSources.HasAmbiguousDecimal(record)
             || (record.Value.Schema is null && _sources.IsUnwrapped(record, identity.Value));
         return plan.CreateRow(record, data.Value, isNewRow, isChangeEvent);
     }

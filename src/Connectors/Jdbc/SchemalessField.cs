@@ -131,7 +131,7 @@ internal sealed class SchemalessField(
                 RememberText();
             return true;
         }
-        if (!BigDecimal.TryParse(text, out _))
+        if (!BigDecimal.TryParse(text, out _) || EventSources.HasAmbiguousDecimal(changeEvent))
             return false;
         if (IsKnownText() || OverflowsAsBase64(text, column))
             return true;

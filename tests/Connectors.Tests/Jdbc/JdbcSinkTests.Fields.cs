@@ -103,6 +103,26 @@ public sealed partial class JdbcSinkTests
         Assert.Equal(isStored ? 0 : 1, sink.Errors.Count(one => one.Error.Message.Contains("decimal.handling.mode")));
     }
 
+    [Fact]
+    public async Task Digits_that_a_worker_has_marked_as_base64_are_rejected_although_their_field_had_numbers()
+    {
+        using var target = await JdbcTarget.CreateAsync(servers, "postgres", "create table items (v numeric)");
+        await using var sink = await StartAsync(target.Config(Tolerant));
+        await sink.PutAsync("items", Json("""{"v":"12.5"}"""));
+
+        await sink.PutAsync(new SinkRecord
+        {
+            Topic = "items",
+            Origin = new("items", 0),
+            Offset = 1,
+            Value = Json("""{"v":"1234"}""").Item2,
+            Headers = [new("__decimal.base64", SchemaAndValue.Null)],
+        });
+
+        Assert.Equal(["12.5"], await target.RunAsync("table items"));
+        Assert.Contains("may be a decimal in base64", Assert.Single(sink.Errors).Error.Message);
+    }
+
     [Theory]
     [InlineData("AeI=", 0)]
     [InlineData("AYag", 0)]
