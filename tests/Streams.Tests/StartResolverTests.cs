@@ -61,20 +61,56 @@ public sealed class StartResolverTests
         Assert.Equal(10, Resolve(reset: null));
     }
 
-    [Theory]
-    [InlineData(false, 3)]
-    [InlineData(true, -1)]
-    public void A_compacted_record_keeps_its_leader_epoch_unless_the_topic_is_restored(bool isRestored, int epoch)
+    [Fact]
+    public void A_compacted_record_keeps_its_leader_epoch()
     {
         _found = new(Fingerprint: null);
-        if (isRestored)
-        {
-            _log = _log with { TopicId = "restored" };
-            _positions = _positions with { Id = new Uuid(2, 2) };
-        }
 
         Assert.Equal(10, Resolve(reset: null));
-        Assert.Equal(LastRecord with { LeaderEpoch = epoch }, StartOf(reset: null).RecordOf(Input));
+        Assert.Equal(LastRecord, StartOf(reset: null).RecordOf(Input));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_restored_input_without_the_compared_record_stops_the_count_until_a_reset(bool isExpired)
+    {
+        _found = new(Fingerprint: null) { IsExpired = isExpired };
+        _log = new("restored", isExpired ? 10 : 0, 20);
+        _positions = _positions with { Id = new Uuid(2, 2) };
+
+        Assert.Contains("may have been truncated", FailureOf(reset: null));
+        Assert.Equal(10, Resolve(reset: 10));
+    }
+
+    [Fact]
+    public void A_restored_input_continues_if_the_running_task_saw_the_compared_record_expire()
+    {
+        _compared = LastRecord with { Offset = 8, IsExpired = true };
+        _found = new(Fingerprint: null) { IsExpired = true };
+        _log = new("restored", 10, 20) { LeaderEpoch = 0 };
+        _positions = _positions with { Id = new Uuid(2, 2) };
+
+        Assert.Equal(10, Resolve(reset: null));
+        Assert.True(StartOf(reset: null).RecordOf(Input)?.IsExpired);
+    }
+
+    [Fact]
+    public void A_stale_leader_that_has_another_record_at_an_expired_offset_stops_the_count()
+    {
+        _compared = LastRecord with { IsExpired = true };
+        _found = new(LastRecord with { Hash = 2 });
+
+        Assert.Contains("another record at offset 9", FailureOf(reset: null));
+    }
+
+    [Fact]
+    public void Expired_unread_records_are_the_cause_even_if_the_leader_epoch_is_unknown()
+    {
+        _found = new(Fingerprint: null) { IsExpired = true, IsEpochUnknown = true };
+        _log = _log with { Start = 12 };
+
+        Assert.Contains("Offsets 10 to 11 of in-0 were deleted", FailureOf(reset: null));
     }
 
     [Fact]

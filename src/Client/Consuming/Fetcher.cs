@@ -278,6 +278,7 @@ internal sealed class Fetcher(
     {
         state.HighWatermark = data.HighWatermark;
         state.LastStableOffset = data.LastStableOffset;
+        state.LogStartOffset = data.LogStartOffset;
         if (data.PreferredReadReplica >= 0)
         {
             state.PreferredReplica = data.PreferredReadReplica;

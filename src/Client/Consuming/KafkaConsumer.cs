@@ -246,6 +246,9 @@ public sealed partial class KafkaConsumer : IAsyncDisposable
             ? state.LastStableOffset
             : HighWatermark(partition);
 
+    /// <summary>The log start offset in the last fetch response, or -1.</summary>
+    internal long LogStartOffset(TopicPartition partition) => _states[partition].LogStartOffset;
+
     /// <summary>Goes to an offset.</summary>
     public void Seek(TopicPartition partition, long offset)
     {

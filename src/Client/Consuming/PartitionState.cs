@@ -53,6 +53,8 @@ internal sealed class PartitionState(TopicPartition partition)
 
     public long LastStableOffset { get; set; } = -1;
 
+    public long LogStartOffset { get; set; } = -1;
+
     public bool HasPosition => _position >= 0;
 
     /// <summary>True when the leader of this epoch may lack what was read: records of its own epoch it has.</summary>

@@ -19,6 +19,10 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
     private readonly Lock _lock = new();
     private readonly List<EpochEntry> _entries = [];
     private EpochEntry[] _written = [];
+
+    /// <summary>The epoch and the offset of the record before the log start offset, if this replica had it.</summary>
+    private EpochEntry? _lastDeleted;
+
     private string _directory = directory;
     private bool _dirty;
 
@@ -88,6 +92,8 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
                 return;
             _entries.RemoveAll(entry => entry.Epoch >= epoch || entry.StartOffset >= startOffset);
             _entries.Add(new EpochEntry(epoch, startOffset));
+            if (_lastDeleted is { } deleted && (deleted.Epoch > epoch || deleted.StartOffset >= startOffset))
+                _lastDeleted = null;
             _dirty = true;
         }
     }
@@ -140,11 +146,22 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
         }
     }
 
+    /// <summary>The epoch of the record before the log start offset, or -1. Retention does not erase it.</summary>
+    internal int EpochBefore(long logStartOffset)
+    {
+        lock (_lock)
+            return _lastDeleted?.StartOffset == logStartOffset - 1 ? _lastDeleted.Value.Epoch : -1;
+    }
+
     /// <summary>The log was cut: drops epochs that begin at or behind its new end.</summary>
     internal void TruncateFromEnd(long endOffset)
     {
         lock (_lock)
+        {
             _dirty |= _entries.RemoveAll(entry => entry.StartOffset >= endOffset) > 0;
+            if (_lastDeleted?.StartOffset >= endOffset)
+                Clear();
+        }
     }
 
     /// <summary>The log begins later: drops epochs that end before, and moves the one that spans the new
@@ -156,6 +173,8 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
             var index = _entries.FindLastIndex(entry => entry.StartOffset <= startOffset);
             if (index < 0 || _entries[index].StartOffset == startOffset && index == 0)
                 return;
+            if (EpochForOffset(startOffset - 1) is { } epoch)
+                _lastDeleted = new EpochEntry(epoch, startOffset - 1);
             _entries[index] = _entries[index] with { StartOffset = startOffset };
             _entries.RemoveRange(0, index);
             _dirty = true;
@@ -166,8 +185,9 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
     {
         lock (_lock)
         {
-            _dirty |= _entries.Count > 0;
+            _dirty |= _entries.Count > 0 || _lastDeleted is not null;
             _entries.Clear();
+            _lastDeleted = null;
         }
     }
 
@@ -185,6 +205,9 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
             entries = [.. _entries.Where(entry => entry.StartOffset < logEndOffset)];
             // What is left out may get records.
             _dirty = entries.Length < _entries.Count;
+            // The epoch of the last deleted record needs its own entry once it has no record in the log.
+            if (_lastDeleted is { } deleted && (entries.Length == 0 || entries[0].Epoch > deleted.Epoch))
+                entries = [deleted, .. entries];
             if (entries.SequenceEqual(_written))
                 return;
         }

@@ -275,6 +275,9 @@ public sealed partial class UnifiedLog
     /// <summary>The epoch that wrote an offset; null when it is not known.</summary>
     public int? EpochForOffset(long offset) => _log.LeaderEpochs.EpochForOffset(offset);
 
+    /// <summary>The leader epoch of the record before the log start offset, or -1 if it is unknown.</summary>
+    public int LastDeletedEpoch => _log.LeaderEpochs.EpochBefore(LogStartOffset);
+
     /// <summary>Says to which incarnation of the topic the log belongs, and keeps that in <c>partition.metadata</c>.</summary>
     /// <exception cref="InvalidOperationException">The log belongs to another one.</exception>
     /// <exception cref="ResourceExhaustedException">Nothing was changed.</exception>

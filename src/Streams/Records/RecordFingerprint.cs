@@ -20,6 +20,9 @@ internal readonly record struct RecordFingerprint(long Offset, uint Hash)
     /// <summary>Whether it is the last tombstone of a transaction, so that the next offset is a marker.</summary>
     public bool PrecedesMarker { get; init; }
 
+    /// <summary>Whether the log start offset has passed it while the task knew that the log was intact.</summary>
+    public bool IsExpired { get; init; }
+
     public static RecordFingerprint Of(
         long offset, long timestamp, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
         new(offset, (uint)HashOf(value, HashOf(key, timestamp)));

@@ -69,6 +69,7 @@ internal sealed class InputFetcher(ConsumerOptions options, TimeSpan maxIdle = d
         {
             if (_consumer.ReadableEnd(input.Partition) is { } end)
                 input.IsFetchedToEnd = _consumer.Position(input.Partition) >= end;
+            input.OnLogStart(_consumer.LogStartOffset(input.Partition));
             if (maxIdle > TimeSpan.Zero)
                 input.ExpectsRecords = !HasIdledOut(input);
         }

@@ -4,6 +4,7 @@ using Platform.Client.Network;
 using Platform.Protocol.Messages;
 using Platform.Protocol.Records;
 using Platform.Streams.Records;
+using EpochEnd = Platform.Protocol.Messages.OffsetForLeaderEpochResponse.EpochEndOffset;
 
 namespace Platform.Streams.Runtime;
 
@@ -16,15 +17,22 @@ internal sealed record FoundRecord(RecordFingerprint? Fingerprint, bool IsInAnot
     public bool IsAborted { get; init; }
 
     /// <summary>
-    /// Whether the leader does not know the record's epoch. It has either lost the record, or copied the log after
-    /// compaction had removed all records of that epoch.
+    /// Whether the leader cannot confirm the record's epoch. It has either lost the record, or retention or the copy of
+    /// a compacted log has erased that epoch.
     /// </summary>
     public bool IsEpochUnknown { get; init; }
+
+    /// <summary>Whether the offset is before the log start offset.</summary>
+    public bool IsExpired { get; init; }
 
     /// <summary>Whether the log has lost the record by other means than compaction.</summary>
     public bool Contradicts(RecordFingerprint expected) => Fingerprint is { } found
         ? found.Hash != expected.Hash
         : IsAborted || IsInAnotherEpoch || expected.SurvivesCompaction;
+
+    /// <summary>Whether a record that is gone is known to have been removed from an intact log.</summary>
+    public bool Confirms(RecordFingerprint expected) =>
+        (IsExpired && expected.IsExpired) || (expected.LeaderEpoch >= 0 && !IsEpochUnknown);
 }
 
 /// <summary>Fetches single records. Lookups take turns, because each holds a whole batch.</summary>
@@ -77,6 +85,21 @@ internal sealed class RecordLookup(KafkaCluster cluster)
         }
     }
 
+    /// <summary>Finds out whether the log had a record until retention or DeleteRecords removed it.</summary>
+    public async Task<FoundRecord> FindExpiredAsync(
+        TopicPartition partition, LogRange log, RecordFingerprint expected, CancellationToken cancellation)
+    {
+        var expired = new FoundRecord(Fingerprint: null) { IsExpired = true };
+        // A log loses records only at a leader change.
+        if (expected.IsExpired || expected.LeaderEpoch < 0 || expected.LeaderEpoch == log.LeaderEpoch)
+            return expired;
+        var leader = await EndOfEpochAsync(partition, expected.LeaderEpoch, cancellation);
+        // Any epoch that a leader has erased seems to end at the log start offset.
+        var reachesIntoLog = leader.LeaderEpoch == expected.LeaderEpoch
+            && leader.EndOffset > Math.Max(log.Start, expected.Offset + 1);
+        return expired with { IsEpochUnknown = !reachesIntoLog && leader.LastDeletedEpoch != expected.LeaderEpoch };
+    }
+
     private static FoundRecord? Find(FetchedBatches fetched, TopicPartition partition, long offset)
     {
         var committed = fetched.CommittedOf(partition).Select(static batch => batch.Header.BaseOffset).ToHashSet();
@@ -104,17 +127,29 @@ internal sealed class RecordLookup(KafkaCluster cluster)
     private async Task<FoundRecord> CompareEpochAsync(
         TopicPartition partition, RecordFingerprint expected, CancellationToken cancellation)
     {
-        var requests = new LeaderRequests<(int Epoch, long End)>(cluster);
-        var (error, (knownEpoch, end)) = await requests.RunOneAsync(partition, async (leader, token) =>
+        var leader = await EndOfEpochAsync(partition, expected.LeaderEpoch, cancellation);
+        // If the log has lost only the commit marker, the transaction was aborted in a later epoch.
+        var lastOffset = expected.PrecedesMarker ? expected.Offset + 1 : expected.Offset;
+        return new(Fingerprint: null, IsInAnotherEpoch: leader.EndOffset >= 0 && leader.EndOffset <= lastOffset)
+        {
+            IsEpochUnknown = leader.EndOffset >= 0 && leader.LeaderEpoch < expected.LeaderEpoch,
+        };
+    }
+
+    private async Task<EpochEnd> EndOfEpochAsync(
+        TopicPartition partition, int leaderEpoch, CancellationToken cancellation)
+    {
+        var requests = new LeaderRequests<EpochEnd>(cluster);
+        var (error, end) = await requests.RunOneAsync(partition, async (leader, token) =>
         {
             var connection = await cluster.ConnectAsync(leader, ConnectionUse.General, token);
             if (!connection.Versions.SupportsFrom(ApiKey.OffsetForLeaderEpoch, FirstVersionForConsumers))
-                return (ErrorCode.None, (-1, -1));
+                return (ErrorCode.None, new EpochEnd());
             var epoch = new OffsetForLeaderEpochRequest.OffsetForLeaderPartition
             {
                 Partition = partition.Partition,
                 CurrentLeaderEpoch = cluster.Metadata.Partition(partition)?.LeaderEpoch ?? -1,
-                LeaderEpoch = expected.LeaderEpoch,
+                LeaderEpoch = leaderEpoch,
             };
             var request = new OffsetForLeaderEpochRequest
             {
@@ -122,14 +157,9 @@ internal sealed class RecordLookup(KafkaCluster cluster)
                 Topics = [new() { Topic = partition.Topic, Partitions = [epoch] }],
             };
             var found = (await connection.SendAsync(request, default, token)).Topics[0].Partitions[0];
-            return (found.ErrorCode, (found.LeaderEpoch, found.EndOffset));
+            return (found.ErrorCode, found);
         }, cancellation);
-        KafkaException.ThrowIfError(error, $"finding the end of leader epoch {expected.LeaderEpoch} of {partition}");
-        // If the log has lost only the commit marker, the transaction was aborted in a later epoch.
-        var lastOffset = expected.PrecedesMarker ? expected.Offset + 1 : expected.Offset;
-        return new(Fingerprint: null, IsInAnotherEpoch: end >= 0 && end <= lastOffset)
-        {
-            IsEpochUnknown = end >= 0 && knownEpoch < expected.LeaderEpoch,
-        };
+        KafkaException.ThrowIfError(error, $"finding the end of leader epoch {leaderEpoch} of {partition}");
+        return end!;
     }
 }

@@ -85,11 +85,11 @@ internal sealed class StartResolver
         if (found.Contradicts(expected))
             _diverged.Add(partition);
         else if (found.Fingerprint is { } same)
-            _records[partition] = expected with { LeaderEpoch = same.LeaderEpoch };
-        else if (found.IsEpochUnknown && _feedsState && !IsInternal(partition))
+            _records[partition] = expected with { LeaderEpoch = same.LeaderEpoch, IsExpired = false };
+        else if (NeedsAllInput && !IsInternal(partition) && !found.Confirms(expected))
             _unverified.Add(partition);
         else if (!IsReplaced(partition))
-            _records[partition] = expected;
+            _records[partition] = expected with { IsExpired = found.IsExpired };
     }
 
     /// <exception cref="StreamsException">The task's state and its input have no consistent point.</exception>
@@ -134,8 +134,9 @@ internal sealed class StartResolver
         var offset = OffsetOf(input);
         if (!_records.TryGetValue(input, out var record) || record.Offset >= offset)
             return offset;
+        var log = _task.Logs[input];
         if (offset == _last!.InputOffsetOf(input.Topic))
-            return record.LeaderEpoch == _task.Logs[input].LeaderEpoch ? offset : record.Offset + 1;
+            return record.LeaderEpoch == log.LeaderEpoch ? offset : Math.Max(record.Offset + 1, log.Start);
         // After a reset, records lie between the two.
         _records.Remove(input);
         return offset;
@@ -153,10 +154,10 @@ internal sealed class StartResolver
             return WithoutPosition(input, reset);
         if (offset > log.End || _diverged.Contains(input))
             return AfterTruncation(input, offset, reset);
-        if (reset is null && _unverified.Contains(input))
+        if (reset is null && offset >= log.Start && _unverified.Contains(input))
         {
-            var doubt = $"{input} may have been truncated: compaction has removed the record that was read at offset "
-                + $"{ExpectedRecordOf(input)?.Offset}, and the leader has no trace of its leader epoch.";
+            var doubt = $"{input} may have been truncated: retention or compaction has removed the record that was "
+                + $"read at offset {ExpectedRecordOf(input)?.Offset}, and the leader has no trace of its leader epoch.";
             return AfterLoss(input, doubt, _task.History.GroupOffsets.ContainsKey(input) ? IntoRange : ToEarliest);
         }
         if (reset > offset || (reset < offset && !_feedsState))

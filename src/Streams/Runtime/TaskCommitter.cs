@@ -119,7 +119,16 @@ internal sealed class TaskCommitter(AppRuntime app, TaskEnvironment environment,
         ?? throw KafkaException.For(ErrorCode.OffsetOutOfRange, $"the position in {input.Partition}");
 
     private bool HasAdvanced(StreamTask task) =>
-        task.Inputs.Any(input => task.Committed?.InputOffsetOf(input.Partition.Topic) != OffsetOf(input));
+        task.Inputs.Any(input => task.Committed is not { } committed || HasAdvanced(input, committed));
+
+    private bool HasAdvanced(InputPartition input, TaskPosition committed)
+    {
+        var topic = input.Partition.Topic;
+        if (committed.InputOffsetOf(topic) != OffsetOf(input))
+            return true;
+        return input is { IsEmpty: true, LastFetched.IsExpired: true }
+            && committed.FingerprintOf(topic, input.TopicId.ToString()) is not { IsExpired: true };
+    }
 
     private void PurgeIfDue()
     {

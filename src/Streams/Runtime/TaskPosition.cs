@@ -27,6 +27,7 @@ internal sealed class TaskPosition
     private const string TransactionalName = "transactional";
     private const int SurvivesCompactionFlag = 1;
     private const int PrecedesMarkerFlag = 2;
+    private const int IsExpiredFlag = 4;
 
     /// <summary>The default of the broker config <c>offset.metadata.max.bytes</c>.</summary>
     private const int MaxMetadataBytes = 4_096;
@@ -94,6 +95,7 @@ internal sealed class TaskPosition
             LeaderEpoch = (int)(epoch ?? -1),
             SurvivesCompaction = flags == SurvivesCompactionFlag,
             PrecedesMarker = flags == PrecedesMarkerFlag,
+            IsExpired = flags == IsExpiredFlag,
         };
     }
 
@@ -146,7 +148,9 @@ internal sealed class TaskPosition
         $"{record.Offset}/{record.Hash}/{record.LeaderEpoch}/{FlagsOf(record)}");
 
     private static int FlagsOf(RecordFingerprint record) =>
-        (record.SurvivesCompaction ? SurvivesCompactionFlag : 0) | (record.PrecedesMarker ? PrecedesMarkerFlag : 0);
+        (record.SurvivesCompaction ? SurvivesCompactionFlag : 0)
+        | (record.PrecedesMarker ? PrecedesMarkerFlag : 0)
+        | (record.IsExpired ? IsExpiredFlag : 0);
 
     private string TextOf(IEnumerable<string> names) =>
         Prefix + string.Join(',', names.Select(name => $"{name}={_entries[name]}"));

@@ -41,7 +41,12 @@ internal sealed record TaskStart(Dictionary<TopicPartition, LogRange> Logs)
                 continue;
             // A changelog that loses only a commit marker has its last records aborted.
             var level = inputs.ContainsKey(partition) ? IsolationLevel.ReadUncommitted : IsolationLevel.ReadCommitted;
-            if (await app.Records.FindAsync(partition, logs[partition], expected, level, cancellation) is { } found)
+            var log = logs[partition];
+            var found = await app.Records.FindAsync(partition, log, expected, level, cancellation);
+            // Only the task itself deletes the records of a repartition topic.
+            if (found is null && expected.Offset < log.End && inputs.GetValueOrDefault(partition)?.IsInternal == false)
+                found = await app.Records.FindExpiredAsync(partition, log, expected, cancellation);
+            if (found is not null)
                 resolver.Compare(partition, found);
         }
         return resolver.Resolve();

@@ -91,6 +91,13 @@ internal sealed class InputPartition(TopicPartition partition, TaskGraph graph)
         LastFetched = last;
     }
 
+    /// <summary>Notes that the last record has expired, so that the next start does not look for it.</summary>
+    public void OnLogStart(long offset)
+    {
+        if (!_isInternal && LastFetched is { IsExpired: false } last && last.Offset < offset)
+            LastFetched = last with { IsExpired = true };
+    }
+
     public void ProcessNext()
     {
         var record = _records.Dequeue();

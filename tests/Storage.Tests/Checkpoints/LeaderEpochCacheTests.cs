@@ -102,6 +102,38 @@ public sealed class LeaderEpochCacheTests
         Assert.Null(cache.EpochForOffset(149));
     }
 
+    [Theory]
+    [InlineData(100, 1)]
+    [InlineData(LogEnd, 2)]
+    public void An_epoch_that_ends_at_the_log_start_offset_outlasts_a_new_leader_and_a_restart(long logStart, int epoch)
+    {
+        var cache = Cache((1, 0), (2, 100));
+        cache.TruncateFromStart(logStart);
+        cache.Assign(3, LogEnd);
+        cache.Write(LogEnd, flush: true);
+
+        var reloaded = new LeaderEpochCache(_files, "/t-0");
+        reloaded.Load();
+        reloaded.TruncateFromStart(logStart);
+
+        Assert.Equal(epoch, cache.EpochBefore(logStart));
+        Assert.Equal(epoch, reloaded.EpochBefore(logStart));
+        Assert.Equal(logStart, reloaded.Entries[0].StartOffset);
+    }
+
+    [Fact]
+    public void A_truncation_below_the_log_start_offset_erases_the_epoch_of_the_last_deleted_record()
+    {
+        var cache = Cache((1, 0));
+        cache.TruncateFromStart(100);
+
+        cache.TruncateFromEnd(100);
+        Assert.Equal(1, cache.EpochBefore(100));
+
+        cache.TruncateFromEnd(99);
+        Assert.Equal(-1, cache.EpochBefore(100));
+    }
+
     private LeaderEpochCache Cache(params (int Epoch, long StartOffset)[] entries)
     {
         var cache = new LeaderEpochCache(_files, "/t-0");

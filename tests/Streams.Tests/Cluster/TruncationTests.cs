@@ -217,6 +217,42 @@ public sealed class TruncationTests(RestartableBroker broker) : IClassFixture<Re
         Assert.Null(instance.App.LastError);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_input_that_expired_up_to_the_position_stops_the_count_only_if_it_was_truncated(bool isLost)
+    {
+        await (await CountAsync("a", "b")).StopAsync();
+        await broker.RestartAsync(_input, keptOffsets: isLost ? 1 : 2);
+        if (isLost)
+            await ProduceAsync("unread");
+
+        await DeleteInputAsync(offset: 2);
+
+        if (isLost)
+            Assert.Contains("may have been truncated", await Start().FailureAsync());
+        else
+            Assert.Null((await CountAsync("end")).App.LastError);
+    }
+
+    [Fact]
+    public async Task An_idle_count_commits_that_its_last_record_has_expired()
+    {
+        await CountAsync("a");
+
+        await DeleteInputAsync(offset: 1);
+
+        await Eventually.TrueAsync(async () =>
+        {
+            var offsets = await _deployment.Admin.ListGroupOffsetsAsync(_deployment.Id);
+            var position = TaskPosition.Parse(offsets.Values.SingleOrDefault().Metadata);
+            return position?.FingerprintOf(_input, topicId: "") is { Offset: 0, IsExpired: true };
+        });
+    }
+
+    private Task DeleteInputAsync(long offset) =>
+        _deployment.Admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [new(_input, 0)] = offset });
+
     private async Task<FoundRecord> FindInInputAsync(RecordFingerprint record) =>
         (await new RecordLookup(_deployment.Admin.Cluster)
             .FindAsync(new(_input, 0), new("", 0, long.MaxValue), record, IsolationLevel.ReadCommitted, default))!;

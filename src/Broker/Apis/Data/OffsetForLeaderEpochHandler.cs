@@ -23,12 +23,18 @@ internal sealed class OffsetForLeaderEpochHandler(ReplicaManager replicas, Metad
     {
         var answer = new OffsetForLeaderEpochResponse.EpochEndOffset { Partition = asked.Partition };
         if (replicas.Find(new TopicPartition(topic, asked.Partition)) is not { } partition)
+        {
             answer.ErrorCode = metadata.WhyNotHosted(topic, Uuid.Zero, asked.Partition);
-        else if (partition.AskLeader(asked.CurrentLeaderEpoch, led => led.Log.EndOffsetForEpoch(asked.LeaderEpoch), out var end)
-            is var error && error != ErrorCode.None)
-            answer.ErrorCode = error;
-        else
-            (answer.LeaderEpoch, answer.EndOffset) = end;
+            return answer;
+        }
+        answer.ErrorCode = partition.AskLeader(
+            asked.CurrentLeaderEpoch,
+            led => (End: led.Log.EndOffsetForEpoch(asked.LeaderEpoch), led.Log.LastDeletedEpoch),
+            out var found);
+        if (answer.ErrorCode != ErrorCode.None)
+            return answer;
+        (answer.LeaderEpoch, answer.EndOffset) = found.End;
+        answer.LastDeletedEpoch = found.LastDeletedEpoch;
         return answer;
     }
 }
