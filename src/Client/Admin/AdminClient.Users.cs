@@ -23,7 +23,9 @@ public sealed partial class AdminClient
     public async Task<IReadOnlyList<ScramUser>> DescribeScramUsersAsync(CancellationToken cancellation = default)
     {
         CallerContext.Leave();
-        var response = await SendAsync(new DescribeUserScramCredentialsRequest { Users = null }, Destination.Any, cancellation);
+        // An empty list also means all users. Apache Kafka never responds if it denies a request with null.
+        var request = new DescribeUserScramCredentialsRequest { Users = [] };
+        var response = await SendAsync(request, Destination.Any, cancellation);
         KafkaException.ThrowIfError(response.ErrorCode, "users", response.ErrorMessage);
         return [.. response.Results.Select(user => new ScramUser(user.User,
             user.CredentialInfos.ToDictionary(info => NameOf(info.Mechanism), info => info.Iterations)))];

@@ -1,6 +1,7 @@
 using System.Text;
 using Platform.Client.Admin;
 using Platform.Client.Metadata;
+using Platform.Client.Network;
 using Platform.Client.Producing;
 
 namespace Platform.Client.Copying;
@@ -14,6 +15,9 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
     /// <summary>Null until a task has reached the source.</summary>
     public string? SourceClusterId { get; init; }
 
+    /// <summary>The selected topics of the source that the link cannot create.</summary>
+    public int UncopiedTopics { get; init; }
+
     /// <summary>False for a deleted link, of which only stopped topics or outdated reports remain.</summary>
     public bool IsInUse => IsRunning || Mirrors.Any(mirror => !mirror.Topic.IsStopped);
 
@@ -25,6 +29,12 @@ internal sealed class LinkAdmin(AdminClient admin)
 {
     /// <summary>The number of the task that copies a topic.</summary>
     public static int TaskOf(string topic, int tasks) => Murmur2.Partition(Encoding.UTF8.GetBytes(topic), tasks);
+
+    /// <summary>Whether the cluster runs Platform. Apache Kafka cannot keep the offsets of copied records.</summary>
+    public Task<bool> CanBeTargetAsync(CancellationToken cancellation) => admin.Cluster.RetryAsync(
+        async token =>
+            (await admin.Cluster.ConnectAsync(Destination.Any, cancellation: token)).Versions.SupportsRestore,
+        cancellation);
 
     /// <summary>All links that have mirror topics or reports, ordered by name.</summary>
     public async Task<List<LinkStatus>> ListAsync(CancellationToken cancellation)
@@ -58,15 +68,19 @@ internal sealed class LinkAdmin(AdminClient admin)
         cancellation);
 
     /// <summary>Makes topics writable at once. Their brokers reject the link from then on.</summary>
-    public Task FailOverAsync(IEnumerable<MirrorStatus> mirrors, CancellationToken cancellation) =>
-        AlterAsync(mirrors, mirror => MirrorTopic.Stop(MirrorTopic.FailedOver, mirror.EndOffsets), cancellation);
+    public Task FailOverAsync(IEnumerable<MirrorStatus> mirrors, CancellationToken cancellation) => AlterAsync(
+        mirrors, mirror => MirrorTopic.Stop(MirrorTopic.FailedOver, mirror.EndOffsets, mirror.NowMs), cancellation);
 
-    public async Task DeleteReportsAsync(string link, CancellationToken cancellation)
+    /// <summary>Removes what remains of a link after its connector. Read-only mirror topics stay as they are.</summary>
+    public async Task ForgetAsync(LinkStatus link, CancellationToken cancellation)
     {
+        // A later link of that name would take the stopped topics for its own, and would never start.
+        var stopped = link.Mirrors.Where(mirror => mirror.Topic.IsStopped);
+        await AlterAsync(stopped, _ => [AlterConfig.Delete(MirrorTopic.LinkConfig)], cancellation);
         var reports = await LinkReports.ReadAsync(admin, cancellation);
         await using var producer = LinkReports.CreateProducer(admin.Cluster.Options);
-        var records = reports.Keys.Where(key => key.Link == link)
-            .Select(key => LinkReports.RecordOf(link, key.Subject, null));
+        var records = reports.Keys.Where(key => key.Link == link.Name)
+            .Select(key => LinkReports.RecordOf(link.Name, key.Subject, null));
         await Task.WhenAll(records.Select(record => producer.SendAsync(record, cancellation).AsTask()));
     }
 
@@ -75,6 +89,7 @@ internal sealed class LinkAdmin(AdminClient admin)
         CancellationToken cancellation)
     {
         var topics = await MirrorTopic.ReadAsync(admin, listed, cancellation);
+        var hidden = await FindHiddenAsync(reports.Keys.Select(key => key.Subject), topics, cancellation);
         topics.RemoveAll(topic => topic.Link.Length == 0);
         var ends = await ReadEndOffsetsAsync(topics, cancellation);
         var nowMs = admin.Cluster.Options.TimeProvider.GetUtcNow().ToUnixTimeMilliseconds();
@@ -93,13 +108,33 @@ internal sealed class LinkAdmin(AdminClient admin)
                 var seenMs = tasks.Count == 0 ? 0 : tasks[TaskOf(topic.Name, tasks.Count)].UpdatedMs;
                 mirrors.Add(new MirrorStatus(topic, offsets, current, nowMs) { TaskSeenMs = seenMs });
             }
-            links.Add(new LinkStatus(link, mirrors, [.. tasks.SelectMany(task => task.Warnings ?? []).Distinct()])
+            var problems = tasks.SelectMany(task => task.Warnings ?? []).Distinct().ToList();
+            if (hidden.Any(name => reports.ContainsKey((link, name))))
+                problems.Insert(0, "Some mirror topics are left out. Allow Describe and DescribeConfigs on them.");
+            links.Add(new LinkStatus(link, mirrors, problems)
             {
+                UncopiedTopics = tasks.Sum(task => task.UncopiedTopics ?? 0),
                 IsRunning = tasks.Exists(task => nowMs - task.UpdatedMs <= MirrorStatus.MaxSilenceMs),
                 SourceClusterId = tasks.Select(task => task.SourceClusterId).FirstOrDefault(id => id is not null),
             });
         }
         return [.. links.OrderBy(link => link.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>The reported topics that the caller may not read the configs of, unlike deleted ones.</summary>
+    private async Task<List<string>> FindHiddenAsync(
+        IEnumerable<string> subjects, List<MirrorTopic> described, CancellationToken cancellation)
+    {
+        var names = subjects.Where(subject => !subject.StartsWith(LinkReports.Special))
+            .Except(described.Select(topic => topic.Name));
+        var hidden = new List<string>();
+        foreach (var chunk in names.Chunk(ClusterQueries.TopicsPerRequest))
+        {
+            var topics = await admin.DescribeTopicsAsync(chunk, cancellation);
+            hidden.AddRange(topics.Where(topic => topic.Error != ErrorCode.UnknownTopicOrPartition)
+                .Select(topic => topic.Name));
+        }
+        return hidden;
     }
 
     // A failover must work in a degraded cluster too.

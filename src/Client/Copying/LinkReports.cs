@@ -23,12 +23,18 @@ internal sealed record LinkReport(long UpdatedMs)
     /// <summary>Only in the report of a task.</summary>
     public string? SourceClusterId { get; init; }
 
+    /// <summary>Only in the report of a task: the selected topics that it cannot create.</summary>
+    public int? UncopiedTopics { get; init; }
+
     public IReadOnlyList<PartitionReport>? Partitions { get; init; }
 
     /// <summary>Why the link makes no progress, or why a promotion waits.</summary>
     public string? Problem { get; init; }
 
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>By group, a digest of the offsets that the link has committed for the topic.</summary>
+    public IReadOnlyDictionary<string, string>? Groups { get; init; }
 
     /// <summary>Digests of the ACLs and quotas that the link has created, and therefore may remove.</summary>
     public IReadOnlyList<string>? Copied { get; init; }

@@ -88,7 +88,8 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
     {
         MirrorState.Failed => Topic.Error,
         MirrorState.LinkUnavailable =>
-            $"No task of the link is running. Run 'platform connectors describe {Topic.Link}'.",
+            $"No task of the link is running. Run 'platform connectors describe {Topic.Link}'. "
+            + $"If the link is deleted, 'platform links failover {Topic.Link}' makes the topic writable.",
         _ => Report?.Problem,
     };
 

@@ -18,6 +18,7 @@ internal sealed record MirrorTopic(TopicMetadata Metadata, IReadOnlyList<ConfigE
     public const string CreatedMsConfig = Prefix + "created.ms";
     public const string InitialOffsetsConfig = Prefix + "initial.offsets";
     public const string SwitchOffsetsConfig = Prefix + "switch.offsets";
+    public const string SwitchMsConfig = Prefix + "switch.ms";
 
     public const string PauseRequest = "pause";
     public const string PromoteRequest = "promote";
@@ -28,7 +29,7 @@ internal sealed record MirrorTopic(TopicMetadata Metadata, IReadOnlyList<ConfigE
 
     public string Name => Metadata.Name;
 
-    /// <summary>Empty for a topic that has never been a mirror topic.</summary>
+    /// <summary>Empty for a topic that has never been a mirror topic, or whose link is deleted.</summary>
     public string Link { get; } = Configs.ValueOf(LinkConfig);
 
     /// <summary><see cref="Promoted"/> or <see cref="FailedOver"/>; empty while the topic is read-only.</summary>
@@ -42,6 +43,9 @@ internal sealed record MirrorTopic(TopicMetadata Metadata, IReadOnlyList<ConfigE
 
     public long CreatedMs { get; } = ParseNumbers(Configs.ValueOf(CreatedMsConfig)).FirstOrDefault();
 
+    /// <summary>The time from which one side may have had records that the other has not copied.</summary>
+    public long SwitchMs => ParseNumbers(Configs.ValueOf(SwitchMsConfig)) is [var time] ? time : CreatedMs;
+
     /// <summary>By partition. Partitions that were added later have no entry.</summary>
     public IReadOnlyList<long> InitialOffsets => field ??= ParseNumbers(Configs.ValueOf(InitialOffsetsConfig));
 
@@ -49,6 +53,10 @@ internal sealed record MirrorTopic(TopicMetadata Metadata, IReadOnlyList<ConfigE
     public IReadOnlyList<long> SwitchOffsets => field ??= ParseNumbers(Configs.ValueOf(SwitchOffsetsConfig));
 
     public bool IsStopped => Stopped.Length > 0;
+
+    public bool HasId => Metadata.Id != Uuid.Zero;
+
+    public bool IsCompacted => Configs.ValueOf("cleanup.policy").Contains("compact", StringComparison.Ordinal);
 
     public static bool IsOwnConfig(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
@@ -64,10 +72,11 @@ internal sealed record MirrorTopic(TopicMetadata Metadata, IReadOnlyList<ConfigE
     }
 
     /// <summary>The changes that make a mirror topic writable.</summary>
-    public static IReadOnlyList<AlterConfig> Stop(string how, IEnumerable<long> endOffsets) =>
+    public static IReadOnlyList<AlterConfig> Stop(string how, IEnumerable<long> endOffsets, long nowMs) =>
     [
         AlterConfig.Set(StoppedConfig, how),
         AlterConfig.Set(SwitchOffsetsConfig, Format(endOffsets)),
+        AlterConfig.Set(SwitchMsConfig, Format([nowMs])),
         AlterConfig.Delete(RequestConfig),
     ];
 

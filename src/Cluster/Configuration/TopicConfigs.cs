@@ -274,6 +274,10 @@ public static class TopicConfigs
     public static readonly ConfigKey<string> MirrorSwitchOffsets = Group.String("platform.mirror.switch.offsets", "",
         doc: "The topic's log end offsets when its link stopped, or when a reversed link took it over.");
 
+    /// <summary>When a mirror topic and its source last had the same writer.</summary>
+    public static readonly ConfigKey<string> MirrorSwitchMs = Group.String("platform.mirror.switch.ms", "",
+        doc: "The time at which the topic's link stopped, or the link that it reverses.");
+
     /// <summary>All keys, in the order of declaration.</summary>
     public static IReadOnlyList<ConfigKey> All => Group.Keys;
 

@@ -10,6 +10,9 @@ public static class SupportedFeatures
     /// <summary>Marks a node that can undelete topics. It appears only in registrations, and is never finalized.</summary>
     public const string Undelete = "platform.undelete";
 
+    /// <summary>Marks a node that rejects producers on mirror topics. It also appears only in registrations.</summary>
+    public const string Mirror = "platform.mirror";
+
     /// <summary>Range of levels by name; a least level of 0 means that the feature may be off.</summary>
     public static readonly ImmutableSortedDictionary<string, FeatureRange> All = ImmutableSortedDictionary
         .Create<string, FeatureRange>(StringComparer.Ordinal)
@@ -22,5 +25,7 @@ public static class SupportedFeatures
         .Add(GroupVersions.Streams, new FeatureRange(0, GroupVersions.LatestStreams));
 
     /// <summary>What a node registers with. Controllers of Apache Kafka and older releases store features that they do not know.</summary>
-    public static readonly ImmutableSortedDictionary<string, FeatureRange> Registered = All.Add(Undelete, new FeatureRange(0, 1));
+    public static readonly ImmutableSortedDictionary<string, FeatureRange> Registered = All
+        .Add(Undelete, new FeatureRange(0, 1))
+        .Add(Mirror, new FeatureRange(0, 1));
 }

@@ -43,6 +43,11 @@ internal sealed class ConnectClient(Properties properties) : IDisposable
     public Task<ConnectorInfo> PutAsync(string name, Properties config, CancellationToken cancellation) =>
         SendAsync<ConnectorInfo>(HttpMethod.Put, $"{PathOf(name)}/config", Write(config), cancellation);
 
+    /// <summary>Sets some configs, and removes those whose value is null. Concurrent changes of others stay.</summary>
+    public Task<ConnectorInfo> PatchAsync(
+        string name, IReadOnlyDictionary<string, string?> changes, CancellationToken cancellation) =>
+        SendAsync<ConnectorInfo>(HttpMethod.Patch, $"{PathOf(name)}/config", Write(changes), cancellation);
+
     public Task DeleteAsync(string name, CancellationToken cancellation) => _http.SendAsync(HttpMethod.Delete, PathOf(name), null, cancellation);
 
     public Task SetTargetAsync(string name, TargetState target, CancellationToken cancellation)

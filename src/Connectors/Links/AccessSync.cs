@@ -1,5 +1,4 @@
-using System.Security.Cryptography;
-using System.Text;
+using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Copying;
 
@@ -12,29 +11,56 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
 {
     private const string Acls = "#acls";
     private const string Quotas = "#quotas";
-    private const int DigestBytes = 9;
     private const int AclsPerRequest = 1000;
 
+    /// <summary>The time that an opposite link has to remove its copy of an ACL or quota from the source.</summary>
+    private const int RevocationMs = 60_000;
+
     private readonly Dictionary<string, HashSet<string>> _copied = [];
+    private readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>By digest, when the target last had an ACL or quota that this link had not created.</summary>
+    private readonly Dictionary<string, long> _foreignSeenMs = [];
 
     public async Task RunAsync(CancellationToken cancellation)
     {
         if (!state.IsFollowing)
             return;
+        await _turn.WaitAsync(cancellation);
         try
         {
-            if (state.Settings.Config.Get(ClusterLinkConnector.SyncsAcls))
-                await SyncAclsAsync(cancellation);
+            await SyncAsync("ACLs", "Describe in the source and Alter in the target",
+                ClusterLinkConnector.SyncsAcls, SyncAclsAsync);
+            await SyncAsync("quotas", "DescribeConfigs in the source and AlterConfigs in the target",
+                ClusterLinkConnector.SyncsQuotas, SyncQuotasAsync);
         }
         finally
         {
-            // A source may deny one of the two.
-            if (state.Settings.Config.Get(ClusterLinkConnector.SyncsQuotas))
-                await SyncQuotasAsync(cancellation);
+            _turn.Release();
+        }
+
+        // A cluster may deny one of the two, which must stop neither the other one nor a promotion.
+        async Task SyncAsync(
+            string subject, string needs, ConfigKey<bool> isOn, Func<List<string>, CancellationToken, Task> sync)
+        {
+            var problems = new List<string>();
+            try
+            {
+                if (state.Settings.Config.Get(isOn))
+                    await sync(problems, cancellation);
+            }
+            catch (KafkaException error) when (!error.IsRetriable)
+            {
+                var cause = error.Code == ErrorCode.ClusterAuthorizationFailed
+                    ? $"Allow {needs} on the cluster resource, or set {isOn.Name}=false."
+                    : error.Message;
+                problems.Add($"The {subject} are not copied. {cause}");
+            }
+            state.Problems[subject] = problems;
         }
     }
 
-    private async Task SyncAclsAsync(CancellationToken cancellation)
+    private async Task SyncAclsAsync(List<string> problems, CancellationToken cancellation)
     {
         if (await state.Source.AclsAsync(cancellation) is not { } all || await IsOtherClusterAsync(cancellation))
             return;
@@ -46,24 +72,50 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         var wanted = all.Where(acl => LinkRules.IsCopied(acl, topics)).ToList();
         if (await state.Target.AclsAsync(cancellation) is not { } existing)
         {
-            state.Problems[Acls] = wanted.Count == 0
-                ? []
-                : ["The ACLs are not copied, because the target has no authorizer."];
+            if (wanted.Count > 0)
+                problems.Add("The ACLs are not copied, because the target has no authorizer.");
             return;
         }
-        state.Problems.TryRemove(Acls, out _);
         var copied = CopiedOf(Acls);
-        var missing = wanted.Except(existing).ToList();
+        ObserveForeign(existing.Select(DigestOf).Except(copied));
+        var missing = wanted.Except(existing).Where(acl => !_foreignSeenMs.ContainsKey(DigestOf(acl))).ToList();
         var own = existing.Where(acl => copied.Contains(DigestOf(acl))).ToList();
         await RememberAsync(Acls, own.Concat(missing).Select(DigestOf), cancellation);
-        foreach (var chunk in missing.Chunk(AclsPerRequest))
-            await state.Target.CreateAclsAsync(chunk, cancellation);
         // A topic that has vanished from the source keeps its mirror, which must keep its ACLs.
-        foreach (var chunk in own.Except(all).Chunk(AclsPerRequest))
-            await state.Target.DeleteAclsAsync([.. chunk.Select(FilterOf)], cancellation);
+        var removed = own.Except(all).ToList();
+        var stopped = state.Mirrors.Where(topic => topic.IsStopped).Select(topic => topic.Name).ToList();
+        var used = removed.Count == 0 ? [] : LinkRules.UsedBy(stopped, existing);
+        problems.AddRange(removed.Where(used.Contains).Select(acl =>
+            $"The ACL {acl} was removed in the source. It stays, because its principal uses a stopped topic."));
+        await ReplaceAclsAsync(missing, [.. removed.Except(used)], cancellation);
     }
 
-    private async Task SyncQuotasAsync(CancellationToken cancellation)
+    // In this order, neither a crash nor a rejected ACL leaves more access than the source grants.
+    private async Task ReplaceAclsAsync(
+        List<AclBinding> missing, List<AclBinding> removed, CancellationToken cancellation)
+    {
+        try
+        {
+            foreach (var chunk in Chunks(missing, AclPermission.Deny).Concat(Chunks(missing, AclPermission.Allow)))
+                await state.Target.CreateAclsAsync(chunk, cancellation);
+        }
+        finally
+        {
+            await DeleteAsync(AclPermission.Allow);
+        }
+        await DeleteAsync(AclPermission.Deny);
+
+        async Task DeleteAsync(AclPermission permission)
+        {
+            foreach (var chunk in Chunks(removed, permission))
+                await state.Target.DeleteAclsAsync([.. chunk.Select(FilterOf)], cancellation);
+        }
+
+        static IEnumerable<AclBinding[]> Chunks(List<AclBinding> acls, AclPermission permission) =>
+            acls.Where(acl => acl.Permission == permission).Chunk(AclsPerRequest);
+    }
+
+    private async Task SyncQuotasAsync(List<string> problems, CancellationToken cancellation)
     {
         var wanted = Flatten(await state.Source.DescribeClientQuotasAsync(cancellation: cancellation));
         if (await IsOtherClusterAsync(cancellation))
@@ -71,11 +123,12 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         var existing = Flatten(await state.Target.DescribeClientQuotasAsync(cancellation: cancellation));
         var copied = CopiedOf(Quotas);
         var own = existing.Where(quota => copied.Contains(quota.Value.Digest)).ToDictionary();
+        ObserveForeign(existing.Values.Select(quota => quota.Digest).Except(copied));
         var changed = wanted.Where(one => !existing.ContainsKey(one.Key) || own.ContainsKey(one.Key))
+            .Where(one => !_foreignSeenMs.ContainsKey(one.Value.Digest))
             .Where(one => existing.GetValueOrDefault(one.Key)?.Value != one.Value.Value).Select(one => one.Value)
             .ToList();
         await RememberAsync(Quotas, own.Values.Concat(changed).Select(quota => quota.Digest), cancellation);
-        var problems = new List<string>();
         var removed = own.Where(one => !wanted.ContainsKey(one.Key)).Select(one => one.Value with { Value = null });
         foreach (var quota in changed.Concat(removed))
         {
@@ -84,12 +137,21 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
                 var values = new Dictionary<string, double?> { [quota.Name] = quota.Value };
                 await state.Target.AlterClientQuotasAsync(quota.Entity, values, cancellation);
             }
-            catch (Client.KafkaException error) when (!error.IsRetriable)
+            catch (KafkaException error) when (!error.IsRetriable)
             {
                 problems.Add($"The quota {quota.Key} is not copied: {error.Message}");
             }
         }
-        state.Problems[Quotas] = problems;
+    }
+
+    // With a link in each direction, each would restore the original from the copy that the other has yet to remove.
+    private void ObserveForeign(IEnumerable<string> digests)
+    {
+        var nowMs = state.Settings.Context.Time.SteadyMs();
+        foreach (var digest in digests)
+            _foreignSeenMs[digest] = nowMs;
+        foreach (var (digest, _) in _foreignSeenMs.Where(one => nowMs - one.Value > RevocationMs).ToList())
+            _foreignSeenMs.Remove(digest);
     }
 
     // A source that was lost and installed again must not take the standby's ACLs and quotas with it.
@@ -97,7 +159,7 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
     {
         var topics = await state.Source.ListTopicsAsync(false, cancellation);
         var clusterId = state.Source.Cluster.Metadata.ClusterId;
-        var mirrored = state.SourceIds;
+        var mirrored = state.Mirrors.Select(topic => topic.Source).ToHashSet();
         return mirrored.Count > 0 && !topics.Any(topic => mirrored.Contains(MirrorTopic.IdentityOf(topic, clusterId)));
     }
 
@@ -127,12 +189,9 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         new(acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation,
             acl.Permission);
 
-    private static string DigestOf(AclBinding acl) => DigestOf(string.Join('\n',
+    private static string DigestOf(AclBinding acl) => LinkRules.DigestOf(string.Join('\n',
         (int)acl.ResourceType, acl.ResourceName, (int)acl.PatternType, acl.Principal, acl.Host, (int)acl.Operation,
         (int)acl.Permission));
-
-    private static string DigestOf(string text) =>
-        Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, DigestBytes);
 
     private sealed record Quota(IReadOnlyDictionary<string, string?> Entity, string Name, double? Value)
     {
@@ -140,6 +199,6 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
             " and ", Entity.OrderBy(part => part.Key, StringComparer.Ordinal)
             .Select(part => part.Value is null ? $"the default {part.Key}" : $"{part.Key} '{part.Value}'"));
 
-        public string Digest => DigestOf(FormattableString.Invariant($"{Key}={Value}"));
+        public string Digest => LinkRules.DigestOf(FormattableString.Invariant($"{Key}={Value}"));
     }
 }

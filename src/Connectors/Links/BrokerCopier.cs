@@ -11,6 +11,8 @@ namespace Platform.Connectors.Links;
 /// </summary>
 internal sealed class BrokerCopier(LinkState state, int broker)
 {
+    public const short LastVersionWithNames = 12;
+
     // With its headers, the response still fits a pooled buffer of 4 MiB.
     private const int FetchBytes = (4 << 20) - (128 << 10);
     private const int PartitionFetchBytes = 1 << 20;
@@ -19,7 +21,9 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     private const int EmptyFetchesUntilEnd = 3;
     private const sbyte ReadCommitted = 1;
     private const short FirstVersionWithLastEpoch = 12;
-    private const short LastVersionWithNames = 12;
+
+    /// <summary>During a longer pause between two fetches, a topic without an id could be replaced unnoticed.</summary>
+    private const int MaxPauseMs = 3000;
 
     private readonly MirrorWriter _writer = new(state.Target.Cluster);
 
@@ -27,6 +31,8 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     /// A full response ends early, so the next request starts after the partitions that it has served.
     /// </summary>
     private int _rotation;
+
+    private long _lastRunMs;
 
     public async Task CopyOnceAsync(CancellationToken cancellation)
     {
@@ -57,15 +63,21 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     private List<LinkedPartition> TakePartitions()
     {
         var metadata = state.Source.Cluster.Metadata;
+        var nowMs = state.Settings.Context.Time.SteadyMs();
+        var hasPaused = nowMs - _lastRunMs > MaxPauseMs;
+        _lastRunMs = nowMs;
         var partitions = new List<LinkedPartition>();
         foreach (var (_, topic) in state.Topics)
         {
+            var continues = topic.IsCopying && (!hasPaused || topic.Source!.HasId);
             foreach (var partition in topic.Partitions)
             {
                 if (partition.Position is not { } position || position.SourceLeader != broker)
                     continue;
                 // A leader that is cut off from its cluster would respond without errors and without records.
-                if (topic.IsCopying && metadata.Partition(partition.Id)?.LeaderId == broker)
+                // A new leader of the mirror may lack records, which no append would reveal while the source is idle.
+                if (continues && metadata.Partition(partition.Id)?.LeaderId == broker
+                    && partition.TargetLeaderEpoch == position.TargetLeaderEpoch)
                     partitions.Add(partition);
                 else
                     partition.Position = null;
@@ -149,10 +161,16 @@ internal sealed class BrokerCopier(LinkState state, int broker)
                 partition, $"The source rejects the fetch of {partition.Id}: {data.ErrorCode.Describe()}{advice}");
             return false;
         }
+        if (data.PreferredReadReplica >= 0)
+        {
+            MirrorWriter.Release(
+                partition, $"The source sends no records of {partition.Id}, but refers to a follower. "
+                + "Its replica.selector.class must let clients without a rack read from the leader.");
+            return false;
+        }
         if (data.DivergingEpoch is { EndOffset: >= 0 } diverging)
         {
-            Fail(partition, $"The source of {partition.Id} was truncated: "
-                + $"its records differ from offset {diverging.EndOffset} on.");
+            Fail(partition, LinkRules.Divergence(partition.Id, diverging.EndOffset));
             return false;
         }
         partition.SourceStart = Math.Max(partition.SourceStart, data.LogStartOffset);
@@ -209,17 +227,16 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     // Compaction removes a value before its tombstone, which then stays for delete.retention.ms.
     private bool MayLackTombstones(LinkedPartition partition)
     {
-        var configs = partition.Topic.Source!.Configs;
-        var lagMs = state.Settings.NowMs - Math.Max(partition.Report.CaughtUpMs, partition.Topic.Target.CreatedMs);
-        return configs.ValueOf("cleanup.policy").Contains("compact", StringComparison.Ordinal)
-            && long.TryParse(configs.ValueOf("delete.retention.ms"), CultureInfo.InvariantCulture, out var retentionMs)
+        var source = partition.Topic.Source!;
+        var retention = source.Configs.ValueOf("delete.retention.ms");
+        var lagMs = state.Settings.NowMs - Math.Max(partition.Report.CaughtUpMs, partition.Topic.Target.SwitchMs);
+        return source.IsCompacted && long.TryParse(retention, CultureInfo.InvariantCulture, out var retentionMs)
             && lagMs >= retentionMs;
     }
 
     // Compaction can remove the last batches of a log. A slow read from remote storage also returns no records.
     private static bool CanEndWithoutBatch(MirrorTopic source) =>
-        source.Configs.ValueOf("cleanup.policy").Contains("compact", StringComparison.Ordinal)
-        && !source.Configs.Any(
+        source.IsCompacted && !source.Configs.Any(
             config => config is { Name: "remote.storage.enable" or "confluent.tier.enable", Value: "true" });
 
     private static void Fail(LinkedPartition partition, string cause)

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Client.Copying;
 
 namespace Platform.Connectors.Links;
 
@@ -86,17 +87,16 @@ public sealed partial class ClusterLinkConnector : SourceConnector
         var settings = new LinkSettings(context);
         await using var source = new AdminClient(settings.Source);
         await using var target = new AdminClient(settings.Target);
+        string? problem;
         try
         {
-            await Task.WhenAll(source.ListTopicsAsync(true, cancellation), target.ListTopicsAsync(true, cancellation));
+            problem = await FindProblemAsync(settings, source, target, cancellation);
         }
         catch (KafkaException error)
         {
-            return error.IsRetriable ? [] : [new ConfigException(SourceServers.Name, error.Message)];
+            problem = error.IsRetriable ? null : $"The link cannot use the target cluster: {error.Message}";
         }
-        return settings.ProblemOfSource(source.Cluster.Metadata, target.Cluster.Metadata) is { } problem
-            ? [new ConfigException(SourceServers.Name, problem)]
-            : [];
+        return problem is null ? [] : [new ConfigException(SourceServers.Name, problem)];
     }
 
     /// <inheritdoc/>
@@ -106,6 +106,26 @@ public sealed partial class ClusterLinkConnector : SourceConnector
 
     /// <inheritdoc/>
     public override SourceTask CreateTask(SourceTaskContext context) => new LinkTask(context.Plugin);
+
+    private static async Task<string?> FindProblemAsync(
+        LinkSettings settings, AdminClient source, AdminClient target, CancellationToken cancellation)
+    {
+        await target.ListTopicsAsync(true, cancellation);
+        if (!await new LinkAdmin(target).CanBeTargetAsync(cancellation))
+            return LinkRules.TargetIsKafka;
+        try
+        {
+            await source.ListTopicsAsync(true, cancellation);
+        }
+        catch (KafkaException error)
+        {
+            // A link that has run before must accept changes during an outage.
+            var isOutage = error.IsRetriable
+                && (await LinkReports.ReadAsync(target, cancellation)).Keys.Any(key => key.Link == settings.Link);
+            return isOutage ? null : $"The worker cannot connect to the source: {error.Message}";
+        }
+        return settings.ProblemOfSource(source.Cluster.Metadata, target.Cluster.Metadata);
+    }
 
     [GeneratedRegex(@"\A[A-Za-z0-9._-]+\z")]
     private static partial Regex LinkName();

@@ -41,6 +41,7 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
             [LinkReports.TaskPrefix + settings.Context.TaskId] = new(nowMs)
             {
                 SourceClusterId = state.Source.Cluster.Metadata.ClusterId,
+                UncopiedTopics = state.UncopiedTopics,
                 Warnings = [.. problems.Take(LinkState.MaxWarnings)],
             },
         };
@@ -104,6 +105,8 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         if (report.UpdatedMs - written.UpdatedMs >= IdleIntervalMs || report.Problem != written.Problem)
             return true;
         if (report.TopicId != written.TopicId || !(report.Warnings ?? []).SequenceEqual(written.Warnings ?? []))
+            return true;
+        if (!(report.Groups?.Values ?? []).SequenceEqual(written.Groups?.Values ?? []))
             return true;
         return !ProgressOf(report).SequenceEqual(ProgressOf(written));
     }

@@ -14,6 +14,14 @@ internal sealed class LinkSettings
     /// <summary>Short, so that an outage soon appears in the link's reports.</summary>
     private const int ApiTimeoutMs = 10_000;
 
+    /// <summary>The usual names of Kafka Connect's own topics. The first one has all connectors' passwords.</summary>
+    private static readonly HashSet<string> WorkerTopics =
+    [
+        .. from prefix in (string[])["connect-", "connect-cluster-", "docker-connect-"]
+           from suffix in (string[])["configs", "offsets", "status"]
+           select prefix + suffix,
+    ];
+
     private readonly IReadOnlyList<string> _topics;
     private readonly IReadOnlyList<string> _excludedTopics;
     private readonly IReadOnlyList<string> _excludedGroups;
@@ -65,12 +73,15 @@ internal sealed class LinkSettings
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     /// <summary>
-    /// Topics that start with _ hold the state of the source's own servers, so * does not match them.
+    /// Topics that start with _, and those of Connect, hold the state of the source's own servers, so * does not match
+    /// them.
     /// </summary>
     public static bool Selects(IEnumerable<string> patterns, IEnumerable<string> excluded, string topic)
     {
         if (topic == LinkReports.Topic || excluded.Any(pattern => Matches(pattern, topic)))
             return false;
+        if (WorkerTopics.Contains(topic))
+            return patterns.Contains(topic);
         return patterns.Any(pattern => Matches(pattern, topic) && (pattern.StartsWith('_') || !topic.StartsWith('_')));
     }
 

@@ -34,8 +34,11 @@ internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
     /// </summary>
     public bool IsFollowing { get; set; }
 
-    /// <summary>The identities of the sources of all mirror topics of the link.</summary>
-    public IReadOnlySet<string> SourceIds { get; set; } = new HashSet<string>();
+    /// <summary>The mirror topics of all tasks of the link, including the stopped ones.</summary>
+    public IReadOnlyList<MirrorTopic> Mirrors { get; set; } = [];
+
+    /// <summary>The selected topics of this task that it has failed to create.</summary>
+    public int UncopiedTopics { get; set; }
 
     public int Tasks => _tasks;
 

@@ -63,10 +63,13 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         foreach (var topic in described.Where(topic => !denied.Contains(topic.Name)))
         {
             var other = existing.GetValueOrDefault(topic.Name);
-            if (other is null || other.Link == settings.Link || (isReversed && LinkRules.IsFormerMirror(topic, other)))
+            var problem = other is null || other.Link == settings.Link ? null : MirrorSetup.ConflictOf(other);
+            if (other is not null && isReversed && LinkRules.IsFormerMirror(topic, other))
+                problem = await MirrorSetup.ProblemOfReversalAsync(target, topic, other, cancellation);
+            if (problem is null)
                 Topics.Add(topic.Name);
             else
-                Omissions.Add(new("topic", MirrorSetup.ConflictOf(other)));
+                Omissions.Add(new("topic", problem));
         }
         await CheckTopicConfigsAsync(described.FindAll(topic => Topics.Contains(topic.Name)), cancellation);
     }
@@ -74,7 +77,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
     private async Task CheckTopicConfigsAsync(List<MirrorTopic> topics, CancellationToken cancellation)
     {
         var brokers = target.Cluster.Metadata.Brokers.Count;
-        Add("topic", $"The replication factor of these topics is reduced to {brokers}",
+        Add("topic", $"The replication factor and min.insync.replicas of these topics are limited to {brokers}",
             topics.Where(topic => topic.Metadata.Partitions.Any(one => one.Replicas.Count > brokers))
                 .Select(topic => topic.Name));
         var byConfig = topics.SelectMany(
@@ -101,8 +104,16 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
 
     private async Task CheckGroupsAsync(CancellationToken cancellation)
     {
-        var groups = await new Coordinators(source, warning => Omissions.Add(new("permission", warning)))
-            .ListGroupsAsync(cancellation);
+        var warnings = new HashSet<string>();
+        var groups = await new Coordinators(source, warning => warnings.Add(warning)).ListGroupsAsync(cancellation);
+        Omissions.AddRange(warnings.Select(warning => new Omission("permission", warning)));
+        if (await GroupAccess.HidesGroupsAsync(source, cancellation))
+            Omissions.Add(new("permission", $"The link may see only {groups.Count} groups. {GroupAccess.Advice}."));
+        var included = groups.Select(group => group.Id).Where(settings.IncludesGroup).ToList();
+        Add("permission", "Allow Describe on these groups, or exclude them",
+            await GroupAccess.DeniedAsync(source, included, cancellation));
+        Add("group", "Group configs, such as share.isolation.level, are not copied. Check those of these share groups",
+            groups.Where(group => group.IsShareGroup).Select(group => group.Id));
         var syncs = settings.Config.Get(ClusterLinkConnector.SyncsOffsets);
         Add("group", "The offsets of these groups are excluded",
             groups.Select(group => group.Id).Where(group => !syncs || !settings.IncludesGroup(group)));

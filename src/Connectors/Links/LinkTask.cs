@@ -29,6 +29,7 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
     private LinkReporter? _reporter;
     private SchemaSync? _schemas;
     private long _lastPollMs;
+    private bool _hasSyncs;
 
     public override async ValueTask StartAsync(CancellationToken cancellation)
     {
@@ -42,19 +43,15 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
         _reporter = new LinkReporter(_state);
         _schemas = _state.Settings.Registries is var (source, target) ? new SchemaSync(source, target) : null;
         var groups = new GroupSync(_state);
-        var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas));
+        var access = context.TaskId == 0 ? new AccessSync(_state, _reporter) : null;
+        var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas, access));
         Start("topics", RefreshMs, async token =>
         {
             await refresh.RunAsync(token);
             StartCopiers();
+            StartSyncs(groups, access);
         });
         Start("reports", LinkReports.IntervalMs, _reporter.ReportAsync);
-        Start("group offsets", context.Config.Get(ClusterLinkConnector.OffsetSyncMs), groups.SyncAllAsync);
-        if (context.TaskId != 0)
-            return;
-        var intervalMs = context.Config.Get(ClusterLinkConnector.MetadataSyncMs);
-        Start("ACLs and quotas", intervalMs, new AccessSync(_state, _reporter).RunAsync);
-        Start("schemas", intervalMs, SyncSchemasAsync);
     }
 
     public override async ValueTask<IReadOnlyList<SourceRecord>> PollAsync(CancellationToken cancellation)
@@ -83,6 +80,20 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
     {
         if (_schemas is not null && _state.IsFollowing)
             _state.Problems["schema conflicts"] = await _schemas.RunAsync(checksModes: false, cancellation);
+    }
+
+    // Only a refresh shows that the source is the right cluster, and whether the link has stopped.
+    private void StartSyncs(GroupSync groups, AccessSync? access)
+    {
+        if (_hasSyncs)
+            return;
+        _hasSyncs = true;
+        Start("group offsets", context.Config.Get(ClusterLinkConnector.OffsetSyncMs), groups.SyncAllAsync);
+        if (access is null)
+            return;
+        var intervalMs = context.Config.Get(ClusterLinkConnector.MetadataSyncMs);
+        Start("ACLs and quotas", intervalMs, access.RunAsync);
+        Start("schemas", intervalMs, SyncSchemasAsync);
     }
 
     private void StartCopiers()

@@ -9,8 +9,9 @@ namespace Platform.Connectors.Links;
 /// <param name="LastEpoch">The source's leader epoch of the batch before <paramref name="FetchOffset"/>, or -1.</param>
 /// <param name="SourceLeader">The broker whose copier owns the partition.</param>
 /// <param name="SourceLeaderEpoch">Its leader epoch, or -1.</param>
+/// <param name="TargetLeaderEpoch">The mirror's leader epoch before its end offset was read.</param>
 internal sealed record CopyPosition(
-    long TargetEnd, long FetchOffset, int LastEpoch, int SourceLeader, int SourceLeaderEpoch);
+    long TargetEnd, long FetchOffset, int LastEpoch, int SourceLeader, int SourceLeaderEpoch, int TargetLeaderEpoch);
 
 /// <summary>
 /// A partition of a mirror topic. It has one owner at a time: the refresh while <see cref="Position"/> is null, and
@@ -37,6 +38,9 @@ internal sealed class LinkedPartition(LinkedTopic topic, int index, PartitionRep
 
     /// <summary>The mirror's last known log end offset, or -1.</summary>
     public long TargetEnd => Volatile.Read(ref _targetEnd);
+
+    /// <summary>The mirror's leader epoch at the last refresh.</summary>
+    public int TargetLeaderEpoch => topic.Target.Metadata.Partition(Id.Partition)?.LeaderEpoch ?? -1;
 
     /// <summary>The source's last known log start offset.</summary>
     public long SourceStart { get; set; }

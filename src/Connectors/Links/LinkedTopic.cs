@@ -6,7 +6,7 @@ namespace Platform.Connectors.Links;
 /// <summary>
 /// A mirror topic in the task that copies it. The refresh writes it, and the task's other loops read it.
 /// </summary>
-internal sealed class LinkedTopic(MirrorTopic target)
+internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
 {
     private volatile bool _isCopying;
     private string? _failure;
@@ -20,6 +20,8 @@ internal sealed class LinkedTopic(MirrorTopic target)
 
     /// <summary>By partition number. The list is replaced when it grows.</summary>
     public IReadOnlyList<LinkedPartition> Partitions { get; private set; } = [];
+
+    public CopiedOffsets CopiedOffsets { get; } = new(earlier?.Groups);
 
     public bool IsCopying
     {
@@ -42,12 +44,13 @@ internal sealed class LinkedTopic(MirrorTopic target)
 
     public void OnFailureStored() => Volatile.Write(ref _failure, null);
 
-    public void GrowTo(int count, IReadOnlyList<PartitionReport>? earlier)
+    public void GrowTo(int count)
     {
         if (count <= Partitions.Count)
             return;
+        var reports = earlier?.Partitions;
         var added = Enumerable.Range(Partitions.Count, count - Partitions.Count)
-            .Select(index => new LinkedPartition(this, index, earlier?.ElementAtOrDefault(index) ?? new(-1, 0)));
+            .Select(index => new LinkedPartition(this, index, reports?.ElementAtOrDefault(index) ?? new(-1, 0)));
         Partitions = [.. Partitions, .. added];
     }
 
@@ -55,7 +58,10 @@ internal sealed class LinkedTopic(MirrorTopic target)
     {
         TopicId = Target.Metadata.Id.ToString(),
         Partitions = [.. Partitions.Select(one => one.Report with { SourceStart = one.SourceStart })],
-        Problem = Problem ?? Partitions.Select(partition => partition.Problem).FirstOrDefault(one => one is not null),
+        Groups = Target.IsStopped ? null : CopiedOffsets.Digests,
+        Problem = Target.IsStopped
+            ? null
+            : Problem ?? Partitions.Select(partition => partition.Problem).FirstOrDefault(one => one is not null),
         Warnings = Warnings.IsEmpty
             ? null
             : [.. Warnings.Values.Order(StringComparer.Ordinal).Take(LinkState.MaxWarnings)],

@@ -14,7 +14,22 @@ internal sealed class MirrorSetup(LinkState state)
     public static string ConflictOf(MirrorTopic target) => target is { Link.Length: > 0, IsStopped: false }
         ? $"The topic {target.Name} is not copied, because it is a mirror topic of the link {target.Link}."
         : $"The topic {target.Name} is not copied, because the target has an ordinary topic of that name. "
-            + "Delete that topic, or exclude it from the link.";
+            + "Exclude it from the link, or delete the target's topic if nothing uses it.";
+
+    /// <summary>Returns null if the former source still ends where its mirror has stopped.</summary>
+    public static async Task<string?> ProblemOfReversalAsync(
+        AdminClient admin, MirrorTopic source, MirrorTopic target, CancellationToken cancellation)
+    {
+        var partitions = target.Partitions();
+        var specs = partitions.ToDictionary(partition => partition, _ => OffsetSpec.Latest);
+        var stable = await admin.ListOffsetsAsync(specs, readCommitted: true, cancellation);
+        var ends = await admin.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
+        if (partitions.Select(partition => ends[partition]).SequenceEqual(source.SwitchOffsets)
+            && partitions.TrueForAll(partition => stable[partition].Offset == ends[partition]))
+            return null;
+        return $"The topic {target.Name} is not reversed, because it has records that its mirror never received. "
+            + "Save those that you need, and delete the topic. The link then copies it from the start.";
+    }
 
     /// <summary>Creates the missing mirror topics, which the next refresh finds. Returns the problems.</summary>
     public async Task<List<string>> AddMirrorsAsync(
@@ -32,10 +47,18 @@ internal sealed class MirrorSetup(LinkState state)
             else if (target.Link != Settings.Link && state.IsFollowing)
                 problems.Add(ConflictOf(target));
         }
-        foreach (var chunk in missing.Where(_ => state.IsFollowing).Chunk(ClusterQueries.TopicsPerRequest))
+        if (!state.IsFollowing)
+        {
+            return [.. problems, .. missing.Select(source => $"The topic {source.Name} is not copied, because all "
+                + "topics of the link have stopped. Create another link for it.")];
+        }
+        foreach (var chunk in missing.Chunk(ClusterQueries.TopicsPerRequest))
             problems.AddRange(await CreateAsync(chunk, cancellation));
         return problems;
     }
+
+    public bool IsOutdated(LinkedTopic topic) =>
+        topic.Source!.Metadata.Partitions.Count > topic.Partitions.Count || ChangesOf(topic).Count > 0;
 
     /// <summary>Returns the topics that may be copied: their configs delete no record that the source keeps.</summary>
     public async Task<HashSet<LinkedTopic>> UpdateAsync(List<LinkedTopic> topics, CancellationToken cancellation)
@@ -44,6 +67,8 @@ internal sealed class MirrorSetup(LinkState state)
         foreach (var topic in topics)
         {
             var sourcePartitions = topic.Source!.Metadata.Partitions.Count;
+            Warn(topic, "extra partitions",
+                sourcePartitions < topic.Partitions.Count ? LinkRules.ExtraPartitions : null);
             if (sourcePartitions > topic.Partitions.Count)
             {
                 NewPartitions[] growth = [new(topic.Name, sourcePartitions)];
@@ -80,11 +105,13 @@ internal sealed class MirrorSetup(LinkState state)
             topic.Warnings[subject] = warning;
     }
 
+    private List<AlterConfig> ChangesOf(LinkedTopic topic) => LinkRules.ConfigChanges(topic.Source!, topic.Target)
+        .Where(change => !Settings.ExcludedConfigs.Contains(change.Name))
+        .Where(change => !_rejected.Contains((topic.Target.Metadata.Id, change))).ToList();
+
     private async Task<bool> SyncConfigsAsync(LinkedTopic topic, CancellationToken cancellation)
     {
-        var changes = LinkRules.ConfigChanges(topic.Source!, topic.Target)
-            .Where(change => !Settings.ExcludedConfigs.Contains(change.Name))
-            .Where(change => !_rejected.Contains((topic.Target.Metadata.Id, change))).ToList();
+        var changes = ChangesOf(topic);
         if (changes.Count == 0 || await AlterAsync(topic.Name, changes, cancellation) is null)
         {
             foreach (var change in changes)
@@ -137,20 +164,14 @@ internal sealed class MirrorSetup(LinkState state)
     /// <summary>Turns the former source into a mirror topic, if its mirror has all of its records.</summary>
     private async Task<string[]> ReverseAsync(MirrorTopic source, MirrorTopic target, CancellationToken cancellation)
     {
-        var partitions = target.Partitions();
-        var specs = partitions.ToDictionary(partition => partition, _ => OffsetSpec.Latest);
-        var stable = await state.Target.ListOffsetsAsync(specs, readCommitted: true, cancellation);
-        var ends = await state.Target.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
-        var offsets = partitions.ConvertAll(partition => ends[partition]);
-        if (!offsets.SequenceEqual(source.SwitchOffsets) || partitions.Exists(one => stable[one].Offset != ends[one]))
-        {
-            return [$"The topic {target.Name} is not reversed, because it has records that its mirror never received. "
-                + "Save those that you need, and delete the topic. The link then copies it from the start."];
-        }
+        if (await ProblemOfReversalAsync(state.Target, source, target, cancellation) is { } problem)
+            return [problem];
+        var offsets = source.SwitchOffsets;
         List<AlterConfig> changes =
         [
             .. MirrorConfigsOf(source).Select(config => AlterConfig.Set(config.Key, config.Value!)),
             AlterConfig.Set(MirrorTopic.SwitchOffsetsConfig, MirrorTopic.Format(offsets)),
+            AlterConfig.Set(MirrorTopic.SwitchMsConfig, MirrorTopic.Format([source.SwitchMs])),
             AlterConfig.Set(MirrorTopic.InitialOffsetsConfig, MirrorTopic.Format(offsets)),
             AlterConfig.Delete(MirrorTopic.StoppedConfig),
             AlterConfig.Delete(MirrorTopic.RequestConfig),

@@ -1,9 +1,6 @@
+using System.Collections.Concurrent;
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
-using Platform.Client.Network;
-using Platform.Protocol.Messages;
-using Platform.Protocol.Records;
 
 namespace Platform.Connectors.Links;
 
@@ -25,9 +22,29 @@ internal sealed class PositionFinder(LinkState state)
     /// <summary>Passes the partitions without a position to their copiers.</summary>
     public async Task FindAsync(IEnumerable<LinkedTopic> topics, CancellationToken cancellation)
     {
-        var partitions = topics.SelectMany(topic => topic.Partitions.Take(topic.Source!.Metadata.Partitions.Count))
-            .Where(partition => partition.Position is null).ToList();
+        var partitions = topics.SelectMany(PartitionsOf).Where(partition => partition.Position is null).ToList();
         var nowMs = state.Settings.NowMs;
+        await CompareAsync(partitions, (partition, logs, epoch) => Start(partition, logs, epoch, nowMs), cancellation);
+    }
+
+    /// <summary>Returns the topics of which the source is not known to continue every partition.</summary>
+    public async Task<HashSet<LinkedTopic>> FindUnverifiedAsync(
+        IEnumerable<LinkedTopic> topics, CancellationToken cancellation)
+    {
+        var partitions = topics.SelectMany(PartitionsOf).ToList();
+        var verified = new ConcurrentBag<LinkedPartition>();
+        await CompareAsync(partitions, (partition, _, _) => verified.Add(partition), cancellation);
+        return [.. partitions.Except(verified).Select(partition => partition.Topic)];
+    }
+
+    private static IEnumerable<LinkedPartition> PartitionsOf(LinkedTopic topic) =>
+        topic.Partitions.Take(topic.Source!.Metadata.Partitions.Count);
+
+    /// <summary>Calls the action for each partition that its source continues, with its last source epoch.</summary>
+    private async Task CompareAsync(
+        List<LinkedPartition> partitions, Action<LinkedPartition, Logs, int> onContinued,
+        CancellationToken cancellation)
+    {
         // The target comes first: a source that is read later cannot have fewer records unless it has lost some.
         var targetEnds = await OffsetsAsync(state.Target, partitions, OffsetSpec.Latest, cancellation);
         var starts = await OffsetsAsync(state.Source, partitions, OffsetSpec.Earliest, cancellation);
@@ -39,8 +56,9 @@ internal sealed class PositionFinder(LinkState state)
                 partition.Problem = $"{partition.Id} has no leader in the target.";
             else if (!starts.TryGetValue(partition.Id, out var start) || !ends.TryGetValue(partition.Id, out var end))
                 partition.Problem = $"{partition.Id} has no leader in the source.";
-            else if (Continues(partition, targetEnd, start, end))
-                await TryStartAsync(partition, targetEnd, start, (end, nowMs), token);
+            else if (Continues(partition, targetEnd, start, end)
+                && await CompareTailsAsync(partition, targetEnd, start, token) is { } epoch)
+                onContinued(partition, new(targetEnd, start, end), epoch);
         });
     }
 
@@ -78,65 +96,54 @@ internal sealed class PositionFinder(LinkState state)
         return false;
     }
 
-    private async Task TryStartAsync(
-        LinkedPartition partition, long targetEnd, long sourceStart, (long Offset, long TimeMs) sourceEnd,
-        CancellationToken cancellation)
+    /// <summary>Returns the source's epoch of the last copied batch or -1, or null if the copy must wait.</summary>
+    private async Task<int?> CompareTailsAsync(
+        LinkedPartition partition, long targetEnd, long sourceStart, CancellationToken cancellation)
     {
+        if (sourceStart > targetEnd)
+            return -1;
+        var topic = partition.Topic;
+        var tail = new LogTail(partition, targetEnd);
         try
         {
-            var switchOffset = partition.Topic.Target.SwitchOffsets.ElementAtOrDefault(partition.Id.Partition);
-            var hasCopied = targetEnd > switchOffset && sourceStart <= targetEnd;
-            var last = hasCopied ? await ReadBatchAsync(partition, targetEnd - 1, cancellation) : null;
+            await tail.ReadAsync(state.Target.Cluster, cancellation);
+            var hasCopied = targetEnd > topic.Target.SwitchOffsets.ElementAtOrDefault(partition.Id.Partition);
+            var last = hasCopied ? tail.Last : null;
             if (last is { RecordCount: > 0 } header && (header.HasProducerId || header.BaseSequence < 0))
             {
-                partition.Topic.Fail(
-                    $"The link has not written the record at offset {targetEnd - 1} of {partition.Id}.");
-                return;
+                topic.Fail($"The link has not written the record at offset {targetEnd - 1} of {partition.Id}.");
+                return null;
             }
-            if (state.Source.Cluster.Metadata.Partition(partition.Id) is not { LeaderId: >= 0 } source)
-                return;
-            partition.SourceStart = sourceStart;
-            partition.OnTargetEnd(targetEnd);
-            partition.OnSourceEnd(sourceEnd.Offset, sourceEnd.TimeMs);
+            if (await tail.FindDifferenceAsync(state.Source.Cluster, sourceStart, cancellation) is { } offset)
+            {
+                topic.Fail(LinkRules.Divergence(partition.Id, offset));
+                return null;
+            }
             var epoch = last is null ? -1 : FetchedCopy.EpochOf(last.Value);
-            partition.Position = new(
-                targetEnd, Math.Max(targetEnd, sourceStart), epoch, source.LeaderId, source.LeaderEpoch);
+            // With an id and an epoch, the first fetch is checked too, so the copy need not wait for a quota.
+            if (!tail.IsThrottled || (topic.Source!.HasId && epoch >= 0))
+                return epoch;
+            partition.Problem = $"A quota of the source delays the check of {partition.Id}.";
         }
         catch (KafkaException error)
         {
-            partition.Problem = error.Message;
+            partition.Problem = error.Code == ErrorCode.TopicAuthorizationFailed
+                ? $"{error.Message}. Allow Read on the topic."
+                : error.Message;
         }
+        return null;
     }
 
-    /// <summary>The header of the mirror's batch that ends at an offset; null if retention has deleted it.</summary>
-    private async Task<RecordBatchHeader?> ReadBatchAsync(
-        LinkedPartition partition, long offset, CancellationToken cancellation)
+    private void Start(LinkedPartition partition, Logs logs, int lastEpoch, long nowMs)
     {
-        var cluster = state.Target.Cluster;
-        var leader = cluster.Metadata.LeaderOf(partition.Id)
-            ?? throw KafkaException.For(ErrorCode.LeaderNotAvailable, $"{partition.Id}");
-        var asked = new FetchRequest.FetchPartition
-        {
-            Partition = partition.Id.Partition,
-            FetchOffset = offset,
-            PartitionMaxBytes = 1,
-        };
-        var topicId = partition.Topic.Target.Metadata.Id;
-        var request = new FetchRequest
-        {
-            MaxBytes = 1,
-            Topics = [new() { Topic = partition.Id.Topic, TopicId = topicId, Partitions = [asked] }],
-        };
-        var connection = await cluster.ConnectAsync(Destination.Node(leader.Id), ConnectionUse.Fetch, cancellation);
-        using var pooled = await connection.SendPooledAsync(request, default, cancellation);
-        KafkaException.ThrowIfError(pooled.Response.ErrorCode, $"the mirror of {partition.Id}");
-        var data = pooled.Response.Responses[0].Partitions[0];
-        if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
-            return null;
-        KafkaException.ThrowIfError(data.ErrorCode, $"the mirror of {partition.Id}");
-        if (data.Records.Memory.Length < RecordBatchHeader.Size)
-            return null;
-        var header = RecordBatchHeader.Read(data.Records.Memory.Span);
-        return header.LastOffset == offset ? header : null;
+        if (state.Source.Cluster.Metadata.Partition(partition.Id) is not { LeaderId: >= 0 } source)
+            return;
+        partition.SourceStart = logs.SourceStart;
+        partition.OnTargetEnd(logs.TargetEnd);
+        partition.OnSourceEnd(logs.SourceEnd, nowMs);
+        partition.Position = new(logs.TargetEnd, Math.Max(logs.TargetEnd, logs.SourceStart), lastEpoch,
+            source.LeaderId, source.LeaderEpoch, partition.TargetLeaderEpoch);
     }
+
+    private readonly record struct Logs(long TargetEnd, long SourceStart, long SourceEnd);
 }

@@ -8,7 +8,7 @@ namespace Platform.Connectors.Links;
 /// <summary>
 /// Makes mirror topics writable once their sources are copied completely and receive no more records.
 /// </summary>
-internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? schemas)
+internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? schemas, AccessSync? access)
 {
     /// <summary>A source topic without a new record for this long has no producer any more.</summary>
     public const int QuietMs = 3000;
@@ -39,7 +39,7 @@ internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? s
         var nowMs = state.Settings.NowMs;
         var observed = new Dictionary<LinkedTopic, Observation>();
         var complete = new List<LinkedTopic>();
-        foreach (var (topic, ends) in await SourceEndsAsync(topics, cancellation))
+        foreach (var (topic, ends) in await EndsAsync(state.Source, topics, cancellation))
         {
             var earlier = _observed.GetValueOrDefault(topic);
             var latest = earlier?.Ends.SequenceEqual(ends) == true
@@ -65,32 +65,37 @@ internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? s
                 topic.Problem = conflict;
             return;
         }
+        if (access is not null)
+            await access.RunAsync(cancellation);
         await groups.SyncAsync(topics, isFinal: true, cancellation);
-        var ends = await SourceEndsAsync(topics, cancellation);
+        // The mirror may have lost records since their append, in an unclean election.
+        var copied = await EndsAsync(state.Target, topics, cancellation);
+        var ends = await EndsAsync(state.Source, topics, cancellation);
         // During the sync, a producer may have started, or the operator may have withdrawn the request.
         var current = await MirrorTopic.ReadAsync(
             state.Target, [.. topics.Select(topic => topic.Target.Metadata)], cancellation);
         if (topics.Exists(topic => !ends[topic].SequenceEqual(_observed[topic].Ends) || topic.Failure is not null)
+            || topics.Exists(topic => !ends[topic].SequenceEqual(copied[topic]))
             || current.Count(topic => topic.Request == MirrorTopic.PromoteRequest) < topics.Count)
             return;
         foreach (var chunk in topics.Chunk(ClusterQueries.TopicsPerRequest))
         {
             var changes = chunk.ToDictionary(
-                topic => ConfigResource.Topic(topic.Name), topic =>
-                    MirrorTopic.Stop(MirrorTopic.Promoted, ends[topic]));
+                topic => ConfigResource.Topic(topic.Name),
+                topic => MirrorTopic.Stop(MirrorTopic.Promoted, ends[topic], state.Settings.NowMs));
             await state.Target.IncrementalAlterConfigsAsync(changes, cancellation: cancellation).ThrowIfAnyFailed();
             foreach (var topic in chunk)
                 topic.IsCopying = false;
         }
     }
 
-    private async Task<Dictionary<LinkedTopic, List<long>>> SourceEndsAsync(
-        List<LinkedTopic> topics, CancellationToken cancellation)
+    private static async Task<Dictionary<LinkedTopic, List<long>>> EndsAsync(
+        AdminClient cluster, List<LinkedTopic> topics, CancellationToken cancellation)
     {
         if (topics.Count == 0)
             return [];
         var partitions = topics.SelectMany(topic => topic.Source!.Partitions()).ToList();
-        var ends = await state.Source.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
+        var ends = await cluster.OffsetsAsync(partitions, OffsetSpec.Latest, cancellation);
         return topics.ToDictionary(
             topic => topic, topic => topic.Source!.Partitions().ConvertAll(partition => ends[partition]));
     }
@@ -99,7 +104,9 @@ internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? s
     {
         if (ends.Count > topic.Partitions.Count)
             return "The mirror topic lacks partitions of the source.";
-        var lagging = topic.Partitions.Take(ends.Count).FirstOrDefault(
+        if (ends.Count < topic.Partitions.Count)
+            return LinkRules.ExtraPartitions;
+        var lagging = topic.Partitions.FirstOrDefault(
             partition => partition.Position is null || partition.TargetEnd != ends[partition.Id.Partition]);
         if (lagging is null)
             return null;

@@ -10,14 +10,23 @@ namespace Platform.Connectors.Links;
 internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegistryOptions targetOptions) : IDisposable
 {
     private const int PageSize = 500;
+    private const int Unauthorized = 401;
+    private const int Forbidden = 403;
     private const int NotFound = 404;
+    private const int Unprocessable = 422;
 
-    private static readonly string[] ImportedFields =
-        ["schema", "schemaType", "references", "metadata", "ruleSet", "id", "version"];
+    private static readonly string[] SchemaFields = ["schema", "schemaType", "references", "metadata", "ruleSet"];
+    private static readonly string[] ImportedFields = [.. SchemaFields, "id", "version"];
 
     private readonly RegistryHttp _source = new(sourceOptions);
     private readonly RegistryHttp _target = new(targetOptions);
     private readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>Digests of the pairs of schemas that the target has recognized as equal despite their texts.</summary>
+    private readonly HashSet<string> _equivalent = [];
+
+    /// <summary>False until a run has ended the import modes that an earlier task may have left.</summary>
+    private bool _hasCheckedModes;
 
     /// <summary>Returns the subjects that cannot be copied, with their reasons.</summary>
     /// <param name="checksModes">Also ends the import mode in which a killed worker has left a subject.</param>
@@ -36,8 +45,9 @@ internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegi
                 pending = missing.Count;
                 failures = await ImportAllAsync(missing, cancellation);
             }
-            if (checksModes)
+            if (checksModes || !_hasCheckedModes)
                 await EndImportModesAsync(cancellation);
+            _hasCheckedModes = true;
             return [.. problems, .. failures];
         }
         finally
@@ -55,6 +65,7 @@ internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegi
         var wanted = await ListAsync(_source, includeDeleted: true, cancellation);
         var existing = await ListAsync(_target, includeDeleted: true, cancellation);
         var bySubject = existing.ToLookup(version => version.Subject);
+        var byId = existing.DistinctBy(version => version.Key).ToDictionary(version => version.Key);
         var missing = new List<IGrouping<string, Version>>();
         var conflicts = new List<string>();
         foreach (var subject in wanted.OrderBy(version => version.Id).GroupBy(version => version.Subject))
@@ -66,6 +77,11 @@ internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegi
             {
                 conflicts.Add($"The subject {subject.Key} is not copied: its version {other.Number} has the id "
                     + $"{other.Id} in the source, but {current[other.Number].Id} in the target.");
+            }
+            else if (await FindTakenIdAsync(subject, byId, cancellation) is { } taken)
+            {
+                conflicts.Add($"The subject {subject.Key} is not copied: the id {taken.Id} has another schema in the "
+                    + $"target, under the subject {taken.Subject}.");
             }
             else if (subject.Any(version => !current.ContainsKey(version.Number)))
             {
@@ -80,6 +96,37 @@ internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegi
         _source.Dispose();
         _target.Dispose();
         _turn.Dispose();
+    }
+
+    /// <summary>Returns the target's version that has one of the ids for another schema.</summary>
+    private async Task<Version?> FindTakenIdAsync(
+        IEnumerable<Version> versions, Dictionary<(string, int), Version> existing, CancellationToken cancellation)
+    {
+        foreach (var version in versions)
+        {
+            if (existing.TryGetValue(version.Key, out var found) && !await IsSameAsync(version, found, cancellation))
+                return found;
+        }
+        return null;
+    }
+
+    // Registries format a schema differently, so the target decides about unequal texts.
+    private async Task<bool> IsSameAsync(Version wanted, Version existing, CancellationToken cancellation)
+    {
+        if (wanted.Content == existing.Content)
+            return true;
+        var pair = LinkRules.DigestOf($"{wanted.Content}\n{existing.Content}");
+        if (_equivalent.Contains(pair))
+            return true;
+        var path = $"subjects/{Uri.EscapeDataString(existing.Subject)}?deleted=true";
+        var body = Encoding.UTF8.GetBytes(wanted.With(SchemaFields).ToJsonString());
+        var response = await _target.SendAsync(HttpMethod.Post, path, body, cancellation);
+        if (response.Status is NotFound or Unprocessable)
+            return false;
+        if (Parse(response) is not JsonObject found || new Version(found).Content != existing.Content)
+            return false;
+        _equivalent.Add(pair);
+        return true;
     }
 
     /// <summary>
@@ -121,8 +168,7 @@ internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegi
             foreach (var version in subject.OrderBy(version => version.Number)
                 .Where(version => !numbers.Contains(version.Number)))
             {
-                var body = new JsonObject(ImportedFields.Where(version.Json.ContainsKey)
-                    .Select(field => KeyValuePair.Create(field, version.Json[field]?.DeepClone())));
+                var body = version.With(ImportedFields);
                 await SendAsync(_target, HttpMethod.Post, $"subjects/{name}/versions", body, cancellation);
                 if (!live.Contains((subject.Key, version.Number)))
                     await SendAsync(
@@ -136,7 +182,8 @@ internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegi
         }
         finally
         {
-            await SendAsync(_target, HttpMethod.Delete, $"mode/{name}", null, cancellation);
+            // A subject that stays in this mode rejects new schemas after a failover.
+            await SendAsync(_target, HttpMethod.Delete, $"mode/{name}", null, CancellationToken.None);
         }
     }
 
@@ -177,8 +224,16 @@ internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegi
     {
         var response = await registry.SendAsync(
             method, path, body is null ? null : Encoding.UTF8.GetBytes(body.ToJsonString()), cancellation);
-        if (response.Status == NotFound && body is null)
-            return null;
+        return response.Status == NotFound && body is null ? null : Parse(response);
+    }
+
+    private static JsonNode? Parse(RegistryResponse response)
+    {
+        if (response.Status is Unauthorized or Forbidden)
+        {
+            throw new RegistryException($"{response.Url} returned {response.Status}. Check the link's "
+                + "source.basic.auth.user.info or target.basic.auth.user.info, and the permissions of that user.");
+        }
         if (!response.IsSuccess)
             throw new RegistryException($"{response.Url} returned {response.Status}: {response.ReadError()?.Message}");
         try
@@ -199,5 +254,16 @@ internal sealed class SchemaSync(SchemaRegistryOptions sourceOptions, SchemaRegi
         public int Number { get; } = (int?)Json["version"] ?? 0;
 
         public int Id { get; } = (int?)Json["id"] ?? 0;
+
+        /// <summary>An id is unique only in its context, with which a subject can start.</summary>
+        public (string Context, int Id) Key =>
+            (Subject.StartsWith(":.", StringComparison.Ordinal) ? Subject.Split(':')[1] : ".", Id);
+
+        /// <summary>The fields that decide how a record is decoded.</summary>
+        public string Content => string.Join('\n', (string?)Json["schemaType"] ?? "AVRO", (string?)Json["schema"],
+            Json["references"]?.ToJsonString() ?? "[]");
+
+        public JsonObject With(string[] fields) =>
+            new(fields.Where(Json.ContainsKey).Select(name => KeyValuePair.Create(name, Json[name]?.DeepClone())));
     }
 }

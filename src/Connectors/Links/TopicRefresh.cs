@@ -10,6 +10,10 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
 {
     private readonly MirrorSetup _setup = new(state);
     private readonly PositionFinder _positions = new(state);
+    private bool _hasStopped;
+
+    /// <summary>The selected topics that the last refresh has tried to create.</summary>
+    private List<string> _absent = [];
 
     private LinkSettings Settings => state.Settings;
 
@@ -21,7 +25,10 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         List<TopicMetadata> listed;
         try
         {
-            listed = [.. (await state.Source.ListTopicsAsync(false, cancellation)).Where(one => IsWanted(one.Name))];
+            var all = await state.Source.ListTopicsAsync(false, cancellation);
+            state.Problems["patterns"] = [.. UnusedPatterns(all)
+                .Select(pattern => $"No topic that the link may describe in the source matches {pattern}.")];
+            listed = [.. all.Where(one => IsWanted(one.Name))];
             sources = (await MirrorTopic.ReadAsync(state.Source, listed, cancellation)).ToDictionary(one => one.Name);
         }
         catch (KafkaException error)
@@ -36,20 +43,34 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         var problems = listed.Where(topic => !sources.ContainsKey(topic.Name) && !state.Topics.ContainsKey(topic.Name))
             .Select(topic => $"The topic {topic.Name} is not copied. Allow DescribeConfigs on it in the source.")
             .ToList();
-        if (state.IsFollowing || Settings.Config.Get(ClusterLinkConnector.IsReversed))
-            problems.AddRange(await _setup.AddMirrorsAsync(sources.Values, targets, cancellation));
+        problems.AddRange(await _setup.AddMirrorsAsync(sources.Values, targets, cancellation));
         state.Problems["missing mirror topics"] = problems;
+        var absent = listed.Select(topic => topic.Name).Where(name => !targets.ContainsKey(name)).ToList();
+        state.UncopiedTopics = state.IsFollowing ? absent.Intersect(_absent).Count() : 0;
+        _absent = absent;
 
         var usable = state.Topics.Values.Where(topic => Confirm(topic, sources.GetValueOrDefault(topic.Name))).ToList();
-        var active = usable.FindAll(topic => topic.Target is { IsStopped: false, Error: "" });
-        var ready = await _setup.UpdateAsync(
-            active.FindAll(topic => topic.Target.Request != MirrorTopic.PauseRequest), cancellation);
+        var active = usable.FindAll(
+            topic => topic.Target is { IsStopped: false, Error: "", Request: not MirrorTopic.PauseRequest });
+        // Without an id, other configs may be those of a new topic, whose retention would delete the mirror's records.
+        var unverified = await _positions.FindUnverifiedAsync(
+            active.Where(topic => !topic.Source!.HasId && _setup.IsOutdated(topic)), cancellation);
+        var ready = await _setup.UpdateAsync([.. active.Except(unverified)], cancellation);
         foreach (var topic in state.Topics.Values)
             topic.IsCopying = ready.Contains(topic);
         await _positions.ObserveAsync([.. usable.Except(ready)], cancellation);
         await _positions.FindAsync(ready, cancellation);
         await FollowLogStartAsync(ready, cancellation);
         await promotion.RunAsync(ready, cancellation);
+    }
+
+    private IEnumerable<string> UnusedPatterns(IEnumerable<TopicMetadata> sources)
+    {
+        if (Settings.Context.TaskId != 0)
+            return [];
+        var names = sources.Select(topic => topic.Name).Concat(state.Mirrors.Select(topic => topic.Name)).ToHashSet();
+        return Settings.Config.Get(ClusterLinkConnector.Topics).Where(
+            pattern => !names.Contains(pattern) && !names.Any(name => LinkSettings.Matches(pattern, name)));
     }
 
     private bool IsWanted(string topic) =>
@@ -60,8 +81,11 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         var listed = await state.Target.ListTopicsAsync(false, cancellation);
         var targets = await MirrorTopic.ReadAsync(state.Target, listed, cancellation);
         var mirrors = targets.FindAll(topic => topic.Link == Settings.Link);
-        state.SourceIds = mirrors.Select(topic => topic.Source).ToHashSet();
-        state.IsFollowing = mirrors.Count == 0 || mirrors.Exists(topic => !topic.IsStopped);
+        state.Mirrors = mirrors;
+        // Deleting the stopped topics, or the link, does not let the source change the target again.
+        if (mirrors.Count > 0)
+            _hasStopped = mirrors.TrueForAll(topic => topic.IsStopped);
+        state.IsFollowing = !_hasStopped;
         var own = mirrors.Where(topic => state.Owns(topic.Name)).ToDictionary(topic => topic.Name);
         foreach (var (name, topic) in state.Topics)
         {
@@ -73,13 +97,13 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         }
         foreach (var target in own.Values)
         {
-            var topic = state.Topics.GetOrAdd(target.Name, _ => new LinkedTopic(target));
+            var earlier = state.EarlierReports.GetValueOrDefault(target.Name);
+            var isCurrent = earlier?.TopicId == target.Metadata.Id.ToString() && earlier.UpdatedMs >= target.CreatedMs;
+            var topic = state.Topics.GetOrAdd(target.Name, _ => new LinkedTopic(target, isCurrent ? earlier : null));
             topic.Target = target;
             if (target.IsStopped || target.Error.Length > 0 || target.Request == MirrorTopic.PauseRequest)
                 topic.IsCopying = false;
-            var earlier = state.EarlierReports.GetValueOrDefault(target.Name);
-            var isCurrent = earlier?.TopicId == target.Metadata.Id.ToString() && earlier.UpdatedMs >= target.CreatedMs;
-            topic.GrowTo(target.Metadata.Partitions.Count, isCurrent ? earlier!.Partitions : null);
+            topic.GrowTo(target.Metadata.Partitions.Count);
         }
         return targets.ToDictionary(topic => topic.Name);
     }
@@ -96,6 +120,9 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
             topic.Problem = isStopped ? null : "The source topic is deleted, or the link may no longer describe it.";
             return false;
         }
+        // The new records of a reversed source are this topic's own, not those of a forgotten producer.
+        if (isStopped && LinkRules.IsLaterMirror(source, topic.Target))
+            return false;
         if (MirrorTopic.IdentityOf(source.Metadata, state.Source.Cluster.Metadata.ClusterId) != topic.Target.Source)
         {
             if (!isStopped && topic.Target.Error.Length == 0)

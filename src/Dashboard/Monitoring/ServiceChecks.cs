@@ -38,6 +38,11 @@ internal sealed class ServiceChecks(DashboardOptions options, AdminClient admin)
         return await CheckAsync(cancellation) with { Links = await links };
     }
 
+    /// <summary>Whether the brokers are known to run Apache Kafka, which cannot be the target of a link.</summary>
+    public async Task<bool> LacksLinkSupportAsync(CancellationToken cancellation) =>
+        await new LimitedQuestions(options.TimeProvider).TryAsync<object>(
+            async limited => await new LinkAdmin(admin).CanBeTargetAsync(limited), cancellation) is false;
+
     public void Dispose()
     {
         _connect.Dispose();

@@ -10,7 +10,7 @@ namespace Platform.Hosting;
 /// <param name="properties">Returns the properties of the REST client, or null if no worker is configured.</param>
 internal sealed class ProxyLinks(Func<IReadOnlyDictionary<string, string>?> properties) : ILinkConnectors, IDisposable
 {
-    /// <summary>Connect replaces all configs at once, so concurrent changes would undo each other.</summary>
+    /// <summary>Concurrent changes of the list of topics would undo each other.</summary>
     private readonly SemaphoreSlim _changing = new(1);
 
     public static Action<IServiceCollection> Register(Func<IReadOnlyDictionary<string, string>?> properties) =>
@@ -53,10 +53,14 @@ internal sealed class ProxyLinks(Func<IReadOnlyDictionary<string, string>?> prop
     public Task AlterAsync(AdminClient target, string link, LinkChange change, CancellationToken cancellation) =>
         ChangeAsync(target, async connect =>
         {
-            var config = await ConfigOfAsync(connect, link, cancellation);
+            var stored = await ConfigOfAsync(connect, link, cancellation);
+            var config = new Dictionary<string, string>(stored);
             await ApplyAsync(connect, config, change, cancellation);
-            if (!change.ValidateOnly)
-                await connect.PutAsync(link, config, cancellation);
+            var changes = stored.Keys.Union(config.Keys)
+                .Where(name => stored.GetValueOrDefault(name) != config.GetValueOrDefault(name))
+                .ToDictionary(name => name, name => config.GetValueOrDefault(name));
+            if (!change.ValidateOnly && changes.Count > 0)
+                await connect.PatchAsync(link, changes, cancellation);
         }, cancellation);
 
     public Task AddTopicAsync(AdminClient target, string link, string topic, CancellationToken cancellation) =>
@@ -69,8 +73,11 @@ internal sealed class ProxyLinks(Func<IReadOnlyDictionary<string, string>?> prop
                 throw ProblemException.Invalid($"The link excludes the topic {topic}. Check topics.exclude.");
             if (LinkSettings.Selects(topics, excluded, topic))
                 return;
-            config[ClusterLinkConnector.Topics.Name] = string.Join(',', topics.Append(topic));
-            await connect.PutAsync(link, config, cancellation);
+            var changes = new Dictionary<string, string?>
+            {
+                [ClusterLinkConnector.Topics.Name] = string.Join(',', topics.Append(topic)),
+            };
+            await connect.PatchAsync(link, changes, cancellation);
         }, cancellation);
 
     public Task DeleteAsync(AdminClient target, string link, CancellationToken cancellation) =>

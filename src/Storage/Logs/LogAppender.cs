@@ -79,8 +79,9 @@ internal sealed class LogAppender(
                 return Closed();
             log.ThrowIfUnusable();
             var end = offsets.End.Offset;
-            // A retry, or a resumed restore, repeats batches that the log already has.
-            var missing = RestoredRecords.From(records, end);
+            // A retry, or a resumed restore, repeats batches that the log already has. A link compares both logs
+            // instead, because the offsets could have other records.
+            var missing = config.IsRestoring ? RestoredRecords.From(records, end) : records;
             if (missing.IsEmpty)
                 return Appended(batches.FirstOffset, batches.LastOffset, -1) with { IsDuplicate = true };
             var first = RecordBatchHeader.Read(missing).BaseOffset;

@@ -33,6 +33,20 @@ public sealed class RestoreRequestTests(CliCluster cli)
     }
 
     [Fact]
+    public async Task A_mirror_topic_rejects_offsets_that_it_already_has()
+    {
+        var topic = await cli.TopicAsync(1, "platform.mirror.link=test");
+
+        Assert.Equal(ErrorCode.None, await SendAsync(topic, Batch(0)));
+        Assert.Equal(ErrorCode.OffsetOutOfRange, await SendAsync(topic, Batch(0)));
+        Assert.Equal(ErrorCode.OffsetOutOfRange, await SendAsync(topic, Batch(0), Batch(1)));
+
+        Assert.Equal(1, await EndAsync(topic));
+        // A mirror topic without a task would make the shared cluster unhealthy.
+        await cli.Admin.DeleteTopicsAsync([topic]).ThrowIfAnyFailed();
+    }
+
+    [Fact]
     public async Task A_compacted_log_can_start_beyond_32_bit_offsets()
     {
         const long Start = 5_000_000_000;

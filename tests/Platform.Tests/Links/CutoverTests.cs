@@ -68,6 +68,38 @@ public sealed class CutoverTests(CliCluster cli, ClusterPair clusters) : LinkTes
     }
 
     [Fact]
+    public async Task A_link_without_topics_and_a_mirror_with_extra_partitions_are_not_promoted()
+    {
+        await using var link = StartLink();
+        await UntilDescribedAsync($"in the source matches {Name}*");
+        Assert.Equal(1, (await RunAsync("promote")).ExitCode);
+        await Source.CreateTopicAsync(Name);
+        await UntilEqualAsync();
+
+        await Target.Admin.CreatePartitionsAsync([new NewPartitions(Name, 2)]).ThrowIfAnyFailed();
+
+        await UntilDescribedAsync("more partitions than its source");
+        Assert.Equal(1, (await RunAsync("promote", "--timeout 8")).ExitCode);
+    }
+
+    [Fact]
+    public async Task A_promotion_of_all_topics_leaves_none_behind_that_the_link_cannot_create()
+    {
+        await Source.CreateTopicAsync(Name);
+        await using var link = StartLink();
+        await UntilEqualAsync();
+        // In metric names, the two topics would collide.
+        await Target.CreateTopicAsync(Name + "a_b");
+        await Source.CreateTopicAsync(Name + "a.b");
+
+        await Eventually.AssertAsync(async () =>
+            Assert.Contains("1 topic would stay behind", (await RunAsync("promote", "--dry-run")).Errors));
+
+        Assert.Equal(1, (await RunAsync("promote")).ExitCode);
+        Assert.Equal(0, (await RunAsync("promote", $"--topic {Name}")).ExitCode);
+    }
+
+    [Fact]
     public async Task A_failover_needs_no_task_and_reports_the_records_that_it_leaves_behind()
     {
         await Source.CreateTopicAsync(Name);
@@ -94,6 +126,29 @@ public sealed class CutoverTests(CliCluster cli, ClusterPair clusters) : LinkTes
     }
 
     [Fact]
+    public async Task A_reversed_link_fails_a_topic_that_may_have_lost_a_tombstone_since_the_switch()
+    {
+        const int RetentionMs = 6000;
+        await Source.CreateTopicAsync(Name, 1, "cleanup.policy=compact", "segment.ms=1",
+            "min.cleanable.dirty.ratio=0", $"delete.retention.ms={RetentionMs}");
+        await Source.SendAsync(Record(Name, 0, "value", key: "erased"));
+        await using (StartLink())
+            await UntilEqualAsync();
+        Assert.Equal(0, (await RunAsync("failover")).ExitCode);
+        await Target.SendAsync(Record(Name, 0, null, key: "erased"));
+        await Eventually.TrueAsync(async () =>
+        {
+            await Target.SendAsync(Record(Name, 0, "value", key: "other"));
+            return (await Target.ReadAsync(Name)).TrueForAll(record => record.Key != "erased");
+        });
+
+        await using var back = new RunningLink(Name, Target.Servers, Source.Client, $"topics={Name}", "reverse=true");
+
+        await Eventually.AssertAsync(async () => Assert.Contains("longer than delete.retention.ms",
+            (await CliCluster.RunAsync($"links describe {Name} -b {Source.Servers}")).Output));
+    }
+
+    [Fact]
     public async Task A_reversed_link_continues_an_unchanged_topic_and_rejects_one_that_has_grown()
     {
         var grown = Name + "grown";
@@ -113,6 +168,7 @@ public sealed class CutoverTests(CliCluster cli, ClusterPair clusters) : LinkTes
         var describe = $"links describe {Name} -b {Source.Servers}";
         await Eventually.AssertAsync(async () =>
             Assert.Contains($"{grown} is not reversed", (await CliCluster.RunAsync(describe)).Output));
+        Assert.DoesNotContain($"{Name}: The source has", (await RunAsync("describe")).Output);
         await CliCluster.SucceedAsync($"links promote {Name} -b {Source.Servers}");
         await SendAsync("third");
         Assert.Equal([3], await Source.OffsetsAsync(Name, OffsetSpec.Latest));

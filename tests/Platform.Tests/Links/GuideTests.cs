@@ -32,7 +32,10 @@ public sealed class GuideTests(CliCluster cli)
         var blocks = RunbookPage.BlocksOf(Manual.Read("cluster-link.md"));
         Assert.Equal(6, blocks.Length);
 
-        Assert.Contains("Create these SCRAM users in the target: app", await RunBlockAsync(blocks[0]));
+        await SucceedAsync("topics create docker-connect-configs --profile first");
+        var check = await RunBlockAsync(blocks[0]);
+        Assert.Contains("Create these SCRAM users in the target: app", check);
+        Assert.Matches("not selected: .*docker-connect-configs", check);
         await RunBlockAsync(blocks[1]);
         await Eventually.TrueAsync(
             async () => (await RunAsync("links describe move --profile second")).Output.Contains("ACTIVE"));
@@ -72,6 +75,15 @@ public sealed class GuideTests(CliCluster cli)
         Assert.Equal(2, result.ExitCode);
         Assert.Contains("The source is the worker's own cluster", result.Errors);
         Assert.DoesNotContain("sesame", result.Output + result.Errors);
+    }
+
+    [Fact]
+    public async Task A_new_link_to_an_unreachable_source_is_rejected()
+    {
+        var result = await RunAsync($"links create typo --source 127.0.0.1:{Ports.Free(1)[0]}");
+
+        Assert.Equal(2, result.ExitCode);
+        Assert.Contains("The worker cannot connect to the source", result.Errors);
     }
 
     [Fact, Requires(Need.ApacheKafka)]

@@ -23,6 +23,8 @@ public sealed class LinkSites : IAsyncLifetime
 
     public string TargetServers => _target.BootstrapServers;
 
+    public string ConnectUrl => $"{_target.Connect}";
+
     public async Task InitializeAsync()
     {
         Source = await BackupCluster.StartAsync();

@@ -29,6 +29,15 @@ public abstract class LinkTestBase(CliCluster cli, ClusterPair clusters) : IClas
     protected Task SendAsync(params string[] values) =>
         Source.SendAsync([.. values.Select(value => BackupCluster.Record(Name, 0, value))]);
 
+    protected async Task SendInTransactionAsync(string value)
+    {
+        await using var producer = Source.Producer(transactionalId: Name);
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        await producer.SendAsync(BackupCluster.Record(Name, 0, value));
+        await producer.CommitTransactionAsync();
+    }
+
     protected Task UntilDescribedAsync(string text) =>
         Eventually.AssertAsync(async () => Assert.Contains(text, (await RunAsync("describe")).Output));
 

@@ -1,8 +1,11 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Platform.Protocol.Messages;
 
 namespace Platform.Tests.Links;
 
@@ -13,7 +16,7 @@ internal sealed class OldBrokerProxy : IAsyncDisposable
     private const short UnsupportedVersion = 35;
 
     /// <summary>The latest version of each API, by its key; -1 for an API that clients cannot use.</summary>
-    private static readonly short[] Latest =
+    private readonly short[] _latest =
     [
         9, 12, 6, 11, -1, -1, -1, -1, 8, 7, 3, 7, 4, 4, 5, 5, 4, 1, 3, 7, 6, 2, 4, 4, 3, 3, 3, -1, 3, 2, 2, 2, 4, 2, 2,
         2, 2, 3, 2, 2, 2, 2, 2, 2, 1, 0, 0, 0, 1, 1, 0, 0, -1, -1, -1, -1, -1, 0, -1, -1, 0, 0,
@@ -24,14 +27,26 @@ internal sealed class OldBrokerProxy : IAsyncDisposable
     private readonly IPEndPoint _broker;
     private readonly Task _serving;
 
-    public OldBrokerProxy(string broker)
+    public OldBrokerProxy(string broker, bool hasTopicIds = true)
     {
+        if (!hasTopicIds)
+        {
+            // These versions of Kafka 2.6 have neither topic ids nor the leader epoch of the last fetched batch.
+            _latest[(int)ApiKey.Fetch] = 11;
+            _latest[(int)ApiKey.Metadata] = 9;
+        }
         _broker = IPEndPoint.Parse(broker);
         _listener.Start();
         _serving = AcceptAsync();
     }
 
     public string Servers => $"{_listener.LocalEndpoint}";
+
+    /// <summary>If it is set, clients must use TLS and authenticate with OAUTHBEARER.</summary>
+    public X509Certificate2? Certificate { get; init; }
+
+    /// <summary>The bearer tokens that clients have sent.</summary>
+    public ConcurrentBag<string> Tokens { get; } = [];
 
     /// <summary>The version of the last forwarded request of each API, by its key.</summary>
     public ConcurrentDictionary<short, short> Versions { get; } = new();
@@ -68,8 +83,9 @@ internal sealed class OldBrokerProxy : IAsyncDisposable
         try
         {
             await broker.ConnectAsync(_broker, _stopping.Token);
+            Stream stream = Certificate is null ? client.GetStream() : await AuthenticateAsync(client);
             while (true)
-                await WriteAsync(client, await RespondAsync(await ReadAsync(client), broker));
+                await WriteAsync(stream, await RespondAsync(await ReadAsync(stream), broker.GetStream()));
         }
         catch (Exception error) when (error is IOException or SocketException or OperationCanceledException)
         {
@@ -77,13 +93,30 @@ internal sealed class OldBrokerProxy : IAsyncDisposable
         }
     }
 
-    private async Task<byte[]> RespondAsync(byte[] request, TcpClient broker)
+    private async Task<SslStream> AuthenticateAsync(TcpClient client)
+    {
+        var tls = new SslStream(client.GetStream());
+        await tls.AuthenticateAsServerAsync(new() { ServerCertificate = Certificate }, _stopping.Token);
+        var request = await ReadAsync(tls);
+        for (; BinaryPrimitives.ReadInt16BigEndian(request) == ApiVersionsKey; request = await ReadAsync(tls))
+            await WriteAsync(tls, await RespondAsync(request, Stream.Null));
+        if (!request.AsSpan().EndsWith("OAUTHBEARER"u8))
+            throw new IOException("The client has not chosen OAUTHBEARER.");
+        await WriteAsync(tls, [.. request[4..8], 0, 0, .. Int32(0)]);
+        request = await ReadAsync(tls);
+        Tokens.Add(Encoding.Latin1.GetString(request).Split("auth=Bearer ")[1].Split('\u0001')[0]);
+        // Version 2 of SaslAuthenticate, without an error, a challenge or a session lifetime.
+        await WriteAsync(tls, [.. request[4..8], 0, 0, 0, 0, 1, .. new byte[sizeof(long)], 0]);
+        return tls;
+    }
+
+    private async Task<byte[]> RespondAsync(byte[] request, Stream broker)
     {
         var key = BinaryPrimitives.ReadInt16BigEndian(request);
         var version = BinaryPrimitives.ReadInt16BigEndian(request.AsSpan(2));
         if (key == ApiVersionsKey)
             return [.. request[4..8], .. VersionsBody(version)];
-        if (key >= Latest.Length || version > Latest[key])
+        if (key >= _latest.Length || version > _latest[key])
         {
             Unsupported.Add($"API {key} version {version}");
             throw new IOException("The version is not supported.");
@@ -98,10 +131,10 @@ internal sealed class OldBrokerProxy : IAsyncDisposable
         return response;
     }
 
-    private static byte[] VersionsBody(short version)
+    private byte[] VersionsBody(short version)
     {
-        var isTooNew = version > Latest[ApiVersionsKey];
-        var apis = Latest.Index().Where(api => api.Item >= 0 && (!isTooNew || api.Index == ApiVersionsKey))
+        var isTooNew = version > _latest[ApiVersionsKey];
+        var apis = _latest.Index().Where(api => api.Item >= 0 && (!isTooNew || api.Index == ApiVersionsKey))
             .Select(api => new byte[] { 0, (byte)api.Index, 0, 0, 0, (byte)api.Item }).ToList();
         if (version == 3)
             return [0, 0, (byte)(apis.Count + 1), .. apis.SelectMany(api => api.Append((byte)0)), .. Int32(0), 0];
@@ -115,18 +148,18 @@ internal sealed class OldBrokerProxy : IAsyncDisposable
 
     private static byte[] Int32(int value) => BitConverter.GetBytes(IPAddress.HostToNetworkOrder(value));
 
-    private async Task<byte[]> ReadAsync(TcpClient peer)
+    private async Task<byte[]> ReadAsync(Stream peer)
     {
         var size = new byte[sizeof(int)];
-        await peer.GetStream().ReadExactlyAsync(size, _stopping.Token);
+        await peer.ReadExactlyAsync(size, _stopping.Token);
         var frame = new byte[BinaryPrimitives.ReadInt32BigEndian(size)];
-        await peer.GetStream().ReadExactlyAsync(frame, _stopping.Token);
+        await peer.ReadExactlyAsync(frame, _stopping.Token);
         return frame;
     }
 
-    private async Task WriteAsync(TcpClient peer, byte[] frame)
+    private async Task WriteAsync(Stream peer, byte[] frame)
     {
         byte[] sized = [.. Int32(frame.Length), .. frame];
-        await peer.GetStream().WriteAsync(sized, _stopping.Token);
+        await peer.WriteAsync(sized, _stopping.Token);
     }
 }

@@ -1,3 +1,4 @@
+using Platform.Client.Admin;
 using Platform.Protocol.Messages;
 using Platform.Tests.Backups;
 using Platform.Tests.Cli;
@@ -31,5 +32,28 @@ public sealed class OldSourceTests(CliCluster cli, ClusterPair clusters) : LinkT
         Assert.Contains("retention.ms=86400000", await Target.OwnConfigsAsync(Name));
         Assert.Equal(12, old.Versions[(short)ApiKey.Fetch]);
         Assert.Empty(old.Unsupported);
+    }
+
+    [Fact]
+    public async Task A_new_topic_without_an_id_is_recognized_by_its_records_and_changes_nothing_in_the_mirror()
+    {
+        await using var old = new OldBrokerProxy(Source.Servers, hasTopicIds: false);
+        await Source.CreateTopicAsync(Name);
+        foreach (var value in new[] { "first", "second" })
+        {
+            await SendInTransactionAsync(value);
+            await using (new RunningLink(Name, old.Servers, Target.Client, $"topics={Name}"))
+                await UntilEqualAsync();
+        }
+
+        await Source.Admin.DeleteTopicsAsync([Name]).ThrowIfAnyFailed();
+        await Source.CreateTopicAsync(Name, 1, "retention.ms=86400000");
+        foreach (var value in new[] { "first", "other", "later" })
+            await SendInTransactionAsync(value);
+        await using var link = new RunningLink(Name, old.Servers, Target.Client, $"topics={Name}");
+
+        await UntilDescribedAsync("its records differ from offset 2 on");
+        Assert.Equal("0:first 2:second", await Target.ValuesAsync(Name));
+        Assert.DoesNotContain("86400000", await Target.OwnConfigsAsync(Name));
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Platform.Client.Admin;
+using Platform.Hosting;
 using static Platform.Tests.Backups.BackupCluster;
 
 namespace Platform.Tests.Links;
@@ -46,6 +47,38 @@ public sealed class RestRouteTests(LinkSites sites) : IClassFixture<LinkSites>
         await sites.SucceedAsync("DELETE /move");
         Assert.Equal(404, (await sites.SendAsync("GET /move")).Status);
         Assert.DoesNotContain("move", Column(await sites.SucceedAsync("GET"), "link_name"));
+    }
+
+    [Fact]
+    public async Task A_new_link_with_the_name_of_a_deleted_one_copies_its_topics()
+    {
+        await sites.Source.CreateTopicAsync("wave-1");
+        await sites.Source.CreateTopicAsync("wave-2");
+        await sites.SucceedAsync("POST ?link_name=wave", sites.LinkWith("topics=wave-1"));
+        await sites.UntilStateAsync("wave", "wave-1", "ACTIVE");
+        await sites.SucceedAsync("POST /wave/mirrors:failover", """{"mirror_topic_names":["wave-1"]}""");
+        await sites.UntilStateAsync("wave", "wave-1", "STOPPED");
+        await sites.SucceedAsync("DELETE /wave");
+
+        await sites.SucceedAsync("POST ?link_name=wave", sites.LinkWith("topics=wave-2"));
+
+        await sites.UntilStateAsync("wave", "wave-2", "ACTIVE");
+    }
+
+    [Fact]
+    public async Task Concurrent_changes_through_several_proxies_are_all_kept()
+    {
+        string[] names = ["consumer.offset.sync.ms", "metadata.sync.ms", "replication.factor"];
+        await sites.SucceedAsync("POST ?link_name=shared", sites.LinkWith());
+
+        await Task.WhenAll(names.Select(async name =>
+        {
+            var proxy = new ProxyLinks(() => new Dictionary<string, string> { ["connect.url"] = sites.ConnectUrl });
+            await proxy.AlterAsync(sites.Target, "shared", new([new(name, "777")], ValidateOnly: false), default);
+        }));
+
+        foreach (var name in names)
+            Assert.Equal("777", $"{(await sites.SucceedAsync($"GET /shared/configs/{name}")).GetProperty("value")}");
     }
 
     [Fact]

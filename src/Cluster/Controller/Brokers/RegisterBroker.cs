@@ -49,6 +49,9 @@ public static class RegisterBroker
             return ErrorCode.InvalidRegistration;
         if (!request.Features.Exists(static feature => feature.Name == SupportedFeatures.Undelete) && UndeleteSupport.IsRequired(controller.Image))
             return ErrorCode.UnsupportedVersion;
+        if (!request.Features.Exists(static feature => feature.Name == SupportedFeatures.Mirror)
+            && MirrorSupport.IsRequired(controller.Image))
+            return ErrorCode.UnsupportedVersion;
         return SupportsFinalised(controller.Image.Features, request) ? null : ErrorCode.UnsupportedVersion;
     }
 

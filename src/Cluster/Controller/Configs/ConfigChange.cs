@@ -84,7 +84,8 @@ internal static class ConfigChange
     private static ApiError? Check(MetadataImage image, ConfigResource resource,
         ImmutableSortedDictionary<string, string> wanted, List<string> changed, BrokerConfig broker) => resource.Type switch
         {
-            ConfigResourceType.Topic => TopicConfigCheck.Problem(wanted, broker, image.Configurations.Of(resource)),
+            ConfigResourceType.Topic => TopicConfigCheck.Problem(wanted, broker, image.Configurations.Of(resource))
+                ?? MirrorSupport.Problem(image.Cluster, wanted, image.Configurations.Of(resource)),
             ConfigResourceType.Group => GroupConfigCheck.Problem(wanted, broker),
             ConfigResourceType.ClientMetrics => ClientMetricsCheck.Problem(wanted),
             _ => BrokerConfigCheck.Settings([.. wanted.Where(setting => changed.Contains(setting.Key))],

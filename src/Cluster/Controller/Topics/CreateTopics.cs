@@ -79,7 +79,8 @@ public static class CreateTopics
                 return new ApiError(ErrorCode.InvalidConfig,
                     $"Null value not supported for topic configs: {config.Name}");
         }
-        return TopicConfigCheck.Problem(Overrides(topic), controller.EffectiveConfig);
+        return TopicConfigCheck.Problem(Overrides(topic), controller.EffectiveConfig)
+            ?? MirrorSupport.Problem(controller.Image.Cluster, Overrides(topic));
     }
 
     private static ImmutableSortedDictionary<string, string> Overrides(Creatable topic) =>

@@ -1,4 +1,6 @@
+using Platform.Client;
 using Platform.Client.Configuration;
+using Platform.Client.Copying;
 using Platform.Commands.Connectors;
 using Platform.Connect;
 using Platform.Connect.Rest;
@@ -58,6 +60,8 @@ internal static class CreateLinkCommand
     {
         var name = parsed.GetValue(LinksCommand.Name)!;
         var config = ConfigOf(name, parsed);
+        if (!await new LinkAdmin(admin).CanBeTargetAsync(cancellation))
+            throw new CommandException(LinkRules.TargetIsKafka);
         using var connect = new Connection(parsed).OpenConnect();
         if (!await LinkConnector.IsWorkerOfAsync(connect, admin, cancellation))
             throw new CommandException(
@@ -110,8 +114,14 @@ internal static class CreateLinkCommand
         LinkSettings settings;
         try
         {
+            // The variables are meant for the workers' providers. Unresolved, they would be sent as passwords.
+            var resolved = ConfigProviders.Resolve(config.Append(new("config.providers", "env,file,directory")));
             settings = new LinkSettings(
-                new PluginContext(new Config(config)) { ConnectorName = name, Kafka = target.Cluster.Options });
+                new PluginContext(new Config(resolved)) { ConnectorName = name, Kafka = target.Cluster.Options });
+        }
+        catch (FormatException error)
+        {
+            throw new CommandException($"the check runs on this machine, not on a worker. {error.Message}");
         }
         catch (ConfigException error)
         {
@@ -119,6 +129,19 @@ internal static class CreateLinkCommand
                 $"the check runs on this machine, where {error.Key} is invalid: {error.Message}");
         }
         await using var source = new AdminClient(settings.Source);
+        try
+        {
+            await source.ListTopicsAsync(true, cancellation);
+        }
+        catch (KafkaException error)
+        {
+            throw new CommandException(
+                $"the check runs on this machine, which cannot connect to the source: {error.Message}");
+        }
+        // The worker's principal may see too few topics to recognize its own cluster on another listener.
+        await target.ListTopicsAsync(true, cancellation);
+        if (settings.ProblemOfSource(source.Cluster.Metadata, target.Cluster.Metadata) is { } problem)
+            throw new CommandException(problem);
         var survey = new LinkSurvey(settings, source, target);
         await survey.RunAsync(cancellation);
         var lines = survey.Omissions.Select(omission => $"  {omission.Kind}: {omission.Description}");

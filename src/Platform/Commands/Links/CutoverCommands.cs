@@ -26,7 +26,7 @@ internal static class CutoverCommands
     private static async Task FailOverAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+        var link = await FindWithMirrorsAsync(admin, parsed, cancellation);
         var mirrors = link.ReadOnlyMirrors();
         if (!parsed.GetValue(DryRun))
             await new LinkAdmin(admin).FailOverAsync(mirrors, cancellation);
@@ -42,11 +42,17 @@ internal static class CutoverCommands
     private static async Task PromoteAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+        var link = await FindWithMirrorsAsync(admin, parsed, cancellation);
         var mirrors = link.ReadOnlyMirrors();
         if (parsed.GetValue(DryRun))
             LinkOutput.Print(link with { Mirrors = mirrors }, output);
         ThrowIfBlocked(mirrors);
+        // A link whose topics have all stopped creates no further ones.
+        if (link.UncopiedTopics > 0 && parsed.GetValue(LinksCommand.Topic) is not { Length: > 0 })
+        {
+            throw new UnfinishedException($"{Output.Count(link.UncopiedTopics, "topic")} would stay behind. "
+                + $"{string.Join(' ', link.Problems)} To promote the others, name them with --topic");
+        }
         if (parsed.GetValue(DryRun))
             return;
         foreach (var problem in link.Problems)
@@ -64,6 +70,17 @@ internal static class CutoverCommands
             throw;
         }
         LinkOutput.Done(output, "promoted", mirrors);
+    }
+
+    // A script must not switch its applications to a cluster that has none of their topics.
+    private static async Task<LinkStatus> FindWithMirrorsAsync(
+        AdminClient admin, ParseResult parsed, CancellationToken cancellation)
+    {
+        var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+        return link.Mirrors.Count > 0
+            ? link
+            : throw new UnfinishedException(
+                string.Join(' ', link.Problems.Prepend($"the link {link.Name} has no mirror topics.")));
     }
 
     private static async Task WaitAsync(

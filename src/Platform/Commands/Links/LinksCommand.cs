@@ -41,7 +41,8 @@ internal static class LinksCommand
         var name = parsed.GetValue(Name)!;
         var link = (await new LinkAdmin(admin).ListAsync(cancellation)).Find(link => link.Name == name)
             ?? throw new CommandException(
-                $"the link {name} does not exist or has not started yet; see 'platform links list'");
+                $"the link {name} does not exist or has not started yet; see 'platform links list' "
+                + $"and 'platform connectors describe {name}'");
         if (parsed.GetValue(Topic) is not { Length: > 0 } patterns)
             return link;
         if (patterns.FirstOrDefault(
@@ -111,7 +112,7 @@ internal static class LinksCommand
             throw new CommandException($"the link {name} does not exist; see 'platform links list'");
         if (isLink)
             await connect.DeleteAsync(name, cancellation);
-        await links.DeleteReportsAsync(name, cancellation);
+        await links.ForgetAsync(link ?? new(name, [], []), cancellation);
         output.Done($"deleted link {name}", new { Link = name, Action = "deleted" });
     }
 }

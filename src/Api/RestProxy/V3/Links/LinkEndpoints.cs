@@ -74,18 +74,21 @@ internal static class LinkEndpoints
         if (validateOnly)
             return NoContentAnswer.Instance;
         await connectors.DeleteAsync(gateway.Admin, linkName, context.RequestAborted);
-        await links.Admin.DeleteReportsAsync(linkName, context.RequestAborted);
+        await links.Admin.ForgetAsync(link, context.RequestAborted);
         return NoContentAnswer.Instance;
     }
 
     private static KafkaLinkResource Describe(ResourceLinks urls, FoundLink found)
     {
         var link = found.Status;
+        var state = StateOf(found);
         var problems = link.Problems.Count == 0 ? null : string.Join('\n', link.Problems);
+        if (state is "UNAVAILABLE" or "FAILED")
+            problems ??= "No task of the link is running, or it has not reached the source.";
         return new KafkaLinkResource(
             "KafkaLinkData", urls.Metadata(urls.Url("links", link.Name), "link", link.Name), link.Name, link.Name,
             link.SourceClusterId, link.SourceClusterId, link.ReadOnlyMirrors().ConvertAll(mirror => mirror.Topic.Name),
-            StateOf(found), problems is null ? "NO_ERROR" : "UNKNOWN", problems);
+            state, problems is null ? "NO_ERROR" : "UNKNOWN", problems);
     }
 
     private static string StateOf(FoundLink link)

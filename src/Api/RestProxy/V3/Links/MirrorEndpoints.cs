@@ -13,7 +13,7 @@ internal static partial class MirrorEndpoints
     /// <summary>A link restarts its tasks before it creates a new mirror topic.</summary>
     private const int CreationTimeoutMs = 10_000;
 
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
     public static void MapMirrors(this RouteGroupBuilder v3)
     {
@@ -82,11 +82,12 @@ internal static partial class MirrorEndpoints
             throw new ProblemException(StatusCodes.Status409Conflict,
                 "All topics of the link have stopped, so it adds no further ones. Create another link.");
         }
-        await connectors.AddTopicAsync(gateway.Admin, linkName, topic, cancellation);
         var time = gateway.Options.TimeProvider;
         var begin = time.GetTimestamp();
         while (!await ExistsAsync(gateway, topic, cancellation))
         {
+            // Another proxy may add its topic to the same list at the same time, and so remove this one again.
+            await connectors.AddTopicAsync(gateway.Admin, linkName, topic, cancellation);
             if (time.GetElapsedTime(begin).TotalMilliseconds > CreationTimeoutMs)
                 return TypedResults.Accepted(MetadataOf(urls, linkName, topic).Self);
             await Task.Delay(CheckInterval, time, cancellation);

@@ -1,0 +1,58 @@
+using System.Collections.Concurrent;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>
+/// The offsets that a link has committed for one mirror topic. Only those may move backward. The topic's report has a
+/// digest for each group, by which a restarted task recognizes them.
+/// </summary>
+internal sealed class CopiedOffsets(IReadOnlyDictionary<string, string>? earlierDigests)
+{
+    /// <summary>Limits the size of a report.</summary>
+    private const int MaxGroups = 1000;
+
+    // Only one thread at a time works on a group.
+    private readonly ConcurrentDictionary<string, Dictionary<int, long>> _offsets = new();
+    private readonly ConcurrentDictionary<string, string> _digests =
+        new(earlierDigests ?? new Dictionary<string, string>());
+
+    public Dictionary<string, string>? Digests => _digests.IsEmpty
+        ? null
+        : _digests.ToArray().OrderBy(one => one.Key, StringComparer.Ordinal).Take(MaxGroups).ToDictionary();
+
+    public long? Of(string group, int partition) =>
+        _offsets.TryGetValue(group, out var offsets) && offsets.TryGetValue(partition, out var offset) ? offset : null;
+
+    /// <summary>Takes over a group's offsets in the target, if an earlier task has committed exactly those.</summary>
+    public void Recognize(string group, IEnumerable<(int Partition, long Offset)> current)
+    {
+        if (_offsets.ContainsKey(group) || !_digests.TryGetValue(group, out var earlier))
+            return;
+        var offsets = current.ToDictionary();
+        if (DigestOf(offsets) == earlier)
+            _offsets[group] = offsets;
+    }
+
+    public void Add(string group, IEnumerable<(int Partition, long Offset)> committed)
+    {
+        var offsets = _offsets.GetOrAdd(group, _ => []);
+        foreach (var (partition, offset) in committed)
+            offsets[partition] = offset;
+        _digests[group] = DigestOf(offsets);
+    }
+
+    /// <summary>A list of groups can be incomplete, so the missing ones stay while there is room.</summary>
+    public void Trim(IReadOnlySet<string> listedGroups)
+    {
+        if (_digests.Count <= MaxGroups)
+            return;
+        foreach (var group in _digests.Keys.Where(group => !listedGroups.Contains(group)))
+        {
+            _digests.TryRemove(group, out _);
+            _offsets.TryRemove(group, out _);
+        }
+    }
+
+    private static string DigestOf(Dictionary<int, long> offsets) => LinkRules.DigestOf(string.Join(
+        ',', offsets.OrderBy(one => one.Key).Select(one => FormattableString.Invariant($"{one.Key}:{one.Value}"))));
+}

@@ -1,0 +1,83 @@
+using Platform.Client.Admin;
+using Platform.Client.Copying;
+using Platform.Protocol;
+using Platform.Tests.Backups;
+using Platform.Tests.Cli;
+
+namespace Platform.Tests.Links;
+
+/// <summary>The offsets of groups in the target stay those of the source, also while the groups are idle.</summary>
+[Collection(nameof(CliCluster))]
+[Trait("Suite", "Slow")]
+public sealed class GroupOffsetTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+{
+    [Fact]
+    public async Task An_offset_that_the_target_has_lost_is_copied_again()
+    {
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("a", "b");
+        await CommitAsync(Source, Name, 1);
+        await using var link = StartLink();
+        await Eventually.EqualAsync(1, () => CommittedAsync(Name));
+
+        // The expiry after offsets.retention.minutes has the same effect.
+        await Target.Admin.DeleteGroupsAsync([Name]).ThrowIfAnyFailed();
+
+        await Eventually.EqualAsync(1, () => CommittedAsync(Name));
+    }
+
+    [Fact]
+    public async Task A_reset_while_the_link_is_down_is_copied_unless_the_group_has_committed_in_the_target()
+    {
+        var moved = Name + "moved";
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("a", "b", "c", "d");
+        await CommitAsync(Source, Name, 3);
+        await CommitAsync(Source, moved, 3);
+        await using (StartLink())
+        {
+            await Eventually.EqualAsync(3, () => CommittedAsync(Name));
+            await Eventually.EqualAsync(3, () => CommittedAsync(moved));
+            await UntilTwoMoreReportsAsync();
+        }
+
+        await CommitAsync(Source, Name, 1);
+        await CommitAsync(Source, moved, 1);
+        await CommitAsync(Target, moved, 4);
+        await using var link = StartLink();
+
+        Assert.Contains($"The group {moved} keeps the offsets", (await RunAsync("promote")).Errors);
+        Assert.Equal(1, await CommittedAsync(Name));
+        Assert.Equal(4, await CommittedAsync(moved));
+    }
+
+    [Fact]
+    public async Task The_start_offset_of_a_share_group_follows_in_both_directions()
+    {
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("a", "b", "c", "d");
+        await using var link = StartLink();
+
+        foreach (var offset in new long[] { 3, 1 })
+        {
+            var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [Partition] = new(offset, -1, null) };
+            await Source.Admin.AlterShareGroupOffsetsAsync(Name, offsets).ThrowIfAnyFailed();
+            await Eventually.TrueAsync(async () =>
+                (await Target.Admin.ListGroupsAsync()).Any(group => group.GroupId == Name)
+                && (await Target.Admin.ShareStartOffsetsAsync(Name, default))
+                .Any(one => one.Key == Partition && one.Value.Offset == offset));
+        }
+        Assert.Equal(0, (await RunAsync("promote")).ExitCode);
+    }
+
+    // The task may have prepared the next report before now, but not the one after it.
+    private async Task UntilTwoMoreReportsAsync()
+    {
+        for (var count = 0; count < 2; count++)
+        {
+            var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+            await Eventually.TrueAsync(async () => (await LinkReports.ReadAsync(Target.Admin, default))
+                .GetValueOrDefault((Name, LinkReports.TaskPrefix + 0))?.UpdatedMs > nowMs);
+        }
+    }
+}
