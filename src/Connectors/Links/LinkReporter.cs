@@ -11,6 +11,9 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
     /// <summary>How often a topic is reported if nothing but the time has changed.</summary>
     private const int IdleIntervalMs = 60_000;
 
+    /// <summary>A partition that has lagged for longer is reported as soon as it has caught up.</summary>
+    private const int UpToDateMs = 5000;
+
     private readonly KafkaProducer _producer = LinkReports.CreateProducer(state.Settings.Target);
 
     /// <summary>The digests of the copied ACLs and quotas, which are otherwise written only when they change.</summary>
@@ -111,6 +114,7 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         return !ProgressOf(report).SequenceEqual(ProgressOf(written));
     }
 
-    private static IEnumerable<(long SourceEnd, bool HasCaughtUp)> ProgressOf(LinkReport report) =>
-        (report.Partitions ?? []).Select(partition => (partition.SourceEnd, partition.CaughtUpMs > 0));
+    private static IEnumerable<(long SourceEnd, bool IsUpToDate)> ProgressOf(LinkReport report) =>
+        (report.Partitions ?? []).Select(
+            partition => (partition.SourceEnd, report.UpdatedMs - partition.CaughtUpMs <= UpToDateMs));
 }

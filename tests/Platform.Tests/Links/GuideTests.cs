@@ -1,6 +1,9 @@
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Client.Consuming;
+using Platform.Client.Copying;
 using Platform.Client.Producing;
+using Platform.Client.Sharing;
 using Platform.Cluster.Configuration;
 using Platform.Hosting;
 using Platform.Protocol;
@@ -119,6 +122,38 @@ public sealed class GuideTests(CliCluster cli)
             "org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", servers, "--topic", topic,
             "--group", topic,
             "--from-beginning", "--isolation-level", "read_committed", "--max-messages", $"{records}").SucceedAsync();
+    }
+
+    [Fact, Requires(Need.ApacheKafka)]
+    public async Task A_share_group_of_apache_kafka_does_not_receive_its_acknowledged_records_again()
+    {
+        var partition = new TopicPartition(cli.NewName(), 0);
+        var name = partition.Topic;
+        await using var kafka = new KafkaProcess(Implementation.ApacheKafka);
+        await kafka.StartAsync();
+        var client = new ClientOptions { BootstrapServers = kafka.BootstrapServers };
+        await using var admin = new AdminClient(client);
+        await admin.CreateTopicsAsync([new NewTopic(name, 1, 1)]).ThrowIfAnyFailed();
+        await SucceedAsync($"produce {name} -b {kafka.BootstrapServers} --file", cli.Write("a\nb\nc\n"));
+        await admin.IncrementalAlterConfigsAsync(new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
+        {
+            [new(ConfigResourceType.Group, name)] = [AlterConfig.Set("share.auto.offset.reset", "earliest")],
+        }).ThrowIfAnyFailed();
+        await using (var consumer = new KafkaShareConsumer(ConsumerOptions.From(client) with { GroupId = name }))
+        {
+            consumer.Subscribe([name]);
+            var received = 0;
+            await Eventually.TrueAsync(
+                async () => (received += (await consumer.PollAsync(TimeSpan.FromSeconds(1))).Count) == 3);
+            await consumer.CommitAsync();
+        }
+        await SucceedAsync($"links create {name} --source {kafka.BootstrapServers}");
+        await Eventually.TrueAsync(async () => (await RunAsync($"links describe {name}")).Output.Contains("ACTIVE"));
+
+        await SucceedAsync($"links promote {name}");
+
+        Assert.Equal(3, (await cli.Admin.ShareStartOffsetsAsync(name, default))[partition].Offset);
+        await SucceedAsync($"links delete {name}");
     }
 
     private async Task<DevHost> StartSiteAsync(string profile)

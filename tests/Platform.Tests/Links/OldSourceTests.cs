@@ -17,7 +17,8 @@ public sealed class OldSourceTests(CliCluster cli, ClusterPair clusters) : LinkT
         await Source.CreateTopicAsync(Name, 1, "retention.ms=86400000");
         await SendAsync("first", "second");
         await CommitAsync(Source, Name, 1);
-        var check = await CliCluster.SucceedAsync($"links create {Name} --source {old.Servers} --dry-run");
+        var check = await CliCluster.SucceedAsync(
+            $"links create {Name} --source {old.Servers} --topic {Name} --dry-run");
         Assert.Contains("would copy 1 topic", check);
 
         await using var link = new RunningLink(Name, old.Servers, Target.Client, $"topics={Name}");

@@ -142,6 +142,11 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
     {
         await secured.PlatformAsync(RootLogin, "users", "set", Name, "--password-file", Cli.Write(Password));
         await root.CreateAclsAsync(acls);
-        return secured.Login(Name, "SCRAM-SHA-512", Password);
+        // The worker opens files only in this folder.
+        var allowed = Directory.CreateDirectory(Path.Combine(Cli.Folder, "data", "connect", "files"));
+        var authority = Path.Combine(allowed.FullName, $"{Name}.pem");
+        File.Copy(secured.Authority, authority);
+        return secured.Write(Name, "security.protocol=SASL_SSL", $"ssl.ca.location={authority.WithSlashes()}",
+            "sasl.mechanism=SCRAM-SHA-512", $"sasl.username={Name}", $"sasl.password={Password}");
     }
 }
