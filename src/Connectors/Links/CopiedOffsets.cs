@@ -11,10 +11,16 @@ internal sealed class CopiedOffsets(IReadOnlyDictionary<string, string>? earlier
     /// <summary>Limits the size of a report.</summary>
     private const int MaxGroups = 1000;
 
+    /// <summary>How long a commit shows that a consumer is active. One that uses assign() is not a member.</summary>
+    private const int ActiveMs = 30_000;
+
     // Only one thread at a time works on a group.
     private readonly ConcurrentDictionary<string, Dictionary<int, long>> _offsets = new();
     private readonly ConcurrentDictionary<string, string> _digests =
         new(earlierDigests ?? new Dictionary<string, string>());
+
+    /// <summary>The offsets that consumers of the target have committed, and when each was first read.</summary>
+    private readonly ConcurrentDictionary<(string Group, int Partition), (long Offset, long SeenMs)> _foreign = new();
 
     public Dictionary<string, string>? Digests => _digests.IsEmpty
         ? null
@@ -22,6 +28,19 @@ internal sealed class CopiedOffsets(IReadOnlyDictionary<string, string>? earlier
 
     public long? Of(string group, int partition) =>
         _offsets.TryGetValue(group, out var offsets) && offsets.TryGetValue(partition, out var offset) ? offset : null;
+
+    /// <summary>Whether a consumer of the target has recently replaced the copied offset.</summary>
+    public bool IsInUse(string group, int partition, long current, long nowMs)
+    {
+        if (Of(group, partition) is not { } copied || copied == current)
+        {
+            _foreign.TryRemove((group, partition), out _);
+            return false;
+        }
+        if (!_foreign.TryGetValue((group, partition), out var seen) || seen.Offset != current)
+            _foreign[(group, partition)] = seen = (current, nowMs);
+        return nowMs - seen.SeenMs < ActiveMs;
+    }
 
     /// <summary>Takes over a group's offsets in the target, if an earlier task has committed exactly those.</summary>
     public void Recognize(string group, IEnumerable<(int Partition, long Offset)> current)

@@ -137,6 +137,7 @@ internal sealed class GroupSync(LinkState state)
             .Where(one => one.Value.Offset >= 0 && partitions.ContainsKey(one.Key)).ToDictionary();
         foreach (var topic in ByTopic(current, partitions))
             topic.Key.CopiedOffsets.Recognize(group.Id, topic);
+        var nowMs = state.Settings.Context.Time.SteadyMs();
         var changes = new Dictionary<TopicPartition, OffsetAndMetadata>();
         var equal = new Dictionary<TopicPartition, OffsetAndMetadata>();
         foreach (var (id, offset) in wanted)
@@ -147,7 +148,9 @@ internal sealed class GroupSync(LinkState state)
             // Until the logs have been compared again, a lower offset may belong to a new topic of that name.
             if (!isFinal && offset.Offset < existing && partition.Position is null)
                 continue;
-            if (LinkRules.OffsetToCommit(offset.Offset, existing, copied) is not null)
+            var isInUse = existing is not null
+                && partition.Topic.CopiedOffsets.IsInUse(group.Id, id.Partition, existing.Value, nowMs);
+            if (!isInUse && LinkRules.OffsetToCommit(offset.Offset, existing, copied) is not null)
                 changes[id] = offset;
             else if (existing == offset.Offset && copied != existing)
                 equal[id] = offset;

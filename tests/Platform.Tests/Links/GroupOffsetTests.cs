@@ -52,6 +52,27 @@ public sealed class GroupOffsetTests(CliCluster cli, ClusterPair clusters) : Lin
     }
 
     [Fact]
+    public async Task A_consumer_that_commits_in_the_target_without_being_a_member_is_not_moved_forward()
+    {
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("a", "b", "c", "d");
+        await CommitAsync(Source, Name, 1);
+        await using var link = StartLink();
+        await Eventually.EqualAsync(1, () => CommittedAsync(Name));
+
+        await CommitAsync(Target, Name, 2);
+        await CommitAsync(Source, Name, 4);
+
+        // The second group is copied only after a whole sync has seen both commits.
+        foreach (var group in new[] { Name + "first", Name + "second" })
+        {
+            await CommitAsync(Source, group, 4);
+            await Eventually.EqualAsync(4, () => CommittedAsync(group));
+        }
+        Assert.Equal(2, await CommittedAsync(Name));
+    }
+
+    [Fact]
     public async Task The_start_offset_of_a_share_group_follows_in_both_directions()
     {
         await Source.CreateTopicAsync(Name);
