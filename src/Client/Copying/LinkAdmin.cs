@@ -18,6 +18,24 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
     /// <summary>The selected topics of the source that the link cannot create.</summary>
     public int UncopiedTopics { get; init; }
 
+    /// <summary>The target has all schemas that the source had at this time. Null if none are copied.</summary>
+    public long? SchemasCopiedMs { get; init; }
+
+    /// <summary>Records do not wait for their schemas, so a failover can leave a record without its schema.</summary>
+    public string? PossibleSchemaLoss
+    {
+        get
+        {
+            if (SchemasCopiedMs is not { } copiedMs)
+                return null;
+            var schemas = copiedMs == 0
+                ? "Any schema of the source"
+                : $"Schemas that the source received after {MirrorStatus.TimeOf(copiedMs)}";
+            return $"{schemas} may be missing. Import those with their ids before you start producers, "
+                + "because new schemas would get the same ids.";
+        }
+    }
+
     /// <summary>False for a deleted link, of which only stopped topics or outdated reports remain.</summary>
     public bool IsInUse => IsRunning || Mirrors.Any(mirror => !mirror.Topic.IsStopped);
 
@@ -114,6 +132,7 @@ internal sealed class LinkAdmin(AdminClient admin)
             links.Add(new LinkStatus(link, mirrors, problems)
             {
                 UncopiedTopics = tasks.Sum(task => task.UncopiedTopics ?? 0),
+                SchemasCopiedMs = tasks.Max(task => task.SchemasCopiedMs),
                 IsRunning = tasks.Exists(task => nowMs - task.UpdatedMs <= MirrorStatus.MaxSilenceMs),
                 SourceClusterId = tasks.Select(task => task.SourceClusterId).FirstOrDefault(id => id is not null),
             });

@@ -26,6 +26,9 @@ internal sealed record LinkReport(long UpdatedMs)
     /// <summary>Only in the report of a task: the selected topics that it cannot create.</summary>
     public int? UncopiedTopics { get; init; }
 
+    /// <summary>Only in the report of the task that copies schemas: when it last had all of them, or 0.</summary>
+    public long? SchemasCopiedMs { get; init; }
+
     public IReadOnlyList<PartitionReport>? Partitions { get; init; }
 
     /// <summary>Why the link makes no progress, or why a promotion waits.</summary>

@@ -61,14 +61,13 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
         {
             if (CaughtUpMs is not { } caughtUpMs)
                 return "The first copy is not known to have finished, so any record may be missing.";
-            var time = DateTimeOffset.FromUnixTimeMilliseconds(caughtUpMs).ToString("u", CultureInfo.InvariantCulture);
             var known = Lag switch
             {
                 null or 0 => "",
                 1 => " At least 1 offset of the source was not copied.",
                 var lag => $" At least {lag} offsets of the source were not copied.",
             };
-            return $"Records that the source received after {time} may be missing.{known}";
+            return $"Records that the source received after {TimeOf(caughtUpMs)} may be missing.{known}";
         }
     }
 
@@ -134,6 +133,9 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
 
     /// <summary>The name that users see, such as SOURCE_UNAVAILABLE.</summary>
     public static string NameOf(MirrorState state) => JsonNamingPolicy.SnakeCaseUpper.ConvertName(state.ToString());
+
+    public static string TimeOf(long ms) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(ms).ToString("u", CultureInfo.InvariantCulture);
 
     /// <summary>The source's high watermark when it was last seen; null if unknown.</summary>
     public long? SourceEndOf(int partition) =>

@@ -45,6 +45,7 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
             {
                 SourceClusterId = state.Source.Cluster.Metadata.ClusterId,
                 UncopiedTopics = state.UncopiedTopics,
+                SchemasCopiedMs = state.SchemasCopiedMs,
                 Warnings = [.. problems.Take(LinkState.MaxWarnings)],
             },
         };

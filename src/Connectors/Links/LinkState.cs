@@ -40,6 +40,9 @@ internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
     /// <summary>The selected topics of this task that it has failed to create.</summary>
     public int UncopiedTopics { get; set; }
 
+    /// <summary>The start of the last complete copy of the schemas, or 0. Null unless this task copies them.</summary>
+    public long? SchemasCopiedMs { get; set; }
+
     public int Tasks => _tasks;
 
     public bool Owns(string topic) => LinkAdmin.TaskOf(topic, _tasks) == settings.Context.TaskId;

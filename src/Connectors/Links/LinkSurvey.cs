@@ -56,6 +56,8 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         var described = await MirrorTopic.ReadAsync(source, chosen, cancellation);
         Add("permission", "Allow DescribeConfigs on these topics", chosen.Select(one => one.Name)
             .Except(described.Select(one => one.Name)));
+        Add("topic", "These topics have no ids, so the link can miss that one is deleted and created again",
+            described.Where(topic => !topic.HasId).Select(topic => topic.Name));
         var operations = await source.AuthorizedOperationsAsync(described.Select(topic => topic.Name), cancellation);
         var denied = operations.Where(one => !one.Value.Contains(AclOperation.Read)).Select(one => one.Key).ToList();
         Add("permission", "Allow Read on these topics", denied);

@@ -42,6 +42,11 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
         });
         _reporter = new LinkReporter(_state);
         _schemas = _state.Settings.Registries is var (source, target) ? new SchemaSync(source, target) : null;
+        if (_schemas is not null && context.TaskId == 0)
+        {
+            var earlier = _state.EarlierReports.GetValueOrDefault(LinkReports.TaskPrefix + context.TaskId);
+            _state.SchemasCopiedMs = earlier?.SchemasCopiedMs ?? 0;
+        }
         var groups = new GroupSync(_state);
         var access = context.TaskId == 0 ? new AccessSync(_state, _reporter) : null;
         var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas, access));
@@ -78,8 +83,13 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
 
     private async Task SyncSchemasAsync(CancellationToken cancellation)
     {
-        if (_schemas is not null && _state.IsFollowing)
-            _state.Problems["schema conflicts"] = await _schemas.RunAsync(checksModes: false, cancellation);
+        if (_schemas is null || !_state.IsFollowing)
+            return;
+        var startedMs = _state.Settings.NowMs;
+        var conflicts = await _schemas.RunAsync(checksModes: false, cancellation);
+        _state.Problems["schema conflicts"] = conflicts;
+        if (conflicts.Count == 0)
+            _state.SchemasCopiedMs = startedMs;
     }
 
     // Only a refresh shows that the source is the right cluster, and whether the link has stopped.

@@ -42,6 +42,9 @@ public sealed class GuideTests(CliCluster cli)
         await RunBlockAsync(blocks[1]);
         await Eventually.TrueAsync(
             async () => (await RunAsync("links describe move --profile second")).Output.Contains("ACTIVE"));
+        await Eventually.AssertAsync(async () => Assert.Contains(
+            "Schemas that the source received after",
+            await SucceedAsync("links failover move --dry-run --profile second")));
         foreach (var block in blocks[2..5])
             await RunBlockAsync(block);
         await SucceedAsync("produce orders --profile second --file", cli.Write("c\n"));

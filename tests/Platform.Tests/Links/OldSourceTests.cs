@@ -40,6 +40,9 @@ public sealed class OldSourceTests(CliCluster cli, ClusterPair clusters) : LinkT
     {
         await using var old = new OldBrokerProxy(Source.Servers, hasTopicIds: false);
         await Source.CreateTopicAsync(Name);
+        var check = await CliCluster.SucceedAsync(
+            $"links create {Name} --source {old.Servers} --topic {Name} --dry-run");
+        Assert.Contains("These topics have no ids", check);
         foreach (var value in new[] { "first", "second" })
         {
             await SendInTransactionAsync(value);

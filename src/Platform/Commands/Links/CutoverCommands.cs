@@ -33,10 +33,11 @@ internal static class CutoverCommands
         var rows = mirrors.ConvertAll(mirror =>
             new { Topic = mirror.Topic.Name, mirror.Lag, mirror.CaughtUpMs, Loss = mirror.PossibleLoss });
         var action = parsed.GetValue(DryRun) ? "would fail over" : "failed over";
-        var lines = rows.Select(row => $"{row.Topic}: {row.Loss}").Concat(link.Problems);
+        var lines = rows.Select(row => $"{row.Topic}: {row.Loss}").Append(link.PossibleSchemaLoss).OfType<string>()
+            .Concat(link.Problems);
         output.Done(
             string.Join('\n', lines.Append($"{action} {Output.Count(rows.Count, "mirror topic")}")),
-            new { Action = action, Mirrors = rows, link.Problems });
+            new { Action = action, Mirrors = rows, SchemaLoss = link.PossibleSchemaLoss, link.Problems });
     }
 
     private static async Task PromoteAsync(

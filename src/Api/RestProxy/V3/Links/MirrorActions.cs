@@ -54,7 +54,9 @@ internal static class MirrorActions
             results.Add(new MirrorActionResult(
                 "AlterMirrorsData", MirrorEndpoints.MetadataOf(urls, linkName, name), name, problem?.ErrorCode,
                 problem?.Message, mirror is null ? [] : MirrorEndpoints.LagsOf(mirror),
-                problem is null && verb == Verb.Failover ? mirror!.PossibleLoss : null));
+                problem is null && verb == Verb.Failover
+                    ? $"{mirror!.PossibleLoss} {link.PossibleSchemaLoss}".TrimEnd()
+                    : null));
         }
         if (!validateOnly)
         {
