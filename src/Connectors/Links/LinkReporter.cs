@@ -39,16 +39,7 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         var isNewTopic = topicId is null || topicId != _topicId;
         if (isNewTopic)
             await RestoreDigestsAsync(cancellation);
-        var due = new Dictionary<string, LinkReport?>
-        {
-            [LinkReports.TaskPrefix + settings.Context.TaskId] = new(nowMs)
-            {
-                SourceClusterId = state.Source.Cluster.Metadata.ClusterId,
-                UncopiedTopics = state.UncopiedTopics,
-                SchemasCopiedMs = state.SchemasCopiedMs,
-                Warnings = [.. problems.Take(LinkState.MaxWarnings)],
-            },
-        };
+        var due = new Dictionary<string, LinkReport?>();
         // Readers count the reports of the tasks, so a lower tasks.max must remove the others.
         if (_written.ContainsKey(LinkReports.TaskPrefix + state.Tasks))
             due[LinkReports.TaskPrefix + state.Tasks] = null;
@@ -63,6 +54,8 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
             latest[topic.Name] = report;
         }
         await Task.WhenAll(due.Select(one => WriteAsync(one.Key, one.Value, cancellation)));
+        // The task's report comes last, so its time also holds for the reports of its topics.
+        await WriteAsync(LinkReports.TaskPrefix + settings.Context.TaskId, TaskReport(nowMs, problems), cancellation);
         _written = latest;
         _topicId = topicId;
     }
@@ -86,6 +79,14 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         _writingDigests.Dispose();
         return _producer.DisposeAsync();
     }
+
+    private LinkReport TaskReport(long nowMs, List<string> problems) => new(nowMs)
+    {
+        SourceClusterId = state.Source.Cluster.Metadata.ClusterId,
+        UncopiedTopics = state.UncopiedTopics,
+        SchemasCopiedMs = state.SchemasCopiedMs,
+        Warnings = [.. problems.Take(LinkState.MaxWarnings)],
+    };
 
     private async Task RestoreDigestsAsync(CancellationToken cancellation)
     {

@@ -118,11 +118,19 @@ internal static class CutoverCommands
     private static async Task PrintWarningsAsync(
         AdminClient admin, ParseResult parsed, HashSet<string> topics, CancellationToken cancellation)
     {
-        await Task.Delay(TimeSpan.FromMilliseconds(LinkReports.IntervalMs) + CheckInterval, cancellation);
-        var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
-        var mirrors = link.Mirrors.Where(mirror => topics.Contains(mirror.Topic.Name));
-        foreach (var warning in mirrors.SelectMany(mirror => mirror.Report?.Warnings ?? []).Distinct())
-            Output.Warning(warning);
+        var deadline = DateTimeOffset.UtcNow.AddMilliseconds(MirrorStatus.MaxSilenceMs);
+        while (DateTimeOffset.UtcNow < deadline)
+        {
+            await Task.Delay(CheckInterval, cancellation);
+            var link = await LinksCommand.FindAsync(admin, parsed, cancellation);
+            var mirrors = link.Mirrors.Where(mirror => topics.Contains(mirror.Topic.Name)).ToList();
+            if (mirrors.Exists(mirror => mirror.TaskSeenMs <= mirror.Topic.SwitchMs))
+                continue;
+            foreach (var warning in mirrors.SelectMany(mirror => mirror.Report?.Warnings ?? []).Distinct())
+                Output.Warning(warning);
+            return;
+        }
+        Output.Warning("The link has not reported on its last sync. Check the offsets of the groups in the target.");
     }
 
     private static void ThrowIfBlocked(List<MirrorStatus> mirrors)
