@@ -6,7 +6,9 @@ namespace Platform.Connect.Tests.Support;
 public class KafkaFixture : BrokerFixture
 {
     private readonly TemporaryDirectory _directory = new();
-    private int _names;
+
+    // The workers of one process share their metrics, so connector names must differ between fixtures too.
+    private static int _names;
 
     /// <summary>A client that may do everything.</summary>
     public AdminClient Admin { get; private set; } = null!;
