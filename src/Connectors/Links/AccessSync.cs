@@ -83,11 +83,18 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         await RememberAsync(Acls, own.Concat(missing).Select(DigestOf), cancellation);
         // A topic that has vanished from the source keeps its mirror, which must keep its ACLs.
         var removed = own.Except(all).ToList();
-        var stopped = state.Mirrors.Where(topic => topic.IsStopped).Select(topic => topic.Name).ToList();
-        var used = removed.Count == 0 ? [] : LinkRules.UsedBy(stopped, existing);
+        var used = removed.Count == 0 ? [] : LinkRules.UsedBy(await ReadStoppedTopicsAsync(cancellation), existing);
         problems.AddRange(removed.Where(used.Contains).Select(acl =>
             $"The ACL {acl} was removed in the source. It stays, because its principal uses a stopped topic."));
         await ReplaceAclsAsync(missing, [.. removed.Except(used)], cancellation);
+    }
+
+    // The last refresh may be older than a promotion, after which an operator cleans up the source.
+    private async Task<List<string>> ReadStoppedTopicsAsync(CancellationToken cancellation)
+    {
+        var mirrors = await MirrorTopic.ReadAsync(
+            state.Target, [.. state.Mirrors.Select(topic => topic.Metadata)], cancellation);
+        return [.. mirrors.Where(topic => topic.IsStopped).Select(topic => topic.Name)];
     }
 
     // In this order, neither a crash nor a rejected ACL leaves more access than the source grants.
