@@ -24,6 +24,7 @@ public sealed class SecuredCommandTests : IAsyncLifetime
         ("perf produce orders -n 10", 0), ("perf consume orders -n 10", 0), ("perf end-to-end orders -n 10", 0),
         ("produce orders --file {folder}/password", 0), ("consume orders --from-beginning -n 1 --group readers", 0),
         ("groups list", 0), ("groups describe readers", 0), ("groups rebalances readers", 0),
+        ("groups delete-offsets readers --topic none", 2), ("share-groups delete-offsets none --topic none", 1),
         ("groups reset-offsets readers --to earliest", 0), ("groups delete readers", 0), ("groups history", 0), ("groups undo readers", 0),
         ("share-groups list", 0), ("share-groups describe none", 1),
         ("share-groups reset-offsets none --to earliest", 1), ("share-groups delete none", 1),

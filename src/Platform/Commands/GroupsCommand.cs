@@ -10,6 +10,12 @@ internal static class GroupsCommand
     private static readonly Option<bool> Members = new("--members") { Description = "Print one row per member, including members without partitions." };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show the new offsets without committing them." };
 
+    private static readonly Option<string> DeletedTopic = new("--topic", "-t")
+    {
+        Description = "The topic whose offsets are deleted.",
+        Required = true,
+    };
+
     /// <summary>The noun with its verbs.</summary>
     public static Command Create() => new("groups", "List, describe, reset and delete consumer groups.")
     {
@@ -17,6 +23,7 @@ internal static class GroupsCommand
         ClientCommand.ForAdmin("describe", "Show the committed offset, lag and consumer of each partition.", DescribeAsync, Group, Members),
         ClientCommand.ForAdmin("rebalances", "Show the group's rebalances with their causes, duration and slowest member.", RebalancesAsync, Group),
         ClientCommand.ForAdmin("reset-offsets", "Reset the committed offsets of a group that has no members.", ResetAsync, Group, Topic, To, By, DryRun),
+        CreateDeleteOffsets(),
         ClientCommand.ForAdmin("delete", "Delete a group that has no members.", DeleteAsync, Group),
         UndoCommand.CreateHistory(),
         UndoCommand.Create(DryRun),
@@ -26,12 +33,18 @@ internal static class GroupsCommand
     public static Command CreateShared() => new("share-groups", "List, describe, reset and delete share groups.")
     {
         ClientCommand.ForAdmin("list", "List all share groups.", ListSharedAsync),
-        ClientCommand.ForAdmin("describe", "Show the start offset, lag and members of each partition.", DescribeAsync, Group, Members),
+        ClientCommand.ForAdmin("describe",
+            "Show the lag and members of each partition. The offset is the log end offset minus the lag.",
+            DescribeAsync, Group, Members),
         ClientCommand.ForAdmin("reset-offsets", "Reset the offsets of a share group that has no members.", ResetSharedAsync, Group, Topic, To, By, DryRun),
+        CreateDeleteOffsets(),
         ClientCommand.ForAdmin("delete", "Delete a share group that has no members.", DeleteAsync, Group),
         UndoCommand.CreateHistory(),
         UndoCommand.Create(DryRun),
     };
+
+    private static Command CreateDeleteOffsets() => ClientCommand.ForAdmin("delete-offsets",
+        "Delete a group's offsets of a topic that it no longer reads.", DeleteOffsetsAsync, Group, DeletedTopic);
 
     private static async Task ListAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation) =>
         Print(await admin.ListGroupsAsync(cancellation), output);
@@ -125,6 +138,22 @@ internal static class GroupsCommand
             await new OffsetEditor(admin, groupId, Output.Warning).ResetAsync(targets, group.ProtocolType == GroupDescription.Share, cancellation);
         var rows = targets.OrderBy(t => t.Key).Select(t => new { t.Key.Topic, t.Key.Partition, t.Value.Offset }).ToList();
         output.Rows(rows, ("TOPIC", r => r.Topic), ("PARTITION", r => r.Partition), ("NEW OFFSET", r => r.Offset));
+    }
+
+    private static async Task DeleteOffsetsAsync(
+        AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var topic = parsed.GetValue(DeletedTopic)!;
+        var group = await admin.DescribeGroupAsync(parsed.GetValue(Group)!, cancellation);
+        group.ThrowIfMissing();
+        var committed = await OffsetReset.CommittedAsync(admin, group, cancellation);
+        var partitions = committed.Keys.Where(partition => partition.Topic == topic).ToList();
+        if (partitions.Count == 0)
+            throw new CommandException($"the group {group.GroupId} has no offsets of the topic {topic}");
+        await new OffsetEditor(admin, group.GroupId, Output.Warning)
+            .DeleteOffsetsAsync(partitions, group.ProtocolType == GroupDescription.Share, cancellation);
+        output.Done($"deleted the offsets of topic {topic} in group {group.GroupId}",
+            new { Group = group.GroupId, Topic = topic, Deleted = true });
     }
 
     private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)

@@ -77,6 +77,26 @@ public sealed class UndoTests(CliCluster cluster)
     [Theory]
     [InlineData("groups")]
     [InlineData("share-groups")]
+    public async Task The_deleted_offsets_of_one_topic_come_back(string noun)
+    {
+        var group = await cluster.TopicAsync();
+        var other = await cluster.TopicAsync();
+        foreach (var topic in new[] { group, other })
+            await SucceedAsync($"{noun} reset-offsets {group} --topic {topic} --to earliest");
+
+        await SucceedAsync($"{noun} delete-offsets {group} --topic {other}");
+
+        var described = await SucceedAsync($"{noun} describe {group}");
+        Assert.Matches($@"(?m)^{group} +0 +0 ", described);
+        Assert.DoesNotContain(other, described);
+        Assert.Contains("has no offsets", (await RunAsync($"{noun} delete-offsets {group} --topic {other}")).Errors);
+        await SucceedAsync($"{noun} undo {group}");
+        Assert.Contains(other, await SucceedAsync($"{noun} describe {group}"));
+    }
+
+    [Theory]
+    [InlineData("groups")]
+    [InlineData("share-groups")]
     public async Task A_partition_that_had_no_offset_has_none_again(string noun)
     {
         var name = await cluster.TopicAsync(partitions: 2);
