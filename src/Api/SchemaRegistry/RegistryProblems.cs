@@ -17,6 +17,9 @@ internal static class RegistryProblems
 
     public static ProblemException SchemaNotFound(int id) => new(40403, Invariant($"Schema {id} not found"));
 
+    public static ProblemException SchemaNotCopied(int id) => new(40403, Invariant($"Schema {id} not found. ")
+        + "A cluster link may not have copied it yet. If it belongs to another context, specify its subject.");
+
     public static ProblemException SubjectSoftDeleted(string subject) => new(40404,
         $"Subject '{subject}' was soft deleted. Set permanent=true to delete permanently");
 

@@ -6,6 +6,9 @@ namespace Platform.Client.Copying;
 internal readonly record struct ListedGroup(string Id, bool IsShareGroup)
 {
     public bool HasMembers { get; init; }
+
+    public static ListedGroup Of(string id, string protocolType, string state) =>
+        new(id, protocolType == GroupDescription.Share) { HasMembers = state is not ("" or "Empty" or "Dead") };
 }
 
 /// <summary>
@@ -23,11 +26,7 @@ internal sealed class Coordinators(AdminClient admin, Action<string> warn)
         {
             var response = await connection.SendAsync(new ListGroupsRequest(), default, token);
             KafkaException.ThrowIfError(response.ErrorCode, $"groups of {connection.Endpoint}");
-            return response.Groups.Select(group =>
-                new ListedGroup(group.GroupId, group.ProtocolType == GroupDescription.Share)
-                {
-                    HasMembers = group.GroupState is not ("" or "Empty" or "Dead"),
-                });
+            return response.Groups.Select(group => ListedGroup.Of(group.GroupId, group.ProtocolType, group.GroupState));
         }, cancellation);
 
     /// <summary>The transactional ids whose commit is decided, but whose markers are not all written.</summary>

@@ -21,6 +21,9 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
     /// <summary>The target has all schemas that the source had at this time. Null if none are copied.</summary>
     public long? SchemasCopiedMs { get; init; }
 
+    /// <summary>Whether the target's registry skips the ids of the schemas that it may lack.</summary>
+    public bool HasSeparateSchemaIds { get; init; }
+
     /// <summary>Records do not wait for their schemas, so a failover can leave a record without its schema.</summary>
     public string? PossibleSchemaLoss
     {
@@ -31,6 +34,8 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
             var schemas = copiedMs == 0
                 ? "Any schema of the source"
                 : $"Schemas that the source received after {MirrorStatus.TimeOf(copiedMs)}";
+            if (HasSeparateSchemaIds)
+                return $"{schemas} may be missing. To decode their records, import them with their ids.";
             return $"{schemas} may be missing. Import those with their ids before you start producers, "
                 + "because new schemas would get the same ids.";
         }
@@ -133,6 +138,7 @@ internal sealed class LinkAdmin(AdminClient admin)
             {
                 UncopiedTopics = tasks.Sum(task => task.UncopiedTopics ?? 0),
                 SchemasCopiedMs = tasks.Max(task => task.SchemasCopiedMs),
+                HasSeparateSchemaIds = tasks.Exists(task => task.SeparateRegistries is not null),
                 IsRunning = tasks.Exists(task => nowMs - task.UpdatedMs <= MirrorStatus.MaxSilenceMs),
                 SourceClusterId = tasks.Select(task => task.SourceClusterId).FirstOrDefault(id => id is not null),
             });

@@ -29,6 +29,9 @@ internal sealed record LinkReport(long UpdatedMs)
     /// <summary>Only in the report of the task that copies schemas: when it last had all of them, or 0.</summary>
     public long? SchemasCopiedMs { get; init; }
 
+    /// <summary>Only in the report of a task: a digest of the registries, while their ids do not collide.</summary>
+    public string? SeparateRegistries { get; init; }
+
     public IReadOnlyList<PartitionReport>? Partitions { get; init; }
 
     /// <summary>Why the link makes no progress, or why a promotion waits.</summary>
@@ -36,7 +39,7 @@ internal sealed record LinkReport(long UpdatedMs)
 
     public IReadOnlyList<string>? Warnings { get; init; }
 
-    /// <summary>By group, a digest of the offsets that the link has committed for the topic.</summary>
+    /// <summary>By group, digests of the offsets that the link has committed, or is about to.</summary>
     public IReadOnlyDictionary<string, string>? Groups { get; init; }
 
     /// <summary>Digests of the ACLs and quotas that the link has created, and therefore may remove.</summary>

@@ -40,7 +40,7 @@ internal sealed record MirrorStatus(MirrorTopic Topic, IReadOnlyList<long> EndOf
                 return MirrorState.Paused;
             if (NowMs - Math.Max(TaskSeenMs, Topic.CreatedMs) > MaxSilenceMs)
                 return MirrorState.LinkUnavailable;
-            if (Topic.Request == MirrorTopic.PromoteRequest)
+            if (Topic.IsPromoting)
                 return MirrorState.PendingStopped;
             return Report?.Problem is null ? MirrorState.Active : MirrorState.SourceUnavailable;
         }

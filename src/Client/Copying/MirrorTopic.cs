@@ -22,6 +22,7 @@ internal sealed record MirrorTopic(TopicMetadata Metadata, IReadOnlyList<ConfigE
 
     public const string PauseRequest = "pause";
     public const string PromoteRequest = "promote";
+    public const string InexactPromoteRequest = "promote-inexact";
     public const string Promoted = "promoted";
     public const string FailedOver = "failover";
 
@@ -54,9 +55,15 @@ internal sealed record MirrorTopic(TopicMetadata Metadata, IReadOnlyList<ConfigE
 
     public bool IsStopped => Stopped.Length > 0;
 
+    public bool IsPromoting => Request is PromoteRequest or InexactPromoteRequest;
+
     public bool HasId => Metadata.Id != Uuid.Zero;
 
     public bool IsCompacted => Configs.ValueOf("cleanup.policy").Contains("compact", StringComparison.Ordinal);
+
+    /// <summary>The request for a promotion that may, or may not, let groups repeat or skip records.</summary>
+    public static string PromotionRequest(bool allowsInexactOffsets) =>
+        allowsInexactOffsets ? InexactPromoteRequest : PromoteRequest;
 
     public static bool IsOwnConfig(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 

@@ -256,7 +256,7 @@ public static class TopicConfigs
 
     /// <summary>What the operator has asked of a mirror topic's link.</summary>
     public static readonly ConfigKey<string> MirrorRequest = Group.String("platform.mirror.request", "",
-        doc: "`pause` or `promote` while the link is asked to do so.");
+        doc: "`pause`, `promote` or `promote-inexact` while the link is asked to do so.");
 
     /// <summary>Why a mirror topic has failed.</summary>
     public static readonly ConfigKey<string> MirrorError = Group.String("platform.mirror.error", "",

@@ -1,4 +1,5 @@
 using Platform.Client;
+using Platform.Client.Consuming;
 using Platform.Client.Copying;
 using Platform.Client.Network;
 using Platform.Protocol.Messages;
@@ -19,7 +20,6 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     private const int MaxWaitMs = 500;
     private const int IdleMs = 100;
     private const int EmptyFetchesUntilEnd = 3;
-    private const sbyte ReadCommitted = 1;
     private const short FirstVersionWithLastEpoch = 12;
 
     /// <summary>During a longer pause between two fetches, a topic without an id could be replaced unnoticed.</summary>
@@ -133,7 +133,7 @@ internal sealed class BrokerCopier(LinkState state, int broker)
             MaxWaitMs = MaxWaitMs,
             MinBytes = 1,
             MaxBytes = FetchBytes,
-            IsolationLevel = ReadCommitted,
+            IsolationLevel = (sbyte)IsolationLevel.ReadCommitted,
         };
         foreach (var partition in partitions)
         {

@@ -60,6 +60,11 @@ public sealed partial class ClusterLinkConnector : SourceConnector
     internal static readonly ConfigKey<string?> TargetRegistry = ConfigKey.OptionalString("target.schema.registry.url",
         "The registry that receives the schemas. Its other client configs also follow the prefix target.");
 
+    internal static readonly ConfigKey<int> SchemaIdGap = ConfigKey.Int32("schema.id.gap",
+        "The least number of the source's next schema ids that the target's registry skips. With 0, the registries "
+        + "can assign one id to different schemas, and the link copies records nevertheless.",
+        200_000, min: 0, max: 100_000_000);
+
     internal static readonly ConfigKey<bool> IsReversed = ConfigKey.Boolean("reverse",
         "Whether a topic becomes a mirror of its own promoted mirror, if it has received no records since.", false);
 

@@ -4,15 +4,17 @@ namespace Platform.Connectors.Links;
 
 /// <summary>
 /// The offsets that a link has committed for one mirror topic. Only those may move backward. The topic's report has a
-/// digest for each group, by which a restarted task recognizes them.
+/// digest for each group, by which a restarted task recognizes them, and a second one during a commit.
 /// </summary>
 internal sealed class CopiedOffsets(IReadOnlyDictionary<string, string>? earlierDigests)
 {
+    /// <summary>How long a commit shows that a consumer is active. One that uses assign() is not a member.</summary>
+    public const int ActiveMs = 30_000;
+
     /// <summary>Limits the size of a report.</summary>
     private const int MaxGroups = 1000;
 
-    /// <summary>How long a commit shows that a consumer is active. One that uses assign() is not a member.</summary>
-    private const int ActiveMs = 30_000;
+    private const char Separator = ' ';
 
     // Only one thread at a time works on a group.
     private readonly ConcurrentDictionary<string, Dictionary<int, long>> _offsets = new();
@@ -26,13 +28,15 @@ internal sealed class CopiedOffsets(IReadOnlyDictionary<string, string>? earlier
         ? null
         : _digests.ToArray().OrderBy(one => one.Key, StringComparer.Ordinal).Take(MaxGroups).ToDictionary();
 
+    public bool Knows(string group) => _digests.ContainsKey(group);
+
     public long? Of(string group, int partition) =>
         _offsets.TryGetValue(group, out var offsets) && offsets.TryGetValue(partition, out var offset) ? offset : null;
 
-    /// <summary>Whether a consumer of the target has recently replaced the copied offset.</summary>
+    /// <summary>Whether a consumer of the target may have committed the offset recently.</summary>
     public bool IsInUse(string group, int partition, long current, long nowMs)
     {
-        if (Of(group, partition) is not { } copied || copied == current)
+        if (Of(group, partition) == current)
         {
             _foreign.TryRemove((group, partition), out _);
             return false;
@@ -42,14 +46,24 @@ internal sealed class CopiedOffsets(IReadOnlyDictionary<string, string>? earlier
         return nowMs - seen.SeenMs < ActiveMs;
     }
 
-    /// <summary>Takes over a group's offsets in the target, if an earlier task has committed exactly those.</summary>
+    /// <summary>Takes over a group's offsets in the target, if the link has set out to commit those.</summary>
     public void Recognize(string group, IEnumerable<(int Partition, long Offset)> current)
     {
-        if (_offsets.ContainsKey(group) || !_digests.TryGetValue(group, out var earlier))
+        if (!_digests.TryGetValue(group, out var known))
             return;
         var offsets = current.ToDictionary();
-        if (DigestOf(offsets) == earlier)
+        if (known.Split(Separator).Contains(DigestOf(offsets)))
             _offsets[group] = offsets;
+    }
+
+    /// <summary>Prepares for a commit whose response the link may never see.</summary>
+    public void Announce(string group, IEnumerable<(int Partition, long Offset)> changes)
+    {
+        var before = _offsets.GetValueOrDefault(group) ?? [];
+        var after = new Dictionary<int, long>(before);
+        foreach (var (partition, offset) in changes)
+            after[partition] = offset;
+        _digests[group] = $"{DigestOf(before)}{Separator}{DigestOf(after)}";
     }
 
     public void Add(string group, IEnumerable<(int Partition, long Offset)> committed)

@@ -20,11 +20,47 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
     private readonly Dictionary<string, LinkReport> _digests = new(
         state.EarlierReports.Where(one => one.Value.Copied is not null && state.Settings.Context.TaskId == 0));
 
+    private readonly SemaphoreSlim _reporting = new(1);
     private readonly SemaphoreSlim _writingDigests = new(1);
     private Dictionary<string, LinkReport> _written = new(state.EarlierReports);
     private Uuid? _topicId;
 
+    /// <summary>Returns once the topic has the state that the task had at the call.</summary>
     public async Task ReportAsync(CancellationToken cancellation)
+    {
+        await _reporting.WaitAsync(cancellation);
+        try
+        {
+            await WriteChangesAsync(cancellation);
+        }
+        finally
+        {
+            _reporting.Release();
+        }
+    }
+
+    public async Task WriteDigestsAsync(string subject, LinkReport report, CancellationToken cancellation)
+    {
+        await _writingDigests.WaitAsync(cancellation);
+        try
+        {
+            await WriteAsync(subject, report, cancellation);
+            _digests[subject] = report;
+        }
+        finally
+        {
+            _writingDigests.Release();
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _reporting.Dispose();
+        _writingDigests.Dispose();
+        return _producer.DisposeAsync();
+    }
+
+    private async Task WriteChangesAsync(CancellationToken cancellation)
     {
         var settings = state.Settings;
         var nowMs = settings.NowMs;
@@ -60,31 +96,12 @@ internal sealed class LinkReporter(LinkState state) : IAsyncDisposable
         _topicId = topicId;
     }
 
-    public async Task WriteDigestsAsync(string subject, LinkReport report, CancellationToken cancellation)
-    {
-        await _writingDigests.WaitAsync(cancellation);
-        try
-        {
-            await WriteAsync(subject, report, cancellation);
-            _digests[subject] = report;
-        }
-        finally
-        {
-            _writingDigests.Release();
-        }
-    }
-
-    public ValueTask DisposeAsync()
-    {
-        _writingDigests.Dispose();
-        return _producer.DisposeAsync();
-    }
-
     private LinkReport TaskReport(long nowMs, List<string> problems) => new(nowMs)
     {
         SourceClusterId = state.Source.Cluster.Metadata.ClusterId,
         UncopiedTopics = state.UncopiedTopics,
         SchemasCopiedMs = state.SchemasCopiedMs,
+        SeparateRegistries = state.SeparateRegistries,
         Warnings = [.. problems.Take(LinkState.MaxWarnings)],
     };
 

@@ -17,10 +17,20 @@ internal static class LinkRules
     public const string ExtraPartitions = "The mirror topic has more partitions than its source, so keys would change "
         + "their partitions. Delete it to copy it again, or add the partitions in the source too.";
 
+    public const string InexactOffsetsOption = "--allow-inexact-offsets";
+
+    public const string CollisionAdvice = "The link copies no records, because the target would decode them "
+        + "with the wrong schema. Give the link another target registry. If no record of the target uses that id, you "
+        + "can instead delete the target's subject permanently.";
+
     private const int DigestBytes = 9;
 
     public static string Divergence(TopicPartition partition, long offset) =>
         $"The source of {partition} was truncated or created again: its records differ from offset {offset} on.";
+
+    public static string Unrecognized(TopicPartition partition) =>
+        $"The source of {partition} may have been created again: it has no topic id, and retention or compaction has "
+        + "left no record that the mirror has too.";
 
     public static string DigestOf(string text) =>
         Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, DigestBytes);

@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using Platform.Client;
+using Platform.Client.Admin;
 using Platform.Client.Copying;
 using Platform.Client.Metadata;
 using Platform.Connectors.Mirror;
@@ -61,6 +62,9 @@ internal sealed class LinkSettings
 
     public IReadOnlyList<string> ExcludedConfigs { get; }
 
+    /// <summary>0 if the link reserves no schema ids.</summary>
+    public int SchemaIdGap => Registries is null ? 0 : Config.Get(ClusterLinkConnector.SchemaIdGap);
+
     public bool HasChosenTopics => !_topics.Contains("*");
 
     public long NowMs => Context.Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -97,6 +101,9 @@ internal sealed class LinkSettings
             return null;
         return $"The source cluster has the id {source.ClusterId}, not {expected}. Check its bootstrap servers.";
     }
+
+    /// <summary>Identifies the link among those of all clusters, once the client has read the metadata.</summary>
+    public string OwnerIn(AdminClient target) => $"{target.Cluster.Metadata.ClusterId}/{Link}";
 
     public bool IncludesGroup(string group) => !_excludedGroups.Any(pattern => Matches(pattern, group));
 

@@ -43,6 +43,12 @@ internal sealed class LinkState(LinkSettings settings) : IAsyncDisposable
     /// <summary>The start of the last complete copy of the schemas, or 0. Null unless this task copies them.</summary>
     public long? SchemasCopiedMs { get; set; }
 
+    /// <summary>A digest of the two registries while no id of the source has another schema in the target.</summary>
+    public string? SeparateRegistries { get; set; }
+
+    /// <summary>Why the records wait for the registries; null if they do not.</summary>
+    public string? SchemaHold { get; set; }
+
     public int Tasks => _tasks;
 
     public bool Owns(string topic) => LinkAdmin.TaskOf(topic, _tasks) == settings.Context.TaskId;

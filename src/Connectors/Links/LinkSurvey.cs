@@ -56,7 +56,7 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         var described = await MirrorTopic.ReadAsync(source, chosen, cancellation);
         Add("permission", "Allow DescribeConfigs on these topics", chosen.Select(one => one.Name)
             .Except(described.Select(one => one.Name)));
-        Add("topic", "These topics have no ids, so the link can miss that one is deleted and created again",
+        Add("topic", "These topics have no ids, so one fails if the link cannot recognize it by its records",
             described.Where(topic => !topic.HasId).Select(topic => topic.Name));
         var operations = await source.AuthorizedOperationsAsync(described.Select(topic => topic.Name), cancellation);
         var denied = operations.Where(one => !one.Value.Contains(AclOperation.Read)).Select(one => one.Key).ToList();
@@ -141,11 +141,16 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
             Omissions.Add(new("schema", "No schemas are copied, because the source's registry is not specified."));
             return;
         }
-        using var schemas = new SchemaSync(from, to);
+        using var schemas = new SchemaSync(from, to, settings.SchemaIdGap, settings.OwnerIn(target));
         try
         {
-            Omissions.AddRange((await schemas.CompareAsync(cancellation)).Conflicts.Select(
-                conflict => new Omission("schema", conflict)));
+            var result = await schemas.CompareAsync(cancellation);
+            var problems = result.Conflicts.Union(result.Collisions).Concat(result.Divergences).ToList();
+            if (result.Collisions.Count > 0 && settings.SchemaIdGap > 0)
+                problems.Add(LinkRules.CollisionAdvice);
+            if (await schemas.FindOtherCompatibilityAsync(cancellation) is { } level)
+                problems.Add($"The registry's global config is not copied. The source's compatibility is {level}.");
+            Omissions.AddRange(problems.Select(problem => new Omission("schema", problem)));
         }
         catch (RegistryException error)
         {

@@ -41,20 +41,18 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
                 .ToDictionary(one => one.Key.Subject, one => one.Value);
         });
         _reporter = new LinkReporter(_state);
-        _schemas = _state.Settings.Registries is var (source, target) ? new SchemaSync(source, target) : null;
-        if (_schemas is not null && context.TaskId == 0)
-        {
-            var earlier = _state.EarlierReports.GetValueOrDefault(LinkReports.TaskPrefix + context.TaskId);
-            _state.SchemasCopiedMs = earlier?.SchemasCopiedMs ?? 0;
-        }
-        var groups = new GroupSync(_state);
+        var settings = _state.Settings;
+        if (settings.Registries is var (source, target))
+            _schemas = new SchemaSync(source, target, settings.SchemaIdGap, settings.OwnerIn(_state.Target));
+        var schemaLoop = _schemas is null ? null : new SchemaLoop(_state, _schemas);
+        var groups = new GroupSync(_state, _reporter);
         var access = context.TaskId == 0 ? new AccessSync(_state, _reporter) : null;
         var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas, access));
         Start("topics", RefreshMs, async token =>
         {
             await refresh.RunAsync(token);
             StartCopiers();
-            StartSyncs(groups, access);
+            StartSyncs(groups, access, schemaLoop);
         });
         Start("reports", LinkReports.IntervalMs, _reporter.ReportAsync);
     }
@@ -81,29 +79,18 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
         _stopping.Dispose();
     }
 
-    private async Task SyncSchemasAsync(CancellationToken cancellation)
-    {
-        if (_schemas is null || !_state.IsFollowing)
-            return;
-        var startedMs = _state.Settings.NowMs;
-        var conflicts = await _schemas.RunAsync(checksModes: false, cancellation);
-        _state.Problems["schema conflicts"] = conflicts;
-        if (conflicts.Count == 0)
-            _state.SchemasCopiedMs = startedMs;
-    }
-
     // Only a refresh shows that the source is the right cluster, and whether the link has stopped.
-    private void StartSyncs(GroupSync groups, AccessSync? access)
+    private void StartSyncs(GroupSync groups, AccessSync? access, SchemaLoop? schemas)
     {
         if (_hasSyncs)
             return;
         _hasSyncs = true;
         Start("group offsets", context.Config.Get(ClusterLinkConnector.OffsetSyncMs), groups.SyncAllAsync);
-        if (access is null)
-            return;
         var intervalMs = context.Config.Get(ClusterLinkConnector.MetadataSyncMs);
-        Start("ACLs and quotas", intervalMs, access.RunAsync);
-        Start("schemas", intervalMs, SyncSchemasAsync);
+        if (access is not null)
+            Start("ACLs and quotas", intervalMs, access.RunAsync);
+        if (schemas is not null)
+            Start("schemas", intervalMs, schemas.RunAsync);
     }
 
     private void StartCopiers()

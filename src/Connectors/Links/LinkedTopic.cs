@@ -23,6 +23,8 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
 
     public CopiedOffsets CopiedOffsets { get; } = new(earlier?.Groups);
 
+    public SourceCommits SourceCommits { get; } = new();
+
     public bool IsCopying
     {
         get => _isCopying && Failure is null;
@@ -37,6 +39,9 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
 
     /// <summary>By what they are about.</summary>
     public ConcurrentDictionary<string, string> Warnings { get; } = new();
+
+    /// <summary>The result of the last sync of the groups. The list is replaced as a whole.</summary>
+    public IReadOnlyList<GroupFinding> GroupFindings { get; set; } = [];
 
     /// <summary>Stops the topic, because its source no longer continues it. The first cause stays.</summary>
     public void Fail(string cause) => Interlocked.CompareExchange(
@@ -62,8 +67,13 @@ internal sealed class LinkedTopic(MirrorTopic target, LinkReport? earlier)
         Problem = Target.IsStopped
             ? null
             : Problem ?? Partitions.Select(partition => partition.Problem).FirstOrDefault(one => one is not null),
-        Warnings = Warnings.IsEmpty
-            ? null
-            : [.. Warnings.Values.Order(StringComparer.Ordinal).Take(LinkState.MaxWarnings)],
+        Warnings = ReportedWarnings(),
     };
+
+    private List<string>? ReportedWarnings()
+    {
+        var all = Warnings.Values.Order(StringComparer.Ordinal)
+            .Concat(GroupFindings.Select(finding => finding.Description)).Take(LinkState.MaxWarnings).ToList();
+        return all.Count == 0 ? null : all;
+    }
 }

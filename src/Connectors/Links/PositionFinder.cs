@@ -24,7 +24,7 @@ internal sealed class PositionFinder(LinkState state)
     {
         var partitions = topics.SelectMany(PartitionsOf).Where(partition => partition.Position is null).ToList();
         var nowMs = state.Settings.NowMs;
-        await CompareAsync(partitions, (partition, logs, epoch) => Start(partition, logs, epoch, nowMs), cancellation);
+        await CompareAsync(partitions, (partition, logs) => Start(partition, logs, nowMs), cancellation);
     }
 
     /// <summary>Returns the topics of which the source is not known to continue every partition.</summary>
@@ -33,23 +33,24 @@ internal sealed class PositionFinder(LinkState state)
     {
         var partitions = topics.SelectMany(PartitionsOf).ToList();
         var verified = new ConcurrentBag<LinkedPartition>();
-        await CompareAsync(partitions, (partition, _, _) => verified.Add(partition), cancellation);
+        await CompareAsync(partitions, (partition, _) => verified.Add(partition), cancellation);
         return [.. partitions.Except(verified).Select(partition => partition.Topic)];
     }
 
     private static IEnumerable<LinkedPartition> PartitionsOf(LinkedTopic topic) =>
         topic.Partitions.Take(topic.Source!.Metadata.Partitions.Count);
 
-    /// <summary>Calls the action for each partition that its source continues, with its last source epoch.</summary>
+    /// <summary>Calls the action for each partition that its source continues.</summary>
     private async Task CompareAsync(
-        List<LinkedPartition> partitions, Action<LinkedPartition, Logs, int> onContinued,
-        CancellationToken cancellation)
+        List<LinkedPartition> partitions, Action<LinkedPartition, Logs> onContinued, CancellationToken cancellation)
     {
         // The target comes first: a source that is read later cannot have fewer records unless it has lost some.
         var targetEnds = await OffsetsAsync(state.Target, partitions, OffsetSpec.Latest, cancellation);
         var starts = await OffsetsAsync(state.Source, partitions, OffsetSpec.Earliest, cancellation);
         var ends = await OffsetsAsync(state.Source, partitions, OffsetSpec.Latest, cancellation);
         var limit = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentReads, CancellationToken = cancellation };
+        var continued = new ConcurrentBag<LinkedPartition>();
+        var unproven = new ConcurrentDictionary<LinkedPartition, Logs>();
         await Parallel.ForEachAsync(partitions, limit, async (partition, token) =>
         {
             if (!targetEnds.TryGetValue(partition.Id, out var targetEnd))
@@ -57,9 +58,19 @@ internal sealed class PositionFinder(LinkState state)
             else if (!starts.TryGetValue(partition.Id, out var start) || !ends.TryGetValue(partition.Id, out var end))
                 partition.Problem = $"{partition.Id} has no leader in the source.";
             else if (Continues(partition, targetEnd, start, end)
-                && await CompareTailsAsync(partition, targetEnd, start, token) is { } epoch)
-                onContinued(partition, new(targetEnd, start, end), epoch);
+                && await CompareRecordsAsync(partition, new(targetEnd, start, end), token) is { } logs)
+            {
+                continued.Add(partition);
+                if (logs.HasCommonRecord || partition.Topic.Source!.HasId)
+                    onContinued(partition, logs);
+                else
+                    unproven[partition] = logs;
+            }
         });
+        // An empty partition fits any topic, so the other partitions must show that the source is the same one.
+        var doubtful = partitions.Except(continued).Select(partition => partition.Topic).ToHashSet();
+        foreach (var (partition, logs) in unproven.Where(one => !doubtful.Contains(one.Key.Topic)))
+            onContinued(partition, logs);
     }
 
     private static async Task<Dictionary<TopicPartition, long>> OffsetsAsync(
@@ -96,34 +107,37 @@ internal sealed class PositionFinder(LinkState state)
         return false;
     }
 
-    /// <summary>Returns the source's epoch of the last copied batch or -1, or null if the copy must wait.</summary>
-    private async Task<int?> CompareTailsAsync(
-        LinkedPartition partition, long targetEnd, long sourceStart, CancellationToken cancellation)
+    /// <summary>Returns null if the topic has failed, or if the copy must wait.</summary>
+    private async Task<Logs?> CompareRecordsAsync(LinkedPartition partition, Logs logs, CancellationToken cancellation)
     {
+        var (targetEnd, sourceStart, _) = logs;
         if (sourceStart > targetEnd)
-            return -1;
+            return logs;
         var topic = partition.Topic;
-        var tail = new LogTail(partition, targetEnd);
+        var comparison = new LogComparison(state, partition, sourceStart, targetEnd);
         try
         {
-            await tail.ReadAsync(state.Target.Cluster, cancellation);
+            await comparison.CompareTailsAsync(cancellation);
             var hasCopied = targetEnd > topic.Target.SwitchOffsets.ElementAtOrDefault(partition.Id.Partition);
-            var last = hasCopied ? tail.Last : null;
+            var last = hasCopied ? comparison.Last : null;
             if (last is { RecordCount: > 0 } header && (header.HasProducerId || header.BaseSequence < 0))
             {
                 topic.Fail($"The link has not written the record at offset {targetEnd - 1} of {partition.Id}.");
                 return null;
             }
-            if (await tail.FindDifferenceAsync(state.Source.Cluster, sourceStart, cancellation) is { } offset)
-            {
-                topic.Fail(LinkRules.Divergence(partition.Id, offset));
-                return null;
-            }
+            var isKnown = topic.Source!.HasId || comparison.HasCommonRecord || sourceStart == targetEnd;
+            if (!isKnown && comparison is { Difference: null, IsThrottled: false })
+                isKnown = await comparison.SearchAsync(cancellation);
             var epoch = last is null ? -1 : FetchedCopy.EpochOf(last.Value);
+            if (comparison.Difference is { } offset)
+                topic.Fail(LinkRules.Divergence(partition.Id, offset));
             // With an id and an epoch, the first fetch is checked too, so the copy need not wait for a quota.
-            if (!tail.IsThrottled || (topic.Source!.HasId && epoch >= 0))
-                return epoch;
-            partition.Problem = $"A quota of the source delays the check of {partition.Id}.";
+            else if (comparison.IsThrottled && (!topic.Source.HasId || epoch < 0))
+                partition.Problem = $"A quota of the source delays the check of {partition.Id}.";
+            else if (!isKnown)
+                topic.Fail(LinkRules.Unrecognized(partition.Id));
+            else
+                return logs with { LastEpoch = epoch, HasCommonRecord = comparison.HasCommonRecord };
         }
         catch (KafkaException error)
         {
@@ -134,16 +148,22 @@ internal sealed class PositionFinder(LinkState state)
         return null;
     }
 
-    private void Start(LinkedPartition partition, Logs logs, int lastEpoch, long nowMs)
+    private void Start(LinkedPartition partition, Logs logs, long nowMs)
     {
         if (state.Source.Cluster.Metadata.Partition(partition.Id) is not { LeaderId: >= 0 } source)
             return;
         partition.SourceStart = logs.SourceStart;
         partition.OnTargetEnd(logs.TargetEnd);
         partition.OnSourceEnd(logs.SourceEnd, nowMs);
-        partition.Position = new(logs.TargetEnd, Math.Max(logs.TargetEnd, logs.SourceStart), lastEpoch,
+        partition.Position = new(logs.TargetEnd, Math.Max(logs.TargetEnd, logs.SourceStart), logs.LastEpoch,
             source.LeaderId, source.LeaderEpoch, partition.TargetLeaderEpoch);
     }
 
-    private readonly record struct Logs(long TargetEnd, long SourceStart, long SourceEnd);
+    private readonly record struct Logs(long TargetEnd, long SourceStart, long SourceEnd)
+    {
+        /// <summary>The source's leader epoch of the last copied batch, or -1.</summary>
+        public int LastEpoch { get; init; } = -1;
+
+        public bool HasCommonRecord { get; init; }
+    }
 }

@@ -14,18 +14,21 @@ internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? s
     public const int QuietMs = 3000;
 
     private const int MaxNamedProducers = 5;
+    private const int MaxNamedGroups = 3;
 
     private Dictionary<LinkedTopic, Observation> _observed = [];
 
     public async Task RunAsync(IEnumerable<LinkedTopic> ready, CancellationToken cancellation)
     {
-        var requested = ready.Where(topic => topic.Target.Request == MirrorTopic.PromoteRequest).ToList();
+        var requested = ready.Where(topic => topic.Target.IsPromoting).ToList();
         try
         {
             var complete = await SelectCompleteAsync(requested, cancellation);
             // Applications use several topics, so those of one request become writable together.
-            if (complete.Count > 0 && complete.Count == requested.Count)
-                await PromoteAsync(complete, cancellation);
+            var isReady = complete.Count > 0 && complete.Count == requested.Count;
+            var obstacle = isReady ? await PromoteAsync(complete, cancellation) : null;
+            foreach (var topic in complete)
+                topic.Problem = obstacle;
         }
         catch (Exception error) when (error is KafkaException or RegistryException)
         {
@@ -47,37 +50,40 @@ internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? s
                 : new(ends, nowMs, HasGrown: earlier is not null);
             observed[topic] = latest;
             var isQuiet = nowMs - latest.SinceMs >= QuietMs;
-            topic.Problem = latest.HasGrown && !isQuiet
+            var problem = latest.HasGrown && !isQuiet
                 ? await DescribeProducersAsync(topic, latest, cancellation)
                 : LagOf(topic, ends);
-            if (isQuiet && topic.Problem is null)
+            if (isQuiet && problem is null)
                 complete.Add(topic);
+            else
+                topic.Problem = problem;
         }
         _observed = observed;
         return complete;
     }
 
-    private async Task PromoteAsync(List<LinkedTopic> topics, CancellationToken cancellation)
+    /// <summary>Returns what the operator must resolve first, or null.</summary>
+    private async Task<string?> PromoteAsync(List<LinkedTopic> topics, CancellationToken cancellation)
     {
-        if (schemas is not null && await schemas.RunAsync(checksModes: true, cancellation) is [var conflict, ..])
-        {
-            foreach (var topic in topics)
-                topic.Problem = conflict;
-            return;
-        }
+        if (schemas is not null
+            && await schemas.RunAsync(SchemaWork.Finish, cancellation) is { Conflicts: [var conflict, ..] })
+            return conflict;
         if (access is not null)
             await access.RunAsync(cancellation);
         await groups.SyncAsync(topics, isFinal: true, cancellation);
+        if (DescribeInexactGroups(topics) is { } inexact)
+            return inexact;
         // The mirror may have lost records since their append, in an unclean election.
         var copied = await EndsAsync(state.Target, topics, cancellation);
         var ends = await EndsAsync(state.Source, topics, cancellation);
-        // During the sync, a producer may have started, or the operator may have withdrawn the request.
+        // During the sync, a producer may have started, or the operator may have changed the request.
         var current = await MirrorTopic.ReadAsync(
             state.Target, [.. topics.Select(topic => topic.Target.Metadata)], cancellation);
         if (topics.Exists(topic => !ends[topic].SequenceEqual(_observed[topic].Ends) || topic.Failure is not null)
             || topics.Exists(topic => !ends[topic].SequenceEqual(copied[topic]))
-            || current.Count(topic => topic.Request == MirrorTopic.PromoteRequest) < topics.Count)
-            return;
+            || topics.Select(topic => (topic.Name, topic.Target.Request))
+                .Except(current.Select(topic => (topic.Name, topic.Request))).Any())
+            return null;
         foreach (var chunk in topics.Chunk(ClusterQueries.TopicsPerRequest))
         {
             var changes = chunk.ToDictionary(
@@ -87,6 +93,18 @@ internal sealed class Promotion(LinkState state, GroupSync groups, SchemaSync? s
             foreach (var topic in chunk)
                 topic.IsCopying = false;
         }
+        return null;
+    }
+
+    private static string? DescribeInexactGroups(List<LinkedTopic> topics)
+    {
+        var findings = topics.Where(topic => topic.Target.Request != MirrorTopic.InexactPromoteRequest)
+            .SelectMany(topic => topic.GroupFindings).Where(finding => finding.Remedy is not null).Distinct().ToList();
+        if (findings.Count == 0)
+            return null;
+        var named = findings.Take(MaxNamedGroups).Select(finding => $"{finding.Description} {finding.Remedy} ");
+        var more = findings.Count > MaxNamedGroups ? "'platform links describe' lists further groups. " : "";
+        return $"{string.Concat(named)}{more}To promote anyway, use {LinkRules.InexactOffsetsOption}.";
     }
 
     private static async Task<Dictionary<LinkedTopic, List<long>>> EndsAsync(

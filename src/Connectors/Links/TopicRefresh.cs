@@ -52,6 +52,11 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         var usable = state.Topics.Values.Where(topic => Confirm(topic, sources.GetValueOrDefault(topic.Name))).ToList();
         var active = usable.FindAll(
             topic => topic.Target is { IsStopped: false, Error: "", Request: not MirrorTopic.PauseRequest });
+        if (state.SchemaHold is { } hold)
+        {
+            active.ForEach(topic => topic.Problem = hold);
+            active.Clear();
+        }
         // Without an id, other configs may be those of a new topic, whose retention would delete the mirror's records.
         var unverified = await _positions.FindUnverifiedAsync(
             active.Where(topic => !topic.Source!.HasId && _setup.IsOutdated(topic)), cancellation);
@@ -113,7 +118,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
     {
         var isStopped = topic.Target.IsStopped;
         // A promotion keeps its reason for waiting until it has checked again.
-        if (isStopped || topic.Target.Request != MirrorTopic.PromoteRequest)
+        if (isStopped || !topic.Target.IsPromoting)
             topic.Problem = null;
         if (source is null)
         {
@@ -127,6 +132,12 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
         {
             if (!isStopped && topic.Target.Error.Length == 0)
                 topic.Fail("The source topic was deleted and created again, or belongs to another cluster.");
+            return false;
+        }
+        // The topic only waits, because a broker's metadata can lag behind partitions that were just added.
+        if (!isStopped && !source.HasId && source.Metadata.Partitions.Count < topic.Partitions.Count)
+        {
+            topic.Problem = $"The source topic may have been created again. {LinkRules.ExtraPartitions}";
             return false;
         }
         topic.Source = source;

@@ -94,7 +94,10 @@ def wait_for_progress(target: Cluster) -> None:
         partitions = [f"-t{topic}:{partition}:-1" for topic in (PLAIN, COMPACTED) for partition in range(3)]
         with contextlib.suppress(BenchmarkError):
             lines = sorted(execute("kcat", "-Q", "-b", target.servers, *partitions).splitlines())
-            return [int(line.split()[-1]) for line in lines]
+            ends = [line.split()[-1] for line in lines]
+            # kcat prints an error instead of the offset until the link has created the topic.
+            if all(end.isdigit() for end in ends):
+                return [int(end) for end in ends]
         return []
 
     first: list[int] = []

@@ -63,6 +63,15 @@ public sealed class BackupCluster : IAsyncDisposable
         return new SchemaRegistryClient(new SchemaRegistryOptions(RegistryUrl.ToString()));
     }
 
+    public async Task StopRegistryAsync()
+    {
+        if (_api is null)
+            return;
+        await _api.StopAsync();
+        await _api.DisposeAsync();
+        _api = null;
+    }
+
     /// <param name="name">The name.</param>
     /// <param name="partitions">The number of partitions.</param>
     /// <param name="configs">Topic configs, as NAME=VALUE.</param>
@@ -115,11 +124,7 @@ public sealed class BackupCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_api is not null)
-        {
-            await _api.StopAsync();
-            await _api.DisposeAsync();
-        }
+        await StopRegistryAsync();
         await Admin.DisposeAsync();
         await _nodes.DisposeAsync();
     }

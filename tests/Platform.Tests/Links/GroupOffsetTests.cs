@@ -38,7 +38,6 @@ public sealed class GroupOffsetTests(CliCluster cli, ClusterPair clusters) : Lin
         {
             await Eventually.EqualAsync(3, () => CommittedAsync(Name));
             await Eventually.EqualAsync(3, () => CommittedAsync(moved));
-            await UntilTwoMoreReportsAsync();
         }
 
         await CommitAsync(Source, Name, 1);
@@ -46,9 +45,35 @@ public sealed class GroupOffsetTests(CliCluster cli, ClusterPair clusters) : Lin
         await CommitAsync(Target, moved, 4);
         await using var link = StartLink();
 
-        Assert.Contains($"The group {moved} keeps the offsets", (await RunAsync("promote")).Errors);
+        var finding = $"The group {moved} keeps the offsets";
+        await Eventually.EqualAsync(1, () => CommittedAsync(Name));
+        await Eventually.AssertAsync(
+            async () => Assert.Contains(finding, (await RunAsync("failover", "--dry-run")).Output));
+        var blocked = RunAsync("promote");
+        await UntilDescribedAsync("To promote anyway, use --allow-inexact-offsets");
+        Assert.False(blocked.IsCompleted);
+        var allowed = await RunAsync("promote", "--allow-inexact-offsets");
+        Assert.Equal((0, 0), (allowed.ExitCode, (await blocked).ExitCode));
+        Assert.Contains(finding, allowed.Errors);
         Assert.Equal(1, await CommittedAsync(Name));
         Assert.Equal(4, await CommittedAsync(moved));
+    }
+
+    [Fact]
+    public async Task A_restarted_link_does_not_move_a_consumer_that_commits_in_the_target_without_being_a_member()
+    {
+        await Source.CreateTopicAsync(Name);
+        await SendAsync("a", "b", "c", "d");
+        await CommitAsync(Source, Name, 1);
+        await using (StartLink())
+            await Eventually.EqualAsync(1, () => CommittedAsync(Name));
+
+        await CommitAsync(Target, Name, 2);
+        await CommitAsync(Source, Name, 4);
+        await using var link = StartLink();
+
+        await UntilDescribedAsync("a consumer may still commit in the target");
+        Assert.Equal(2, await CommittedAsync(Name));
     }
 
     [Fact]
@@ -89,16 +114,5 @@ public sealed class GroupOffsetTests(CliCluster cli, ClusterPair clusters) : Lin
                 .Any(one => one.Key == Partition && one.Value.Offset == offset));
         }
         Assert.Equal(0, (await RunAsync("promote")).ExitCode);
-    }
-
-    // The task may have prepared the next report before now, but not the one after it.
-    private async Task UntilTwoMoreReportsAsync()
-    {
-        for (var count = 0; count < 2; count++)
-        {
-            var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-            await Eventually.TrueAsync(async () => (await LinkReports.ReadAsync(Target.Admin, default))
-                .GetValueOrDefault((Name, LinkReports.TaskPrefix + 0))?.UpdatedMs > nowMs);
-        }
     }
 }

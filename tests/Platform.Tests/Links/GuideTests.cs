@@ -33,7 +33,7 @@ public sealed class GuideTests(CliCluster cli)
         await SucceedAsync("schemas register orders-value --profile first", cli.Write("\"string\"", ".avsc"));
         await SucceedAsync("users set app --profile first --password-file", cli.Write("secret"));
         var blocks = RunbookPage.BlocksOf(Manual.Read("cluster-link.md"));
-        Assert.Equal(6, blocks.Length);
+        Assert.Equal(7, blocks.Length);
 
         await SucceedAsync("topics create docker-connect-configs --profile first");
         var check = await RunBlockAsync(blocks[0]);
@@ -48,16 +48,19 @@ public sealed class GuideTests(CliCluster cli)
         foreach (var block in blocks[2..5])
             await RunBlockAsync(block);
         await SucceedAsync("produce orders --profile second --file", cli.Write("c\n"));
+        await SucceedAsync("schemas register later-value --profile second", cli.Write("\"long\"", ".avsc"));
         await RunBlockAsync(blocks[5]);
 
         Assert.Equal(["a", "b", "c"], await TestNodes.ReadAsync(first.BootstrapServers, "orders", 3));
         Assert.Contains("orders-value", await SucceedAsync("schemas list --profile second"));
+        await Eventually.AssertAsync(
+            async () => Assert.Contains("later-value", await SucceedAsync("schemas list --profile first")));
 
         async Task<string> RunBlockAsync(string block)
         {
             string[] variables =
                 [$"SOURCE={first.BootstrapServers}", $"SOURCE_REGISTRY={first.Api.Registry}",
-                    $"SECOND={second.BootstrapServers}"];
+                    $"SECOND={second.BootstrapServers}", $"SECOND_REGISTRY={second.Api.Registry}"];
             await SucceedAsync("profiles use second");
             try
             {

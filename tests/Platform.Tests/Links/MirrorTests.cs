@@ -162,7 +162,8 @@ public sealed class MirrorTests(CliCluster cli, ClusterPair clusters) : LinkTest
         await from.DeleteVersionAsync("orders", 1);
 
         await using var link = StartLink(
-            $"source.schema.registry.url={Source.RegistryUrl}", $"target.schema.registry.url={Target.RegistryUrl}");
+            $"source.schema.registry.url={Source.RegistryUrl}", $"target.schema.registry.url={Target.RegistryUrl}",
+            "schema.id.gap=0");
 
         await UntilDescribedAsync("The subject taken is not copied");
         Assert.Equal([2], await to.ListVersionsAsync("orders"));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Platform.Client.Admin;
 using Platform.Hosting;
+using Platform.Protocol;
 using static Platform.Tests.Backups.BackupCluster;
 
 namespace Platform.Tests.Links;
@@ -47,6 +48,29 @@ public sealed class RestRouteTests(LinkSites sites) : IClassFixture<LinkSites>
         await sites.SucceedAsync("DELETE /move");
         Assert.Equal(404, (await sites.SendAsync("GET /move")).Status);
         Assert.DoesNotContain("move", Column(await sites.SucceedAsync("GET"), "link_name"));
+    }
+
+    [Fact]
+    public async Task A_promotion_waits_for_a_group_with_other_offsets_unless_the_request_allows_them()
+    {
+        var partition = new TopicPartition("invoices", 0);
+        await sites.Source.CreateTopicAsync("invoices");
+        await sites.SucceedAsync("POST ?link_name=inexact", sites.LinkWith("topics=invoices"));
+        await Eventually.EqualAsync(200, async () => (await sites.SendAsync("GET /inexact/mirrors/invoices")).Status);
+        foreach (var (admin, offset) in new[] { (sites.Target, 5), (sites.Source.Admin, 0) })
+        {
+            var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [partition] = new(offset) };
+            await admin.AlterGroupOffsetsAsync("billing", offsets).ThrowIfAnyFailed();
+        }
+
+        await sites.SucceedAsync("POST /inexact/mirrors:promote", """{"mirror_topic_names":["invoices"]}""");
+
+        await Eventually.AssertAsync(
+            async () => Assert.Contains("To promote anyway", await sites.ReadDashboardAsync("links")));
+        await sites.SucceedAsync(
+            "POST /inexact/mirrors:promote", """{"mirror_topic_names":["invoices"],"allow_inexact_offsets":true}""");
+        await sites.UntilStateAsync("inexact", "invoices", "STOPPED");
+        await sites.SucceedAsync("DELETE /inexact");
     }
 
     [Fact]

@@ -16,12 +16,18 @@ internal sealed class RunningLink : IAsyncDisposable
     /// <param name="target">The client of the target.</param>
     /// <param name="configs">Further configs, as NAME=VALUE.</param>
     public RunningLink(string name, string source, ClientOptions target, params string[] configs)
+        : this(name, source, target, taskId: 0, configs)
+    {
+    }
+
+    /// <summary>Runs one of several tasks.</summary>
+    public RunningLink(string name, string source, ClientOptions target, int taskId, string[] configs)
     {
         string[] all =
             [$"source.cluster.bootstrap.servers={source}", "consumer.offset.sync.ms=100", "metadata.sync.ms=100",
                 .. configs];
         var config = new Config([.. all.Select(text => text.Split('=', 2)).Select(parts => (parts[0], parts[1]))]);
-        _task = new LinkTask(new PluginContext(config) { ConnectorName = name, Kafka = target });
+        _task = new LinkTask(new PluginContext(config) { ConnectorName = name, Kafka = target, TaskId = taskId });
         _running = RunAsync();
     }
 

@@ -27,15 +27,16 @@ public sealed class SchemaConflictTests(ClusterPair clusters) : IClassFixture<Cl
         await target.RegisterAsync("orders", Avro("\"string\""));
         await target.RegisterAsync("own", Avro("\"boolean\""));
         await target.RegisterAsync("equal", Avro("""{"type":"array","items":"int"}"""));
-        using var schemas = new SchemaSync(new(source.Urls.Single()), new($"{clusters.Target.RegistryUrl}"));
+        using var schemas = new SchemaSync(
+            new(source.Urls.Single()), new($"{clusters.Target.RegistryUrl}"), idGap: 0, "link");
 
-        var (missing, conflicts) = await schemas.CompareAsync(default);
+        var result = await schemas.CompareAsync(default);
 
         Assert.Collection(
-            conflicts,
+            result.Conflicts,
             conflict => Assert.StartsWith("The subject orders is not copied: the id 1", conflict),
             conflict => Assert.StartsWith("The subject payments is not copied: the id 2", conflict));
-        Assert.Empty(missing);
+        Assert.Empty(result.Missing);
 
         static SchemaDraft Avro(string schema) => new(schema, "AVRO", []);
     }

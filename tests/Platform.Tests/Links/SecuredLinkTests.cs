@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Text;
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Client.Consuming;
 using Platform.Client.Copying;
 using Platform.Client.Security;
 using Platform.Protocol;
@@ -43,6 +44,8 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
         await using var link = new RunningLink(Name, secured.BootstrapServers, Target.Client,
             [.. File.ReadLines(login).Select(line => $"source.cluster.{line}")]);
         await UntilDescribedAsync("ACTIVE");
+        // The source does not describe this group to the link, which may not see its topic.
+        await using var unrelated = await JoinOtherTopicAsync(root);
         var promotion = await RunAsync("promote");
 
         Assert.Equal((0, ""), (promotion.ExitCode, WarningsOf(promotion.Errors)));
@@ -72,6 +75,31 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
         await UntilDescribedAsync("The last sync has failed: The link may see only 0 of the source's groups");
         await UntilDescribedAsync("The ACLs are not copied. Allow Describe in the source");
         Assert.Contains("The link may see only 0 groups", check);
+    }
+
+    [Fact]
+    public async Task A_link_that_sees_only_some_groups_is_promoted_only_with_inexact_offsets()
+    {
+        await using var root = new AdminClient(ClientOf(RootLogin));
+        await root.CreateTopicsAsync([new NewTopic(Name, 1, 1)]).ThrowIfAnyFailed();
+        foreach (var group in new[] { Name, Name + "hidden" })
+            await root.AlterGroupOffsetsAsync(group, Offset(0)).ThrowIfAnyFailed();
+        var login = await CreateUserAsync(root,
+        [
+            .. Allow(AclResourceType.Topic, Name, AclOperation.Read, AclOperation.DescribeConfigs),
+            .. Allow(AclResourceType.Group, Name, AclOperation.Describe),
+        ]);
+        await using var link = new RunningLink(Name, secured.BootstrapServers, Target.Client,
+            [.. File.ReadLines(login).Select(line => $"source.cluster.{line}")]);
+        await UntilDescribedAsync("ACTIVE");
+
+        var blocked = RunAsync("promote");
+
+        await UntilDescribedAsync("To promote anyway");
+        Assert.False(blocked.IsCompleted);
+        var allowed = await RunAsync("promote", "--allow-inexact-offsets");
+        Assert.Equal((0, 0), (allowed.ExitCode, (await blocked).ExitCode));
+        Assert.Contains("Any other group has no offsets in the target", allowed.Errors);
     }
 
     [Fact]
@@ -126,6 +154,21 @@ public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, Secur
 
     private static string WarningsOf(string errors) =>
         string.Join('\n', errors.Split('\n').Where(line => !line.StartsWith("waiting", StringComparison.Ordinal)));
+
+    private async Task<KafkaConsumer> JoinOtherTopicAsync(AdminClient root)
+    {
+        var other = "other-" + Name;
+        await root.CreateTopicsAsync([new NewTopic(other, 1, 1)]).ThrowIfAnyFailed();
+        var consumer = new KafkaConsumer(
+            ConsumerOptions.From(ClientOf(RootLogin)) with { GroupId = other, GroupProtocol = GroupProtocol.Consumer });
+        consumer.Subscribe([other]);
+        await Eventually.TrueAsync(async () =>
+        {
+            await consumer.PollAsync(TimeSpan.FromMilliseconds(100));
+            return (await root.DescribeGroupAsync(other)).Members is [{ Assignment.Count: 1 }];
+        });
+        return consumer;
+    }
 
     private Dictionary<TopicPartition, OffsetAndMetadata> Offset(long offset) =>
         new() { [Partition] = new(offset, -1, null) };

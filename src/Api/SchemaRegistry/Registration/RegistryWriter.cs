@@ -273,8 +273,14 @@ internal sealed class RegistryWriter(RegistryReader registry, ISchemaLog log, Ap
             .Any(one => one.Guid != schema.Guid))
             throw RegistryProblems.NotPermitted($"Overwrite new schema with id {id} is not permitted.");
         var version = isImport && request.Version > 0 ? request.Version.Value : next;
+        // Both sides of a cluster link number their versions on their own, and records use the ids of both.
+        if (_store.ReservedId > 0 && _store.Find(subject, version) is { Deleted: false } used && used.Id != request.Id)
+        {
+            throw RegistryProblems.NotPermitted(
+                $"Version {version} of {subject} has the id {used.Id}. Import the schema under a new subject.");
+        }
         return new StoredSchema(subject, version,
-            request.Id ?? _store.IdOf(context, schema.Guid) ?? _store.MaxId(context) + 1, schema.Guid,
+            request.Id ?? _store.IdOf(context, schema.Guid) ?? _store.NextId(context), schema.Guid,
             schema.SchemaType, schema.Text, schema.References, Deleted: false,
             options.Time.GetUtcNow().ToUnixTimeMilliseconds())
         { Metadata = schema.Metadata, Rules = schema.Rules };

@@ -23,8 +23,20 @@ internal sealed class SchemaStore
     /// <summary>Key of what holds in the default context and for subjects without settings of their own.</summary>
     public const string Global = "";
 
+    /// <summary>The last id of the default context that a cluster link has reserved, or 0.</summary>
+    public int ReservedId => Newest(ReservedIds.Subject, Visibility.LiveAndDeleted, _ => true)?.Id ?? 0;
+
     /// <summary>The highest id ever given in a context; "" is the default one.</summary>
     public int MaxId(string context) => Read(() => _maxIds.GetValueOrDefault(context));
+
+    /// <summary>The id for a new schema of a context.</summary>
+    public int NextId(string context)
+    {
+        if (MaxId(context) is > 0 and var maxId)
+            return maxId + 1;
+        // A cluster link may have copied records of this context before it has seen the context in its source.
+        return ReservedId + 1;
+    }
 
     /// <summary>Own settings of a subject, of :.context: or of <see cref="Global"/>.</summary>
     public RegistryConfig? ConfigOf(string key) => Read(() => _configs.GetValueOrDefault(key));
@@ -74,6 +86,9 @@ internal sealed class SchemaStore
             // The default context is never removed, and asked for far more often than all others.
             if (_default.Best(id) is { } found)
                 return found;
+            // The id may belong to a schema of the default context that a cluster link has not copied yet.
+            if (id < ReservedId)
+                return null;
             foreach (var context in _contexts.Values)
             {
                 if (context.Best(id) is { } elsewhere)

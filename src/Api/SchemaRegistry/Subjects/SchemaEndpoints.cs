@@ -99,7 +99,11 @@ internal static class SchemaEndpoints
     private static StoredSchema Find(RegistryReader registry, int id, string? subject)
     {
         if (string.IsNullOrEmpty(subject))
-            return registry.Store.FindById(id) ?? throw RegistryProblems.SchemaNotFound(id);
+        {
+            return registry.Store.FindById(id) ?? throw (id > 0 && id < registry.Store.ReservedId
+                ? RegistryProblems.SchemaNotCopied(id)
+                : RegistryProblems.SchemaNotFound(id));
+        }
         var versions = Holders(registry, id, ref subject);
         return versions.FirstOrDefault(one => one.Subject == subject) ?? versions.FirstOrDefault(one => !one.Deleted)
             ?? versions.FirstOrDefault() ?? throw RegistryProblems.SchemaNotFound(id);

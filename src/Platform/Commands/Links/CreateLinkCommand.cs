@@ -73,6 +73,8 @@ internal static class CreateLinkCommand
             return;
         }
         await connect.CreateAsync(new ConnectorDefinition(name, config, null), cancellation);
+        if (!config.ContainsKey(ClusterLinkConnector.SourceRegistry.Name))
+            Output.Warning($"The link copies no schemas, because it has no {SourceRegistry.Name}.");
         output.Done($"created link {name}; 'platform links describe {name}' shows its progress",
             new { Link = name, Action = "created" });
     }

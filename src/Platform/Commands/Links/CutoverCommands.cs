@@ -1,4 +1,5 @@
 using Platform.Client.Copying;
+using Platform.Connectors.Links;
 
 namespace Platform.Commands.Links;
 
@@ -15,9 +16,14 @@ internal static class CutoverCommands
         DefaultValueFactory = _ => 300,
     };
 
+    private static readonly Option<bool> AllowInexactOffsets = new(LinkRules.InexactOffsetsOption)
+    {
+        Description = "Promote even if a group would repeat or skip records.",
+    };
+
     public static Command CreatePromote() => ClientCommand.ForAdmin("promote",
         "Wait until the source is copied and idle, copy its group offsets once more, and make the topics writable.",
-        PromoteAsync, LinksCommand.Name, LinksCommand.Topic, DryRun, TimeoutSeconds);
+        PromoteAsync, LinksCommand.Name, LinksCommand.Topic, DryRun, TimeoutSeconds, AllowInexactOffsets);
 
     public static Command CreateFailover() => ClientCommand.ForAdmin("failover",
         "Make the topics writable at once, without the source, and show which records may be missing.",
@@ -30,11 +36,17 @@ internal static class CutoverCommands
         var mirrors = link.ReadOnlyMirrors();
         if (!parsed.GetValue(DryRun))
             await new LinkAdmin(admin).FailOverAsync(mirrors, cancellation);
-        var rows = mirrors.ConvertAll(mirror =>
-            new { Topic = mirror.Topic.Name, mirror.Lag, mirror.CaughtUpMs, Loss = mirror.PossibleLoss });
+        var rows = mirrors.ConvertAll(mirror => new
+        {
+            Topic = mirror.Topic.Name,
+            mirror.Lag,
+            mirror.CaughtUpMs,
+            Loss = mirror.PossibleLoss,
+            mirror.Warnings,
+        });
         var action = parsed.GetValue(DryRun) ? "would fail over" : "failed over";
-        var lines = rows.Select(row => $"{row.Topic}: {row.Loss}").Append(link.PossibleSchemaLoss).OfType<string>()
-            .Concat(link.Problems);
+        var lines = rows.SelectMany(row => row.Warnings.Prepend(row.Loss), (row, text) => $"{row.Topic}: {text}")
+            .Append(link.PossibleSchemaLoss).OfType<string>().Concat(link.Problems);
         output.Done(
             string.Join('\n', lines.Append($"{action} {Output.Count(rows.Count, "mirror topic")}")),
             new { Action = action, Mirrors = rows, SchemaLoss = link.PossibleSchemaLoss, link.Problems });
@@ -55,11 +67,15 @@ internal static class CutoverCommands
                 + $"{string.Join(' ', link.Problems)} To promote the others, name them with --topic");
         }
         if (parsed.GetValue(DryRun))
+        {
+            Output.Warning("A dry run does not check whether producers or consumers still use the source.");
             return;
+        }
         foreach (var problem in link.Problems)
             Output.Warning(problem);
         var links = new LinkAdmin(admin);
-        await links.RequestAsync(mirrors, MirrorTopic.PromoteRequest, cancellation);
+        var request = MirrorTopic.PromotionRequest(parsed.GetValue(AllowInexactOffsets));
+        await links.RequestAsync(mirrors, request, cancellation);
         try
         {
             await WaitAsync(admin, parsed, [.. mirrors.Select(mirror => mirror.Topic.Name)], cancellation);
@@ -100,12 +116,14 @@ internal static class CutoverCommands
                 return;
             }
             ThrowIfBlocked(waiting.FindAll(mirror => mirror.State == MirrorState.Failed));
-            foreach (var mirror in waiting.Where(
-                one => one.Problem is not null && shown.GetValueOrDefault(one.Topic.Name) != one.Problem))
+            var news = waiting.Where(
+                one => one.Problem is not null && shown.GetValueOrDefault(one.Topic.Name) != one.Problem);
+            foreach (var problem in news.GroupBy(mirror => mirror.Problem, mirror => mirror.Topic.Name).ToList())
             {
-                shown[mirror.Topic.Name] = mirror.Problem;
-                await Console.Error.WriteLineAsync(
-                    Hosting.Printable.Line($"waiting for {mirror.Topic.Name}: {mirror.Problem}"));
+                foreach (var topic in problem)
+                    shown[topic] = problem.Key;
+                var subject = problem.Count() == 1 ? problem.First() : Output.Count(problem.Count(), "topic");
+                await Console.Error.WriteLineAsync(Hosting.Printable.Line($"waiting for {subject}: {problem.Key}"));
             }
             if (DateTimeOffset.UtcNow >= deadline)
                 throw new UnfinishedException(

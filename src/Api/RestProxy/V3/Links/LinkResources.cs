@@ -75,5 +75,9 @@ internal sealed record CreateMirrorRequest(
     IReadOnlyList<LinkConfigValue>? Configs = null);
 
 /// <summary>The mirror topics of an action: either their names, or a regular expression for whole names.</summary>
+/// <param name="MirrorTopicNames">The names.</param>
+/// <param name="MirrorTopicNamePattern">The regular expression.</param>
+/// <param name="AllowInexactOffsets">Promote even if a group would repeat or skip records.</param>
 internal sealed record AlterMirrorsRequest(
-    IReadOnlyList<string>? MirrorTopicNames = null, string? MirrorTopicNamePattern = null);
+    IReadOnlyList<string>? MirrorTopicNames = null, string? MirrorTopicNamePattern = null,
+    bool? AllowInexactOffsets = null);

@@ -55,7 +55,7 @@ internal static class MirrorActions
                 "AlterMirrorsData", MirrorEndpoints.MetadataOf(urls, linkName, name), name, problem?.ErrorCode,
                 problem?.Message, mirror is null ? [] : MirrorEndpoints.LagsOf(mirror),
                 problem is null && verb == Verb.Failover
-                    ? $"{mirror!.PossibleLoss} {link.PossibleSchemaLoss}".TrimEnd()
+                    ? string.Join(' ', [mirror!.PossibleLoss, .. mirror.Warnings, link.PossibleSchemaLoss]).TrimEnd()
                     : null));
         }
         if (!validateOnly)
@@ -64,7 +64,8 @@ internal static class MirrorActions
             {
                 Verb.Pause => links.Admin.RequestAsync(accepted, MirrorTopic.PauseRequest, cancellation),
                 Verb.Resume => links.Admin.ResumeAsync(accepted, cancellation),
-                Verb.Promote => links.Admin.RequestAsync(accepted, MirrorTopic.PromoteRequest, cancellation),
+                Verb.Promote => links.Admin.RequestAsync(
+                    accepted, MirrorTopic.PromotionRequest(request.AllowInexactOffsets == true), cancellation),
                 _ => links.Admin.FailOverAsync(accepted, cancellation),
             });
         }

@@ -1,0 +1,47 @@
+using Platform.Client.Copying;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>A way in which a group in the target does not follow the source.</summary>
+/// <param name="Description">Names the group, if it is known.</param>
+/// <param name="Remedy">What to do if the group would repeat or skip records, which blocks a promotion.</param>
+internal sealed record GroupFinding(string Description, string? Remedy = null)
+{
+    public static GroupFinding HiddenGroups(int visibleGroups) => new(
+        $"The link may see only {visibleGroups} of the source's groups. Any other group has no offsets in the target.",
+        $"{GroupAccess.Advice}.");
+
+    public static GroupFinding HasMoved(string group) =>
+        new($"The group {group} has members in the target, so it keeps the offsets that it has committed there.");
+
+    public static GroupFinding RejectsOffsets(string group) => new(
+        $"The offsets of the group {group} are not copied, because it has members in the target.",
+        "Stop those members until the promotion has finished.");
+
+    public static GroupFinding CommitsInTarget(string group) => new(
+        $"The offsets of the group {group} are not copied yet, because a consumer may still commit in the target.",
+        $"The link copies them after {CopiedOffsets.ActiveMs / 1000} seconds without a commit there.");
+
+    public static GroupFinding OtherOffsets(ListedGroup group, string topic) => new(
+        $"The group {group.Id} keeps the offsets that it has in the target, which differ from the source's.",
+        $"If the source's offsets are correct, {DescribeDeletion(group, topic)}");
+
+    public static GroupFinding DeletedInSource(ListedGroup group, string topic) => new(
+        $"The group {group.Id} has copied offsets in the target that the source no longer has.",
+        $"To reset the group as in the source, {DescribeDeletion(group, topic)}");
+
+    public static GroupFinding RunsInSource(string group, bool hasLag) => new(
+        $"The group {group} still has members in the source. Their later commits are not copied.",
+        hasLag ? "Stop them." : null);
+
+    public static GroupFinding CommitsInSource(string group) => new(
+        $"The group {group} has lag, and may still commit in the source.",
+        "The link waits until its offsets have stopped changing.");
+
+    public static GroupFinding RepeatsAcknowledged(string group) => new(
+        $"The share group {group} has lag, so it can receive acknowledged records again in the target.",
+        "Let it consume all records in the source.");
+
+    private static string DescribeDeletion(ListedGroup group, string topic) => "delete the target's offsets with "
+        + $"'platform {(group.IsShareGroup ? "share-groups" : "groups")} delete-offsets' and --topic {topic}.";
+}

@@ -1,0 +1,64 @@
+namespace Platform.Connectors.Links;
+
+/// <summary>The differences between two registries.</summary>
+/// <param name="contexts">The ids of the source's contexts.</param>
+internal sealed class SchemaComparison(List<SchemaIds> contexts)
+{
+    public List<SchemaIds> Contexts => contexts;
+
+    /// <summary>The subjects of which the target lacks versions.</summary>
+    public List<IGrouping<string, SchemaVersion>> Missing { get; } = [];
+
+    /// <summary>Why other subjects cannot be copied.</summary>
+    public List<string> Conflicts { get; } = [];
+
+    /// <summary>The ids for which the target would decode the source's records with another schema.</summary>
+    public List<string> Collisions { get; } = [];
+
+    /// <summary>The subjects whose schemas the target has with their ids, but not with their versions.</summary>
+    public List<string> Divergences { get; } = [];
+
+    /// <summary>Adds a subject for which the target has another schema under one of its ids.</summary>
+    public void AddCollision(string subject, SchemaVersion taken)
+    {
+        var collision = $"The subject {subject} is not copied: the id {taken.Id} has another schema in the target, "
+            + $"under the subject {taken.Subject}.";
+        Conflicts.Add(collision);
+        Collisions.Add(collision);
+    }
+
+    /// <summary>Decides where the source's other subjects go in the target.</summary>
+    public void AddSubjects(List<IGrouping<string, SchemaVersion>> subjects, List<SchemaVersion> existing)
+    {
+        var ids = existing.Select(version => version.Key).ToHashSet();
+        var idByVersion = existing.ToDictionary(version => (version.Subject, version.Number), version => version.Id);
+        var diverged = subjects.SelectMany(subject => subject)
+            .Where(one => idByVersion.GetValueOrDefault((one.Subject, one.Number), one.Id) != one.Id)
+            .ToDictionary(version => (version.Subject, version.Number));
+        var displaced = new List<SchemaVersion>();
+        foreach (var subject in subjects)
+        {
+            var absent = subject.Where(one => !idByVersion.ContainsKey((one.Subject, one.Number))
+                || diverged.ContainsKey((one.Subject, one.Number))).ToList();
+            var references = absent.SelectMany(version => version.References);
+            if (references.Select(diverged.GetValueOrDefault).FirstOrDefault(one => one is not null) is { } referred)
+            {
+                Conflicts.Add($"The subject {subject.Key} is not copied: it refers to version {referred.Number} of "
+                    + $"{referred.Subject}, which is another schema in the target.");
+            }
+            else if (absent.Find(one => diverged.ContainsKey((one.Subject, one.Number))) is { } first)
+            {
+                Divergences.Add($"Version {first.Number} of the subject {subject.Key} has the id {first.Id} in the "
+                    + $"source, but {idByVersion[(first.Subject, first.Number)]} in the target. The source's schemas "
+                    + $"keep their ids under subjects named {SchemaVersion.DisplacedPrefix}ID.");
+                displaced.AddRange(absent.Where(version => !ids.Contains(version.Key)));
+            }
+            else if (absent.Count > 0)
+            {
+                Missing.Add(subject);
+            }
+        }
+        Missing.AddRange(displaced.DistinctBy(version => version.Key).Select(version => version.Displace())
+            .GroupBy(version => version.Subject));
+    }
+}

@@ -1,0 +1,68 @@
+using Platform.Client.Copying;
+using Platform.Serialization.Registry;
+
+namespace Platform.Connectors.Links;
+
+/// <summary>
+/// Copies the schemas in the first task. In every task, it holds the records while the target's registry could decode
+/// them with the wrong schema.
+/// </summary>
+internal sealed class SchemaLoop
+{
+    private const string Unchecked = "The link copies no records until it has compared the schema registries";
+
+    private readonly LinkState _state;
+    private readonly SchemaSync _schemas;
+
+    /// <summary>Identifies the registries, because a check of other ones does not count.</summary>
+    private readonly string _registries;
+
+    public SchemaLoop(LinkState state, SchemaSync schemas)
+    {
+        _state = state;
+        _schemas = schemas;
+        var (source, target) = state.Settings.Registries!.Value;
+        _registries = LinkRules.DigestOf(
+            string.Join(',', source.Urls.Concat(target.Urls).Select(RegistryHttp.WithoutCredentials)));
+        var earlier = state.EarlierReports.GetValueOrDefault(LinkReports.TaskPrefix + state.Settings.Context.TaskId);
+        if (Imports)
+            state.SchemasCopiedMs = earlier?.SchemasCopiedMs ?? 0;
+        if (state.Settings.SchemaIdGap == 0)
+            return;
+        // A task that restarts while the source's registry is unavailable must still copy records.
+        if (earlier?.SeparateRegistries == _registries)
+            state.SeparateRegistries = _registries;
+        else
+            state.SchemaHold = $"{Unchecked}.";
+    }
+
+    private bool Imports => _state.Settings.Context.TaskId == 0;
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        if (!_state.IsFollowing || (!Imports && _state.Settings.SchemaIdGap == 0))
+            return;
+        var startedMs = _state.Settings.NowMs;
+        SchemaComparison result;
+        try
+        {
+            result = await _schemas.RunAsync(Imports ? SchemaWork.Import : SchemaWork.Reserve, cancellation);
+        }
+        catch (RegistryException error) when (_state.SchemaHold is not null)
+        {
+            _state.SchemaHold = $"{Unchecked}: {error.Message}";
+            throw;
+        }
+        if (_state.Settings.SchemaIdGap > 0)
+        {
+            var collision = result.Collisions.FirstOrDefault();
+            _state.SeparateRegistries = collision is null ? _registries : null;
+            _state.SchemaHold = collision is null ? null : $"{collision} {LinkRules.CollisionAdvice}";
+        }
+        if (!Imports)
+            return;
+        _state.Problems["schema conflicts"] = [.. result.Conflicts, .. result.Divergences];
+        if (result.Conflicts.Count == 0)
+            _state.SchemasCopiedMs = startedMs;
+    }
+}
