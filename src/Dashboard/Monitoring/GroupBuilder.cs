@@ -115,11 +115,20 @@ internal static class GroupBuilder
         // A consumer commits once more when it closes, and the sample that sees this commit no longer sees the member.
         var hasMembers = now.Description?.Members.Count > 0 || before.Description?.Members.Count > 0;
         var run = hasMembers
-            ? before.Run.WithMembers(partitions, isFirstSample, nowMs)
+            ? before.Run.WithMembers(partitions, isFirstSample, AreMembersNew(before, now), nowMs)
             : before.Run.WithoutMembers(nowMs);
         now = now with { Activity = before.Activity.Next(hasMembers, now.AdvancedAtMs == nowMs, nowMs), Run = run };
         // The lag that accumulated before the consumers started says nothing about their speed.
         return run.ResumedAtMs == nowMs ? now with { LagHistory = [], LagSlope = null } : now;
+    }
+
+    // A restart can be too quick for any sample to see the group empty.
+    private static bool AreMembersNew(GroupMemory before, GroupMemory now)
+    {
+        if (now.Description?.Members is not { Count: > 0 } members)
+            return false;
+        var earlier = (before.Description?.Members ?? []).Select(static member => member.MemberId);
+        return !members.IntersectBy(earlier, static member => member.MemberId).Any();
     }
 
     // Groups are listed more often than described: what is listed as empty has no members any longer.

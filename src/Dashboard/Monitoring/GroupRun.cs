@@ -23,6 +23,9 @@ internal readonly record struct GroupRun
     /// <summary>When the run began; null before the first run.</summary>
     public long? StartedAtMs { get; private init; }
 
+    /// <summary>After a quick restart, this is later than the start of the run.</summary>
+    private ConsumerStart LatestStart { get; init; }
+
     /// <summary>When the last member left; null while the group has members.</summary>
     private long? EndedAtMs { get; init; }
 
@@ -45,7 +48,12 @@ internal readonly record struct GroupRun
     private bool IsStartObserved { get; init; }
 
     /// <summary>The state after a sample in which the group has members.</summary>
-    public GroupRun WithMembers(IReadOnlyList<GroupPartition> partitions, bool isFirstSample, long nowMs)
+    /// <param name="partitions">The group's partitions.</param>
+    /// <param name="isFirstSample">Whether the dashboard has only just started.</param>
+    /// <param name="areMembersNew">Whether the previous sample had none of the members.</param>
+    /// <param name="nowMs">The time of the sample.</param>
+    public GroupRun WithMembers(
+        IReadOnlyList<GroupPartition> partitions, bool isFirstSample, bool areMembersNew, long nowMs)
     {
         var run = this with { EndedAtMs = null };
         if (StartedAtMs is null || nowMs - EndedAtMs >= RunHistory.MinPause.TotalMilliseconds)
@@ -65,6 +73,7 @@ internal readonly record struct GroupRun
         var hasPassedStart = run.HasAdvanced(partitions, partition => partition.BehindMs <= maxAgeMs);
         return run with
         {
+            LatestStart = (areMembersNew ? new ConsumerStart(nowMs) : LatestStart).Next(partitions),
             CaughtUpAtMs = isCaughtUp ? run.CaughtUpAtMs ?? nowMs : null,
             PassedStartAtMs = run.PassedStartAtMs ?? (hasPassedStart ? nowMs : null),
             IsService = run.IsService || nowMs - run.CaughtUpAtMs > ServiceIdleMs,
@@ -79,7 +88,9 @@ internal readonly record struct GroupRun
         // An application that has returned after a longer pause than its run is on a schedule.
         var maxIdleMs = Math.Max(MaxIdleBeforeExitMs, PauseMs);
         var isDone = nowMs - CaughtUpAtMs <= maxIdleMs || nowMs - PassedStartAtMs <= MaxIdleBeforeExitMs;
-        return this with { EndedAtMs = nowMs, IsBatchJob = isDone && IsStartObserved && !IsService && !WasService };
+        // A consumer that exits on a record advances that partition only before its first restart.
+        var isJob = isDone && LatestStart.HasAdvanced && IsStartObserved && !IsService && !WasService;
+        return this with { EndedAtMs = nowMs, IsBatchJob = isJob };
     }
 
     // Each partition must advance in this run. Otherwise a consumer that keeps crashing on one would pass for a job.

@@ -95,6 +95,53 @@ public sealed class StalledGroupTests : WatchedGroup
         Assert.Equal(99, Assert.Single(FirstCause.Repairs).Offset);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_consumer_that_is_restarted_and_then_misses_a_partition_is_not_a_batch_job(int firstCommitRun)
+    {
+        long committed = 0, stalled = 0;
+        void Sample(int second, int members) => Orders.At("orders", 0, 0, second * Rate)
+            .At("orders", 1, 0, second * Rate)
+            .WithGroup("billing", members == 0 ? "Empty" : "Stable", members, "orders", committed, stalled);
+        await WatchAsync(seconds: 1, second => Sample(second, members: 0));
+
+        for (var run = 1; run <= 3; run++)
+        {
+            await WatchAsync(seconds: 2, second =>
+            {
+                committed = run < firstCommitRun ? 0 : second * Rate;
+                stalled = 15;
+                Sample(second, members: 1);
+            });
+            await WatchAsync(seconds: 3, second => Sample(second, members: 0));
+        }
+
+        Assert.False(Billing.Run.IsBatchJob);
+    }
+
+    [Fact]
+    public async Task A_job_that_completes_after_a_quick_restart_is_a_batch_job()
+    {
+        await RunAsync(seconds: 3, pause: 4);
+
+        await RunAsync(seconds: 3, pause: 200);
+
+        Assert.Empty(Problems);
+    }
+
+    [Fact]
+    public async Task The_second_consumer_of_a_job_need_not_advance_the_topic_of_the_first_one()
+    {
+        await WatchAsync(seconds: 10, second => Flow(members: 1, committed: second));
+        var consumed = Billing.Partitions[0];
+        var waiting = consumed with { MovedAtMs = consumed.MovedAtMs - 5_000 };
+        var start = new ConsumerStart(consumed.MovedAtMs!.Value);
+
+        Assert.True(start.Next([consumed, waiting with { Partition = new("refunds", 0), Owner = null }]).HasAdvanced);
+        Assert.False(start.Next([consumed, waiting with { Partition = new("orders", 1) }]).HasAdvanced);
+    }
+
     [Fact]
     public async Task A_slow_consumer_keeps_its_rate_after_a_burst()
     {
