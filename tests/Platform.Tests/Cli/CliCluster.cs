@@ -10,7 +10,7 @@ using Platform.Hosting;
 
 namespace Platform.Tests.Cli;
 
-/// <summary>Commands run in this process and replace its console, so no other test may run beside them.</summary>
+/// <summary>Commands run in this process and change its environment, so no other test may run beside them.</summary>
 [CollectionDefinition(nameof(CliCluster), DisableParallelization = true)]
 public sealed class CliCollection : ICollectionFixture<CliCluster>;
 
@@ -61,24 +61,11 @@ public sealed class CliCluster : IAsyncLifetime
     }
 
     /// <summary>Runs the words of <paramref name="command"/>, followed by arguments that may contain spaces.</summary>
-    public static async Task<CommandResult> RunAsync(string command, params string[] more)
+    public static Task<CommandResult> RunAsync(string command, params string[] more)
     {
-        var (formerOutput, formerErrors) = (Console.Out, Console.Error);
-        await using var output = new StringWriter { NewLine = "\n" };
-        await using var errors = new StringWriter { NewLine = "\n" };
-        Console.SetOut(output);
-        Console.SetError(errors);
-        try
-        {
-            var exitCode = await CommandLine.Parse(Root, [.. command.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. more])
-                .InvokeAsync().WaitAsync(TimeSpan.FromSeconds(60));
-            return new CommandResult(exitCode, output.ToString(), errors.ToString());
-        }
-        finally
-        {
-            Console.SetOut(formerOutput);
-            Console.SetError(formerErrors);
-        }
+        string[] words = [.. command.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. more];
+        return CapturedConsole.RunAsync(
+            () => CommandLine.Parse(Root, words).InvokeAsync().WaitAsync(TimeSpan.FromSeconds(60)));
     }
 
     public static async Task<string> SucceedAsync(string command, params string[] more)
