@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Platform.Tests.Cli;
 
-/// <summary>Gives each command in this process its own output, so that a test can run one while another waits.</summary>
+/// <summary>Gives each command in this process its own output, so that commands can overlap.</summary>
 internal static class CapturedConsole
 {
     private static readonly Router Output = new(Console.Out) { NewLine = "\n" };
