@@ -113,7 +113,9 @@ internal static class GroupBuilder
         // A group that appears after the first complete list is new, so its start has been observed.
         var isFirstSample = before.Shown is null && state.Snapshot?.Warmup.GroupsListedAtMs is null;
         // A consumer commits once more when it closes, and the sample that sees this commit no longer sees the member.
-        var hasMembers = now.Description?.Members.Count > 0 || before.Description?.Members.Count > 0;
+        var isRunning = now.Description?.Members.Count > 0;
+        var hasMembers = isRunning || before.AwaitsLastCommit;
+        now = now with { AwaitsLastCommit = isRunning || (hasMembers && now.CommittedAtMs != nowMs) };
         var run = hasMembers
             ? before.Run.WithMembers(partitions, isFirstSample, AreMembersNew(before, now), nowMs)
             : before.Run.WithoutMembers(nowMs);

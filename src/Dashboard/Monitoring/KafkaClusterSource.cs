@@ -212,8 +212,9 @@ internal sealed class KafkaClusterSource : IClusterSource
                 var description = describe ? await _admin.DescribeShareGroupAsync(id, limited) : null;
                 return new GroupFacts(id, description, await _shares.ReadAsync(id, limited));
             }
-            var committed = await _admin.ListGroupOffsetsAsync(id, cancellation: limited);
-            return new GroupFacts(id, describe ? await DescribeAsync(group, limited) : null, committed);
+            // In this order, the offsets include the last commit of a consumer that the description no longer has.
+            var described = describe ? await DescribeAsync(group, limited) : null;
+            return new GroupFacts(id, described, await _admin.ListGroupOffsetsAsync(id, cancellation: limited));
         }, cancellation);
         // Whoever did not answer need not be the coordinator any longer.
         if (found is null)

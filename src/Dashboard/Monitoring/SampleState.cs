@@ -54,6 +54,9 @@ internal sealed record GroupMemory(
 
     public GroupRun Run { get; init; }
 
+    /// <summary>Whether the group has members, or its offsets have not been read since the last one left.</summary>
+    public bool AwaitsLastCommit { get; init; }
+
     /// <summary>When a committed offset was last seen to advance, in ms since 1970; 0 if never.</summary>
     public long AdvancedAtMs { get; init; }
 

@@ -122,6 +122,22 @@ public sealed class GroupIncidentTests : WatchedGroup
     }
 
     [Fact]
+    public async Task A_job_whose_last_commit_is_read_after_its_exit_is_a_batch_job()
+    {
+        await WatchAsync(seconds: 10, _ => Flow(members: 0, committed: 0));
+        await WatchAsync(seconds: 3, _ => Flow(members: 1, committed: 0));
+        var committed = Billing.Partitions[0].EndOffset;
+        Orders.Unanswered.Add("billing");
+        await WatchAsync(seconds: 2, _ => Flow(members: 0, committed));
+        Orders.Unanswered.Clear();
+        Problems.Clear();
+
+        await WatchAsync(seconds: 200, _ => Flow(members: 0, committed));
+
+        Assert.Empty(Problems);
+    }
+
+    [Fact]
     public async Task A_run_that_catches_up_like_a_job_ends_the_finding_about_the_stopped_group()
     {
         await RunAsync(seconds: 40, pause: 240);
