@@ -10,6 +10,7 @@ cd "$(dirname "$0")"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Campaigns belong to the long tier, which may start other programs than the SDK.
 export TEST_TIERS=long
+export PLATFORM_CHECK_INVARIANTS=1
 configuration=${CHAOS_CONFIGURATION:-Release}
 build() { [ -n "${CHAOS_NO_BUILD:-}" ] || dotnet build "$1" -c "$configuration" --nologo -v q; }
 if [[ ${1:-} =~ ^(drill|healthy|link)$ ]]; then

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Platform.Broker.Network;
 
 /// <summary>
@@ -60,7 +58,7 @@ internal sealed class RequestMemoryPool(string name, long capacityBytes)
     public void Release(int bytes)
     {
         var usedBytes = Interlocked.Add(ref _usedBytes, -bytes);
-        Debug.Assert(usedBytes >= 0, "Request memory was released twice.");
+        Invariant.Check(usedBytes >= 0, "Request memory was released twice.");
         if (Waiting == 0)
             return;
         lock (_lock)

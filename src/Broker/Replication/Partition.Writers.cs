@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Platform.Cluster.Replication;
 
 namespace Platform.Broker.Replication;
@@ -48,7 +47,7 @@ internal sealed partial class Partition
     // The log's own lock may be held by a write. The last writer then publishes the high watermark when it has finished.
     private void PublishHighWatermark()
     {
-        Debug.Assert(_lock.IsHeldByCurrentThread);
+        Invariant.Check(_lock.IsHeldByCurrentThread, "The partition's lock is not held.");
         if (_leader is not { } leader || _writers > 0 || _isWatermarkQueued || leader.HighWatermark <= Log.HighWatermark)
             return;
         if (Log.TryUpdateHighWatermark(leader.HighWatermark, MaxLogLockWaitMs))

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Diagnostics;
 using Platform.Cluster.Configuration;
 
 namespace Platform.Cluster.Telemetry;
@@ -90,7 +89,7 @@ public sealed class TopicClientTable(int maxEntries)
             usage = new ClientUsage(nowMs);
             set.Clients = set.Clients.Add(client, usage);
             _count++;
-            Debug.Assert(_count <= maxEntries, "The table exceeds its limit.");
+            Invariant.Check(_count <= maxEntries, "The table exceeds its limit.");
             return usage;
         }
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
@@ -111,7 +110,7 @@ public sealed class DiskActivity(TimeProvider time)
     internal void End(int index, int bytes, ref int fileScore)
     {
         ref var slot = ref _slots[index];
-        Debug.Assert(slot.StartedAt != Free, "A disk call ended twice.");
+        Invariant.Check(slot.StartedAt != Free, "A disk call ended twice.");
         var now = Now;
         var kind = slot.Kind;
         var ticks = now - slot.StartedAt;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace Platform.Storage.Segments;
@@ -25,7 +24,8 @@ internal sealed class AppendRing(int capacity)
     /// <summary>Adds an append, and returns its address.</summary>
     internal long Add(long previous, int position, ReadOnlySpan<byte> records)
     {
-        Debug.Assert(Sync.IsHeldByCurrentThread && records.Length <= MaxBytes);
+        Invariant.Check(Sync.IsHeldByCurrentThread, "The ring's lock is not held.");
+        Invariant.Check(records.Length <= MaxBytes, "The append is too large for the ring.");
         _buffer ??= GC.AllocateUninitializedArray<byte>(capacity);
         var start = (int)(_head % capacity);
         // An entry never wraps around.
@@ -44,7 +44,7 @@ internal sealed class AppendRing(int capacity)
     /// <summary>Returns false for <see cref="NoAddress"/>, and if the entry has been overwritten.</summary>
     internal bool TryGet(long address, out Entry entry)
     {
-        Debug.Assert(Sync.IsHeldByCurrentThread);
+        Invariant.Check(Sync.IsHeldByCurrentThread, "The ring's lock is not held.");
         entry = default;
         if (address == NoAddress || address < _head - capacity)
             return false;

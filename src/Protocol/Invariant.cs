@@ -1,0 +1,29 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Platform.Protocol;
+
+/// <summary>Checks the conditions that the code relies on, in every build configuration.</summary>
+internal static class Invariant
+{
+    /// <summary>
+    /// True if <c>PLATFORM_CHECK_INVARIANTS</c> is 1, as in tests, the simulator and the campaigns. A check that costs
+    /// more than a few comparisons runs only then.
+    /// </summary>
+    public static bool ChecksAll { get; } = Environment.GetEnvironmentVariable("PLATFORM_CHECK_INVARIANTS") == "1";
+
+    /// <summary>Pass a constant message. To format one, test the condition first and call <see cref="Fail"/>.</summary>
+    /// <exception cref="InvariantViolationException">The condition is false.</exception>
+    public static void Check([DoesNotReturnIf(false)] bool condition, string violation)
+    {
+        if (!condition)
+            Fail(violation);
+    }
+
+    /// <exception cref="InvariantViolationException">Always.</exception>
+    [DoesNotReturn]
+    public static void Fail(string violation) => throw new InvariantViolationException(violation);
+}
+
+/// <summary>The code has reached a state that its design excludes. No input or hardware fault can cause this.</summary>
+internal sealed class InvariantViolationException(string violation)
+    : Exception($"Invariant violated: {violation} This is a bug in Platform. Report it with this log.");
