@@ -8,7 +8,6 @@ internal sealed class WorkQueue(Func<WorkerPool> threads, Func<int> maxRunning)
 {
     private readonly Queue<Action> _waiting = new();
     private int _running;
-    private bool _isStartClaimed;
 
     /// <summary>True if no work waits or runs.</summary>
     public bool IsIdle => Volatile.Read(ref _running) == 0;
@@ -16,34 +15,11 @@ internal sealed class WorkQueue(Func<WorkerPool> threads, Func<int> maxRunning)
     /// <summary>True if new work would start at once.</summary>
     public bool CanStart => Volatile.Read(ref _running) < maxRunning() && threads().HasCapacity;
 
-    /// <summary>
-    /// Calls <paramref name="admit"/> with whether new work would start at once. Only the first of concurrent callers
-    /// is told so. Its claim ends with <see cref="Queue"/> or <see cref="ReleaseStart"/>.
-    /// </summary>
-    public bool TryAdmit(Func<bool, bool> admit)
-    {
-        lock (_waiting)
-        {
-            var canStart = CanStart && !_isStartClaimed;
-            if (!admit(canStart))
-                return false;
-            _isStartClaimed |= canStart;
-            return true;
-        }
-    }
-
-    public void ReleaseStart()
-    {
-        lock (_waiting)
-            _isStartClaimed = false;
-    }
-
     /// <summary>Returns at once. The work must not throw.</summary>
     public void Queue(Action work)
     {
         lock (_waiting)
         {
-            _isStartClaimed = false;
             _waiting.Enqueue(work);
             if (_running >= maxRunning())
                 return;

@@ -70,6 +70,9 @@ public sealed class BrokerHost : IAsyncDisposable
     /// <summary>The other brokers whose crash this node could detect.</summary>
     internal int ReachableBrokers => _node.ReachableBrokers;
 
+    /// <summary>Null on a node without the broker role.</summary>
+    internal BrokerServer? Broker => _node.Broker;
+
     internal bool IsActiveController => _node.IsActiveController;
 
     /// <summary>Ends as if the process were killed, for tests of crashes within one process.</summary>

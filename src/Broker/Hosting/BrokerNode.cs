@@ -87,6 +87,9 @@ internal sealed class BrokerNode : IAsyncDisposable
     /// <summary>True while this node is the active controller.</summary>
     public bool IsActiveController => _quorum.IsActive;
 
+    /// <summary>Null on a node without the broker role.</summary>
+    public BrokerServer? Broker => _broker;
+
     /// <summary>The other brokers whose crash this node could detect.</summary>
     public int ReachableBrokers => _quorum.ReachableBrokers;
 

@@ -91,6 +91,8 @@ internal sealed class BrokerServer : IAsyncDisposable
     /// <summary>Partitions that are hosted here.</summary>
     public ReplicaManager Replicas => _replication.Replicas;
 
+    public RequestMemoryBudget RequestMemory => _listeners.Server.Memory;
+
     /// <summary>The waits for disks, threads and request memory.</summary>
     public PressurePart Pressure { get; }
 

@@ -1,3 +1,4 @@
+using Platform.Broker.Apis.Data;
 using Platform.Broker.Disks;
 using Platform.Broker.Lifecycle;
 using Platform.Broker.Network;
@@ -48,6 +49,7 @@ internal sealed class PressurePart : BrokerPart
             OnHandover = server.CloseStuckConnections,
             OnEvent = node.Tell,
         };
+        server.Memory.DiskBacklog = new DiskBacklog(replication.Replicas);
         _waits = [.. disks.SelectMany(WaitsOf), .. server.Memory.Pools.Select(WaitOf), .. ThreadWaits()];
         _exhaustedMemory = [.. server.Memory.Pools.Select(ExhaustionOf)];
         _metrics = [new DiskMetrics(node.NodeId, disks), new WaitMetrics(node.NodeId, () => LastingWaits)];

@@ -10,7 +10,7 @@ namespace Platform.Broker.Network;
 /// ready at once is sent from the reading loop, in one piece with the next one when that request is here as well; only those
 /// that wait go through the <see cref="ResponseQueue"/>.
 /// </summary>
-internal sealed class KafkaConnection : IDisposable
+internal sealed partial class KafkaConnection : IDisposable
 {
     // Small enough for thousands of idle connections, large enough for most heartbeats in one receive.
     private const int SmallBufferSize = 128;
@@ -215,13 +215,10 @@ internal sealed class KafkaConnection : IDisposable
             await SendHeldAsync();
             await turn.WaitAsync(_closing.Token);
         }
-        if (!pool.TryReserve(length))
-        {
-            await SendHeldAsync();
-            await pool.ReserveAsync(length, _closing.Token);
-            LastActiveMs = _time.SteadyMs();
-        }
-        var frame = new RequestFrame(pool, length, SmallBufferSize);
+        var mayWaitForDisk = isProduce && MayWaitForDisk(pool);
+        var frame = !mayWaitForDisk && pool.TryReserve(length)
+            ? new RequestFrame(pool, length, SmallBufferSize)
+            : await ReserveAsync(pool, length, mayWaitForDisk);
         ValueTask<ProtocolWriter?> pending;
         try
         {

@@ -107,6 +107,9 @@ internal sealed class ConnectionContext
     /// <summary>Completes when every Produce request so far has appended. Null as long as none had to wait.</summary>
     public Task? Appended { get; set; }
 
+    /// <summary>True while the partition of its last queued append has a backlog. Null if no append was queued.</summary>
+    public Func<bool>? HasDiskBacklog { get; set; }
+
     /// <summary>Changes the number of its Produce requests that wait for replication, and returns the new one.</summary>
     public int CountReplicating(int change) => Interlocked.Add(ref _replicating, change);
 

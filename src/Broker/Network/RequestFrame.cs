@@ -9,11 +9,12 @@ internal sealed class RequestFrame : IDisposable
     private readonly RequestMemoryPool _pool;
     private readonly int _length;
     private byte[]? _buffer;
-    private bool _isHeldForDisk;
+    private bool _hasDiskShare;
 
     /// <summary>Takes over a reservation of <paramref name="length"/> bytes, even if the allocation fails.</summary>
-    public RequestFrame(RequestMemoryPool pool, int length, int readAheadBytes)
+    public RequestFrame(RequestMemoryPool pool, int length, int readAheadBytes, bool hasDiskShare = false)
     {
+        _hasDiskShare = hasDiskShare;
         _pool = pool;
         _length = length;
         try
@@ -23,7 +24,7 @@ internal sealed class RequestFrame : IDisposable
         }
         catch
         {
-            pool.Release(length);
+            Release();
             throw;
         }
     }
@@ -32,8 +33,13 @@ internal sealed class RequestFrame : IDisposable
 
     private bool IsReused => _length <= MemoryLimit.OfProcess.PooledBuffer;
 
-    /// <inheritdoc cref="RequestMemoryPool.TryHoldForDisk"/>
-    public bool TryHoldForDisk(bool ignoreLimit) => _isHeldForDisk = _isHeldForDisk || _pool.TryHoldForDisk(_length, ignoreLimit);
+    /// <summary>Counts the request in <see cref="RequestMemoryPool.DiskShare"/>.</summary>
+    public void HoldForDisk()
+    {
+        if (!_hasDiskShare)
+            _pool.DiskShare.Overdraw(_length);
+        _hasDiskShare = true;
+    }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -42,8 +48,13 @@ internal sealed class RequestFrame : IDisposable
             return;
         if (IsReused)
             ArrayPool<byte>.Shared.Return(buffer);
-        if (_isHeldForDisk)
-            _pool.EndHoldForDisk(_length);
+        Release();
+    }
+
+    private void Release()
+    {
+        if (_hasDiskShare)
+            _pool.DiskShare.Release(_length);
         _pool.Release(_length);
     }
 }

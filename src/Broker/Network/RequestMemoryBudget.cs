@@ -16,6 +16,9 @@ internal sealed class RequestMemoryBudget(long maxBytes, MemoryLimit heap)
     /// <summary>A request above a small configured budget is still served if the heap has room for it.</summary>
     public long MaxRequestBytes { get; } = Math.Max(maxBytes, heap.QueuedRequests);
 
+    /// <summary>Null on controller listeners.</summary>
+    public IDiskBacklog? DiskBacklog { get; set; }
+
     public IReadOnlyList<RequestMemoryPool> Pools => [_smallProduce, _produce, _other, _large];
 
     /// <exception cref="ProtocolException">The request can never fit.</exception>

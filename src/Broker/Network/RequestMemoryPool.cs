@@ -9,9 +9,9 @@ internal sealed class RequestMemoryPool(string name, long capacityBytes)
     private readonly Lock _lock = new();
     private readonly LinkedList<Waiter> _queue = [];
     private long _usedBytes;
-    private long _heldForDiskBytes;
     private long _grantsAfterWait;
     private int _waiting;
+    private RequestMemoryPool? _diskShare;
 
     public string Name => name;
 
@@ -25,17 +25,12 @@ internal sealed class RequestMemoryPool(string name, long capacityBytes)
     /// <summary>The number of requests that have waited and got their memory.</summary>
     public long GrantsAfterWait => Volatile.Read(ref _grantsAfterWait);
 
-    /// <summary>Marks reserved bytes as waiting for a slow disk. Such requests leave half of the pool to the other disks.</summary>
-    public bool TryHoldForDisk(int bytes, bool ignoreLimit)
-    {
-        var heldBytes = Interlocked.Add(ref _heldForDiskBytes, bytes);
-        if (ignoreLimit || heldBytes <= capacityBytes / 2)
-            return true;
-        EndHoldForDisk(bytes);
-        return false;
-    }
+    /// <summary>Requests that wait for a slow disk also reserve here, which leaves half to the other disks.</summary>
+    public RequestMemoryPool DiskShare =>
+        _diskShare ?? LazyInitializer.EnsureInitialized(ref _diskShare, () => new(name, capacityBytes / 2));
 
-    public void EndHoldForDisk(int bytes) => Interlocked.Add(ref _heldForDiskBytes, -bytes);
+    /// <summary>Counts bytes that are already in memory, even beyond the capacity.</summary>
+    public void Overdraw(int bytes) => Interlocked.Add(ref _usedBytes, bytes);
 
     public bool TryReserve(int bytes) => Waiting == 0 && TryTake(bytes);
 

@@ -53,17 +53,5 @@ public sealed class WorkQueueTests : IDisposable
         await Eventually.TrueAsync(() => _threads.BusyThreads == 3);
     }
 
-    [Fact]
-    public void Only_the_first_of_two_requests_that_have_not_queued_yet_counts_as_starting_at_once()
-    {
-        var queue = NewQueue();
-
-        Assert.True(queue.TryAdmit(canStart => canStart));
-        Assert.False(queue.TryAdmit(canStart => canStart));
-
-        queue.ReleaseStart();
-        Assert.True(queue.TryAdmit(canStart => canStart));
-    }
-
     private WorkQueue NewQueue() => new(() => _threads, static () => 1);
 }

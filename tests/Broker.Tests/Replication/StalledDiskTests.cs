@@ -10,6 +10,9 @@ public sealed class StalledDiskTests : IAsyncLifetime
 {
     private const int RequestMemoryBytes = 100_000;
 
+    // Two such requests fit into their pool, but not into half of it.
+    private const int HalfPoolBytes = RequestMemoryBytes / 20;
+
     private readonly MemoryFileSystem[] _disks = [new(), new()];
     private readonly TaskCompletionSource _stalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _recovered = new();
@@ -115,21 +118,23 @@ public sealed class StalledDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Requests_for_a_stalled_disk_get_a_retriable_error_before_they_use_up_the_memory()
+    public async Task Requests_for_a_stalled_disk_wait_in_their_sockets_and_leave_memory_to_other_partitions()
     {
-        await StartAsync();
-        await CreateAsync("slow", replicas: [1]);
-        var blocked = ProduceAsync("slow", broker: 1, bytes: 100);
-        await Eventually.TrueAsync(() => _cluster.Running[1].Logs.Directories[0].Activity!.IsSlow && _stalled.Task.IsCompleted);
+        var blocked = await StallOneOfTwoPartitionsAsync();
+        var broker = _cluster.Running[1].Broker!;
+        var pool = broker.RequestMemory.PoolFor(HalfPoolBytes, isProduce: true);
+        List<Task> requests = [ProduceAsync("slow", broker: 1, HalfPoolBytes)];
+        await Eventually.TrueAsync(() => !broker.Replicas.Find(new TopicPartition("slow", 0))!.Io.Appends.IsIdle);
 
-        // The first of these takes the partition's thread. Two fit into their pool, but not into half of it.
-        var requests = new[] { null, null, "transaction", "transaction" }
-            .Select(id => TryProduceAsync("slow", broker: 1, bytes: RequestMemoryBytes / 20, id)).ToList();
+        requests.AddRange(Enumerable.Range(0, 5).Select(_ => ProduceAsync("slow", broker: 1, HalfPoolBytes)));
+        await Eventually.TrueAsync(() => pool.DiskShare.Waiting == 5);
+        await ProduceAsync("other", broker: 1, HalfPoolBytes);
 
-        await Eventually.TrueAsync(() => requests.Count(static request => request.IsCompleted) == 3);
-        Assert.All(requests.Where(static request => request.IsCompleted), request => Assert.Equal(ErrorCode.KafkaStorageError, request.Result));
+        Assert.DoesNotContain(requests, static request => request.IsCompleted);
         _recovered.SetResult();
         await Task.WhenAll([blocked, .. requests]);
+        Assert.Equal(7, LogOf("slow").LogEndOffset);
+        await Eventually.TrueAsync(() => pool.UsedBytes == 0 && pool.DiskShare.UsedBytes == 0);
     }
 
     [Fact]
@@ -175,10 +180,9 @@ public sealed class StalledDiskTests : IAsyncLifetime
         var blocked = await StallOneOfTwoPartitionsAsync();
         await using var member = await ShareMember.JoinAsync(_cluster, "workers", "other");
         Assert.Null(ShareMember.Only(await member.FetchAsync()));
-        // The second batch evicts the first from the append cache. The broker rejects a batch of this size with a
-        // retriable error unless a thread of the directory is free.
+        // The second batch evicts the first from the append cache.
         for (var batch = 0; batch < 2; batch++)
-            await Eventually.EqualAsync(ErrorCode.None, () => TryProduceAsync("other", broker: 1, bytes: 900_000));
+            await ProduceAsync("other", broker: 1, bytes: 900_000);
         var readers = new ConcurrentBag<string?>();
         _disks[0].Fault = (operation, path) =>
         {
@@ -232,14 +236,14 @@ public sealed class StalledDiskTests : IAsyncLifetime
     private async Task ProduceAsync(string topic, int broker, int bytes = RequestMemoryBytes) =>
         Assert.Equal(ErrorCode.None, await TryProduceAsync(topic, broker, bytes));
 
-    private async Task<ErrorCode> TryProduceAsync(string topic, int broker, int bytes, string? transactionalId = null)
+    private async Task<ErrorCode> TryProduceAsync(string topic, int broker, int bytes)
     {
         var data = new ProduceRequest.TopicProduceData
         {
             TopicId = _cluster.Running[broker].Image.Topics.Find(topic)!.Id,
             PartitionData = [new() { Records = new RecordsData(TestBatches.OfSize(bytes)) }],
         };
-        var request = new ProduceRequest { Acks = -1, TimeoutMs = 600_000, TransactionalId = transactionalId, TopicData = [data] };
+        var request = new ProduceRequest { Acks = -1, TimeoutMs = 600_000, TopicData = [data] };
         return (await SendAsync(request, broker)).Responses[0].PartitionResponses[0].ErrorCode;
     }
 

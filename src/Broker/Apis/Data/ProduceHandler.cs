@@ -24,15 +24,18 @@ internal sealed class ProduceHandler(
     private const string AdminClientId = "__admin_client";
     private const string Doubt = "This broker has had no recent contact with the controller, so another broker may be the leader by now.";
     private const string Early = "This broker has only just become the leader, and earlier batches of this producer may still be in flight.";
-    private const string DiskBusy = "The log directory is slow or stalled, and too many requests already wait for it (queued.max.request.bytes).";
     private readonly LeaderHints _hints = new(replicas, metadata);
 
     public ValueTask<ProduceResponse?> HandleAsync(ProduceRequest request, RequestContext context)
     {
         if (!Acks.IsValid(request.Acks))
             return new(Reject(request, ErrorCode.InvalidRequiredAcks, "", context));
-        if (FindSlowInTransaction(request) is { } slow)
-            return AppendOnSlowDisk(request, context, slow);
+        context.Connection.HasDiskBacklog = null;
+        if (FindSlowInTransaction(request) is not null)
+        {
+            context.Frame?.HoldForDisk();
+            return AppendLater(request, context, context.Connection.Appended ?? Task.CompletedTask, default);
+        }
         // While a request waits for the transaction coordinator or the schema registry, later ones of its connection wait behind it.
         if (context.Connection.Appended is { IsCompleted: false } earlier)
             return AppendLater(request, context, earlier, default);
@@ -49,26 +52,6 @@ internal sealed class ProduceHandler(
             return null;
         return request.TopicData.SelectMany(topic => topic.PartitionData, (topic, data) => Find(topic, data.Index))
             .FirstOrDefault(static partition => partition is { IsLeader: true, Io.IsSlow: true });
-    }
-
-    private ValueTask<ProduceResponse?> AppendOnSlowDisk(ProduceRequest request, RequestContext context, Partition slow)
-    {
-        if (context.Frame is { } frame && !slow.Io.Appends.TryAdmit(frame.TryHoldForDisk))
-            return new(RefuseAsBusy(request, context));
-        var response = AppendLater(request, context, context.Connection.Appended ?? Task.CompletedTask, default);
-        // The request has not queued its append if it waits for an earlier one, or if the disk is fast again.
-        slow.Io.Appends.ReleaseStart();
-        return response;
-    }
-
-    private ProduceResponse? RefuseAsBusy(ProduceRequest request, RequestContext context)
-    {
-        foreach (var topic in request.TopicData)
-        {
-            foreach (var data in topic.PartitionData)
-                Find(topic, data.Index)?.Log.OnRefused(data.Records.Memory.Span, ErrorCode.KafkaStorageError, context.NowMs);
-        }
-        return Reject(request, ErrorCode.KafkaStorageError, DiskBusy, context);
     }
 
     private ValueTask<ProduceResponse?> AppendLater(
@@ -140,14 +123,14 @@ internal sealed class ProduceHandler(
         return pending.Queued is null ? Finish(request, response, pending.Waits, context) : FinishQueuedAsync(request, response, pending, context);
     }
 
-    // Adds the rejection as the answer. The append replaces it, unless it cannot be queued.
+    // The append replaces the placeholder.
     private void Queue(PartitionAppend append, List<ProduceResponse.PartitionProduceResponse> answers, ref Pending pending)
     {
         var index = answers.Count;
-        answers.Add(Failed(append.Data.Index, ErrorCode.KafkaStorageError, DiskBusy));
+        answers.Add(new());
         var allWaits = pending.Waits ??= [];
         pending.Queued ??= new QueuedAppends(append.Context);
-        var isQueued = pending.Queued.TryAdd(append.Partition, append.Data.Records.SizeInBytes, () =>
+        pending.Queued.Add(append.Partition, append.Data.Records.SizeInBytes, () =>
         {
             List<ReplicationWait>? waits = null;
             var answer = Append(append, replicas.Time.GetUtcNow().ToUnixTimeMilliseconds(), ref waits);
@@ -157,10 +140,6 @@ internal sealed class ProduceHandler(
                 allWaits.AddRange(waits ?? []);
             }
         });
-        if (isQueued)
-            return;
-        append.Partition.Log.OnRefused(append.Data.Records.Memory.Span, ErrorCode.KafkaStorageError, append.Context.NowMs);
-        metrics.ProduceFailed(append.Partition.Id.Topic);
     }
 
     private async ValueTask<ProduceResponse?> FinishQueuedAsync(

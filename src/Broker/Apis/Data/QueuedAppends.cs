@@ -12,15 +12,12 @@ internal sealed class QueuedAppends(RequestContext context)
     private readonly List<(Partition Partition, Action Append)> _appends = [];
     private int _bytes;
 
-    /// <summary>Returns false if the append would have to wait, and the waiting requests hold too much request memory.</summary>
-    public bool TryAdd(Partition partition, int bytes, Action append)
+    public void Add(Partition partition, int bytes, Action append)
     {
-        // The number of threads bounds the appends that start at once.
-        if (context.Frame is { } frame && !partition.Io.Appends.TryAdmit(frame.TryHoldForDisk))
-            return false;
+        context.Frame?.HoldForDisk();
+        context.Connection.HasDiskBacklog = () => DiskBacklog.WouldWait(partition);
         _appends.Add((partition, append));
         _bytes += bytes;
-        return true;
     }
 
     /// <summary>Queues all appends before it returns. Even after a failure, it completes only when none uses the request.</summary>
