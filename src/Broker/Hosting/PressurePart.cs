@@ -21,6 +21,7 @@ internal sealed class PressurePart : BrokerPart
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly BrokerReplication _replication;
+    private readonly IRequestServer _server;
     private readonly List<WatchedDirectory> _directories;
     private readonly List<DirectoryIo> _dataDirectories;
     private readonly ThreadPoolGuard _threadPool = new();
@@ -36,6 +37,7 @@ internal sealed class PressurePart : BrokerPart
         _time = node.Options.Time;
         _logger = logger;
         _replication = replication;
+        _server = server;
         var timeoutMs = node.Config[BrokerConfigs.LogDirStallTimeoutMs];
         var disks = node.Logs.Directories.Where(static directory => directory.Activity is not null).Select(replication.Disks.Of).ToList();
         _dataDirectories = disks.FindAll(io => io.Directory.IsAmong(node.Config.Node.LogDirs));
@@ -125,7 +127,10 @@ internal sealed class PressurePart : BrokerPart
         Watch.Check();
         var isAnyDiskSlow = _replication.Disks.IsAnySlow;
         if (isAnyDiskSlow)
+        {
             _replication.Fetchers.ReplaceBlocked();
+            _server.ReleaseBlockedRequests();
+        }
         if (_time is not IEventLoop)
             _threadPool.Check(isAnyDiskSlow);
         var nowMs = _time.SteadyMs();

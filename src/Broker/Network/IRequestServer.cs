@@ -14,8 +14,13 @@ internal interface IRequestServer : IAsyncDisposable
     RequestMemoryBudget Memory { get; }
 
     /// <summary>Soon closes the connections whose oldest request does not complete. Their clients then look for new leaders at once,
-    /// instead of after their request timeout.</summary>
+    /// instead of after their request timeout. Producers without transactions stay connected.</summary>
     void CloseStuckConnections()
+    {
+    }
+
+    /// <summary>Completes the requests that wait for a blocked thread, although they no longer need its disk.</summary>
+    void ReleaseBlockedRequests()
     {
     }
 

@@ -30,12 +30,14 @@ internal sealed partial class KafkaConnection : IDisposable
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _closing = new();
     private readonly byte[] _small = GC.AllocateUninitializedArray<byte>(SmallBufferSize, pinned: true);
+    private readonly TaskCompletionSource<Exception?> _ended = new();
     private int _smallStart;
     private int _smallEnd;
     private IConnectionTransport _transport;
     private ResponseQueue? _queue;
     private ProtocolWriter? _held;
     private int _heldForBytes;
+    private Action? _resume;
 
     // Both count up. They differ while the loop is in a handler or a send.
     private long _dispatched;
@@ -80,24 +82,30 @@ internal sealed partial class KafkaConnection : IDisposable
     /// <summary>Serves until either side closes, and tells the owner. Never throws: what went wrong is logged here.</summary>
     public async Task RunAsync(ILogger logger, IConnectionOwner owner, ClosingLog closing, IListenerSecurity? security = null)
     {
-        // Whoever accepts connections goes on with the next one, however much this client has sent already.
+        _ = ServeUntilEndAsync(security);
+        var failure = await _ended.Task;
+        // A failed response closes the socket, and so it is the cause of the loop's error.
+        if ((_disconnect ?? _queue?.Failure ?? failure) is { } cause)
+            Report(cause, logger, closing);
+        await CloseAsync();
+        owner.Ended(this);
+    }
+
+    private async Task ServeUntilEndAsync(IListenerSecurity? security)
+    {
+        // The caller continues with the next connection, however much this client has sent already.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        Exception? failure = null;
         try
         {
             if (security is not null)
                 _transport = await security.OpenAsync(_socket, Context);
-            await ServeAllAsync();
+            if (await ServeAllAsync())
+                _ended.SetResult(null);
         }
         catch (Exception error)
         {
-            // A failed response closes the socket, and so it is the cause of the error here.
-            failure = _queue?.Failure ?? error;
+            _ended.SetResult(error);
         }
-        if ((failure ?? _queue?.Failure) is { } cause)
-            Report(cause, logger, closing);
-        await CloseAsync();
-        owner.Ended(this);
     }
 
     private void Report(Exception error, ILogger logger, ClosingLog closing)
@@ -142,16 +150,17 @@ internal sealed partial class KafkaConnection : IDisposable
         _closing.Dispose();
     }
 
-    // Returns when the client closes between two requests. The loop itself awaits the socket: each async method in between
-    // would be allocated and resumed for every request.
-    private async Task ServeAllAsync()
+    // Returns true when the client closes between two requests, and false if a new loop has replaced this one. The loop
+    // itself awaits the socket: each async method in between would be allocated and resumed for every request.
+    private async Task<bool> ServeAllAsync()
     {
+        _served = _dispatched;
         while (true)
         {
             while (_smallEnd - _smallStart < LengthSize)
             {
                 if (!OnSmallReceived(await ReceiveSmallAsync()))
-                    return;
+                    return true;
             }
             var length = TakeLength();
             LastActiveMs = _time.SteadyMs();
@@ -161,12 +170,19 @@ internal sealed partial class KafkaConnection : IDisposable
                 await Task.Delay(TimeSpan.FromMilliseconds(muteMs), _time, _closing.Token);
                 LastActiveMs = _time.SteadyMs();
             }
-            await ServeAsync(length);
+            var isProduce = await ServeAsync(length);
+            // The response is already queued, so it can leave even if the append blocks this thread.
+            if (isProduce && Context.Produces.TakeDeferred()?.TryAppend(_resume ??= Resume) == false)
+                return false;
+            if (_queue is not null)
+                await _queue.WaitForRoomAsync(isSmallProduce: isProduce && length <= SmallProduceBytes);
             _served = _dispatched;
             if (Context.Login is { Failure: { } reason })
                 await RefuseAsync(reason);
         }
     }
+
+    private void Resume() => _ = ServeUntilEndAsync(security: null);
 
     private int TakeLength()
     {
@@ -200,7 +216,8 @@ internal sealed partial class KafkaConnection : IDisposable
         _ => $"the request size of {length} bytes is outside the range 0 to {_limits.MaxRequestBytes} (socket.request.max.bytes)",
     };
 
-    private async ValueTask ServeAsync(int length)
+    // Returns true for a produce request.
+    private async ValueTask<bool> ServeAsync(int length)
     {
         while (length >= ApiKeySize && _smallEnd - _smallStart < ApiKeySize)
         {
@@ -226,7 +243,7 @@ internal sealed partial class KafkaConnection : IDisposable
             // The client of a closed connection resends its requests, which the buffered ones must not follow.
             _closing.Token.ThrowIfCancellationRequested();
             _dispatched++;
-            pending = _dispatcher.DispatchAsync(frame.Buffer.AsMemory(0, length), Context, frame);
+            pending = Dispatch(frame, length, isProduce);
             // What follows a token must not run before the token is known to be right.
             if (Context.Login is { IsDone: false })
                 pending = new(await pending);
@@ -238,23 +255,24 @@ internal sealed partial class KafkaConnection : IDisposable
             throw;
         }
         // Decoding copies every field except the records of a produce request.
-        if (isProduce && !pending.IsCompleted)
+        if (pending.IsFaulted || (isProduce && !pending.IsCompletedSuccessfully))
             pending = DisposeAfterAsync(pending, frame);
         else
             frame.Dispose();
         if (pending.IsCompleted && _queue is not { IsIdle: false })
             await SendAsync(pending.Result);
         else
-            await EnqueueAsync(pending, isSmallProduce: isProduce && length <= SmallProduceBytes);
+            Enqueue(pending);
+        return isProduce;
     }
 
     // The queue disposes its responses even after a failed send, so it also gets the held one.
-    private async ValueTask EnqueueAsync(ValueTask<ProtocolWriter?> pending, bool isSmallProduce)
+    private void Enqueue(ValueTask<ProtocolWriter?> pending)
     {
         _queue ??= new ResponseQueue(_limits.MaxInFlightPerConnection, _transport.SendAsync, Abort);
         if (TakeHeld() is { } held)
-            await _queue.EnqueueAsync(new(held));
-        await _queue.EnqueueAsync(pending, isSmallProduce);
+            _queue.Add(new(held));
+        _queue.Add(pending);
     }
 
     // A client that sends a request right behind another one reads both answers at once, and a send costs as much as an append of 16 KB.
@@ -355,22 +373,6 @@ internal sealed partial class KafkaConnection : IDisposable
             return;
         (_smallStart, _smallEnd) = (0, filled - length);
         frame.AsSpan(length, _smallEnd).CopyTo(_small);
-    }
-
-    private static async ValueTask<ProtocolWriter?> DisposeAfterAsync(ValueTask<ProtocolWriter?> pending, RequestFrame frame)
-    {
-        using (frame)
-            return await pending;
-    }
-
-    private async Task CloseAsync()
-    {
-        await _closing.CancelAsync();
-        _socket.Dispose();
-        if (_queue is null)
-            return;
-        _queue.Complete();
-        await _queue.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }
 

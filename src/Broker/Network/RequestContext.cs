@@ -47,7 +47,8 @@ internal sealed class ConnectionContext
 
     private const string UserPrefix = "User:";
     private long _mutedUntilMs;
-    private int _replicating;
+    private ProducePipeline? _produces;
+    private volatile bool _isClosing;
     private CachedIdentity? _identity;
 
     /// <summary>Number of the connection within this process.</summary>
@@ -110,8 +111,19 @@ internal sealed class ConnectionContext
     /// <summary>True while the partition of its last queued append has a backlog. Null if no append was queued.</summary>
     public Func<bool>? HasDiskBacklog { get; set; }
 
-    /// <summary>Changes the number of its Produce requests that wait for replication, and returns the new one.</summary>
-    public int CountReplicating(int change) => Interlocked.Add(ref _replicating, change);
+    public ProducePipeline Produces => _produces ?? LazyInitializer.EnsureInitialized(ref _produces);
+
+    public bool HasPendingProduce => _produces is { Count: > 0 };
+
+    /// <summary>True once it has sent records that a disconnect could duplicate or drop.</summary>
+    public bool ProducesOutsideTransactions { get; set; }
+
+    /// <summary>True once further requests get no response.</summary>
+    public bool IsClosing
+    {
+        get => _isClosing;
+        set => _isClosing = value;
+    }
 
     /// <summary>Cancelled when the connection closes.</summary>
     public CancellationToken Aborted { get; set; }

@@ -10,6 +10,7 @@ internal sealed class RequestFrame : IDisposable
     private readonly int _length;
     private byte[]? _buffer;
     private bool _hasDiskShare;
+    private bool _isReusePrevented;
 
     /// <summary>Takes over a reservation of <paramref name="length"/> bytes, even if the allocation fails.</summary>
     public RequestFrame(RequestMemoryPool pool, int length, int readAheadBytes, bool hasDiskShare = false)
@@ -31,7 +32,7 @@ internal sealed class RequestFrame : IDisposable
 
     public byte[] Buffer => _buffer ?? throw new ObjectDisposedException(nameof(RequestFrame));
 
-    private bool IsReused => _length <= MemoryLimit.OfProcess.PooledBuffer;
+    private bool IsReused => !_isReusePrevented && _length <= MemoryLimit.OfProcess.PooledBuffer;
 
     /// <summary>Counts the request in <see cref="RequestMemoryPool.DiskShare"/>.</summary>
     public void HoldForDisk()
@@ -40,6 +41,9 @@ internal sealed class RequestFrame : IDisposable
             _pool.DiskShare.Overdraw(_length);
         _hasDiskShare = true;
     }
+
+    /// <summary>A blocked write may still read the buffer after the disposal.</summary>
+    public void PreventReuse() => _isReusePrevented = true;
 
     /// <inheritdoc/>
     public void Dispose()

@@ -23,6 +23,7 @@ internal sealed class ResponseQueue
     private volatile Exception? _failure;
     private TaskCompletionSource? _sent;
     private int _unsent;
+    private long _added;
     private long _finished;
 
     /// <param name="maxInFlight">The most responses that may wait.</param>
@@ -40,6 +41,9 @@ internal sealed class ResponseQueue
     /// <summary>True when every response so far has been sent, so that the next may be sent directly.</summary>
     public bool IsIdle => Volatile.Read(ref _unsent) == 0 && _failure is null;
 
+    /// <summary>The value that <see cref="Finished"/> reaches when the responses so far have left.</summary>
+    public long Added => Volatile.Read(ref _added);
+
     /// <summary>Grows with each response that has left the queue.</summary>
     public long Finished => Volatile.Read(ref _finished);
 
@@ -50,10 +54,22 @@ internal sealed class ResponseQueue
     public Task Completion => _sending;
 
     /// <summary>Adds a response that may still be in the making; waits while the queue is full.</summary>
-    public async ValueTask EnqueueAsync(ValueTask<ProtocolWriter?> response, bool isSmallProduce = false)
+    public ValueTask EnqueueAsync(ValueTask<ProtocolWriter?> response, bool isSmallProduce = false)
     {
+        Add(response);
+        return WaitForRoomAsync(isSmallProduce);
+    }
+
+    /// <summary>Call <see cref="WaitForRoomAsync"/> before reading the next request.</summary>
+    public void Add(ValueTask<ProtocolWriter?> response)
+    {
+        _added++;
         Interlocked.Increment(ref _unsent);
         _pending.Writer.TryWrite(response.AsTask());
+    }
+
+    public async ValueTask WaitForRoomAsync(bool isSmallProduce)
+    {
         var limit = isSmallProduce ? _maxInFlight : Math.Min(_maxInFlight, MaxLargeInFlight);
         while (Volatile.Read(ref _unsent) > limit)
         {

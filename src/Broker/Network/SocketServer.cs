@@ -94,6 +94,17 @@ internal sealed class SocketServer(
     /// <inheritdoc/>
     public void CloseStuckConnections() => _ = CloseStuckConnectionsAsync();
 
+    /// <inheritdoc/>
+    public void ReleaseBlockedRequests()
+    {
+        TurnQueue.MoveAllToThreadPool();
+        foreach (var (connection, _) in _connections)
+        {
+            if (connection.Context.HasPendingProduce)
+                Background.Queue(time, connection.Context.Produces.FailLostPartitions);
+        }
+    }
+
     /// <summary>Stops accepting, closes every connection and waits for their loops.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -251,7 +262,8 @@ internal sealed class SocketServer(
         await Task.Delay(StuckAfter, time);
         foreach (var (connection, request) in waiting)
         {
-            if (request is not null && connection.OldestRequest == request)
+            var isStuck = request is not null && connection.OldestRequest == request;
+            if (isStuck && !connection.Context.ProducesOutsideTransactions)
                 connection.Abort();
         }
     }

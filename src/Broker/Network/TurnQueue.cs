@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Platform.Client;
 
@@ -12,12 +13,26 @@ internal static class TurnQueue
     /// <summary>The rest goes to the thread pool, so that the responses to many waiting consumers are sent in parallel.</summary>
     private static readonly TimeSpan MaxRunTime = TimeSpan.FromMilliseconds(2);
 
+    private static readonly ConcurrentDictionary<Thread, ConcurrentQueue<Action>> All = new();
+
     /// <summary>Null on threads that take no turns.</summary>
     [ThreadStatic]
-    private static Queue<Action>? _queue;
+    private static ConcurrentQueue<Action>? _queue;
 
     /// <summary>From now on, the calling thread must call <see cref="Run"/> after each turn.</summary>
-    public static void Attach() => _queue = new();
+    public static void Attach() => All[Thread.CurrentThread] = _queue = new();
+
+    public static void Detach() => All.TryRemove(Thread.CurrentThread, out _);
+
+    /// <summary>A thread that blocks on a disk must not keep the responses of other requests.</summary>
+    public static void MoveAllToThreadPool()
+    {
+        foreach (var (_, queue) in All)
+        {
+            for (var left = queue.Count; left > 0 && queue.TryDequeue(out var work); left--)
+                Background.Queue(TimeProvider.System, work);
+        }
+    }
 
     /// <summary>Runs a check after this thread's turn. Other threads run it at once. It must not throw.</summary>
     public static void Defer(Action check)
@@ -42,7 +57,7 @@ internal static class TurnQueue
     /// <summary>Completes after the work that this thread has queued so far.</summary>
     public static Task AfterQueuedAsync()
     {
-        if (_queue is not { Count: > 0 } queue)
+        if (_queue is not { IsEmpty: false } queue)
             return Task.CompletedTask;
         var done = new TaskCompletionSource();
         queue.Enqueue(done.SetResult);
@@ -52,7 +67,7 @@ internal static class TurnQueue
     /// <summary>Runs the work of the turn that has ended, and the work that this adds.</summary>
     public static void Run()
     {
-        if (_queue is not { Count: > 0 } queue)
+        if (_queue is not { IsEmpty: false } queue)
             return;
         var start = Stopwatch.GetTimestamp();
         while (queue.TryDequeue(out var work))

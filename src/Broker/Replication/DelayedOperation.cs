@@ -18,15 +18,26 @@ internal abstract class DelayedOperation : TimerNode
     /// <summary>Completes with what there is; false when it had completed before.</summary>
     public bool Complete()
     {
-        if (Interlocked.Exchange(ref _completed, 1) != 0)
+        if (!TryMarkCompleted())
             return false;
-        Stripe?.Cancel(this);
         OnComplete();
         return true;
     }
 
     /// <inheritdoc/>
     public override void OnExpired() => Complete();
+
+    /// <summary>False once a change of the partition under this number no longer matters.</summary>
+    public virtual bool WaitsFor(int place) => !IsCompleted;
+
+    /// <summary>Completes without calling <see cref="OnComplete"/>; false if it had completed before.</summary>
+    protected bool TryMarkCompleted()
+    {
+        if (Interlocked.Exchange(ref _completed, 1) != 0)
+            return false;
+        Stripe?.Cancel(this);
+        return true;
+    }
 
     /// <summary>Does the condition hold, now that something has changed?</summary>
     protected abstract bool IsSatisfied(int place);
@@ -57,7 +68,7 @@ internal sealed class OperationWatchers
         {
             _operations ??= [];
             // It takes the place of one that is over: a fetch of ten thousand partitions need not be taken out of each.
-            var over = _operations.FindIndex(static one => one.Operation.IsCompleted);
+            var over = _operations.FindIndex(static one => !one.Operation.WaitsFor(one.Place));
             if (over < 0)
                 _operations.Add((operation, place));
             else
@@ -91,7 +102,7 @@ internal sealed class OperationWatchers
             return;
         lock (guard)
         {
-            _operations?.RemoveAll(static one => one.Operation.IsCompleted);
+            _operations?.RemoveAll(static one => !one.Operation.WaitsFor(one.Place));
             _any = _operations is { Count: > 0 };
         }
     }

@@ -9,6 +9,9 @@ internal sealed partial class Partition
     public bool MustQueueAppends =>
         (Io.MustQueueAppends || Log.Config.FlushMessages != long.MaxValue) && CheckLeader(-1) == ErrorCode.None;
 
+    /// <summary>True if an append would have to wait for a thread of the log directory.</summary>
+    public bool HasAppendBacklog() => MustQueueAppends && !Io.Appends.CanStart;
+
     /// <summary>Appends what a client or coordinator sent. The records are patched in place.</summary>
     public LogAppendInfo AppendAsLeader(
         Memory<byte> records, short acks, AppendOrigin origin, int expectedLeaderEpoch, long nowMs,

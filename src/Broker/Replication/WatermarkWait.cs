@@ -2,7 +2,7 @@ using Platform.Broker.Network;
 
 namespace Platform.Broker.Replication;
 
-/// <summary>Waits until the high watermark of a partition has reached an offset: acks=all, and coordinators.</summary>
+/// <summary>Waits until the high watermark of a partition has reached an offset.</summary>
 internal sealed class WatermarkWait(Partition partition, long offset, int leaderEpoch, TimeProvider time) : DelayedOperation
 {
     private readonly TaskCompletionSource<ErrorCode> _result = new();
@@ -12,21 +12,25 @@ internal sealed class WatermarkWait(Partition partition, long offset, int leader
     /// RequestTimedOut.</summary>
     public Task<ErrorCode> Result => _result.Task;
 
+    /// <summary>The result of such a wait, or null while it continues.</summary>
+    public static ErrorCode? Outcome(Partition partition, long offset, int leaderEpoch)
+    {
+        // The leadership is checked afterwards, because another leader's records can take these offsets.
+        if (partition.Log.HighWatermark >= offset)
+            return partition.CheckCommitted(leaderEpoch);
+        if (!partition.HasLedSince(leaderEpoch) || partition.IsHandedOver)
+            return ErrorCode.NotLeaderOrFollower;
+        return partition.Log.LogDirectory.Failure is null ? null : ErrorCode.KafkaStorageError;
+    }
+
     /// <inheritdoc/>
-    protected override bool IsSatisfied(int place) => partition.Log.HighWatermark >= offset || IsOffline
-        || !partition.HasLedSince(leaderEpoch);
+    protected override bool IsSatisfied(int place) => Outcome(partition, offset, leaderEpoch) is not null;
 
     /// <inheritdoc/>
     protected override void OnComplete()
     {
-        var isReplicated = partition.Log.HighWatermark >= offset;
-        var result = !partition.HasLedSince(leaderEpoch) ? ErrorCode.NotLeaderOrFollower
-            : isReplicated ? partition.CheckCommitted(leaderEpoch)
-            : IsOffline ? ErrorCode.KafkaStorageError
-            : ErrorCode.RequestTimedOut;
+        var result = Outcome(partition, offset, leaderEpoch) ?? ErrorCode.RequestTimedOut;
         TurnQueue.Resume(time, () => _result.SetResult(result));
         partition.WatermarkWatchers.Forget();
     }
-
-    private bool IsOffline => partition.Log.LogDirectory.Failure is not null;
 }

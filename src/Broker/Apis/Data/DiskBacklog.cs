@@ -10,14 +10,12 @@ internal sealed class DiskBacklog(ReplicaManager replicas) : IDiskBacklog
 
     public bool IsAnyDiskSlow => replicas.IsAnyDiskSlow;
 
-    public static bool WouldWait(Partition partition) => partition.MustQueueAppends && !partition.Io.Appends.CanStart;
-
     public bool WouldWait(ReadOnlyMemory<byte> start)
     {
         if (FirstPartition(start) is not { } id)
             return false;
         var partition = id.TopicId != Uuid.Zero ? replicas.Find(id.TopicId, id.Partition) : replicas.Find(id.TopicPartition);
-        return partition is not null && WouldWait(partition);
+        return partition is not null && partition.HasAppendBacklog();
     }
 
     /// <summary>The generated decoder needs the whole request. Null if the bytes end before the partition.</summary>

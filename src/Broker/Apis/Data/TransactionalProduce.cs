@@ -12,7 +12,11 @@ namespace Platform.Broker.Apis.Data;
 /// <param name="Error">An error of the whole request.</param>
 /// <param name="Partitions">For each partition why nothing may be appended, and what the append brings along.</param>
 internal readonly record struct TransactionalWords(
-    ErrorCode Error, IReadOnlyList<(ErrorCode Error, TransactionAppend Append)> Partitions);
+    ErrorCode Error, IReadOnlyList<(ErrorCode Error, TransactionAppend Append)> Partitions)
+{
+    public (ErrorCode Error, TransactionAppend Append) Of(int index) =>
+        Error == ErrorCode.None && Partitions is not null ? Partitions[index] : (Error, default);
+}
 
 /// <summary>
 /// Asks the transaction coordinator before the first append of a transaction to a partition (KIP-890): whether the

@@ -9,6 +9,8 @@ internal abstract class ClientSocket : IDisposable
     /// <summary>True where <see cref="SendFileAsync"/> can be used.</summary>
     public virtual bool CanSendFiles => false;
 
+    public abstract bool HasUnreadBytes { get; }
+
     /// <summary>Takes over a socket that was just accepted.</summary>
     public static ClientSocket Of(Socket socket, bool isController = false, bool readsAhead = false) => PortableIo.UsesLinuxCalls
         ? new PolledSocket(socket, isController ? SocketPoller.ForControllers : SocketPoller.Shared) { ReadsAhead = readsAhead }
@@ -26,6 +28,9 @@ internal abstract class ClientSocket : IDisposable
     /// <exception cref="EndOfStreamException">The file was cut meanwhile. The client would take the next response for the rest of this one,
     /// so the connection must close.</exception>
     public virtual ValueTask SendFileAsync(FileRecordsSlice slice) => throw new NotSupportedException();
+
+    /// <summary>The client reads the end of the stream. Receiving continues.</summary>
+    public abstract void ShutdownSend();
 
     /// <inheritdoc/>
     public abstract void Dispose();

@@ -40,6 +40,8 @@ internal sealed class PolledSocket : ClientSocket
         _pending = new PendingReceive(_watch, OnReadable);
     }
 
+    public override bool HasUnreadBytes => _socket.Available > 0;
+
     /// <inheritdoc/>
     public override bool CanSendFiles => true;
 
@@ -81,6 +83,8 @@ internal sealed class PolledSocket : ClientSocket
                 await _watch.WaitAsync(Readiness.Writable);
         }
     }
+
+    public override void ShutdownSend() => _socket.Shutdown(SocketShutdown.Send);
 
     /// <inheritdoc/>
     public override void Dispose()

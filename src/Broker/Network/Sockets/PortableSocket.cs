@@ -5,6 +5,8 @@ namespace Platform.Broker.Network.Sockets;
 /// <summary>A socket that the framework waits for, on systems without epoll.</summary>
 internal sealed class PortableSocket(Socket socket) : ClientSocket
 {
+    public override bool HasUnreadBytes => socket.Available > 0;
+
     /// <inheritdoc/>
     public override ValueTask<int> ReceiveAsync(Memory<byte> buffer) => socket.ReceiveAsync(buffer, SocketFlags.None);
 
@@ -21,6 +23,8 @@ internal sealed class PortableSocket(Socket socket) : ClientSocket
             throw new IOException(error.Message, error);
         }
     }
+
+    public override void ShutdownSend() => socket.Shutdown(SocketShutdown.Send);
 
     /// <inheritdoc/>
     public override void Dispose() => socket.Dispose();

@@ -72,7 +72,10 @@ internal sealed class SocketPoller(int usualThreads)
                 OnAllBusy();
             Dispatch(id, ready);
             if (_threads > usualThreads && TryEndThread())
+            {
+                TurnQueue.Detach();
                 return null;
+            }
             Interlocked.Increment(ref _freeThreads);
         }
     }

@@ -1,0 +1,73 @@
+using System.Runtime.InteropServices;
+using Platform.Broker.Network;
+using Platform.Broker.Replication;
+using Platform.Protocol.Records;
+using Platform.Storage;
+
+namespace Platform.Broker.Apis.Data;
+
+/// <summary>The records of a produce request for one partition that this broker hosts.</summary>
+internal readonly record struct PartitionRecords(Partition Partition, RecordsData Records, TransactionAppend Transaction);
+
+/// <summary>Checks, appends and counts the records for one partition. It can block on the disk.</summary>
+internal sealed class ProduceAppender(BrokerTopicMetrics metrics, Func<bool> isInTouch, TopicClientTracker? clients)
+{
+    private const short FirstVersionWithZstd = 7;
+    private const string AdminClientId = "__admin_client";
+    private const string Doubt = "This broker has had no recent contact with the controller, so another broker may be the leader by now.";
+    private const string Early = "This broker has only just become the leader, and earlier batches of this producer may still be in flight.";
+
+    public LogAppendInfo Append(in PartitionRecords input, ProduceRequest request, RequestContext context, long nowMs)
+    {
+        var partition = input.Partition;
+        if (Refuse(partition, request, input.Records, context) is { } refusal)
+            return new() { Error = refusal.Error, ErrorMessage = refusal.Message };
+        if (partition.Log.Config is { KeepsOffsets: true } config && !request.IsRestore)
+        {
+            var (error, message) = ReadOnlyTopics.RejectionOf(config);
+            partition.Log.OnRefused(input.Records.Memory.Span, error, nowMs);
+            return new() { Error = error, ErrorMessage = message };
+        }
+
+        // This request owns the frame, so the log can write offsets and epochs into it. Both are outside the CRC.
+        var records = MemoryMarshal.AsMemory(input.Records.Memory);
+        var origin = request.IsRestore ? AppendOrigin.Restore : AppendOrigin.Client;
+        var appended = partition.AppendAsLeader(
+            records, request.Acks, origin, expectedLeaderEpoch: -1, nowMs, input.Transaction);
+        if (appended.Error != ErrorCode.None)
+        {
+            metrics.ProduceFailed(partition.Id.Topic);
+            if (WhyMistaken(partition, appended.Error) is { } why)
+                return new() { Error = ErrorCode.NotLeaderOrFollower, ErrorMessage = why };
+            return appended;
+        }
+        var count = appended.LastOffset - appended.FirstOffset + 1;
+        metrics.Produced(partition.Id.Topic, records.Length, count);
+        clients?.Produced(partition, count, records.Length, context);
+        return appended;
+    }
+
+    // A leader that stood still, or is cut off, lacks what its successor has taken meanwhile. Clients whose metadata lead them back
+    // here would give up for good, or begin anew and write twice, when they were told of a gap that is none. Its successor lacks what
+    // clients still wait for there.
+    private string? WhyMistaken(Partition partition, ErrorCode error) =>
+        error is not (ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId) ? null
+        : !isInTouch() ? Doubt
+        : error == ErrorCode.OutOfOrderSequenceNumber && partition.HasJustTakenOver ? Early : null;
+
+    private static (ErrorCode Error, string Message)? Refuse(
+        Partition partition, ProduceRequest request, RecordsData records, RequestContext context)
+    {
+        if (InternalTopics.IsInternal(partition.Id.Topic) && context.ClientId != AdminClientId)
+            return (ErrorCode.InvalidTopicException, $"{partition.Id.Topic} is an internal topic; clients cannot produce to it");
+        if (records.SizeInBytes < RecordBatchHeader.Size)
+            return (ErrorCode.CorruptMessage, $"{records.SizeInBytes} bytes of records are shorter than a batch header");
+        var batch = RecordBatchHeader.Read(records.Memory.Span);
+        // Whoever may write to a topic must not add to the transactions of others: the right to do so is asked for by the id.
+        if (batch.IsTransactional && request.TransactionalId is null)
+            return (ErrorCode.TransactionalIdAuthorizationFailed, "transactional records require a transactional id");
+        if (batch.Compression == CompressionType.Zstd && context.ApiVersion < FirstVersionWithZstd)
+            return (ErrorCode.UnsupportedCompressionType, $"zstd requires Produce version {FirstVersionWithZstd} or later (KIP-110)");
+        return null;
+    }
+}
