@@ -58,6 +58,7 @@ internal sealed class SocketServer(
             limits.Sockets.ApplyTo(socket);
             if (!socket.IsBound)
                 socket.Bind(new IPEndPoint(address, options.Port));
+            AddressReuse.Set(socket, isAllowed: false);
         }
         catch (SocketException error)
         {
@@ -78,6 +79,7 @@ internal sealed class SocketServer(
         var listener = (BoundSocket)bound;
         try
         {
+            AddressReuse.Set(listener.Socket, isAllowed: true);
             listener.Socket.Listen(limits.Sockets.Backlog);
         }
         catch (SocketException error)
