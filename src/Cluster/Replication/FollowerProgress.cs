@@ -7,6 +7,9 @@ internal sealed class FollowerProgress(int brokerId)
     private long _leaderEndAtLastFetch = -1;
     private FollowerContact? _contact;
 
+    // An earlier log end offset of the leader that the follower has yet to reach, and its time.
+    private (long Offset, long AtMs)? _pursued;
+
     public int BrokerId { get; } = brokerId;
 
     /// <summary>End of its log; -1 until it fetched from this leader.</summary>
@@ -46,6 +49,21 @@ internal sealed class FollowerProgress(int brokerId)
         (_answeredAtMs, LastFetchAtMs) = (LastFetchAtMs, nowMs);
         _leaderEndAtLastFetch = Math.Max(leaderEnd, _leaderEndAtLastFetch);
         _contact = fetch.Contact;
+    }
+
+    /// <summary>
+    /// Unlike in Kafka, a connection's produce requests overlap, so a slow follower can always be several fetches
+    /// behind. It stays in the ISR while it reaches the leader's earlier log end offsets in time.
+    /// </summary>
+    public void OnFetchInIsr(long leaderEnd, long nowMs)
+    {
+        if (_pursued is { } pursued)
+        {
+            if (LogEndOffset < pursued.Offset)
+                return;
+            CaughtUpAtMs = Math.Max(CaughtUpAtMs, pursued.AtMs);
+        }
+        _pursued = (leaderEnd, nowMs);
     }
 
     /// <summary>The leader's log is about to grow. Up to its last fetch, which need not have named this partition, a follower that has all so

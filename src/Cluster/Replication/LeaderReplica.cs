@@ -143,6 +143,8 @@ public sealed class LeaderReplica
         if (Find(fetch.BrokerId) is not { } follower)
             return false;
         follower.OnFetch(fetch, _logEndOffset, nowMs);
+        if (_isr.MayBeInSync(fetch.BrokerId))
+            follower.OnFetchInIsr(_logEndOffset, nowMs);
         return AdvanceHighWatermark(nowMs);
     }
 

@@ -22,6 +22,22 @@ public sealed class IsrTests
         Assert.Equal(joins, leader.ProposeExpansion(3) is not null);
     }
 
+    [Theory]
+    [InlineData(Brokers.MaxLagMs / 20, false)]
+    [InlineData(Brokers.MaxLagMs / 4, true)]
+    public void A_follower_that_is_always_five_fetches_behind_leaves_only_if_they_take_too_long(long fetchMs, bool leaves)
+    {
+        var leader = Leader(isr: [1, 2]);
+
+        for (var fetch = 1; fetch <= 100; fetch++)
+        {
+            leader.OnLocalAppend(10 + fetch, fetch * fetchMs);
+            Fetch(leader, 2, 5 + fetch, fetch * fetchMs);
+        }
+
+        Assert.Equal(leaves, leader.ProposeShrink(100 * fetchMs) is not null);
+    }
+
     [Fact]
     public void A_follower_joins_only_from_the_start_of_the_leaders_epoch_on()
     {
