@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import os
 import time
 
 from harness import chart
@@ -21,13 +22,16 @@ HALF = "At half of Kafka's highest rate: "
 
 
 class LoadedCluster:
-    def __init__(self, stack: contextlib.ExitStack, side: Side, partitions: int) -> None:
-        self.cluster = stack.enter_context(Cluster(side, NODES, secure=True))
+    def __init__(self, stack: contextlib.ExitStack, side: Side, partitions: int, pinned: bool = False) -> None:
+        broker_prefix, client_prefix = split_cores() if pinned else ([], [])
+        self.cluster = Cluster(side, NODES, secure=True)
+        self.cluster.prefixes = dict.fromkeys(range(1, NODES + 1), broker_prefix)
+        stack.enter_context(self.cluster)
         self.cluster.nodes[1].wait_until(self.cluster.has_all_brokers)
         self.cluster.create_topic(TOPIC, partitions, NODES, "min.insync.replicas=2")
         self.cluster.nodes[1].wait_until(self._is_balanced)
         command = java("-Xms512m", "-Xmx512m", "Load", self.cluster.client_file, TOPIC, partitions)
-        self.clients = stack.enter_context(Process(*command, piped=True))
+        self.clients = stack.enter_context(Process(*client_prefix, *command, piped=True))
 
     def load(self, rate: float, seconds: int, linger: str = "default") -> dict[str, float]:
         before = self.cluster.cpu_seconds()
@@ -64,6 +68,14 @@ class LoadedCluster:
         return False
 
 
+def split_cores() -> tuple[list[str], list[str]]:
+    """Returns the command prefixes that give one core to all brokers, and the other cores to the clients."""
+    first, *others = (str(core) for core in sorted(os.sched_getaffinity(0)))
+    if not others:
+        raise BenchmarkError("Pinning needs at least two cores.")
+    return ["taskset", "-c", first], ["taskset", "-c", ",".join(others)]
+
+
 def measure(run: Run) -> None:
     with contextlib.ExitStack() as stack:
         clusters = {side: LoadedCluster(stack, side, run.size.partitions) for side in run.sides}
@@ -73,12 +85,16 @@ def measure(run: Run) -> None:
         measure_failover(run, clusters)
 
 
-def measure_load(run: Run, clusters: dict[Side, LoadedCluster]) -> None:
-    seconds = run.size.seconds
+def measure_highest(run: Run, clusters: dict[Side, LoadedCluster]) -> None:
     for cluster in clusters.values():
         cluster.load(UNLIMITED, run.size.warmup)
     for side in run.turns(run.sides):
-        run.record(side, HIGHEST, clusters[side].load(UNLIMITED, seconds)[RATE])
+        run.record(side, HIGHEST, clusters[side].load(UNLIMITED, run.size.seconds)[RATE])
+
+
+def measure_load(run: Run, clusters: dict[Side, LoadedCluster]) -> None:
+    seconds = run.size.seconds
+    measure_highest(run, clusters)
     half = run.median(run.peer, HIGHEST) / 2
 
     # Small batches take other code paths, which the JIT compilers have not seen yet.

@@ -22,6 +22,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * One producer and one consumer group with default configs. Arguments: CLIENT_PROPERTIES TOPIC PARTITIONS.
  * Each input line "RATE SECONDS LINGER" starts a run, which prints one line of JSON.
  * The rate 0 means as fast as the consumer keeps up. LINGER is the producer's linger.ms, or "default".
+ * With "flush", the producer flushes after one record for each partition, so that all requests are equal.
  */
 public final class Load {
     private static final int RECORD_BYTES = 1024;
@@ -84,7 +85,7 @@ public final class Load {
     private KafkaProducer<byte[], byte[]> createProducer(String linger) {
         var own = (Properties) configs.clone();
         if (!linger.equals("default")) {
-            own.put("linger.ms", linger);
+            own.put("linger.ms", linger.equals("flush") ? "10000" : linger);
         }
         return new KafkaProducer<>(own, new ByteArraySerializer(), new ByteArraySerializer());
     }
@@ -110,7 +111,11 @@ public final class Load {
                 LockSupport.parkNanos(SECOND / 1000);
                 continue;
             }
-            send(due);
+            if (linger.equals("flush")) {
+                count += sendToAll(due);
+                continue;
+            }
+            send(null, due);
             count++;
         }
         var perSecond = (consumed.get() - before) / (double) seconds;
@@ -122,9 +127,17 @@ public final class Load {
             longestGap.get() / 1_000_000, (consumed.get() - before) / (requestsSent() - requestsBefore));
     }
 
-    private void send(long due) {
+    private int sendToAll(long due) {
+        for (var partition = 0; partition < lastAcknowledged.length; partition++) {
+            send(partition, due);
+        }
+        producer.flush();
+        return lastAcknowledged.length;
+    }
+
+    private void send(Integer partition, long due) {
         var key = ByteBuffer.allocate(Long.BYTES).putLong(random.nextLong()).array();
-        producer.send(new ProducerRecord<>(topic, key, ByteBuffer.wrap(value.clone()).putLong(due).array()), this::onAcknowledged);
+        producer.send(new ProducerRecord<>(topic, partition, key, ByteBuffer.wrap(value.clone()).putLong(due).array()), this::onAcknowledged);
         sent++;
     }
 
