@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Platform.Broker.Network;
 using Platform.Cluster.FetchSessions;
 
 namespace Platform.Broker.Replication;
@@ -110,17 +109,4 @@ internal sealed class FollowerReads(ReplicaManager replicas)
         && read.DivergingEpoch.Epoch < 0
         && read.LogStartOffset <= Math.Max(0, partition.Target.LogStartOffset)
         && hosted.IsSettled(partition.BrokerId, partition.Target.FetchOffset);
-
-    private sealed class NewsWait(TimeProvider time) : DelayedOperation
-    {
-        private readonly TaskCompletionSource _ended = new();
-
-        public Task Ended => _ended.Task;
-
-        public void OnNews() => TurnQueue.Defer(OnExpired);
-
-        protected override bool IsSatisfied(int place) => true;
-
-        protected override void OnComplete() => TurnQueue.Resume(time, _ended.SetResult);
-    }
 }

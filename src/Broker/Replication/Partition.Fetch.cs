@@ -68,6 +68,20 @@ internal sealed partial class Partition
             || CheckAccess(found.Target, request.ClientRack) != ErrorCode.None;
     }
 
+    /// <summary>True if a read would find nothing new for this consumer.</summary>
+    public bool IsConsumed(ConsumedPartition consumed, in FetchParams request)
+    {
+        var log = Log;
+        var target = consumed.Target;
+        var highWatermark = log.HighWatermark;
+        var end = request.Isolation == FetchIsolation.TxnCommitted ? log.LastStableOffset : highWatermark;
+        var mayDiverge = target.LastFetchedEpoch >= 0 && target.LastFetchedEpoch != log.LatestEpoch;
+        return target.FetchOffset == end
+            && consumed.Knows(highWatermark, log.LogStartOffset)
+            && !mayDiverge
+            && CheckAccess(target, request.ClientRack) == ErrorCode.None;
+    }
+
     /// <summary>The bytes that a consumer's earlier read would return now. Null if only a new read can tell.</summary>
     public int? AvailableBytes(in FetchedPartition earlier, in FetchParams request)
     {

@@ -32,7 +32,10 @@ public sealed class FetchContext
 
     /// <summary>Partitions to read, in the order in which they may use up the response's bytes. Of a follower's session it is all of them,
     /// though only those with news need be read.</summary>
-    public IReadOnlyList<FetchTarget> Targets => _targets ??= Replica!.Targets();
+    public IReadOnlyList<FetchTarget> Targets => _targets ??= Replica?.Targets() ?? Session!.Targets();
+
+    /// <summary>The consumer's session if only its changed partitions must be read, or null.</summary>
+    public FetchSession? Changes { get; private init; }
 
     /// <summary>The session, when a follower fetches with one.</summary>
     public ReplicaSession? Replica { get; private init; }
@@ -53,8 +56,11 @@ public sealed class FetchContext
     internal static FetchContext Of(ReplicaSession session, FetchKind kind) =>
         new(kind, null, null, usesTopicIds: true, ErrorCode.None) { Replica = session };
 
-    internal static FetchContext Incremental(FetchSession session) =>
-        new(FetchKind.Incremental, session.Targets(), session, session.UsesTopicIds, ErrorCode.None);
+    internal static FetchContext Incremental(FetchSession session, bool readsAll) =>
+        new(FetchKind.Incremental, null, session, session.UsesTopicIds, ErrorCode.None)
+        {
+            Changes = readsAll ? null : session,
+        };
 
     internal static FetchContext Failed(ErrorCode error) => new(FetchKind.Sessionless, [], null, false, error);
 }

@@ -46,7 +46,7 @@ public sealed class FetchSessionCache(int maxSlots, Func<int> nextRandom)
 
     private FetchContext BeginFull(FetchRequest request, short version, long nowMs)
     {
-        _sessions.TryRemove(request.SessionId, out _);
+        TryClose(request.SessionId);
         _replicas.Close(request.SessionId);
         var usesTopicIds = version >= FirstVersionWithTopicIds;
         return request.SessionEpoch == FinalEpoch ? FetchContext.Sessionless(request)
@@ -66,7 +66,7 @@ public sealed class FetchSessionCache(int maxSlots, Func<int> nextRandom)
                 return FetchContext.Failed(ErrorCode.FetchSessionTopicIdError);
             session.Update(request, nowMs);
             session.AdvanceEpoch();
-            return FetchContext.Incremental(session);
+            return FetchContext.Incremental(session, readsAll: session.TryStartFullRead(nowMs));
         }
     }
 
@@ -109,6 +109,14 @@ public sealed class FetchSessionCache(int maxSlots, Func<int> nextRandom)
     private bool EvictOne(long nowMs)
     {
         var oldest = _sessions.Values.MinBy(static s => s.LastUsedMs);
-        return oldest is not null && nowMs - oldest.LastUsedMs > EvictionMs && _sessions.TryRemove(oldest.Id, out _);
+        return oldest is not null && nowMs - oldest.LastUsedMs > EvictionMs && TryClose(oldest.Id);
+    }
+
+    private bool TryClose(int id)
+    {
+        if (!_sessions.TryRemove(id, out var session))
+            return false;
+        session.Close();
+        return true;
     }
 }

@@ -26,6 +26,7 @@ internal sealed class FetchHandler(
     private readonly int _maxResponseBytes = (int)Math.Min(maxResponseBytes, MemoryLimit.OfProcess.FetchResponse);
     private readonly LeaderHints _hints = new(replicas, metadata);
     private readonly FollowerReads _followers = new(replicas);
+    private readonly SessionReads _consumers = new(replicas, access);
 
     public ValueTask<FetchResponse?> HandleAsync(FetchRequest request, RequestContext context)
     {
@@ -34,16 +35,24 @@ internal sealed class FetchHandler(
             return new(Fail(request, fetch.Error, ""));
         var parameters = Parameters(request, context);
         context.IsFromFollower = parameters.IsFollower;
-        List<FetchedPartition>? refused = null;
-        var pending = fetch.Replica is { } session && access.MayFollow(context)
-            ? _followers.ReadAsync(session, parameters, fetch.Kind == FetchKind.Full)
-            : replicas.ReadAsync(access.Allowed(fetch.Targets, context, parameters.IsFollower, out refused), parameters);
+        var pending = ReadAsync(fetch, parameters, context, out var refused);
         return pending.IsCompletedSuccessfully
             ? new(Finish(fetch, With(pending.Result, refused), parameters.IsFollower, context))
             : FinishLaterAsync(fetch, pending, refused, parameters.IsFollower, context);
     }
 
     public FetchResponse? Fail(FetchRequest request, ErrorCode error, string message) => new() { ErrorCode = error };
+
+    private ValueTask<List<FetchedPartition>> ReadAsync(
+        FetchContext fetch, in FetchParams request, RequestContext context, out List<FetchedPartition>? refused)
+    {
+        refused = null;
+        if (fetch.Replica is { } follower && access.MayFollow(context))
+            return _followers.ReadAsync(follower, request, fetch.Kind == FetchKind.Full);
+        if (fetch.Changes is { } consumer && SessionReads.CanServe(request))
+            return _consumers.ReadAsync(consumer, request, context);
+        return replicas.ReadAsync(access.Allowed(fetch.Targets, context, request.IsFollower, out refused), request);
+    }
 
     private FetchParams Parameters(FetchRequest request, RequestContext context)
     {
@@ -89,7 +98,7 @@ internal sealed class FetchHandler(
                 AddHint(target, data, context.ListenerName, ref hints);
         }
         if (!isFollower)
-            clients?.Fetched(fetched, context);
+            clients?.Fetched(fetched, hasAllPartitions: fetch.Changes is null, context);
         var response = sessions.Finish(fetch, fetched, replicas.NowMs);
         if (!isFollower)
             response.ThrottleTimeMs = quotas.Record(ClientQuotaKeys.ConsumerByteRate, context, FetchedPartition.BytesOf(fetched));

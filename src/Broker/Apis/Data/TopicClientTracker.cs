@@ -44,10 +44,10 @@ internal sealed class TopicClientTracker(TopicClientTable table, ReplicaManager 
     }
 
     // The broker sends batches without reading them, so it does not know the number of records.
-    public void Fetched(List<FetchedPartition> fetched, RequestContext context)
+    public void Fetched(List<FetchedPartition> fetched, bool hasAllPartitions, RequestContext context)
     {
         var nowMs = time.SteadyMs();
-        var includesIdle = TryStartIdleInterval(context.Connection, nowMs);
+        var includesIdle = hasAllPartitions && TryStartIdleInterval(context.Connection, nowMs);
         foreach (var read in fetched)
         {
             var bytes = read.Data.Records.SizeInBytes;

@@ -19,7 +19,7 @@ namespace Platform.Broker.Tests.Apis.Data;
 
 /// <summary>What one request answers for several partitions of which not all are well. Broker 1 leads them on a disk in memory; broker
 /// 2, which is in sync, never fetches.</summary>
-public sealed class DataHandlersTests : IDisposable
+public sealed partial class DataHandlersTests : IDisposable
 {
     private const string Topic = "orders";
     private const int TimeoutMs = 600_000;
@@ -27,7 +27,8 @@ public sealed class DataHandlersTests : IDisposable
     private static readonly Uuid TopicId = new(1, 1);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private readonly MemoryFileSystem _files = new();
-    private readonly TimingWheel _timers = new(TimeProvider.System);
+    private readonly FakeClock _clock = new();
+    private readonly TimingWheel _timers;
     private readonly MetadataCache _metadata = new("cluster", 1);
     private readonly ClientQuotaManager _quotas = new(BrokerConfig.Default, TimeProvider.System);
     private readonly BrokerTopicMetrics _metrics = new();
@@ -35,13 +36,14 @@ public sealed class DataHandlersTests : IDisposable
 
     public DataHandlersTests()
     {
+        _timers = new TimingWheel(_clock);
         _files.CreateDirectory("/data");
         new MetaProperties("cluster", 1, new Uuid(7, 1)).Write(_files, "/data");
         var logs = new LogManager(_files, new LogManagerOptions { LogDirectories = ["/data"], NodeId = 1 });
         logs.LoadLogs(nowMs: 0);
         var rules = new ReplicationRules(MaxLagMs: 30_000, static broker => new BrokerStanding(IsActive: true, broker));
         _replicas = new ReplicaManager(
-            logs, _timers, new PartitionContext(1, rules, new Unanswered(), new ReplicaCounters(), TimeProvider.System));
+            logs, _timers, new PartitionContext(1, rules, new Unanswered(), new ReplicaCounters(), _clock));
     }
 
     public void Dispose() => _timers.Dispose();
@@ -58,6 +60,25 @@ public sealed class DataHandlersTests : IDisposable
 
         var errors = (await answer.WaitAsync(Patience))!.Responses[0].PartitionResponses.ConvertAll(partition => partition.ErrorCode);
         Assert.Equal(Enumerable.Repeat(ErrorCode.RequestTimedOut, 3), errors);
+    }
+
+    [Fact]
+    public async Task The_timeout_of_a_produce_request_starts_again_when_the_one_before_it_completes()
+    {
+        Lead(0, isr: [1, 2]);
+        var connection = ControllerInMemory.Context(version: 9);
+        var requests = Enumerable.Range(0, 3).Select(_ => ProduceAsync(partitions: 1, context: connection)).ToList();
+
+        for (var replicated = 1; replicated <= 2; replicated++)
+        {
+            _clock.Advance(TimeoutMs * 3 / 4);
+            var target = new FetchTarget(Topic, TopicId, Partition: 0, replicated, 0, -1, -1, -1);
+            _replicas.Find(target)!.ReadForFollower(target, new(BrokerId: 2, BrokerEpoch: 2), 0, minOneMessage: false);
+            Assert.Equal(ErrorCode.None, (await requests[replicated - 1])!.Responses[0].PartitionResponses[0].ErrorCode);
+        }
+
+        _clock.Advance(TimeoutMs);
+        Assert.Equal(ErrorCode.RequestTimedOut, (await requests[2])!.Responses[0].PartitionResponses[0].ErrorCode);
     }
 
     [Fact]
@@ -188,7 +209,7 @@ public sealed class DataHandlersTests : IDisposable
         new TopicIdPartition(TopicId, new TopicPartition(Topic, partition)), config ?? LogConfig.Default, leaderEpoch: 0,
         new ReplicaSet(isr ?? [1], isr ?? [1], 1));
 
-    private Task<ProduceResponse?> ProduceAsync(int partitions, byte[]? batch = null)
+    private Task<ProduceResponse?> ProduceAsync(int partitions, byte[]? batch = null, RequestContext? context = null)
     {
         var gate = new ProduceGate(
             new TransactionalProduce(_replicas, verifier: null!, static () => true),
@@ -210,7 +231,7 @@ public sealed class DataHandlersTests : IDisposable
                 },
             ],
         };
-        return handler.HandleAsync(request, ControllerInMemory.Context(version: 9)).AsTask();
+        return handler.HandleAsync(request, context ?? ControllerInMemory.Context(version: 9)).AsTask();
     }
 
     private async Task<FetchResponse.PartitionData> FetchAsync(short version)
