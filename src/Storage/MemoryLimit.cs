@@ -11,6 +11,9 @@ public readonly record struct MemoryLimit(long HeapBytes)
     /// <summary>Bytes of all requests in memory. Pooled buffers are rounded up to powers of two, so they can take twice as much.</summary>
     public long QueuedRequests => HeapBytes / 8;
 
+    /// <summary>The default for those bytes. A large machine needs most of its memory for the page cache.</summary>
+    public long DefaultQueuedRequests => Math.Clamp(512L * 1024 * 1024, HeapBytes / 32, QueuedRequests);
+
     /// <summary>Bytes of the largest request whose buffer is reused. The array pool keeps one of each size per thread.</summary>
     public long PooledBuffer => HeapBytes / 64;
 

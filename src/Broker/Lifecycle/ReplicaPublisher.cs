@@ -247,7 +247,7 @@ internal sealed class ReplicaPublisher(
     private void Reconfigure(TopicSettings settings, BrokerConfig config)
     {
         SetThrottle(config);
-        fetchers.Resize(config[BrokerConfigs.NumReplicaFetchers]);
+        fetchers.Resize(config);
         foreach (var partition in replicas.Partitions)
         {
             var topic = settings.Of(partition.Id.Topic);

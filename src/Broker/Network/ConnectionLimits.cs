@@ -34,7 +34,7 @@ internal sealed record ConnectionLimits
     public long MaxStallMs { get; init; } = 30_000;
 
     /// <summary>Bytes of all request frames in memory (queued.max.request.bytes).</summary>
-    public long MaxQueuedBytes { get; init; } = Math.Min(512L * 1024 * 1024, MemoryLimit.OfProcess.QueuedRequests);
+    public long MaxQueuedBytes { get; init; } = MemoryLimit.OfProcess.DefaultQueuedRequests;
 
     /// <summary>Buffer sizes and backlog of the sockets.</summary>
     public SocketSettings Sockets { get; init; } = new();

@@ -45,8 +45,9 @@ internal sealed class ReplicaFetcherManager(ReplicaFetcherOptions options) : IAs
     }
 
     /// <summary>Spreads partitions over another number of fetchers for each leader.</summary>
-    public void Resize(int fetchersPerLeader)
+    public void Resize(BrokerConfig config)
     {
+        var fetchersPerLeader = ReplicaFetcherOptions.FetchersFor(config, options.Time, Environment.ProcessorCount);
         lock (_lock)
         {
             if (_stopped || _fetchersPerLeader == fetchersPerLeader)

@@ -50,6 +50,16 @@ internal sealed record ReplicaFetcherOptions
     /// <summary>The time by which fetchers wait, in ms; see <see cref="SteadyClock"/>.</summary>
     public long NowMs => Time.SteadyMs();
 
+    /// <summary>One fetcher decrypts, checks and writes on one core. A simulation must not depend on the machine.</summary>
+    public static int FetchersFor(BrokerConfig config, TimeProvider time, int cores)
+    {
+        const int coresPerFetcher = 4;
+        const int maxDefaultFetchers = 4;
+        var key = BrokerConfigs.NumReplicaFetchers;
+        var isSet = config.EntriesFor(key).First().Source != ConfigSource.Default;
+        return isSet || time is IEventLoop ? config[key] : Math.Clamp(cores / coresPerFetcher, 1, maxDefaultFetchers);
+    }
+
     /// <summary>As the settings of a broker say.</summary>
     public static ReplicaFetcherOptions From(BrokerConfig config, TimeProvider time, ReplicaCounters counters,
         Func<long> brokerEpoch, Func<int, BrokerEndpoint?> endpointOf, ILogger logger,
@@ -58,7 +68,7 @@ internal sealed record ReplicaFetcherOptions
             BrokerId = config.Node.Id,
             BrokerEpoch = brokerEpoch,
             EndpointOf = endpointOf,
-            FetchersPerLeader = config[BrokerConfigs.NumReplicaFetchers],
+            FetchersPerLeader = FetchersFor(config, time, Environment.ProcessorCount),
             PartitionMaxBytes = config[BrokerConfigs.ReplicaFetchMaxBytes],
             ResponseMaxBytes = config[BrokerConfigs.ReplicaFetchResponseMaxBytes],
             MinBytes = config[BrokerConfigs.ReplicaFetchMinBytes],

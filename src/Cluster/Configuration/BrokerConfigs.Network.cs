@@ -72,8 +72,9 @@ public static partial class BrokerConfigs
 
     /// <summary>Bytes of requests in progress.</summary>
     public static readonly ConfigKey<long> QueuedMaxRequestBytes = Group.Long("queued.max.request.bytes", -1, min: -1,
-        doc: "Memory for requests that are being received or processed. -1 means 512 MiB, or an eighth of the heap limit if "
-        + "that is less. The broker rejects a request that exceeds both this value and an eighth of the heap limit.");
+        doc: "Memory for requests that are being received or processed. -1 means 512 MiB, but at least 1/32 and "
+        + "at most 1/8 of the heap limit. "
+        + "The broker rejects a request that exceeds both this value and an eighth of the heap limit.");
 
     /// <summary>Requests in progress on a connection.</summary>
     public static readonly ConfigKey<int> ConnectionMaxInFlightRequests = Group.Int(

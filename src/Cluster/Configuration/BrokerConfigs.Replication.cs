@@ -97,5 +97,6 @@ public static partial class BrokerConfigs
     /// <summary>Fetchers per leader.</summary>
     public static readonly ConfigKey<int> NumReplicaFetchers = Group.Int("num.replica.fetchers", 1, min: 1,
         importance: Importance.High, update: ConfigUpdateMode.ClusterWide,
-        doc: "Number of fetcher connections from a follower to each leader.");
+        doc: "Number of fetcher connections from a follower to each leader. If it is not set, a broker uses one for "
+            + "every four CPU cores, up to four.");
 }
