@@ -23,6 +23,7 @@ internal sealed class IndexFile(IFileSystem files, SegmentPath path, int entrySi
     private int _written = count;               // entries in the file
     private int _count = count;
     private int _flushedCount = count;          // entries that survive a power cut
+    private int _truncations;
 
     internal int Count => Volatile.Read(ref _count);
 
@@ -78,6 +79,7 @@ internal sealed class IndexFile(IFileSystem files, SegmentPath path, int entrySi
             if (count >= _count)
                 return;
             Volatile.Write(ref _count, count);
+            _truncations++;
             // Entries that were only in memory are dropped without opening the file: there may be no descriptor for it.
             var mayBeLonger = count < _written || _file is not null;
             _written = Math.Min(_written, count);
@@ -99,15 +101,43 @@ internal sealed class IndexFile(IFileSystem files, SegmentPath path, int entrySi
     /// <summary>Writes, and makes the file survive a power cut when at least so many entries wait for it.</summary>
     internal void Flush(int entriesMin)
     {
+        IStorageFile file;
+        int entries;
+        int truncations;
         lock (Sync)
         {
             if (_written < _count)
                 WritePending();
             if (_count - _flushedCount < entriesMin)
                 return;
-            FlushInPlace(File());
-            _flushedCount = _count;
+            file = File();
+            entries = _count;
+            truncations = _truncations;
         }
+        try
+        {
+            // Without the lock, which appends and reads of the active segment need.
+            FlushInPlace(file);
+        }
+        catch (ObjectDisposedException)
+        {
+            lock (Sync)
+                FlushInPlace(File());
+        }
+        lock (Sync)
+        {
+            if (truncations == _truncations)
+                _flushedCount = Math.Max(_flushedCount, entries);
+        }
+    }
+
+    /// <summary>Reads consecutive entries with at most one disk call, and returns their number.</summary>
+    internal int ReadEntries(int first, Span<byte> entries)
+    {
+        var inFile = Math.Min(Volatile.Read(ref _tailStart) - first, entries.Length / entrySize);
+        if (inFile > 0)
+            return Read(entries[..(inFile * entrySize)], first) / entrySize;
+        return TryRead(first, entries) ? 1 : 0;
     }
 
     /// <summary>True when entries wait for a flush.</summary>

@@ -90,12 +90,22 @@ internal sealed class OffsetIndex(IFileSystem files, SegmentPath path, long base
     /// there in parts.</summary>
     internal bool IsMonotonic()
     {
+        const int entriesPerRead = 1024;
+        Span<byte> page = stackalloc byte[entriesPerRead * EntrySize];
         var previous = new OffsetPosition(-1, -1);
-        for (var i = 0; i < Count; i++)
+        for (var first = 0; first < Count;)
         {
-            if (Entry(i) is not { } entry || entry.Offset <= previous.Offset || entry.Position <= previous.Position)
+            var read = _entries.ReadEntries(first, page);
+            if (read == 0)
                 return false;
-            previous = entry;
+            for (var i = 0; i < read; i++)
+            {
+                var entry = Parse(page[(i * EntrySize)..]);
+                if (entry.Offset <= previous.Offset || entry.Position <= previous.Position)
+                    return false;
+                previous = entry;
+            }
+            first += read;
         }
         return true;
     }
