@@ -201,10 +201,13 @@ internal sealed class ProducerStateManager(IFileSystem files, string directory, 
         for (var i = offsets.Count - 1; i >= 0; i--)
         {
             if (offsets[i] <= endOffset && TryLoad(offsets[i]))
-                return;
+                break;
             if (offsets[i] > endOffset)
                 files.DeleteFile(PathOf(offsets[i]));
         }
+        // A snapshot that returned after a power failure would describe records that have been replaced.
+        if (offsets.Count > 0 && offsets[^1] > endOffset)
+            files.SyncDirectory(_directory);
     }
 
     /// <summary>Reads the newest readable snapshot at or before an offset; deletes none.</summary>
