@@ -211,7 +211,7 @@ internal sealed class BrokerNode : IAsyncDisposable
 
     private MetadataCache NewMetadataCache() => new(ClusterId, _config.Node.Id) { KRaftLevel = () => _quorum.KRaftVersion };
 
-    // The broker's cache falls behind while a data disk is stalled.
+    // The broker's cache waits for its replicas to take their roles.
     private ControllerServer NewController(NodeParts parts)
     {
         var metadata = NewMetadataCache();
@@ -226,7 +226,8 @@ internal sealed class BrokerNode : IAsyncDisposable
             LogDirectories = StorageFormatter.Directories(config.Node),
             ClusterId = config.Node.ClusterId,
             NodeId = config.Node.Id,
-            RecoveryThreads = config[BrokerConfigs.NumRecoveryThreadsPerDataDir],
+            RecoveryThreads = RecoveryThreads(config),
+            LoadsDirectoriesInParallel = options.Time is not IEventLoop,
             // Asked once the metadata is there, long after the logs were opened.
             ProducerIdExpirationMs = () => _metadata.Image.Configurations.Effective(config, config.Node.Id)[
                 BrokerConfigs.ProducerIdExpirationMs],
@@ -257,6 +258,14 @@ internal sealed class BrokerNode : IAsyncDisposable
         _logger.LogsLoaded(report.Logs, report.UncleanDirectories, report.Recovery.BatchesChecked,
             report.Recovery.BytesTruncated, report.Recovery.IndexesRebuilt);
         return logs;
+    }
+
+    private static int RecoveryThreads(BrokerConfig config)
+    {
+        var key = BrokerConfigs.NumRecoveryThreadsPerDataDir;
+        if (config.Properties.ContainsKey(key.Name))
+            return config[key];
+        return Math.Max(config[key], Environment.ProcessorCount / Math.Max(1, config.Node.LogDirs.Count));
     }
 
     // Called on the quorum's thread, one change after the other.

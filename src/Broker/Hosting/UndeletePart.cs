@@ -3,6 +3,7 @@ using Platform.Broker.Coordination;
 using Platform.Broker.Lifecycle;
 using Platform.Broker.Network;
 using Platform.Broker.Quorum;
+using Platform.Storage.Directories;
 
 namespace Platform.Broker.Hosting;
 
@@ -25,7 +26,7 @@ internal sealed class UndeletePart(NodeParts node, DeletedReplicas replicas, ICo
             .Add(new UndeleteTopicHandler(controller, barrier, reports, node.Metadata));
     }
 
-    public override void Start() => _purging = PurgeWhenLowAsync();
+    public override void Start() => _purging = Task.WhenAll(node.Logs.Directories.Select(PurgeWhenLowAsync));
 
     public override async ValueTask StopAsync()
     {
@@ -37,14 +38,14 @@ internal sealed class UndeletePart(NodeParts node, DeletedReplicas replicas, ICo
     /// <summary>Closes the connections to the other brokers.</summary>
     public void Dispose() => _peers.Dispose();
 
-    private async Task PurgeWhenLowAsync()
+    private async Task PurgeWhenLowAsync(LogDirectory directory)
     {
         var logger = node.Options.LoggerFactory.CreateLogger<LowDiskPurge>();
         var purge = new LowDiskPurge(node.Logs, node.Options.Files, node.Metadata, controller, node.EffectiveConfig, logger);
         while (true)
         {
             await Task.Delay(LowDiskPurge.Interval, node.Options.Time, _stopping.Token);
-            await purge.RunAsync(_stopping.Token);
+            await purge.RunAsync(directory, _stopping.Token);
         }
     }
 }

@@ -69,7 +69,8 @@ internal sealed class CleanerWorkers : IDisposable
         };
         lock (_lock)
         {
-            while (_workers.Count < threads && !_stop.IsCancellationRequested)
+            // A thread that waits for a stalled disk is replaced, so that the other directories are still compacted.
+            while (_workers.Count < threads + _cleaner.BlockedPasses && !_stop.IsCancellationRequested)
                 StartWorker();
         }
     }

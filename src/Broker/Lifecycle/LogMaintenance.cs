@@ -4,12 +4,13 @@ using Platform.Storage.Manager;
 namespace Platform.Broker.Lifecycle;
 
 /// <summary>What must be done to logs while requests go on: checkpoints, retention, flushing and deletion now and then, writing out what
-/// was appended all the time. A failure is logged and the next turn tries again. Each task has a thread of its own: a busy disk holds one
-/// of them up for half a second, and the few threads of the pool are needed by requests that waited for something.</summary>
+/// was appended all the time. A failure is logged and the next turn tries again. Each task has its own thread in each log
+/// directory, so a slow task or a stalled disk delays no other.</summary>
 internal sealed class LogMaintenance : IDisposable
 {
     private const long EverySecondMs = 1_000;
     private const long EveryMinuteMs = 60_000;
+    private const long RecoveryPointIntervalMs = 3_000;
     private readonly List<WorkLoop> _loops = [];
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -18,23 +19,8 @@ internal sealed class LogMaintenance : IDisposable
     public LogMaintenance(LogManager logs, BrokerConfig config, TimeProvider time, ILogger logger)
     {
         (_time, _logger) = (time, logger);
-        Every(config[BrokerConfigs.ReplicaHighWatermarkCheckpointIntervalMs], "high watermark checkpoint", _ => logs.CheckpointHighWatermarks());
-        Every(config[BrokerConfigs.LogFlushOffsetCheckpointIntervalMs], "recovery point checkpoint", _ => logs.CheckpointRecoveryPoints());
-        Every(config[BrokerConfigs.LogFlushStartOffsetCheckpointIntervalMs], "log start checkpoint", _ => logs.CheckpointLogStartOffsets());
-        Every(EverySecondMs, "flush", logs.FlushDirtyLogs);
-        var deletion = Every(EverySecondMs, "deletion", now => logs.DeleteScheduled(now, _stop.Token));
-        Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention", now =>
-        {
-            // Without a delay (file.delete.delay.ms) the space comes back at once: a second of writing can be gigabytes.
-            if (logs.CleanupLogs(now, time.SteadyMs()) > 0)
-                deletion.Wake();
-        });
-        Every(EveryMinuteMs, "unused files", _ => logs.CloseUnusedFiles());
         foreach (var directory in logs.Directories)
-        {
-            if (directory.WriteBehind is { } writeBehind)
-                Follow(writeBehind);
-        }
+            Maintain(logs, directory, config);
         _loops.ForEach(static loop => loop.Start());
     }
 
@@ -44,6 +30,32 @@ internal sealed class LogMaintenance : IDisposable
         _stop.Cancel();
         _loops.ForEach(static loop => loop.Dispose());
         _stop.Dispose();
+    }
+
+    private void Maintain(LogManager logs, LogDirectory directory, BrokerConfig config)
+    {
+        Every(config[BrokerConfigs.ReplicaHighWatermarkCheckpointIntervalMs], "high watermark checkpoint",
+            _ => logs.CheckpointHighWatermarks(directory));
+        Every(config[BrokerConfigs.LogFlushOffsetCheckpointIntervalMs], "recovery point checkpoint",
+            _ => logs.CheckpointRecoveryPoints(directory));
+        Every(config[BrokerConfigs.LogFlushStartOffsetCheckpointIntervalMs], "log start checkpoint",
+            _ => logs.CheckpointLogStartOffsets(directory));
+        Every(EverySecondMs, "flush", now => logs.FlushDirtyLogs(now, directory));
+        var deletion = Every(EverySecondMs, "deletion", now => logs.DeleteScheduledIn(directory, now, _stop.Token));
+        Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention", now =>
+        {
+            // Without a delay (file.delete.delay.ms) the space comes back at once: a second of writing can be gigabytes.
+            if (logs.CleanupLogs(now, _time.SteadyMs(), directory) > 0)
+                deletion.Wake();
+        });
+        Every(EveryMinuteMs, "unused files", _ => logs.CloseUnusedFiles(directory));
+        if (config[BrokerConfigs.LogDirRecoveryBytes] is > 0 and var maxBytes)
+        {
+            Every(RecoveryPointIntervalMs, "recovery points",
+                _ => logs.AdvanceRecoveryPoints(directory, maxBytes, _stop.Token));
+        }
+        if (directory.WriteBehind is { } writeBehind)
+            Follow(writeBehind);
     }
 
     private WorkLoop Every(long intervalMs, string task, Action<long> run)
@@ -63,7 +75,6 @@ internal sealed class LogMaintenance : IDisposable
         return _loops[^1];
     }
 
-    // A thread for each disk: a slow one does not hold up the others.
     private void Follow(WriteBehind writeBehind)
     {
         const string task = "write behind";

@@ -19,21 +19,18 @@ internal sealed class LowDiskPurge(
     // The threshold is at most a tenth of the disk, so that undelete also works on small disks.
     private const int LargestShare = 10;
 
-    /// <summary>Checks each log directory once. A failure is logged, and the next call retries.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
+    /// <summary>Checks a log directory once. A failure is logged, and the next call retries.</summary>
+    public async Task RunAsync(LogDirectory directory, CancellationToken cancellation)
     {
-        if (logs.Retained.IsEmpty)
+        if (logs.Retained.IsEmpty || directory.Failure is not null)
             return;
-        foreach (var directory in logs.Directories.Where(static directory => directory.Failure is null))
+        try
         {
-            try
-            {
-                await FreeSpaceAsync(directory, cancellation);
-            }
-            catch (Exception error) when (error is KafkaException or IOException)
-            {
-                logger.MaintenanceFailed(error, "purge of deleted topics");
-            }
+            await FreeSpaceAsync(directory, cancellation);
+        }
+        catch (Exception error) when (error is KafkaException or IOException)
+        {
+            logger.MaintenanceFailed(error, "purge of deleted topics");
         }
     }
 

@@ -50,7 +50,14 @@ public static partial class BrokerConfigs
     public static readonly ConfigKey<int> NumRecoveryThreadsPerDataDir = Group.Int("num.recovery.threads.per.data.dir",
         2,
         min: 1, importance: Importance.High,
-        doc: "Number of logs per log directory that are recovered concurrently at startup. Dynamic configs are not loaded yet at that time.");
+        doc: "Number of logs per log directory that are recovered concurrently at startup. If it is not set, the node "
+            + "divides its cores among the directories, and uses at least the default. Dynamic configs are not loaded yet at that time.");
+
+    public static readonly ConfigKey<long> LogDirRecoveryBytes = Group.Long("platform.log.dir.recovery.bytes",
+        512L * 1024 * 1024,
+        min: 0, importance: Importance.Low,
+        doc: "When a restart after a crash would read more than this from the active segments of a log directory, the "
+            + "broker flushes the largest ones in the background. 0 disables these flushes.");
 
     /// <summary>Address of the HTTP port.</summary>
     public static readonly ConfigKey<string> HttpListener = Group.Custom("platform.http.listener",

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Platform.Storage.Directories;
 using Platform.Storage.Logs;
 using Platform.Storage.Segments;
 
@@ -39,7 +40,7 @@ public sealed class LogCleaner
 {
     private readonly Func<IReadOnlyList<UnifiedLog>> _logs;
     private readonly Func<UnifiedLog, bool> _isMoving;
-    private readonly Action _keepCleanedOffsets;
+    private readonly Action<LogDirectory> _keepCleanedOffsets;
     private readonly ConcurrentDictionary<UnifiedLog, byte> _inProgress = new();
     private readonly ConcurrentDictionary<UnifiedLog, UncleanableLog> _uncleanable = new();
     private readonly ConcurrentDictionary<UnifiedLog, long> _waitingForRoom = new();
@@ -47,7 +48,7 @@ public sealed class LogCleaner
     /// <param name="logs">Gives the logs of the node.</param>
     /// <param name="isMoving">True for a log that is being copied to another log directory: it stays as it is meanwhile.</param>
     /// <param name="keepCleanedOffsets">Writes to disk up to where logs are compacted.</param>
-    internal LogCleaner(Func<IReadOnlyList<UnifiedLog>> logs, Func<UnifiedLog, bool> isMoving, Action keepCleanedOffsets) =>
+    internal LogCleaner(Func<IReadOnlyList<UnifiedLog>> logs, Func<UnifiedLog, bool> isMoving, Action<LogDirectory> keepCleanedOffsets) =>
         (_logs, _isMoving, _keepCleanedOffsets) = (logs, isMoving, keepCleanedOffsets);
 
     /// <summary>How long a log is passed over that did not fit on its disk when it was compacted: the others go on, which may
@@ -73,6 +74,9 @@ public sealed class LogCleaner
 
     /// <summary>The largest share of a log that is not compacted though it could be, from 0 to 1.</summary>
     public double MaxDirtyRatio(long nowMs) => Candidates(nowMs).Select(log => log.Ratio).DefaultIfEmpty().Max();
+
+    /// <summary>The number of passes whose log directory does not respond.</summary>
+    public int BlockedPasses => _inProgress.Keys.Count(IsUnresponsive);
 
     /// <summary>Bytes of logs that were given up and cannot shrink.</summary>
     public long UncleanableBytes => Uncleanable.Sum(static given => given.Log.SizeInBytes);
@@ -115,7 +119,10 @@ public sealed class LogCleaner
     private IEnumerable<CleanableLog> Candidates(long nowMs) => _logs()
         .Where(log => log.Config.IsCompacted && !log.IsGone && log.LogDirectory.Failure is null &&
             !_isMoving(log) && !_inProgress.ContainsKey(log) && !_uncleanable.ContainsKey(log))
+        .Where(static log => !IsUnresponsive(log))
         .Select(log => Look(log, nowMs)).OfType<CleanableLog>();
+
+    private static bool IsUnresponsive(UnifiedLog log) => log.LogDirectory.Activity is { IsUnresponsive: true };
 
     private static CleanableLog? Look(UnifiedLog log, long nowMs)
     {
@@ -145,7 +152,7 @@ public sealed class LogCleaner
             var resources = new CleanerResources(options.MapBytes, options.MapLoadFactor, options.BufferBytes, Pace);
             var (endOffset, stats) = new Cleaner(resources, nowMs).Clean(log, view);
             log.Compaction.SetCleaned(view, endOffset);
-            _keepCleanedOffsets();
+            _keepCleanedOffsets(log.LogDirectory);
             return new CleanedLog(log.TopicPartition, firstDirty, endOffset, stats);
         }
         catch (Exception error) when (error is not OperationCanceledException && log.Compaction.IsOutdated(view))

@@ -5,7 +5,7 @@ internal sealed class MonitoredFile(IStorageFile file, DiskActivity activity) : 
 {
     private int _score;
 
-    public long Length => file.Length;
+    public long Length => Checked().Length;
 
     public FileStream? SendStream => file.SendStream;
 
@@ -14,7 +14,7 @@ internal sealed class MonitoredFile(IStorageFile file, DiskActivity activity) : 
         var call = activity.Begin(DiskCallKind.Read, destination.Length);
         try
         {
-            return file.Read(destination, position);
+            return Checked().Read(destination, position);
         }
         finally
         {
@@ -27,7 +27,7 @@ internal sealed class MonitoredFile(IStorageFile file, DiskActivity activity) : 
         var call = activity.Begin(DiskCallKind.Write, source.Length);
         try
         {
-            file.Write(source, position);
+            Checked().Write(source, position);
         }
         finally
         {
@@ -38,25 +38,31 @@ internal sealed class MonitoredFile(IStorageFile file, DiskActivity activity) : 
     public void SetLength(long length)
     {
         using var call = activity.Begin(DiskCallKind.Other);
-        file.SetLength(length);
+        Checked().SetLength(length);
     }
 
     public void Reserve(long position, long count)
     {
         using var call = activity.Begin(DiskCallKind.Other);
-        file.Reserve(position, count);
+        Checked().Reserve(position, count);
     }
 
     // Not timed: it is meant to wait while the disk is busy.
-    public void StartWriteback(long position, long count) => file.StartWriteback(position, count);
+    public void StartWriteback(long position, long count) => Checked().StartWriteback(position, count);
 
     public void Flush()
     {
         using var call = activity.Begin(DiskCallKind.Flush);
-        file.Flush();
+        Checked().Flush();
     }
 
     public IDisposable? RetainWriteErrors() => file.RetainWriteErrors();
 
     public void Dispose() => file.Dispose();
+
+    private IStorageFile Checked()
+    {
+        NodeWideScope.CheckDiskCall();
+        return file;
+    }
 }

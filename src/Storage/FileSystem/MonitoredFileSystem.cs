@@ -9,56 +9,62 @@ internal sealed class MonitoredFileSystem(IFileSystem files, DiskActivity activi
     public IStorageFile OpenFile(string path, FileOpening opening)
     {
         using var call = activity.Begin(DiskCallKind.Other);
-        return new MonitoredFile(files.OpenFile(path, opening), activity);
+        return new MonitoredFile(Checked().OpenFile(path, opening), activity);
     }
 
     public bool FileExists(string path)
     {
         using var call = activity.Begin(DiskCallKind.Other);
-        return files.FileExists(path);
+        return Checked().FileExists(path);
     }
 
     public bool DirectoryExists(string path)
     {
         using var call = activity.Begin(DiskCallKind.Other);
-        return files.DirectoryExists(path);
+        return Checked().DirectoryExists(path);
     }
 
     public void CreateDirectory(string path)
     {
         using var call = activity.Begin(DiskCallKind.Other);
-        files.CreateDirectory(path);
+        Checked().CreateDirectory(path);
     }
 
     public void Move(string source, string destination)
     {
         using var call = activity.Begin(DiskCallKind.Other);
-        files.Move(source, destination);
+        Checked().Move(source, destination);
     }
 
     public void SyncDirectory(string path)
     {
         using var call = activity.Begin(DiskCallKind.Flush);
-        files.SyncDirectory(path);
+        Checked().SyncDirectory(path);
     }
 
     public long AvailableBytes(string directory)
     {
         using var call = activity.Begin(DiskCallKind.Other);
-        return files.AvailableBytes(directory);
+        return Checked().AvailableBytes(directory);
     }
 
-    public IReadOnlyList<FileSystemEntry> List(string directory) => files.List(directory);
+    public IReadOnlyList<FileSystemEntry> List(string directory) => Checked().List(directory);
 
-    public void SetModified(string path, long modifiedMs) => files.SetModified(path, modifiedMs);
+    public void SetModified(string path, long modifiedMs) => Checked().SetModified(path, modifiedMs);
 
-    public void DeleteFile(string path) => files.DeleteFile(path);
+    public void DeleteFile(string path) => Checked().DeleteFile(path);
 
-    public void DeleteDirectory(string path) => files.DeleteDirectory(path);
+    public void DeleteDirectory(string path) => Checked().DeleteDirectory(path);
 
-    public IVolume? OpenVolume(string directory) => files.OpenVolume(directory);
+    public IVolume? OpenVolume(string directory) => Checked().OpenVolume(directory);
 
-    public IDisposable? TryLock(string path) => files.TryLock(path);
+    public IDisposable? TryLock(string path) => Checked().TryLock(path);
 
-    public long TotalBytes(string directory) => files.TotalBytes(directory);
+    public long TotalBytes(string directory) => Checked().TotalBytes(directory);
+
+    private IFileSystem Checked()
+    {
+        NodeWideScope.CheckDiskCall();
+        return files;
+    }
 }

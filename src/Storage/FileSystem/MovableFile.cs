@@ -25,6 +25,10 @@ internal abstract class MovableFile(IFileSystem files, SegmentPath path)
     /// <summary>True when as many files are open as may be.</summary>
     internal bool AreFilesScarce => files.OpenFiles.IsFull;
 
+    /// <summary>True for a file of that log directory. It takes no lock, because no rename changes the result.</summary>
+    internal bool IsIn(string logDirectory) =>
+        Path.GetDirectoryName(_path.Directory.AsSpan()).SequenceEqual(Path.TrimEndingDirectorySeparator(logDirectory));
+
     /// <summary>Opens the file where it is now. Under <see cref="Sync"/>.</summary>
     protected IStorageFile Open(FileOpening opening) => files.OpenFile(Name, opening);
 

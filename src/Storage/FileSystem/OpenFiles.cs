@@ -33,15 +33,20 @@ public sealed class OpenFiles(int max = int.MaxValue)
 
     /// <summary>Closes what was not used since the last call. To be called now and then.</summary>
     /// <returns>How many were closed.</returns>
-    public int CloseUnused()
+    public int CloseUnused() => CloseUnused(static _ => true);
+
+    internal int CloseUnused(Func<MovableFile, bool> isIncluded)
     {
-        foreach (var file in Snapshot().Where(static file => !file.IsUsed))
+        foreach (var file in Snapshot().Where(file => !file.IsUsed && isIncluded(file)))
             file.PrepareToClose();
         lock (_lock)
         {
             var before = _files.Count;
             for (var i = _files.Count - 1; i >= 0; i--)
-                CloseUnlessUsed(_files[i], CloseReason.Idle);
+            {
+                if (isIncluded(_files[i]))
+                    CloseUnlessUsed(_files[i], CloseReason.Idle);
+            }
             return before - _files.Count;
         }
     }

@@ -45,6 +45,7 @@ public sealed partial class UnifiedLog
         _producers.OnHighWatermark();
         _compaction = new CompactionProgress(_log, _offsets, context.CleanedOffset, context.BeforeGaps);
         Flusher = new LogFlusher(_log, _offsets, _locks);
+        RecoveryPoints = new LogRecoveryPoints(_log, _offsets, _producers, Flusher, _locks);
         Shutdown = new LogShutdown(_log, _offsets, _producers, Flusher, _locks);
         _roller = new LogRoller(_log, _offsets, _producers, Flusher);
         var openIndexes = new OpenIndexes();
@@ -138,6 +139,7 @@ public sealed partial class UnifiedLog
 
     internal LogCompaction Compaction { get; }
     internal LogFlusher Flusher { get; }
+    internal LogRecoveryPoints RecoveryPoints { get; }
     internal LogShutdown Shutdown { get; }
     internal LogSegment[] Segments => _log.Segments.All;
     internal long FirstSegmentOffset => _log.FirstOffset;

@@ -6,7 +6,7 @@ public sealed class LoadProgress
     private int _found;
     private int _opened;
 
-    /// <summary>Logs that were found so far; directories are gone through one after the other.</summary>
+    /// <summary>Logs that were found so far.</summary>
     public int Found => Volatile.Read(ref _found);
 
     /// <summary>Logs that are open, and recovered where that was needed.</summary>

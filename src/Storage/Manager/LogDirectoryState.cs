@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Platform.Storage.Checkpoints;
 using Platform.Storage.Directories;
 using Platform.Storage.FileSystem;
@@ -35,6 +36,7 @@ internal sealed class LogDirectoryState : IDisposable
                 : null,
             WriteBehind = options.WritebackBytes > 0 ? new WriteBehind(options.WritebackBytes) : null,
         };
+        Deletions = new DeletionQueue(files, OnDeletionFailed);
         Properties = properties;
         RecoveryPoints = new OffsetTable(files, path, OffsetCheckpoint.RecoveryPointFile);
         LogStartOffsets = new OffsetTable(files, path, OffsetCheckpoint.LogStartFile);
@@ -52,6 +54,7 @@ internal sealed class LogDirectoryState : IDisposable
         Properties = new MetaProperties(options.ClusterId ?? "", options.NodeId, LogDirectory.UnknownId);
         RecoveryPoints = LogStartOffsets = HighWatermarks = CleanedOffsets = null!;
         CleanShutdown = null!;
+        Deletions = new DeletionQueue(files);
     }
 
     /// <summary>The file system for everything in this directory.</summary>
@@ -60,7 +63,7 @@ internal sealed class LogDirectoryState : IDisposable
     internal LogDirectory Directory { get; }
     internal MetaProperties Properties { get; }
 
-    /// <summary>Logs in the directory; guarded by the manager's lock.</summary>
+    /// <summary>Logs in the directory, including those placed for creation; guarded by the manager's lock.</summary>
     internal int LogCount { get; set; }
 
     internal OffsetTable RecoveryPoints { get; }
@@ -71,6 +74,23 @@ internal sealed class LogDirectoryState : IDisposable
 
     /// <summary><see cref="LogDirectory.Changes"/> when the high watermarks were written last.</summary>
     internal long ChangesAtCheckpoint { get; set; } = -1;
+
+    /// <summary><see cref="LogDirectory.Changes"/> when no log needed a flush; -1 if one may.</summary>
+    internal long ChangesAtFlush { get; set; } = -1;
+
+    internal DeletionQueue Deletions { get; }
+
+    /// <summary>Logs that have moved to another directory, and stay open for their readers until they are due.</summary>
+    internal ConcurrentQueue<(UnifiedLog Log, long DueMs)> Replaced { get; } = new();
+
+    internal void CloseReplaced(long nowMs)
+    {
+        while (Replaced.TryPeek(out var replaced) && replaced.DueMs <= nowMs && Replaced.TryDequeue(out replaced))
+            replaced.Log.Shutdown.ReleaseFiles();
+    }
+
+    internal void OnDeletionFailed(string path, IOException error) =>
+        Directory.OnError($"Deleting {path} failed", error);
 
     /// <summary>Opens all, or none.</summary>
     internal static LogDirectoryState[] OpenAll(IFileSystem files, LogManagerOptions options)
@@ -94,7 +114,7 @@ internal sealed class LogDirectoryState : IDisposable
 
     /// <summary>The partitions that the directory holds, in order, and copies on their way into it. Those on their way out are
     /// handed over for deletion.</summary>
-    internal List<StoredPartition> ListPartitions(DeletionQueue deletions, RetainedLogs retained)
+    internal List<StoredPartition> ListPartitions(RetainedLogs retained)
     {
         var partitions = new List<StoredPartition>();
         foreach (var entry in _files.List(Directory.Path).Where(entry => entry.IsDirectory))
@@ -102,7 +122,7 @@ internal sealed class LogDirectoryState : IDisposable
             if (entry.Name.EndsWith(LogFileNames.RetainedDirectory, StringComparison.Ordinal))
                 retained.Load(Directory, Path.Combine(Directory.Path, entry.Name));
             else if (entry.Name.EndsWith(LogFileNames.DeleteDirectory, StringComparison.Ordinal))
-                deletions.Add(Path.Combine(Directory.Path, entry.Name), isDirectory: true, long.MinValue);
+                Deletions.Add(Path.Combine(Directory.Path, entry.Name), isDirectory: true, long.MinValue);
             else if (LogFileNames.TryParseFuture(entry.Name, out var future))
                 partitions.Add(new StoredPartition(future, entry.Name));
             else if (!IsSetAside(entry.Name) && LogFileNames.TryParsePartition(entry.Name, out var partition))

@@ -9,11 +9,11 @@ public sealed partial class LogManager
 {
     /// <summary>Writes the high watermarks; to be called every
     /// <c>replica.high.watermark.checkpoint.interval.ms</c>. Costs nothing while nothing changes.</summary>
-    public void CheckpointHighWatermarks() => CheckpointHighWatermarks(isLast: false);
+    public void CheckpointHighWatermarks(LogDirectory? only = null) => CheckpointHighWatermarks(only, isLast: false);
 
-    private void CheckpointHighWatermarks(bool isLast)
+    private void CheckpointHighWatermarks(LogDirectory? only, bool isLast)
     {
-        foreach (var directory in _directories)
+        foreach (var directory in StatesOf(only))
         {
             var changes = directory.Directory.Changes;
             if (changes == directory.ChangesAtCheckpoint && !isLast)
@@ -25,17 +25,17 @@ public sealed partial class LogManager
 
     /// <summary>Writes up to where each log is flushed; to be called every
     /// <c>log.flush.offset.checkpoint.interval.ms</c>.</summary>
-    public void CheckpointRecoveryPoints()
+    public void CheckpointRecoveryPoints(LogDirectory? only = null)
     {
-        foreach (var directory in _directories)
+        foreach (var directory in StatesOf(only))
             CheckpointRecoveryPoints(directory);
     }
 
     /// <summary>Writes the log start offsets that no segment begins with, and those of all tiered logs; to be called
     /// every <c>log.flush.start.offset.checkpoint.interval.ms</c>.</summary>
-    public void CheckpointLogStartOffsets()
+    public void CheckpointLogStartOffsets(LogDirectory? only = null)
     {
-        foreach (var directory in _directories)
+        foreach (var directory in StatesOf(only))
             CheckpointLogStartOffsets(directory);
     }
 
@@ -44,19 +44,19 @@ public sealed partial class LogManager
         static log => log.LogStartOffset != log.FirstSegmentOffset || log.Config.RemoteStorageEnable);
 
     /// <summary>Writes up to where logs are compacted.</summary>
-    public void CheckpointCleanedOffsets()
+    public void CheckpointCleanedOffsets(LogDirectory? only = null)
     {
-        foreach (var directory in _directories)
+        foreach (var directory in StatesOf(only))
             CheckpointCleanedOffsets(directory);
     }
 
     /// <summary>Writes all of the above, after a partition has moved from one directory to another.</summary>
-    public void CheckpointMove()
+    public void CheckpointMove(LogDirectory? only = null)
     {
-        CheckpointRecoveryPoints();
-        CheckpointHighWatermarks();
-        CheckpointLogStartOffsets();
-        CheckpointCleanedOffsets();
+        CheckpointRecoveryPoints(only);
+        CheckpointHighWatermarks(only);
+        CheckpointLogStartOffsets(only);
+        CheckpointCleanedOffsets(only);
     }
 
     // Before a new log is created: after a crash, it would be opened with the offsets of a deleted log with the same name.

@@ -1,3 +1,4 @@
+using Platform.Storage.Directories;
 using Platform.Storage.Logs;
 
 namespace Platform.Storage.Manager;
@@ -13,6 +14,7 @@ public sealed partial class LogManager
     /// <returns>False when there is no such log.</returns>
     public bool Delete(TopicPartition partition, long nowMs = 0, bool withoutDelay = false)
     {
+        using var held = _partitionLocks.Enter(partition);
         DeleteFuture(partition, nowMs);
         if (Unregister(partition) is not { } log)
             return false;
@@ -22,11 +24,16 @@ public sealed partial class LogManager
 
     /// <summary>Deletes the renamed files and directories whose delay is over; to be called about every second.</summary>
     /// <returns>How many.</returns>
-    public int DeleteScheduled(long nowMs, CancellationToken stop = default)
+    public int DeleteScheduled(long nowMs, CancellationToken stop = default) =>
+        _directories.Sum(state => DeleteScheduledIn(state.Directory, nowMs, stop));
+
+    /// <summary>The same for one log directory.</summary>
+    public int DeleteScheduledIn(LogDirectory directory, long nowMs, CancellationToken stop)
     {
-        CloseReplaced(nowMs);
-        var deleted = _deletions.DeleteDue(nowMs, stop);
-        Retained.ForgetDeleted();
+        var state = StateOf(directory);
+        state.CloseReplaced(nowMs);
+        var deleted = state.Deletions.DeleteDue(nowMs, stop);
+        Retained.ForgetDeleted(directory);
         return deleted;
     }
 
@@ -36,7 +43,7 @@ public sealed partial class LogManager
         try
         {
             SetAside(log, LogFileNames.DeleteDirectory);
-            _deletions.Add(log.DirectoryPath, isDirectory: true, dueMs);
+            StateOf(log).Deletions.Add(log.DirectoryPath, isDirectory: true, dueMs);
         }
         catch (KafkaStorageException)
         {
@@ -48,18 +55,19 @@ public sealed partial class LogManager
     // A full disk may have no room for the longer name, and deleting a topic is what frees it.
     private void DeleteInPlace(UnifiedLog log)
     {
+        var state = StateOf(log);
         // A start after a crash would take a partly deleted log with a recovery point for a corrupt one.
-        CheckpointRecoveryPoints(StateOf(log));
+        CheckpointRecoveryPoints(state);
         try
         {
             // In the order of their offsets, so that the remaining segments have no gap.
-            foreach (var entry in _files.List(log.DirectoryPath))
-                _files.DeleteFile(Path.Combine(log.DirectoryPath, entry.Name));
-            _files.DeleteDirectory(log.DirectoryPath);
+            foreach (var entry in state.Files.List(log.DirectoryPath))
+                state.Files.DeleteFile(Path.Combine(log.DirectoryPath, entry.Name));
+            state.Files.DeleteDirectory(log.DirectoryPath);
         }
         catch (IOException error)
         {
-            OnDeletionFailed(log.DirectoryPath, error);
+            state.OnDeletionFailed(log.DirectoryPath, error);
         }
     }
 
@@ -74,13 +82,5 @@ public sealed partial class LogManager
         {
             log.Shutdown.ReleaseFiles();
         }
-    }
-
-    private void OnDeletionFailed(string path, IOException error)
-    {
-        var directory = _directories.Select(static state => state.Directory)
-            .Where(each => path.StartsWith(each.Path, StringComparison.Ordinal))
-            .MaxBy(static each => each.Path.Length);
-        directory?.OnError($"Deleting {path} failed", error);
     }
 }

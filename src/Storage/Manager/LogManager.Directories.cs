@@ -7,6 +7,9 @@ namespace Platform.Storage.Manager;
 /// <content>Where new logs go when there are several directories (KIP-858).</content>
 public sealed partial class LogManager
 {
+    // The directories that were chosen for logs that do not exist yet. Guarded by the manager's lock.
+    private readonly Dictionary<TopicPartition, LogDirectoryState> _placements = [];
+
     /// <summary>The log of a partition. A new one is made in the wanted directory or, when none is wanted, in the one with
     /// the fewest partitions, of those that are not cordoned if there are any; when that is full or fails, in the next.</summary>
     /// <param name="partition">The partition.</param>
@@ -26,7 +29,7 @@ public sealed partial class LogManager
             PreferNamesake(partition, directoryId);
         if (!_logs.TryGetValue(partition.TopicPartition, out var log))
         {
-            lock (_changes)
+            using (_partitionLocks.Enter(partition.TopicPartition))
             {
                 if (!_logs.TryGetValue(partition.TopicPartition, out log))
                     Register(log = Create(partition, config, nowMs, directoryId));
@@ -39,6 +42,32 @@ public sealed partial class LogManager
         if (partition.TopicId != Uuid.Zero)
             log.AssignTopicId(partition.TopicId);
         return log;
+    }
+
+    /// <summary>
+    /// Chooses the directory that <see cref="GetOrCreate"/> tries first, without a disk call. The log counts as part of
+    /// that directory from now on, unless <see cref="CancelPlacement"/> is called before it exists.
+    /// </summary>
+    /// <exception cref="KafkaStorageException">No log directory can take the log.</exception>
+    public LogDirectory Place(TopicPartition partition, Uuid? directoryId)
+    {
+        lock (_changes)
+        {
+            CancelPlacement(partition);
+            var state = Candidates(partition, directoryId)[0];
+            _placements[partition] = state;
+            state.LogCount++;
+            return state.Directory;
+        }
+    }
+
+    public void CancelPlacement(TopicPartition partition)
+    {
+        lock (_changes)
+        {
+            if (_placements.Remove(partition, out var state))
+                state.LogCount--;
+        }
     }
 
     /// <summary>Says which log directories take no new logs while another one can (KIP-1066).</summary>
@@ -54,7 +83,10 @@ public sealed partial class LogManager
         if (Adopt(partition, directoryId) is { } copy)
             return copy;
         IOException? problem = null;
-        foreach (var directory in Candidates(partition.TopicPartition, directoryId))
+        LogDirectoryState? placed;
+        lock (_changes)
+            placed = _placements.GetValueOrDefault(partition.TopicPartition);
+        foreach (var directory in Candidates(partition.TopicPartition, directoryId).OrderBy(state => state != placed))
         {
             try
             {
@@ -127,7 +159,7 @@ public sealed partial class LogManager
         catch (ResourceExhaustedException)
         {
             log.Shutdown.ReleaseFiles();
-            LogLoader.Discard(_files, log.DirectoryPath);
+            LogLoader.Discard(StateOf(log).Files, log.DirectoryPath);
             throw;
         }
     }

@@ -17,7 +17,6 @@ public sealed partial class LogManager
 
     private readonly ConcurrentDictionary<TopicPartition, UnifiedLog> _futures = new();
     private readonly ConcurrentDictionary<TopicPartition, string> _preferred = new();
-    private readonly ConcurrentQueue<(UnifiedLog Log, long DueMs)> _replaced = new();
 
     /// <summary>Copies on their way from one log directory to another.</summary>
     public ICollection<UnifiedLog> Futures => _futures.Values;
@@ -51,7 +50,7 @@ public sealed partial class LogManager
     /// <exception cref="ResourceExhaustedException">There is no room in it, or no descriptor.</exception>
     public UnifiedLog CreateFuture(TopicPartition partition, LogDirectory directory, long nowMs)
     {
-        lock (_changes)
+        using (_partitionLocks.Enter(partition))
         {
             var state = Array.Find(_directories, each => each.Directory == directory)!;
             var current = _logs[partition];
@@ -69,11 +68,11 @@ public sealed partial class LogManager
     /// directory that has failed stays there.</summary>
     public void DeleteFuture(TopicPartition partition, long nowMs = 0)
     {
-        lock (_changes)
+        using (_partitionLocks.Enter(partition))
         {
             if (!_futures.TryRemove(partition, out var future))
                 return;
-            StateOf(future).LogCount--;
+            CountLog(future, -1);
             DeleteLog(future, dueMs: nowMs);
         }
     }
@@ -84,18 +83,19 @@ public sealed partial class LogManager
     /// <exception cref="KafkaStorageException">A log directory failed; the old log is still the current one.</exception>
     public UnifiedLog ReplaceCurrentWithFuture(TopicPartition partition, long nowMs)
     {
-        lock (_changes)
+        using (_partitionLocks.Enter(partition))
         {
             var (current, future) = (_logs[partition], _futures[partition]);
             Swap(current, future);
             future.TakeOver(current);
             _logs[partition] = future;
             _futures.TryRemove(partition, out _);
-            StateOf(current).LogCount--;
+            CountLog(current, -1);
             ForgetOrder();
             StateOf(current).Forget(partition);
-            _deletions.Add(current.DirectoryPath, isDirectory: true, nowMs + current.Config.FileDeleteDelayMs);
-            _replaced.Enqueue((current, nowMs + ReplacedLogLifetimeMs));
+            var dueMs = nowMs + current.Config.FileDeleteDelayMs;
+            StateOf(current).Deletions.Add(current.DirectoryPath, isDirectory: true, dueMs);
+            StateOf(current).Replaced.Enqueue((current, nowMs + ReplacedLogLifetimeMs));
             return future;
         }
     }
@@ -163,7 +163,7 @@ public sealed partial class LogManager
     {
         future.MoveTo(Path.Combine(future.LogDirectory.Path, future.TopicPartition.ToString()));
         _futures.TryRemove(future.TopicPartition, out _);
-        StateOf(future).LogCount--;
+        CountLog(future, -1);
         if (!isRegistered)
             Register(future);
         return future;
@@ -171,19 +171,19 @@ public sealed partial class LogManager
 
     private void RegisterFuture(UnifiedLog future, long nowMs)
     {
-        lock (_changes)
+        using (_partitionLocks.Enter(future.TopicPartition))
         {
             if (_futures.TryAdd(future.TopicPartition, future))
-                StateOf(future).LogCount++;
+                CountLog(future, 1);
             else
                 DeleteLog(future, dueMs: nowMs);     // the one that was found first continues
         }
     }
 
-    private void CloseReplaced(long nowMs)
+    private void CountLog(UnifiedLog log, int change)
     {
-        while (_replaced.TryPeek(out var replaced) && replaced.DueMs <= nowMs && _replaced.TryDequeue(out replaced))
-            replaced.Log.Shutdown.ReleaseFiles();
+        lock (_changes)
+            StateOf(log).LogCount += change;
     }
 
     private string? TakePreferred(TopicPartition partition) =>

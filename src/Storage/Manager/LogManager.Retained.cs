@@ -1,4 +1,5 @@
 using Platform.Storage.Checkpoints;
+using Platform.Storage.FileSystem;
 using Platform.Storage.Logs;
 
 namespace Platform.Storage.Manager;
@@ -21,7 +22,7 @@ public sealed partial class LogManager
             {
                 var name = LogFileNames.Renamed(log.TopicPartition, _options.NewId(), LogFileNames.RetainedDirectory);
                 var description = RetainedLog.Of(log, Path.Combine(log.LogDirectory.Path, name), isComplete);
-                description.Write(_files, log.DirectoryPath, flush);
+                description.Write(inDirectory.Key.Files, log.DirectoryPath, flush);
                 retained[log] = description;
             });
             foreach (var log in inDirectory)
@@ -34,7 +35,7 @@ public sealed partial class LogManager
                     DeleteInPlace(log);
             }
             if (inDirectory.Key.Directory.Failure is null)
-                inDirectory.Key.TryRun(() => _files.SyncDirectory(inDirectory.Key.Directory.Path));
+                inDirectory.Key.TryRun(() => inDirectory.Key.Files.SyncDirectory(inDirectory.Key.Directory.Path));
         }
     }
 
@@ -47,8 +48,8 @@ public sealed partial class LogManager
         foreach (var (retained, partition) in logs)
             Attempt(() => opened.Add((retained, Reopen(retained, partition, nowMs))), failures);
         // Before the rename: a start after a crash must not apply the checkpoints of another topic with the same name.
-        if (opened.Count > 0)
-            CheckpointMove();
+        foreach (var directory in opened.Select(static each => each.Retained.Directory).Distinct())
+            CheckpointMove(directory);
         foreach (var (retained, log) in opened)
             Attempt(() => MoveIntoPlace(retained, log), failures);
         if (failures.Count > 0)
@@ -69,7 +70,7 @@ public sealed partial class LogManager
 
     private bool TryMove(UnifiedLog log, RetainedLog retained)
     {
-        if (!StateOf(log).TryRun(() => _files.Move(log.DirectoryPath, retained.Path)))
+        if (!StateOf(log).TryRun(() => StateOf(log).Files.Move(log.DirectoryPath, retained.Path)))
             return log.LogDirectory.Failure is not null;
         Retained.Add(retained);
         return true;
@@ -80,7 +81,7 @@ public sealed partial class LogManager
         if (Get(partition.TopicPartition) is { } other)
             throw new LogDirectoryException($"{retained.Path} cannot be undeleted yet: {other.DirectoryPath} is left over from a topic with the same name");
         var directory = Array.Find(_directories, state => state.Directory == retained.Directory)!;
-        if (!directory.TryRun(() => AssignTopicId(retained.Path, partition.TopicId)))
+        if (!directory.TryRun(() => AssignTopicId(directory.Files, retained.Path, partition.TopicId)))
             throw new KafkaStorageException(retained.Directory.Path, $"Writing the topic id into {retained.Path} failed");
         directory.Forget(partition.TopicPartition);
         var context = ContextOf(directory, partition.TopicPartition, config: null, nowMs, Path.GetFileName(retained.Path)) with
@@ -90,15 +91,15 @@ public sealed partial class LogManager
             LogStartOffset = retained.LogStartOffset,
             CleanedOffset = retained.CleanedOffset,
         };
-        var log = UnifiedLog.Open(context, _deletions, retained.HighWatermark);
+        var log = UnifiedLog.Open(context, directory.Deletions, retained.HighWatermark);
         Register(log);
         return log;
     }
 
-    private void AssignTopicId(string path, Uuid topicId)
+    private static void AssignTopicId(IFileSystem files, string path, Uuid topicId)
     {
-        if (PartitionMetadataFile.Read(_files, path) != topicId)
-            PartitionMetadataFile.Write(_files, path, topicId, flush: true);
+        if (PartitionMetadataFile.Read(files, path) != topicId)
+            PartitionMetadataFile.Write(files, path, topicId, flush: true);
     }
 
     private void MoveIntoPlace(RetainedLog retained, UnifiedLog log)
@@ -114,6 +115,6 @@ public sealed partial class LogManager
             throw;
         }
         Retained.Remove(retained);
-        StateOf(log).TryRun(() => _files.DeleteFile(Path.Combine(log.DirectoryPath, RetainedLog.FileName)));
+        StateOf(log).TryRun(() => StateOf(log).Files.DeleteFile(Path.Combine(log.DirectoryPath, RetainedLog.FileName)));
     }
 }

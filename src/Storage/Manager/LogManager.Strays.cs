@@ -17,7 +17,7 @@ public sealed partial class LogManager
     /// <returns>False when the log is no longer there.</returns>
     public bool MarkStray(UnifiedLog log)
     {
-        lock (_changes)
+        using (_partitionLocks.Enter(log.TopicPartition))
         {
             if (!Detach(log))
                 return false;
@@ -29,13 +29,15 @@ public sealed partial class LogManager
     // Stops managing a log. A namesake, which is in another log directory, takes its place. Returns false if the log is not managed.
     private bool Detach(UnifiedLog log)
     {
+        using var held = _partitionLocks.Enter(log.TopicPartition);
+        if (Get(log.TopicPartition) == log)
+            DeleteFuture(log.TopicPartition);
         lock (_changes)
         {
             if (!TakeNamesake(log))
             {
                 if (Get(log.TopicPartition) != log)
                     return false;
-                DeleteFuture(log.TopicPartition);
                 Unregister(log.TopicPartition);
             }
             if (Array.Find(_namesakes, namesake => namesake.TopicPartition == log.TopicPartition) is { } next

@@ -9,24 +9,22 @@ using Platform.Storage.Recovery;
 namespace Platform.Storage.Manager;
 
 /// <summary>
-/// All logs of a node. Opens and recovers them, keeps their checkpoints, deletes what expired. It starts no threads
-/// and no timers: the host calls the periodic methods. Thread-safe.
+/// All logs of a node. Opens and recovers them, keeps their checkpoints, deletes what expired. It starts no timers:
+/// the host calls the periodic methods, for all log directories or for only one. Thread-safe.
 /// </summary>
 public sealed partial class LogManager : IDisposable
 {
-    // Opening a log mostly waits for the disk, for a few small files.
-    private const int OpeningThreads = 16;
-
     private readonly IFileSystem _files;
     private readonly LogManagerOptions _options;
-    private readonly DeletionQueue _deletions;
     private readonly LogDirectoryState[] _directories;
     private readonly ConcurrentDictionary<TopicPartition, UnifiedLog> _logs = new();
+    // Held while a partition's directories are created, renamed or deleted.
+    private readonly PartitionLocks _partitionLocks = new();
+    // Taken after a partition's lock, and never held during a disk call.
     private readonly Lock _changes = new();
     // Taken under the lock of a log, too, when that writes a checkpoint: who holds this one waits for no other.
     private readonly Lock _sorting = new();
     private UnifiedLog[]? _sorted;
-    private long _changesAtFlush = -1;
 
     /// <summary>Locks the log directories and checks whose they are.</summary>
     /// <exception cref="LogDirectoryException">A directory is not formatted, belongs to another cluster or node, or is
@@ -37,8 +35,7 @@ public sealed partial class LogManager : IDisposable
             throw new LogDirectoryException("log.dirs lists no directory");
         _files = files;
         _options = options;
-        _deletions = new DeletionQueue(files, OnDeletionFailed);
-        Retained = new RetainedLogs(files, _deletions);
+        Retained = new RetainedLogs(StateOf);
         Cleaner = new LogCleaner(() => Logs, log => GetFuture(log.TopicPartition) is not null, CheckpointCleanedOffsets);
         Scrubber = new LogScrubber(() => Logs);
         _directories = LogDirectoryState.OpenAll(files, options);
@@ -90,72 +87,7 @@ public sealed partial class LogManager : IDisposable
     }
 
     /// <summary>Renamed files and directories that still wait for deletion.</summary>
-    public int DeletionsWaiting => _deletions.Count;
-
-    /// <summary>Opens every partition that the directories hold, and recovers those that were not closed in
-    /// order.</summary>
-    /// <param name="nowMs">The time, in ms since 1970.</param>
-    /// <param name="configOf">Settings of a topic; null for the defaults. Must be thread-safe.</param>
-    /// <exception cref="CorruptLogException">A log that was closed in order is damaged; the message names file and
-    /// place.</exception>
-    /// <exception cref="KafkaStorageException">No log directory can be read. One of several that cannot is offline
-    /// afterwards.</exception>
-    public LoadReport LoadLogs(long nowMs, Func<string, LogConfig?>? configOf = null)
-    {
-        var report = new LoadReport();
-        PreviousBrokerEpoch = ReadPreviousEpoch();
-        foreach (var directory in _directories.Where(static state => state.Directory.Failure is null))
-        {
-            try
-            {
-                report = LoadDirectory(directory, nowMs, configOf, report);
-            }
-            catch (KafkaStorageException) when (_directories.Any(static state => state.Directory.Failure is null))
-            {
-                continue;       // the directory's event has told; its partitions are offline
-            }
-        }
-        foreach (var future in _futures.Values.ToList())
-            OpenFuture(future);
-        return report;
-    }
-
-    private LoadReport LoadDirectory(
-        LogDirectoryState directory, long nowMs, Func<string, LogConfig?>? configOf, LoadReport report)
-    {
-        var wasClean = directory.AtStart("Reading the clean shutdown marker", () => directory.CleanShutdown.Exists);
-        var partitions = directory.AtStart("Listing its partitions", () => directory.ListPartitions(_deletions, Retained));
-        var opened = new UnifiedLog[partitions.Count];
-        _options.Progress.OnFound(partitions.Count);
-        try
-        {
-            using var recoveries = new SemaphoreSlim(Math.Max(1, _options.RecoveryThreads));
-            ForEach(partitions.Count, i =>
-            {
-                var (partition, name) = partitions[i];
-                var context = ContextOf(directory, partition, configOf?.Invoke(partition.Topic), nowMs, name);
-                opened[i] = Open(directory, context with { WasCleanShutdown = wasClean, Recoveries = recoveries, IsListed = true });
-                _options.Progress.OnOpened();
-            });
-            // Only now, so that a start that fails can be repeated; nothing was written yet.
-            directory.AtStart("Removing the clean shutdown marker", directory.CleanShutdown.Delete);
-        }
-        catch (KafkaStorageException)
-        {
-            foreach (var log in opened)
-                log?.Shutdown.ReleaseFiles();
-            throw;
-        }
-        foreach (var log in opened)
-        {
-            if (log.IsFuture)
-                RegisterFuture(log, nowMs);
-            else
-                RegisterLoaded(log);
-        }
-        return new LoadReport(report.Logs + opened.Length, report.UncleanDirectories + (wasClean ? 0 : 1),
-            opened.Aggregate(report.Recovery, (sum, log) => sum + log.Recovery));
-    }
+    public int DeletionsWaiting => _directories.Sum(static state => state.Deletions.Count);
 
     /// <summary>Has a broker run on this log directory? It leaves its lock behind, as Kafka's does.</summary>
     public static bool HasBeenOpen(IFileSystem files, string directory) => DirectoryLock.Exists(files, directory);
@@ -169,41 +101,49 @@ public sealed partial class LogManager : IDisposable
     /// <summary>Applies retention to every log; to be called every <c>log.retention.check.interval.ms</c>.</summary>
     /// <param name="nowMs">The time, in ms since 1970.</param>
     /// <param name="steadyMs">A time that nobody sets, in ms from whatever beginning; by it producers are silent.</param>
+    /// <param name="only">The log directory; null for all.</param>
     /// <returns>Segments deleted.</returns>
-    public int CleanupLogs(long nowMs, long? steadyMs = null)
+    public int CleanupLogs(long nowMs, long? steadyMs = null, LogDirectory? only = null)
     {
         var deleted = 0;
         var producerIdExpirationMs = _options.ProducerIdExpirationMs();
-        ForEachOnline(log =>
+        ForEachOnline(LogsIn(only), log =>
         {
             deleted += log.DeleteOldSegments(nowMs);
             log.RemoveExpiredProducers(nowMs, steadyMs ?? nowMs, producerIdExpirationMs);
         });
         if (deleted > 0)
-            CheckpointLogStartOffsets();
+            CheckpointLogStartOffsets(only);
         return deleted;
     }
 
     /// <summary>Flushes closed segments and what <c>flush.ms</c> asks for; to be called about every second. Costs nothing while nothing
     /// changes.</summary>
-    public void FlushDirtyLogs(long nowMs)
+    public void FlushDirtyLogs(long nowMs, LogDirectory? only = null)
     {
-        var changes = _directories.Sum(static state => state.Directory.Changes);
-        if (changes == _changesAtFlush)
+        foreach (var state in StatesOf(only))
+            FlushDirtyLogs(nowMs, state);
+    }
+
+    private void FlushDirtyLogs(long nowMs, LogDirectoryState state)
+    {
+        var changes = state.Directory.Changes;
+        if (changes == state.ChangesAtFlush)
             return;
         var isTimed = false;
-        var isDone = ForEachOnline(log =>
+        var isDone = ForEachOnline(LogsIn(state.Directory), log =>
         {
             isTimed |= log.Config.FlushMs != long.MaxValue;
             if (log.Flusher.IsDue(nowMs))
                 log.Flusher.FlushDue(nowMs);
         });
-        _changesAtFlush = isTimed || !isDone ? -1 : changes;
+        state.ChangesAtFlush = isTimed || !isDone ? -1 : changes;
     }
 
     /// <summary>Closes files that nobody has used since the last call, so that what is at rest costs none; to be called about every minute.</summary>
     /// <returns>How many.</returns>
-    public int CloseUnusedFiles() => _files.OpenFiles.CloseUnused();
+    public int CloseUnusedFiles(LogDirectory? only = null) =>
+        _files.OpenFiles.CloseUnused(file => only is null || file.IsIn(only.Path));
 
     /// <summary>Closes every log in order, writes the checkpoints and marks the directories as clean.</summary>
     /// <param name="brokerEpoch">Epoch of the broker's registration, -1 when unknown.</param>
@@ -212,7 +152,7 @@ public sealed partial class LogManager : IDisposable
         var closed = Array.FindAll(_directories, state => state.Directory.Failure is null
             && state.TryClose([.. AllLogs.Where(log => log.LogDirectory == state.Directory)]));
         CheckpointRecoveryPoints();
-        CheckpointHighWatermarks(isLast: true);
+        CheckpointHighWatermarks(only: null, isLast: true);
         CheckpointLogStartOffsets();
         CheckpointCleanedOffsets();
         foreach (var directory in closed)
@@ -225,13 +165,15 @@ public sealed partial class LogManager : IDisposable
     {
         foreach (var log in AllLogs)
             log.Shutdown.ReleaseFiles();
-        CloseReplaced(long.MaxValue);
         foreach (var directory in _directories)
+        {
+            directory.CloseReplaced(long.MaxValue);
             directory.Dispose();
+        }
     }
 
-    private UnifiedLog Open(LogDirectoryState directory, LogLoadContext context) =>
-        UnifiedLog.Open(context, _deletions, directory.HighWatermarks.At(context.Partition));
+    private static UnifiedLog Open(LogDirectoryState directory, LogLoadContext context) =>
+        UnifiedLog.Open(context, directory.Deletions, directory.HighWatermarks.At(context.Partition));
 
     private LogLoadContext ContextOf(LogDirectoryState directory, TopicPartition partition, LogConfig? config, long nowMs, string? name = null)
     {
@@ -255,6 +197,7 @@ public sealed partial class LogManager : IDisposable
             if (!_logs.TryAdd(log.TopicPartition, log))
                 throw new LogDirectoryException($"{log.DirectoryPath} and {_logs[log.TopicPartition].DirectoryPath} both contain {log.TopicPartition}: "
                     + "move one of them out of its log directory");
+            CancelPlacement(log.TopicPartition);
             StateOf(log).LogCount++;
             log.LogDirectory.OnChanged();
             ForgetOrder();
@@ -280,14 +223,21 @@ public sealed partial class LogManager : IDisposable
             _sorted = null;
     }
 
-    private LogDirectoryState StateOf(UnifiedLog log) =>
-        Array.Find(_directories, state => state.Directory == log.LogDirectory)!;
+    private LogDirectoryState StateOf(UnifiedLog log) => StateOf(log.LogDirectory);
+
+    private LogDirectoryState StateOf(LogDirectory directory) =>
+        Array.Find(_directories, state => state.Directory == directory)!;
+
+    private LogDirectoryState[] StatesOf(LogDirectory? only) => only is null ? _directories : [StateOf(only)];
+
+    private IEnumerable<UnifiedLog> LogsIn(LogDirectory? only) =>
+        only is null ? Logs : Logs.Where(log => log.LogDirectory == only);
 
     // A directory that fails takes its logs with it, and not the others. Returns false when the action failed for a log.
-    private bool ForEachOnline(Action<UnifiedLog> action)
+    private static bool ForEachOnline(IEnumerable<UnifiedLog> logs, Action<UnifiedLog> action)
     {
         var isDone = true;
-        foreach (var log in Logs)
+        foreach (var log in logs)
         {
             if (log.LogDirectory.Failure is not null || log.IsClosed)
                 continue;
@@ -305,23 +255,5 @@ public sealed partial class LogManager : IDisposable
             }
         }
         return isDone;
-    }
-
-    private void ForEach(int count, Action<int> action)
-    {
-        if (_options.RecoveryThreads <= 1)
-        {
-            for (var i = 0; i < count; i++)
-                action(i);
-            return;
-        }
-        try
-        {
-            Parallel.For(0, count, new ParallelOptions { MaxDegreeOfParallelism = Math.Max(_options.RecoveryThreads, OpeningThreads) }, action);
-        }
-        catch (AggregateException several)
-        {
-            System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw(several.InnerExceptions[0]);
-        }
     }
 }

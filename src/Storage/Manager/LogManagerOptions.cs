@@ -18,6 +18,8 @@ public sealed record LogManagerOptions
     /// <summary><c>num.recovery.threads.per.data.dir</c>: logs opened at the same time; 1 opens them one by one on the
     /// caller's thread.</summary>
     public int RecoveryThreads { get; init; } = 2;
+    /// <summary>Each log directory is loaded by its own threads, at the same time as the others.</summary>
+    public bool LoadsDirectoriesInParallel { get; init; }
     /// <summary><c>producer.id.expiration.ms</c>, which changes while logs are open.</summary>
     public Func<long> ProducerIdExpirationMs { get; init; } = static () => 24L * 60 * 60 * 1000;
     /// <summary><c>platform.log.dir.reserve.bytes</c>: bytes of each directory's disk that clients' records leave free.

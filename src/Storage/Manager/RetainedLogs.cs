@@ -1,23 +1,17 @@
 using Platform.Storage.Directories;
-using Platform.Storage.FileSystem;
 
 namespace Platform.Storage.Manager;
 
 /// <summary>The retained logs of a node. A partition has several if a log directory was offline in between. Thread-safe.</summary>
 public sealed class RetainedLogs
 {
-    private readonly IFileSystem _files;
-    private readonly DeletionQueue _deletions;
+    private readonly Func<LogDirectory, LogDirectoryState> _stateOf;
     private readonly Lock _lock = new();
     private readonly SortedDictionary<(Uuid TopicId, int Partition), List<RetainedLog>> _logs = [];
     // Purged logs whose files may still exist.
     private readonly List<RetainedLog> _purged = [];
 
-    internal RetainedLogs(IFileSystem files, DeletionQueue deletions)
-    {
-        _files = files;
-        _deletions = deletions;
-    }
+    internal RetainedLogs(Func<LogDirectory, LogDirectoryState> stateOf) => _stateOf = stateOf;
 
     /// <summary>True when no log is retained.</summary>
     public bool IsEmpty
@@ -51,21 +45,38 @@ public sealed class RetainedLogs
     /// <summary>Deletes a log in the background, without a delay.</summary>
     public void Purge(RetainedLog log)
     {
+        if (MarkPurged(log))
+            DeletePurged(log);
+    }
+
+    /// <summary>The first step of <see cref="Purge"/>, which needs no disk. The log's size now counts as free.</summary>
+    /// <returns>False if the log is no longer retained.</returns>
+    public bool MarkPurged(RetainedLog log)
+    {
         lock (_lock)
         {
+            if (!_logs.GetValueOrDefault((log.TopicId, log.Partition), []).Contains(log))
+                return false;
             Remove(log);
             _purged.Add(log);
+            return true;
         }
+    }
+
+    /// <summary>The second step of <see cref="Purge"/>.</summary>
+    public void DeletePurged(RetainedLog log)
+    {
+        var state = _stateOf(log.Directory);
         try
         {
             // Without this file, the next start continues the deletion instead of retaining a partly deleted log.
-            _files.DeleteFile(Path.Combine(log.Path, RetainedLog.FileName));
+            state.Files.DeleteFile(Path.Combine(log.Path, RetainedLog.FileName));
         }
         catch (IOException error)
         {
             log.Directory.OnError($"Deleting {log.Path} failed", error);
         }
-        _deletions.Add(log.Path, isDirectory: true, long.MinValue);
+        state.Deletions.Add(log.Path, isDirectory: true, long.MinValue);
     }
 
     /// <summary>Free bytes of a log directory once the purged logs are deleted.</summary>
@@ -75,16 +86,17 @@ public sealed class RetainedLogs
         lock (_lock)
             purged = _purged.Where(log => log.Directory == directory).Sum(static log => log.SizeInBytes);
         // A file system without a limit may report the largest number there is.
-        return Math.Min(_files.AvailableBytes(directory.Path), long.MaxValue - purged) + purged;
+        return Math.Min(_stateOf(directory).Files.AvailableBytes(directory.Path), long.MaxValue - purged) + purged;
     }
 
     /// <summary>Stops counting the purged logs whose files are gone.</summary>
-    internal void ForgetDeleted()
+    internal void ForgetDeleted(LogDirectory directory)
     {
         List<RetainedLog> purged;
         lock (_lock)
-            purged = [.. _purged];
-        var deleted = purged.Where(log => !IsOnline(log) || !_files.DirectoryExists(log.Path)).ToHashSet();
+            purged = _purged.FindAll(log => log.Directory == directory);
+        var files = _stateOf(directory).Files;
+        var deleted = purged.Where(log => !IsOnline(log) || !files.DirectoryExists(log.Path)).ToHashSet();
         lock (_lock)
             _purged.RemoveAll(deleted.Contains);
     }
@@ -92,10 +104,10 @@ public sealed class RetainedLogs
     /// <summary>Takes a directory that was found at the start.</summary>
     internal void Load(LogDirectory directory, string path)
     {
-        if (RetainedLog.Read(_files, directory, path) is { } log)
+        if (RetainedLog.Read(_stateOf(directory).Files, directory, path) is { } log)
             Add(log);
         else
-            _deletions.Add(path, isDirectory: true, long.MinValue);
+            _stateOf(directory).Deletions.Add(path, isDirectory: true, long.MinValue);
     }
 
     internal void Add(RetainedLog log)

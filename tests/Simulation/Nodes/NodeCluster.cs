@@ -101,6 +101,7 @@ internal sealed class NodeCluster : IDisposable
         ["group.share.delivery.count.limit"] = "10",
         // More would be threads.
         ["num.recovery.threads.per.data.dir"] = "1",
+        ["platform.log.dir.recovery.bytes"] = "20000",
         ["log.cleaner.backoff.ms"] = "500",
         ["log.retention.check.interval.ms"] = "1000",
     };
