@@ -10,22 +10,25 @@ internal sealed class CoordinatorLoader(CoordinatorPartition target, Coordinator
     private long _records;
 
     /// <summary>Reads to the end of the log and opens the partition, or closes it when that fails.</summary>
-    public void Load()
+    /// <returns>False if it failed.</returns>
+    public bool TryLoad()
     {
-        // A failed load is not retried.
+        // A retry would have to read the whole log again.
         using var wait = Storage.FileSystem.DescriptorWait.Begin();
         try
         {
             var started = time.GetTimestamp();
             if (ReadAll() is not { } endOffset)
-                return;
+                return true;
             target.Activate(endOffset);
             settings.Logger.Loaded(target.Partition, target.LeaderEpoch, _records, time.GetElapsedTime(started));
+            return true;
         }
         catch (Exception error)
         {
             settings.Logger.LoadFailed(error, target.Partition, target.LeaderEpoch);
             target.Close();
+            return false;
         }
     }
 

@@ -8,7 +8,7 @@ internal static partial class CoordinatorLog
         this ILogger logger, TopicPartition partition, int leaderEpoch, long records, TimeSpan elapsed);
 
     [LoggerMessage(LogLevel.Error,
-        "{Partition}: coordinator failed to load its log in epoch {LeaderEpoch} and is unavailable until the next leader epoch")]
+        "{Partition}: coordinator failed to load its log in epoch {LeaderEpoch} and is unavailable until a retry succeeds")]
     public static partial void LoadFailed(
         this ILogger logger, Exception error, TopicPartition partition, int leaderEpoch);
 

@@ -10,6 +10,10 @@ namespace Platform.Broker.Coordination;
 /// </summary>
 internal sealed class CoordinatorRuntime(CoordinatorSettings settings, TimeProvider time)
 {
+    private const int FirstLoadBackoffMs = 1_000;
+    private const int MaxLoadBackoffMs = 60_000;
+
+    private readonly ConcurrentDictionary<int, FailedLoad> _failedLoads = new();
     private readonly ConcurrentDictionary<int, CoordinatorPartition> _partitions = new();
     private readonly Lock _elections = new();
     private long _lastRequestId;
@@ -20,19 +24,20 @@ internal sealed class CoordinatorRuntime(CoordinatorSettings settings, TimeProvi
     /// <summary>This broker leads a partition from now on; its shard is loaded in the background.</summary>
     public void OnElection(int partition, int leaderEpoch)
     {
+        // Outside the lock of the elections, because it waits for an append in flight.
+        if (settings.OutlivesEpochs && _partitions.TryGetValue(partition, out var led)
+            && led.LeaderEpoch < leaderEpoch && led.TryLeadOn(leaderEpoch))
+            return;
         CoordinatorPartition? old;
         CoordinatorPartition elected;
         lock (_elections)
         {
-            if (_partitions.TryGetValue(partition, out old)
-                && (old.LeaderEpoch >= leaderEpoch || (settings.OutlivesEpochs && old.TryLeadOn(leaderEpoch))))
+            if (_partitions.TryGetValue(partition, out old) && old.LeaderEpoch >= leaderEpoch)
                 return;
-            var name = new TopicPartition(settings.Topic, partition);
-            elected = new CoordinatorPartition(name, leaderEpoch, settings.NewShard(), settings, time);
-            _partitions[partition] = elected;
+            _partitions[partition] = elected = NewPartition(partition, leaderEpoch);
         }
         old?.Close();
-        settings.RunLater(new CoordinatorLoader(elected, settings, time).Load);
+        Load(elected, FirstLoadBackoffMs);
     }
 
     /// <summary>Another broker leads a partition; who waits for an answer is told so.</summary>
@@ -58,12 +63,17 @@ internal sealed class CoordinatorRuntime(CoordinatorSettings settings, TimeProvi
             led.OnHighWatermark();
     }
 
-    /// <summary>Fires timers and gives up on answers that waited too long.</summary>
+    /// <summary>Fires timers, retries failed loads, and gives up on answers that waited too long.</summary>
     public void OnTick()
     {
         foreach (var partition in Partitions)
             if (_partitions.TryGetValue(partition, out var led))
                 led.OnTick();
+        foreach (var entry in _failedLoads)
+        {
+            if (entry.Value.RetryAtMs <= time.SteadyMs() && _failedLoads.TryRemove(entry))
+                Reload(entry.Key, entry.Value);
+        }
     }
 
     /// <summary>Topics are gone; shards forget what they know of them.</summary>
@@ -115,12 +125,29 @@ internal sealed class CoordinatorRuntime(CoordinatorSettings settings, TimeProvi
     {
         foreach (var partition in Partitions)
         {
-            if (!_partitions.TryGetValue(partition, out var led))
-                continue;
-            if (settings.Log.QueueWhileSlow(led.Partition) is { } queue)
-                queue.Queue(() => led.Invoke(operation));
-            else
-                led.Invoke(operation);
+            if (_partitions.TryGetValue(partition, out var led))
+                RunOrQueue(led.Partition, () => led.Invoke(operation));
+        }
+    }
+
+    /// <summary>Runs background work that uses a partition's log, in its queue if the caller must not wait.</summary>
+    public void RunOrQueue(TopicPartition partition, Action work)
+    {
+        if (settings.Log.QueueWhileSlow(partition) is { } queue)
+            queue.Queue(Run);
+        else
+            Run();
+
+        void Run()
+        {
+            try
+            {
+                work();
+            }
+            catch (Exception error)
+            {
+                settings.Logger.OperationFailed(error, partition);
+            }
         }
     }
 
@@ -138,4 +165,33 @@ internal sealed class CoordinatorRuntime(CoordinatorSettings settings, TimeProvi
         _partitions.TryGetValue(partition, out var led)
             ? led.EndTransaction(producer, isCommitted, marker, transaction)
             : (ErrorCode.NotLeaderOrFollower, -1, -1);
+
+    private CoordinatorPartition NewPartition(int partition, int leaderEpoch) =>
+        new(new TopicPartition(settings.Topic, partition), leaderEpoch, settings.NewShard(), settings, time);
+
+    private void Load(CoordinatorPartition target, int backoffMs) => settings.RunLater(() =>
+    {
+        if (new CoordinatorLoader(target, settings, time).TryLoad())
+            return;
+        var partition = target.Partition.Partition;
+        lock (_elections)
+        {
+            if (_partitions.GetValueOrDefault(partition) == target)
+                _failedLoads[partition] = new FailedLoad(target, time.SteadyMs() + backoffMs, backoffMs);
+        }
+    });
+
+    // The failed shard has replayed a part of the log, so the retry needs an empty one.
+    private void Reload(int partition, FailedLoad failed)
+    {
+        var fresh = NewPartition(partition, failed.Target.LeaderEpoch);
+        lock (_elections)
+        {
+            if (!_partitions.TryUpdate(partition, fresh, failed.Target))
+                return;
+        }
+        Load(fresh, Math.Min(2 * failed.BackoffMs, MaxLoadBackoffMs));
+    }
+
+    private sealed record FailedLoad(CoordinatorPartition Target, long RetryAtMs, int BackoffMs);
 }

@@ -31,18 +31,14 @@ internal sealed class MarkerSender(
     {
         try
         {
-            var left = new List<TopicPartition>(markers.Partitions);
-            while (true)
+            var decision = new Decision(coordinator, partition, coordinatorEpoch, markers);
+            if (!await DeliverAsync(decision, [.. markers.Partitions]))
+                return;
+            // Nobody waits for the note when another broker coordinates: it finds the decision in its log.
+            while (await coordinator.OnMarkersWrittenAsync(partition, coordinatorEpoch, markers)
+                is not (ErrorCode.None or ErrorCode.NotCoordinator))
             {
-                // Metadata from before the election may lack topics that the last coordinator added.
-                if (left.Count > 0 && IsElectionKnown(partition, coordinatorEpoch))
-                    left = await SendAsync(left, coordinatorEpoch, markers);
-                // Nobody waits for the note when another broker coordinates: it finds the decision in its log.
-                if (left.Count == 0 && await coordinator.OnMarkersWrittenAsync(partition, coordinatorEpoch, markers)
-                    is ErrorCode.None or ErrorCode.NotCoordinator)
-                    return;
-                await Task.Delay(RetryBackoff, time, _stopped.Token);
-                if (!coordinator.IsLed(partition, coordinatorEpoch))
+                if (!await BackOffAsync(decision))
                     return;
             }
         }
@@ -59,29 +55,53 @@ internal sealed class MarkerSender(
     /// <inheritdoc/>
     public void Dispose() => _stopped.Cancel();
 
-    private async ValueTask<List<TopicPartition>> SendAsync(
-        List<TopicPartition> partitions, int coordinatorEpoch, WriteTransactionMarkers markers)
+    // Retries until the partitions have their markers. Returns false if this broker no longer coordinates.
+    private async Task<bool> DeliverAsync(Decision decision, List<TopicPartition> left, TopicsImage? topics = null)
     {
+        while (left.Count > 0)
+        {
+            topics ??= await PrepareAsync(decision);
+            if (topics is not null)
+            {
+                // Partitions of topics that are gone need no marker.
+                var byLeader = left.Where(partition => topics.Find(partition) is not null).GroupBy(LeaderOf).ToList();
+                if (byLeader is not [var only])
+                    return await DeliverToEachAsync(decision, byLeader, topics);
+                var request = Request(topics, only, decision.CoordinatorEpoch, decision.Markers);
+                var response = only.Key < 0 ? null : await SendAsync(only.Key, request);
+                left = [.. Failed(response, only, decision.Markers.TransactionalId)];
+            }
+            if (left.Count > 0 && !await BackOffAsync(decision))
+                return false;
+            topics = null;
+        }
+        return true;
+    }
+
+    // Each leader has its own requests and retries. This broker is last, because its append can block the thread.
+    private async Task<bool> DeliverToEachAsync(
+        Decision decision, List<IGrouping<int, TopicPartition>> byLeader, TopicsImage topics)
+    {
+        var deliveries = byLeader.OrderBy(leader => leader.Key == brokerId)
+            .Select(leader => DeliverAsync(decision, [.. leader], topics));
+        return Array.TrueForAll(await Task.WhenAll(deliveries), static isDelivered => isDelivered);
+    }
+
+    // Stores the result for deleted topics, and returns the live topics of the same image. Null if the caller must retry.
+    private async ValueTask<TopicsImage?> PrepareAsync(Decision decision)
+    {
+        // Metadata from before the election may lack topics that the last coordinator added.
+        if (!IsElectionKnown(decision.Partition, decision.CoordinatorEpoch))
+            return null;
         var metadata = image();
-        if (!await deletedTopics.TryStoreAsync(metadata.DeletedTopics, markers, _stopped.Token))
-            return partitions;
-        // The usual case of a small cluster, and what the producer's next step waits for.
-        if (partitions.TrueForAll(partition => LeaderOf(partition) == brokerId))
-        {
-            var response = await local.WriteAsync(Request(metadata.Topics, partitions, coordinatorEpoch, markers));
-            return [.. Failed(response, partitions, markers.TransactionalId)];
-        }
-        var left = new List<TopicPartition>();
-        // Partitions of topics that are gone need no marker. The image is the one for which the result was stored.
-        var existing = partitions.Where(partition => metadata.Topics.Find(partition) is not null);
-        foreach (var leader in existing.GroupBy(LeaderOf).OrderBy(leader => leader.Key != brokerId))
-        {
-            var request = Request(metadata.Topics, leader, coordinatorEpoch, markers);
-            left.AddRange(leader.Key < 0
-                ? leader
-                : Failed(await SendAsync(leader.Key, request), leader, markers.TransactionalId));
-        }
-        return left;
+        var isStored = await deletedTopics.TryStoreAsync(metadata.DeletedTopics, decision.Markers, _stopped.Token);
+        return isStored ? metadata.Topics : null;
+    }
+
+    private async Task<bool> BackOffAsync(Decision decision)
+    {
+        await Task.Delay(RetryBackoff, time, _stopped.Token);
+        return decision.Coordinator.IsLed(decision.Partition, decision.CoordinatorEpoch);
     }
 
     private async ValueTask<WriteTxnMarkersResponse?> SendAsync(int leader, WriteTxnMarkersRequest request)
@@ -155,4 +175,7 @@ internal sealed class MarkerSender(
         }
         return topics;
     }
+
+    private sealed record Decision(
+        TransactionCoordinator Coordinator, int Partition, int CoordinatorEpoch, WriteTransactionMarkers Markers);
 }

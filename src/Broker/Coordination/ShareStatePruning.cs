@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Platform.Cluster.Sharing.State;
 using Platform.Storage;
 
@@ -16,7 +17,7 @@ internal sealed class ShareStatePruning(CoordinatorRuntime runtime, ICoordinator
     private const int Growth = 10;
     private const int LeastRecords = 1_000;
 
-    private readonly Dictionary<int, Rewrite> _last = [];
+    private readonly ConcurrentDictionary<int, Rewrite> _last = [];
     private long _nextMs = time.SteadyMs() + IntervalMs;
 
     /// <summary>Looks when it is time to.</summary>
@@ -26,8 +27,11 @@ internal sealed class ShareStatePruning(CoordinatorRuntime runtime, ICoordinator
         if (nowMs < nextMs || Interlocked.CompareExchange(ref _nextMs, nowMs + IntervalMs, nextMs) != nextMs)
             return;
         foreach (var number in runtime.Partitions)
+        {
+            var partition = new TopicPartition(ShareCoordinator.Topic, number);
             if (runtime.LeaderEpochOf(number) is { } epoch)
-                Prune(new TopicPartition(ShareCoordinator.Topic, number), epoch);
+                runtime.RunOrQueue(partition, () => Prune(partition, epoch));
+        }
     }
 
     private void Prune(TopicPartition partition, int epoch)

@@ -259,6 +259,21 @@ public sealed class CoordinatorRuntimeTests
     }
 
     [Fact]
+    public void A_failed_load_is_retried_in_the_same_leader_epoch()
+    {
+        var host = new GroupCoordinatorHost(new FakeCoordinatorLog { ReadError = ErrorCode.KafkaStorageError });
+        host.Advance(1_000);
+        host.Load();
+        Assert.Equal(ErrorCode.NotCoordinator, ErrorOf(host.CommitOffsetAsync(7)));
+        host.Log.ReadError = ErrorCode.None;
+
+        host.Advance(2_000);
+        host.Load();
+
+        Assert.Equal(ErrorCode.None, ErrorOf(host.CommitOffsetAsync(7)));
+    }
+
+    [Fact]
     public void A_partition_with_a_corrupt_batch_is_not_coordinated()
     {
         var log = new FakeCoordinatorLog();
