@@ -28,7 +28,7 @@ internal sealed class PartitionIo(DirectoryIo directory) : IReadScheduler
     public bool MustQueueAppends => IsSlow || _appends is { IsIdle: false };
 
     /// <summary>The same for the operations of the partition's coordinator.</summary>
-    public bool MustQueueCoordinator => IsSlow || _coordinator is { IsIdle: false };
+    public bool MustQueueCoordinator => IsSlow || NodeWideScope.IsActive || _coordinator is { IsIdle: false };
 
     /// <summary>Runs the appends of producers, one at a time.</summary>
     public WorkQueue Appends => _appends ?? LazyInitializer.EnsureInitialized(ref _appends, NewWriteQueue);

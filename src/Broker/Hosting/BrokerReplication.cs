@@ -5,6 +5,7 @@ using Platform.Broker.Quorum;
 using Platform.Broker.Replication;
 using Platform.Client.Network;
 using Platform.Cluster.Replication;
+using Platform.Storage.FileSystem;
 
 namespace Platform.Broker.Hosting;
 
@@ -71,7 +72,7 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
         var interval = TimeSpan.FromMilliseconds(
             Math.Max(1, _node.Config[BrokerConfigs.ReplicaLagTimeMaxMs] / 2));
         _isrCheck = _node.Options.Time.CreateTimer(
-            _ => Replicas.ShrinkIsrs(), null, interval, interval);
+            _ => ShrinkIsrs(), null, interval, interval);
     }
 
     public override void Retire() => Replicas.Retire();
@@ -84,6 +85,12 @@ internal sealed class BrokerReplication : BrokerPart, IMetadataPublisher
         await _isrChanges.DisposeAsync();
         _channel.Dispose();
         _lingerTimer?.Dispose();
+    }
+
+    private void ShrinkIsrs()
+    {
+        using var scope = NodeWideScope.Enter("ISR check");
+        Replicas.ShrinkIsrs();
     }
 
     private FollowerLinger? CreateLinger()

@@ -51,6 +51,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         var schemas = new SchemaPart(node, () => AdvertisedEndPoints, logger);
         var tier = node.Config[BrokerConfigs.RemoteLogStorageSystemEnable]
             ? new RemoteTier(node, _replication, barrier, internalTopics, () => AdvertisedEndPoints) : null;
+        _roles.Publisher.RolesChangedLate += () => tier?.Manager.RefreshRoles();
         var quotas = new ClientQuotaManager(node.Config, node.Options.Time);
         var rates = new ConnectionRates(node.Config, node.Options.Time);
         var telemetry = new TelemetryPart(node);
@@ -111,7 +112,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         _parts.ForEach(static part => part.Start());
         await _listeners.WhenReadyAsync(cancellation);
         await _membership.JoinAsync(Pressure.Watch, cancellation);
-        _roles.SetStrayLogsAside();
+        await _roles.SetStrayLogsAsideAsync();
         WarnOfOverriddenConfigs();
         _listeners.Open();
     }

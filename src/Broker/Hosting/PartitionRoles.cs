@@ -1,6 +1,5 @@
 using Platform.Broker.Coordination;
 using Platform.Broker.Lifecycle;
-using Platform.Broker.Metadata;
 using Platform.Broker.Quorum;
 using Platform.Broker.Replication;
 using Platform.Storage;
@@ -12,6 +11,9 @@ namespace Platform.Broker.Hosting;
 /// <summary>Gives partitions the roles and log directories that the metadata wants.</summary>
 internal sealed class PartitionRoles : BrokerPart
 {
+    // A stalled log directory must not keep the listeners closed.
+    private static readonly TimeSpan MaxStartupWait = TimeSpan.FromSeconds(10);
+
     private readonly NodeParts _node;
     private readonly AssignmentsManager _assignments;
     private readonly ReplicaPublisher _publisher;
@@ -27,17 +29,20 @@ internal sealed class PartitionRoles : BrokerPart
         Moves = new ReplicaAlterLogDirsManager(
             node.Logs, _assignments, node.Config, node.Tell, time, logging.CreateLogger<ReplicaAlterLogDirsManager>());
         var known = new KnownDirectories(node.Options.Files, StorageFormatter.MetadataDirectory(node.Options.Files, node.Config.Node));
-        Deleted = new DeletedReplicas(node.NodeId, node.Logs, time);
+        var directories = new ReplicaDirectories(node.NodeId, node.Logs, known, _assignments, Moves);
+        var tasks = new ReplicaTasks(replication.Disks, time, logger);
+        Deleted = new DeletedReplicas(node.NodeId, node.Logs, directories, tasks, time);
+        var roles = new ReplicaRoles(node.NodeId, replication.Replicas, replication.Fetchers, coordinators, directories,
+            new DeferredRoles(node.NodeId, node.Tell, time, logger), Deleted, tasks, time, logger);
         _publisher = new ReplicaPublisher(
             node.NodeId, node.Config, replication.Replicas, replication.Fetchers, coordinators, topicMetrics,
-            new ReplicaDirectories(node.NodeId, node.Logs, known, _assignments, Moves),
-            new DeferredRoles(node.NodeId, node.Tell, time, logger), Deleted, time, logger);
+            directories, roles, Deleted, tasks, logger);
         _metrics = new LogDirectoryMetrics(node.NodeId, node.Logs);
         node.Logs.LogDirectoryFailed += OnLogDirectoryFailed;
     }
 
     /// <summary>Is told of new metadata.</summary>
-    public IMetadataPublisher Publisher => _publisher;
+    public ReplicaPublisher Publisher => _publisher;
 
     /// <summary>The logs of deleted topics.</summary>
     public DeletedReplicas Deleted { get; }
@@ -53,13 +58,21 @@ internal sealed class PartitionRoles : BrokerPart
     }
 
     /// <summary>Puts away logs that the metadata does not know. It must be as new as they are.</summary>
-    public void SetStrayLogsAside() => _publisher.SetStrayLogsAside(_node.Logs);
+    public async Task SetStrayLogsAsideAsync()
+    {
+        _publisher.ForgetUnusedDirectories();
+        var work = _publisher.SetStrayLogsAsideAsync(_node.Logs);
+        await Background.WhenEnded(work.WaitAsync(MaxStartupWait, _node.Options.Time));
+        if (work.IsFaulted)
+            await work;
+    }
 
     public override async ValueTask StopAsync()
     {
         _node.Logs.LogDirectoryFailed -= OnLogDirectoryFailed;
         if (_retries is not null)
             await _retries.DisposeAsync();
+        await _publisher.StopAsync();
         await Moves.DisposeAsync();
         await _assignments.DisposeAsync();
     }

@@ -6,6 +6,7 @@ using Platform.Broker.Network.Sockets;
 using Platform.Broker.Observability;
 using Platform.Cluster.Diagnosis;
 using Platform.Cluster.Replication;
+using Platform.Storage.FileSystem;
 
 namespace Platform.Broker.Hosting;
 
@@ -124,6 +125,7 @@ internal sealed class PressurePart : BrokerPart
     {
         if (_isStopping)
             return null;
+        using var scope = NodeWideScope.Enter("disk watch");
         Watch.Check();
         var isAnyDiskSlow = _replication.Disks.IsAnySlow;
         if (isAnyDiskSlow)

@@ -1,11 +1,10 @@
 using Platform.Broker.Replication;
 using Platform.Cluster.Diagnosis;
-using Platform.Storage;
 
 namespace Platform.Broker.Lifecycle;
 
 /// <summary>Partitions that could not be made or opened, because a disk was full or a directory had failed, and that are
-/// tried again until they can. Not thread-safe.</summary>
+/// tried again until they can. Thread-safe.</summary>
 internal sealed class DeferredRoles(int brokerId, Action<ClusterEvent> tell, TimeProvider time, ILogger logger)
 {
     /// <summary>Most partitions that are tried in one turn, so that turns are short.</summary>
@@ -13,14 +12,14 @@ internal sealed class DeferredRoles(int brokerId, Action<ClusterEvent> tell, Tim
 
     private readonly Dictionary<TopicIdPartition, long> _sinceMs = [];
     private readonly Queue<TopicIdPartition> _queue = new();
+    private readonly Lock _lock = new();
     private int _taken;
-
-    /// <summary>How many wait.</summary>
-    public int Count => _sinceMs.Count;
+    private bool _hasRecovered;
 
     /// <summary>A partition could not take its role.</summary>
     public void Add(TopicIdPartition partition, IOException problem)
     {
+        using var held = _lock.EnterScope();
         if (!_sinceMs.TryAdd(partition, NowMs))
             return;
         logger.RoleFailed(problem, partition.TopicPartition);
@@ -33,9 +32,11 @@ internal sealed class DeferredRoles(int brokerId, Action<ClusterEvent> tell, Tim
     /// <summary>A partition took its role, or has none any more.</summary>
     public void Remove(TopicIdPartition partition)
     {
+        using var held = _lock.EnterScope();
         if (!_sinceMs.Remove(partition, out var sinceMs))
             return;
         _taken++;
+        _hasRecovered = true;
         logger.RoleTaken(partition.TopicPartition, (NowMs - sinceMs) / 1000.0);
         if (_sinceMs.Count > 0)
             return;
@@ -45,23 +46,22 @@ internal sealed class DeferredRoles(int brokerId, Action<ClusterEvent> tell, Tim
         _queue.Clear();
     }
 
-    /// <summary>Tries those that have waited longest.</summary>
-    /// <param name="take">Takes the role, and calls <see cref="Add"/> or <see cref="Remove"/>; returns what was in the
-    /// way.</param>
-    public void Retry(Func<TopicIdPartition, IOException?> take)
+    /// <summary>The partitions that have waited longest for a retry.</summary>
+    public List<TopicIdPartition> NextTurn()
     {
-        for (var left = Math.Min(MaxPerTurn, _queue.Count); left > 0 && _queue.TryDequeue(out var partition); left--)
+        using var held = _lock.EnterScope();
+        var turn = new List<TopicIdPartition>();
+        while (turn.Count < MaxPerTurn && _queue.TryDequeue(out var partition))
         {
-            if (!_sinceMs.ContainsKey(partition))
-                continue;
-            var problem = take(partition);
             if (_sinceMs.ContainsKey(partition))
-                _queue.Enqueue(partition);
-            // What does not fit for one does not fit for the next.
-            if (problem is ResourceExhaustedException)
-                return;
+                turn.Add(partition);
         }
+        turn.ForEach(_queue.Enqueue);
+        return turn;
     }
+
+    /// <summary>True if a partition has stopped waiting since the last call.</summary>
+    public bool TakeHasRecovered() => Interlocked.Exchange(ref _hasRecovered, false);
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 

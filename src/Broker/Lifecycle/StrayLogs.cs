@@ -12,23 +12,30 @@ internal static class StrayLogs
     /// <param name="brokerId">This broker.</param>
     /// <param name="logs">Its logs.</param>
     /// <param name="image">Metadata that is at least as new as every log: with older metadata, new logs look stray.</param>
+    /// <param name="tasks">Runs the renames.</param>
     /// <param name="logger">Is told of each.</param>
-    public static void SetAside(int brokerId, LogManager logs, MetadataImage image, ILogger logger)
+    public static void SetAside(int brokerId, LogManager logs, MetadataImage image, ReplicaTasks tasks, ILogger logger)
     {
         // Namesakes first: one that is left takes the place of a log that is set aside.
         foreach (var log in logs.Namesakes.Concat(logs.Logs)
             .Where(log => log.LogDirectory.Failure is null && (IsStray(log, brokerId, image) || IsReplaced(log, logs, brokerId, image))).ToList())
         {
-            var path = log.DirectoryPath;
-            try
-            {
-                if (logs.MarkStray(log))
-                    logger.StrayLog(log.TopicPartition, log.TopicId, path, log.DirectoryPath);
-            }
-            catch (IOException error)
-            {
-                logger.RoleFailed(error, log.TopicPartition);
-            }
+            tasks.Add(ReplicaTaskKind.Removal, [ReplicaKey.ByName(log.TopicPartition)],
+                () => log.LogDirectory, () => MarkStray(log, logs, logger));
+        }
+    }
+
+    private static void MarkStray(UnifiedLog log, LogManager logs, ILogger logger)
+    {
+        var path = log.DirectoryPath;
+        try
+        {
+            if (logs.MarkStray(log))
+                logger.StrayLog(log.TopicPartition, log.TopicId, path, log.DirectoryPath);
+        }
+        catch (IOException error)
+        {
+            logger.RoleFailed(error, log.TopicPartition);
         }
     }
 

@@ -8,4 +8,8 @@ internal interface IMetadataPublisher
     /// <param name="delta">What changed since the last image.</param>
     /// <param name="image">The committed metadata from now on.</param>
     void Publish(MetadataDelta delta, MetadataImage image);
+
+    /// <summary>How long the later publishers must still wait for work that the last image started; 0 to continue.</summary>
+    /// <param name="wake">Is called, on any thread, if the wait may end earlier.</param>
+    int RemainingWaitMs(Action wake) => 0;
 }

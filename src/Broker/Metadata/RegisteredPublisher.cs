@@ -24,4 +24,7 @@ internal sealed class RegisteredPublisher(int brokerId, Uuid incarnationId, IMet
         }
         next.Publish(delta, image);
     }
+
+    /// <inheritdoc/>
+    public int RemainingWaitMs(Action wake) => next.RemainingWaitMs(wake);
 }

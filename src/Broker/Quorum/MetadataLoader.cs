@@ -1,12 +1,13 @@
 using Platform.Broker.Metadata;
 using Platform.Cluster.Controller;
 using Platform.Cluster.Raft;
+using Platform.Storage.FileSystem;
 
 namespace Platform.Broker.Quorum;
 
 /// <summary>
 /// Replays committed batches of the metadata log into images and hands each to the publishers, on a thread of its own:
-/// publishers create and delete logs, for which raft must not wait. Batches that were committed meanwhile come in one
+/// raft must not wait for a publisher. Batches that were committed meanwhile come in one
 /// image, so that a slow publisher sees fewer and larger changes, never a queue.
 /// </summary>
 internal sealed class MetadataLoader : IDisposable
@@ -21,6 +22,9 @@ internal sealed class MetadataLoader : IDisposable
     private long _highWatermark;
     private long _heldAt = -1;
     private MetadataLoader? _upstream;
+    // The image that is being published, and the number of publishers that have it.
+    private (MetadataDelta Delta, MetadataImage Image)? _publishing;
+    private int _published;
     private bool _hasBegun;
     private volatile bool _stopping;
 
@@ -85,10 +89,10 @@ internal sealed class MetadataLoader : IDisposable
             // What a snapshot holds was committed; it is published with what follows, so that nobody sees old states.
             if (!_hasBegun)
                 LoadSnapshot();
-            else
+            else if (_publishing is null)
                 CatchUp();
             _hasBegun = true;
-            return Timeout.Infinite;
+            return _publishing is var (delta, image) ? ContinuePublishing(delta, image) : Timeout.Infinite;
         }
         catch (Exception error)
         {
@@ -114,7 +118,7 @@ internal sealed class MetadataLoader : IDisposable
         if (_upstream is not null && _replay.NextOffset > _upstream.Image.Offset + 1)
             return;
         if (_replay.NextOffset > Image.Offset + 1 && _replay.IsComplete)
-            Publish();
+            _publishing = _replay.TakeImage();
     }
 
     // Raft replaced the log by the leader's snapshot, or cleaned it while this thread was slow.
@@ -141,15 +145,24 @@ internal sealed class MetadataLoader : IDisposable
         return true;
     }
 
-    private void Publish()
+    // Returns the time until the next turn.
+    private int ContinuePublishing(MetadataDelta delta, MetadataImage image)
     {
-        var (delta, image) = _replay.TakeImage();
-        foreach (var publisher in _publishers)
-            Publish(publisher, delta, image);
+        while (true)
+        {
+            if (_published > 0 && _publishers[_published - 1].RemainingWaitMs(_loop.Wake) is > 0 and var waitMs)
+                return waitMs;
+            if (_published == _publishers.Count)
+                break;
+            Publish(_publishers[_published++], delta, image);
+        }
+        _publishing = null;
+        _published = 0;
         Volatile.Write(ref _image, image);
         _logger.ImagePublished(image.Offset, image.Epoch);
         _snapshots?.OnPublished(image, _replay.Bytes, _replay.LastTimestampMs, _replay.Voters);
         Applied?.Invoke(image);
+        return _replay.NextOffset < Volatile.Read(ref _highWatermark) ? 0 : Timeout.Infinite;
     }
 
     // One publisher that fails must not keep the others from following.
@@ -157,9 +170,10 @@ internal sealed class MetadataLoader : IDisposable
     {
         try
         {
+            using var scope = NodeWideScope.Enter("metadata");
             publisher.Publish(delta, image);
         }
-        catch (Exception error)
+        catch (Exception error) when (error is not InvariantViolationException)
         {
             _logger.PublisherFailed(error, publisher.GetType().Name, image.Offset);
         }

@@ -30,7 +30,7 @@ internal sealed partial class Partition
         return new ExclusiveWrite(this);
     }
 
-    // For the metadata publisher, which all other partitions wait for.
+    // For a role change, which the partition's later role changes wait for.
     private bool TryBeginExclusiveWriteUnlessStalled(out ExclusiveWrite write)
     {
         while (Io.Directory.Health != DiskHealth.Stalled)

@@ -2,6 +2,7 @@ using Platform.Broker.Disks;
 using Platform.Cluster.Diagnosis;
 using Platform.Cluster.Replication;
 using Platform.Storage;
+using Platform.Storage.FileSystem;
 using Platform.Storage.Logs;
 
 namespace Platform.Broker.Replication;
@@ -94,6 +95,8 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
         if (!TryKeepLeading(leaderEpoch, replicas))
             StartLeading(leaderEpoch, replicas);
         NotifyWatchers();
+        if (HasResigned(leaderEpoch))
+            return;
         prepare?.Invoke(this);
         _isPreparing = false;
     }
@@ -109,9 +112,7 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
             Follow(MetadataOfThePast.Is(leaderEpoch, Log.LatestEpoch) ? -1 : leaderId, leaderEpoch);
         }
         if (wasLeader)
-            NotifyWatchers();
-        if (wasLeader && Io.Directory.HasStalled)
-            Io.DrainAppends();
+            OnLeadershipEnded();
         // Its first fetch will tell the leader that this replica holds all that is in the log. The fetcher flushes a slow one.
         if (leaderId >= 0 && !Io.IsSlow)
             FlushWhatCounts();
@@ -192,7 +193,14 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     }
 
     /// <summary>Completes whoever waited for what has changed. Call it without the lock.</summary>
-    public void NotifyWatchers() => NotifyWatchers(hasOnlyWatermarkMoved: false);
+    public void NotifyWatchers()
+    {
+        // A waiting request may read or write any log when it completes.
+        if (NodeWideScope.IsActive)
+            Background.Queue(context.Time, NotifyWatchers);
+        else
+            NotifyWatchers(hasOnlyWatermarkMoved: false);
+    }
 
     private void NotifyWatchers(bool hasOnlyWatermarkMoved)
     {
@@ -301,9 +309,13 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
         using (write)
         {
             FlushWhatCounts();
-            Log.AssignLeaderEpoch(leaderEpoch, Log.LogEndOffset);
             lock (_lock)
+            {
+                if (HasResigned(leaderEpoch))
+                    return;
+                Log.AssignLeaderEpoch(leaderEpoch, Log.LogEndOffset);
                 Lead(leaderEpoch, replicas);
+            }
         }
     }
 

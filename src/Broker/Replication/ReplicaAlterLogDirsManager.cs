@@ -28,7 +28,7 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly Action<ClusterEvent> _tell;
     private readonly ILogger _logger;
-    private readonly Lock _requests = new();
+    private readonly PartitionLocks _requests = new();
     private readonly Lock _lock = new();
     private readonly SortedDictionary<TopicPartition, LogDirMove> _moves = [];
     private readonly SemaphoreSlim _changed = new(0);
@@ -79,12 +79,14 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
     /// <returns>KafkaStorageError when a log directory is offline, or there is no room.</returns>
     public ErrorCode Begin(Partition partition, LogDirectory target)
     {
-        lock (_requests)
+        using (_requests.Enter(partition.Id.TopicPartition))
             return TryBegin(partition, target);
     }
 
     private ErrorCode TryBegin(Partition partition, LogDirectory target)
     {
+        if (partition.IsRemoved)
+            return ErrorCode.ReplicaNotAvailable;
         if (partition.Log.LogDirectory.Failure is not null)
             return ErrorCode.KafkaStorageError;
         if (partition.FutureLog is { } future && future.LogDirectory != target)
@@ -113,7 +115,10 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
     /// <summary>Goes on with a copy that was found at the start; one of another incarnation of the topic is deleted.</summary>
     public void Resume(Partition partition)
     {
-        lock (_requests)
+        // A role change must not wait for a request that is creating a log in a stalled directory.
+        if (_logs.GetFuture(partition.Id.TopicPartition) is not { } future || future == partition.FutureLog)
+            return;
+        using (_requests.Enter(partition.Id.TopicPartition))
             TryResume(partition);
     }
 
@@ -134,7 +139,7 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
     /// <summary>Gives up a move. The copy is deleted, unless its directory is offline.</summary>
     public void Cancel(Partition partition, string reason)
     {
-        lock (_requests)
+        using (_requests.Enter(partition.Id.TopicPartition))
             GiveUp(partition, reason);
     }
 
@@ -156,7 +161,7 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
     /// and goes on when the node starts with both.</summary>
     public void OnSourceFailed(Partition partition)
     {
-        lock (_requests)
+        using (_requests.Enter(partition.Id.TopicPartition))
         {
             if (partition.FutureLog is not { } future)
                 return;
@@ -315,11 +320,13 @@ internal sealed class ReplicaAlterLogDirsManager : IAsyncDisposable
     {
         var (partition, from) = (move.Partition, move.Partition.Log.LogDirectory.Path);
         var id = partition.Id.TopicPartition;
+        var source = partition.Log.LogDirectory;
         if (!partition.ReplaceWithFuture(CopyBytes, () => _logs.ReplaceCurrentWithFuture(id, WallClockMs)))
             return;
         lock (_lock)
             _moves.Remove(id);
-        _logs.CheckpointMove();
+        _logs.CheckpointMove(future.LogDirectory);
+        _logs.CheckpointMove(source);
         var seconds = (NowMs - move.StartedMs) / 1000.0;
         _logger.MoveEnded(id, from, future.LogDirectory.Path, move.Bytes, seconds);
         Tell(partition, $"{id} was moved from {from} to {future.LogDirectory.Path}: {move.Bytes} bytes in {seconds:0.0} s");

@@ -1,7 +1,7 @@
 namespace Platform.Broker.Replication;
 
 /// <summary>Which partitions are fetched from which broker. Fetchers come with their first partition and go with their
-/// last. Told of every change by the metadata publisher, on its thread.</summary>
+/// last. Thread-safe.</summary>
 internal sealed class ReplicaFetcherManager(ReplicaFetcherOptions options) : IAsyncDisposable
 {
     private readonly record struct Assignment(ReplicaFetcher Fetcher, Partition Partition, int LeaderId, int LeaderEpoch);

@@ -92,9 +92,6 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
         return true;
     }
 
-    /// <summary>Deletes the log of a partition that is no longer hosted, by default after file.delete.delay.ms.</summary>
-    public void DeleteLog(TopicIdPartition id, bool withoutDelay = false) => logs.Delete(id.TopicPartition, context.WallClockMs, withoutDelay);
-
     /// <summary>Changes how fast throttled replicas may be copied from and to this broker (KIP-73).</summary>
     public void SetThrottle(long leaderBytesPerSecond, long followerBytesPerSecond)
     {
@@ -235,7 +232,8 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
         return new(wait.Result);
     }
 
-    private Partition Host(TopicIdPartition id, LogConfig config, Uuid? directoryId)
+    /// <summary>Hosts the partition, if it does not yet, and leaves its role unchanged.</summary>
+    public Partition Host(TopicIdPartition id, LogConfig config, Uuid? directoryId)
     {
         var partition = Find(id.TopicId, id.Partition) ?? Add(id, logs.GetOrCreate(id, config, context.WallClockMs, directoryId));
         partition.Log.Config = config;

@@ -36,6 +36,16 @@ internal sealed class RemoteLogManager(
         remover.Publish(delta, image);
     }
 
+    /// <summary>Follows role changes that finished after their metadata was published.</summary>
+    public void RefreshRoles()
+    {
+        lock (_partitions)
+        {
+            if (!_isStopped)
+                AssignRoles();
+        }
+    }
+
     /// <summary>Ends all tasks. What they were at is found and finished after the next start.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -52,7 +62,7 @@ internal sealed class RemoteLogManager(
 
     private void AssignRoles()
     {
-        foreach (var partition in replicas.Partitions)
+        foreach (var partition in replicas.Partitions.Where(static partition => partition is { IsRemoved: false, LeaderEpoch: >= 0 }))
         {
             var key = (partition.Id.TopicId, partition.Id.Partition);
             var role = RoleOf(partition);

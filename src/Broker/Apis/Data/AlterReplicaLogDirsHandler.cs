@@ -1,3 +1,4 @@
+using Platform.Broker.Disks;
 using Platform.Broker.Network;
 using Platform.Broker.Replication;
 using Platform.Storage.Manager;
@@ -11,8 +12,20 @@ namespace Platform.Broker.Apis.Data;
 internal sealed class AlterReplicaLogDirsHandler(ReplicaManager replicas, LogManager logs, ReplicaAlterLogDirsManager moves)
     : IApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>
 {
-    public ValueTask<AlterReplicaLogDirsResponse?> HandleAsync(AlterReplicaLogDirsRequest request, RequestContext context) =>
-        new(Answer(request, Alter));
+    private readonly DirectoryThreads _threads = new("alter log dirs", maxThreads: 1, replicas.Time);
+
+    public async ValueTask<AlterReplicaLogDirsResponse?> HandleAsync(AlterReplicaLogDirsRequest request, RequestContext context)
+    {
+        var errors = new Dictionary<(TopicPartition, string), ErrorCode>();
+        foreach (var directory in request.Dirs)
+        {
+            var partitions = directory.Topics.SelectMany(
+                static topic => topic.Partitions, static (topic, index) => new TopicPartition(topic.Name, index));
+            foreach (var partition in partitions)
+                errors[(partition, directory.Path)] = await AlterAsync(partition, directory.Path);
+        }
+        return Answer(request, (partition, path) => errors[(partition, path)]);
+    }
 
     public AlterReplicaLogDirsResponse? Fail(AlterReplicaLogDirsRequest request, ErrorCode error, string message) =>
         Answer(request, (_, _) => error);
@@ -36,7 +49,7 @@ internal sealed class AlterReplicaLogDirsHandler(ReplicaManager replicas, LogMan
                       }],
         };
 
-    private ErrorCode Alter(TopicPartition partition, string path)
+    private async ValueTask<ErrorCode> AlterAsync(TopicPartition partition, string path)
     {
         if (!LogManager.MayMove(partition))
             return ErrorCode.InvalidTopicException;
@@ -48,7 +61,10 @@ internal sealed class AlterReplicaLogDirsHandler(ReplicaManager replicas, LogMan
         if (directory.IsCordoned && logs.Get(partition)?.LogDirectory != directory)
             return ErrorCode.InvalidReplicaAssignment;
         if (replicas.Find(partition) is { } hosted)
+        {
+            await _threads.SwitchTo(directory);
             return moves.Begin(hosted, directory);
+        }
         logs.Prefer(partition, directory);
         return ErrorCode.ReplicaNotAvailable;
     }

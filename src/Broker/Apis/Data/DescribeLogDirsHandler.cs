@@ -1,3 +1,4 @@
+using Platform.Broker.Disks;
 using Platform.Broker.Network;
 using Platform.Broker.Replication;
 using Platform.Storage.Directories;
@@ -11,13 +12,15 @@ namespace Platform.Broker.Apis.Data;
 internal sealed class DescribeLogDirsHandler(ReplicaManager replicas, LogManager logs, IFileSystem files)
     : IApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>
 {
-    public ValueTask<DescribeLogDirsResponse?> HandleAsync(DescribeLogDirsRequest request, RequestContext context)
+    private readonly VolumeSizes _sizes = new(files, replicas.Time);
+
+    public async ValueTask<DescribeLogDirsResponse?> HandleAsync(DescribeLogDirsRequest request, RequestContext context)
     {
         var wanted = request.Topics?.SelectMany(t => t.Partitions.Select(p => new TopicPartition(t.Topic, p))).ToHashSet();
         var response = new DescribeLogDirsResponse();
         foreach (var directory in logs.Directories)
-            response.Results.Add(directory.Failure is null ? Describe(directory, wanted) : Offline(directory.Path));
-        return new(response);
+            response.Results.Add(directory.Failure is null ? await DescribeAsync(directory, wanted) : Offline(directory.Path));
+        return response;
     }
 
     public DescribeLogDirsResponse? Fail(DescribeLogDirsRequest request, ErrorCode error, string message) => new() { ErrorCode = error };
@@ -25,13 +28,15 @@ internal sealed class DescribeLogDirsHandler(ReplicaManager replicas, LogManager
     private static DescribeLogDirsResponse.DescribeLogDirsResult Offline(string directory) =>
         new() { LogDir = directory, ErrorCode = ErrorCode.KafkaStorageError };
 
-    private DescribeLogDirsResponse.DescribeLogDirsResult Describe(LogDirectory directory, HashSet<TopicPartition>? wanted)
+    private async Task<DescribeLogDirsResponse.DescribeLogDirsResult> DescribeAsync(
+        LogDirectory directory, HashSet<TopicPartition>? wanted)
     {
+        var (totalBytes, usableBytes) = await _sizes.GetAsync(directory);
         var result = new DescribeLogDirsResponse.DescribeLogDirsResult
         {
             LogDir = directory.Path,
-            TotalBytes = files.TotalBytes(directory.Path),
-            UsableBytes = files.AvailableBytes(directory.Path),
+            TotalBytes = totalBytes,
+            UsableBytes = usableBytes,
             IsCordoned = directory.IsCordoned,
         };
         // They come in the order of their topics and partitions.

@@ -4,7 +4,7 @@ using Platform.Broker.Network;
 
 namespace Platform.Broker.Apis.Topics;
 
-/// <summary>DescribeDeletedReplicas (key 243). A topic is in this broker's image only after the broker has retained its logs.</summary>
+/// <summary>DescribeDeletedReplicas (key 243). A topic is reported only after the broker has retained its logs.</summary>
 internal sealed class DescribeDeletedReplicasHandler(DeletedReplicas replicas, MetadataCache metadata, Func<long> brokerEpoch)
     : IApiHandler<DescribeDeletedReplicasRequest, DescribeDeletedReplicasResponse>
 {
@@ -15,6 +15,7 @@ internal sealed class DescribeDeletedReplicasHandler(DeletedReplicas replicas, M
     {
         BrokerId = metadata.NodeId,
         BrokerEpoch = brokerEpoch(),
-        Topics = [.. request.TopicIds.Distinct().Select(metadata.Image.DeletedTopics.Find).OfType<DeletedTopic>().Select(replicas.Describe)],
+        Topics = [.. request.TopicIds.Distinct().Select(metadata.Image.DeletedTopics.Find).OfType<DeletedTopic>()
+            .Where(replicas.IsSettled).Select(replicas.Describe)],
     };
 }

@@ -1,6 +1,8 @@
+using Platform.Broker.Disks;
 using Platform.Broker.Metadata;
 using Platform.Broker.Network;
 using Platform.Broker.Replication;
+using Platform.Cluster.Replication;
 
 namespace Platform.Broker.Apis.Transactions;
 
@@ -9,25 +11,30 @@ namespace Platform.Broker.Apis.Transactions;
 internal sealed class DescribeProducersHandler(ReplicaManager replicas, MetadataCache metadata)
     : IApiHandler<DescribeProducersRequest, DescribeProducersResponse>
 {
-    public ValueTask<DescribeProducersResponse?> HandleAsync(DescribeProducersRequest request, RequestContext context) =>
-        new(Answer(request, Describe));
+    // The producer state is guarded by the log's lock, which an append holds for as long as the disk stalls.
+    private readonly DirectoryThreads _threads = new("describe producers", maxThreads: 4, replicas.Time);
 
-    private static DescribeProducersResponse Answer(
-        DescribeProducersRequest request, Func<TopicPartition, DescribeProducersResponse.PartitionResponse> describe) =>
-        new()
+    public async ValueTask<DescribeProducersResponse?> HandleAsync(DescribeProducersRequest request, RequestContext context)
+    {
+        var response = new DescribeProducersResponse();
+        foreach (var topic in request.Topics)
         {
-            Topics = request.Topics.ConvertAll(topic => new DescribeProducersResponse.TopicResponse
-            {
-                Name = topic.Name,
-                Partitions = topic.PartitionIndexes.ConvertAll(
-                    index => describe(new TopicPartition(topic.Name, index))),
-            }),
-        };
+            var result = new DescribeProducersResponse.TopicResponse { Name = topic.Name };
+            foreach (var index in topic.PartitionIndexes)
+                result.Partitions.Add(await DescribeAsync(new TopicPartition(topic.Name, index)));
+            response.Topics.Add(result);
+        }
+        return response;
+    }
 
-    private DescribeProducersResponse.PartitionResponse Describe(TopicPartition partition)
+    private async ValueTask<DescribeProducersResponse.PartitionResponse> DescribeAsync(TopicPartition partition)
     {
         if (replicas.Find(partition) is not { } hosted)
             return Failed(partition, metadata.WhyNotHosted(partition.Topic, Uuid.Zero, partition.Partition), null);
+        // Clients retry after their timeout, so their requests would pile up for the whole stall.
+        if (hosted.Io.Directory.OwnHealth == DiskHealth.Stalled)
+            return Failed(partition, ErrorCode.KafkaStorageError, "The partition's log directory is stalled. Retry later.");
+        await _threads.SwitchTo(hosted.Log.LogDirectory);
         return new()
         {
             PartitionIndex = partition.Partition,

@@ -20,6 +20,8 @@ internal sealed class ExpectedRecords(ReplicaManager replicas, int timeoutMs)
         if (replicas.Find(new TopicPartition(expected.Topic, expected.Partition)) is not { IsLeader: true } partition)
             return false;
         var leaderEpoch = partition.LeaderEpoch;
+        // The lookup takes the log's lock, which a slow append holds.
+        await partition.Io.ToAppendThreadIfSlow();
         var end = partition.Log.EndOfTransaction(request.ProducerId, request.ProducerEpoch, expected.LastSequence);
         return end is { } offset
             && await replicas.WhenReplicatedAsync(partition, offset, leaderEpoch, timeoutMs) == ErrorCode.None;
