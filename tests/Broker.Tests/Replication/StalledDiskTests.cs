@@ -54,7 +54,7 @@ public sealed class StalledDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_controller_responds_while_its_broker_cannot_apply_metadata()
+    public async Task The_controller_and_its_broker_apply_metadata_while_a_log_creation_is_stalled()
     {
         await StartAsync();
         _stalledFile = "partition.metadata";
@@ -63,9 +63,9 @@ public sealed class StalledDiskTests : IAsyncLifetime
 
         await CreateAsync("other", replicas: [2]);
 
-        Assert.False(Knows(broker: 1, "other"));
-        _recovered.SetResult();
         await Eventually.TrueAsync(() => Knows(broker: 1, "other"));
+        _recovered.SetResult();
+        await Eventually.EqualAsync(ErrorCode.None, () => TryProduceAsync("slow", broker: 1, bytes: 100));
     }
 
     [Fact]
