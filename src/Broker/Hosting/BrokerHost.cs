@@ -61,6 +61,9 @@ public sealed class BrokerHost : IAsyncDisposable
     /// <summary>Logs of the node, for tests of what is on its disk.</summary>
     internal LogManager Logs => _node.Logs;
 
+    /// <summary>The hosted partitions; null if the node is not a broker.</summary>
+    internal Replication.ReplicaManager? Replicas => _node.Replicas;
+
     /// <summary>Who may do what on the node, for tests of what it counts.</summary>
     internal Authorizer Access => _node.Access;
 

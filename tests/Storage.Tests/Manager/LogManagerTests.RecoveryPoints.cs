@@ -1,3 +1,5 @@
+using Platform.Storage.Manager;
+
 namespace Platform.Storage.Tests.Manager;
 
 /// <content>Recovery points on disk, behind which no log may end.</content>
