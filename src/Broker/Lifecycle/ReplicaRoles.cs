@@ -59,6 +59,7 @@ internal sealed class ReplicaRoles(
         var isBusy = tasks.IsPending(ReplicaKey.ByName(id.TopicPartition));
         var hosted = replicas.Find(id.TopicId, id.Partition);
         hosted?.ResignPermanently();
+        fetchers.Unfollow(id);
         coordinators.OnResignation(id.Topic, id.Partition);
         // An unfinished task would host the replica again.
         if (!isBusy)
