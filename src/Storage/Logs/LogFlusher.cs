@@ -29,6 +29,9 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
 
     internal void Flush() => FlushUpTo(long.MaxValue);
 
+    /// <summary>Also flushes the last few index entries. Without them, recovery may scan the whole segment.</summary>
+    internal void FlushWithIndexes() => FlushUpTo(long.MaxValue, withIndexes: true);
+
     /// <summary>Flushes what settings want flushed after an append.</summary>
     internal void FlushWhenDue(LogConfig config, long nowMs)
     {
@@ -58,7 +61,7 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
     private bool IsTimeOver(LogConfig config, long nowMs) =>
         config.FlushMs != long.MaxValue && Volatile.Read(ref _firstUnflushedMs) is var since and >= 0 && nowMs - since >= config.FlushMs;
 
-    private void FlushUpTo(long offset)
+    private void FlushUpTo(long offset, bool withIndexes = false)
     {
         lock (locks.Flush)
         {
@@ -73,7 +76,7 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
                     _firstUnflushedMs = NoTime;
             }
             var target = Math.Min(offset, end);
-            if (!TryFlush(segments, target))
+            if (!TryFlush(segments, target, withIndexes))
                 return;
             lock (locks.State)
                 offsets.RaiseRecoveryPoint(target);
@@ -81,11 +84,11 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
     }
 
     // False when the partition was deleted meanwhile, and with it the need to flush.
-    private bool TryFlush(LogSegment[] segments, long target)
+    private bool TryFlush(LogSegment[] segments, long target, bool withIndexes)
     {
         try
         {
-            FlushSegments(segments, target);
+            FlushSegments(segments, target, withIndexes);
             return true;
         }
         catch (IOException) when (log.IsGone)
@@ -99,17 +102,17 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
         }
     }
 
-    private void FlushSegments(LogSegment[] segments, long target)
+    private void FlushSegments(LogSegment[] segments, long target, bool withIndexes)
     {
         // Nothing new: idle logs are closed without touching the disk.
         var recoveryPoint = offsets.RecoveryPoint;
         var first = target > recoveryPoint ? Math.Max(LogSegments.Floor(segments, recoveryPoint), 0) : segments.Length;
         var abortsChanged = false;
         for (var i = first; i < segments.Length && segments[i].BaseOffset < target; i++)
-            FlushSegment(segments[i], ref abortsChanged);
+            FlushSegment(segments[i], withIndexes, ref abortsChanged);
         while (_sealed?.TryPeek(out var segment) == true)
         {
-            FlushSegment(segment, ref abortsChanged);
+            FlushSegment(segment, withIndexes, ref abortsChanged);
             _sealed.TryDequeue(out _);
         }
         if (abortsChanged)
@@ -121,14 +124,14 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
             log.FlushNames();
     }
 
-    private static void FlushSegment(LogSegment segment, ref bool abortsChanged)
+    private static void FlushSegment(LogSegment segment, bool withIndexes, ref bool abortsChanged)
     {
         if (!segment.File.TryAcquire())
             return;         // deleted meanwhile
         try
         {
             abortsChanged |= segment.AbortedTransactions.IsUnflushed;
-            segment.Flush();
+            segment.Flush(withIndexes);
         }
         catch (SegmentDeletedException)
         {

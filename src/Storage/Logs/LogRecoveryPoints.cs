@@ -37,7 +37,7 @@ internal sealed class LogRecoveryPoints(
             // It is flushed later, so that appends do not wait for the disk.
             log.Retriable("writing a snapshot", () => producers.State.TakeSnapshot(flush: false));
         }
-        flusher.Flush();
+        flusher.FlushWithIndexes();
         _covered = end;
         lock (locks.Structure)
         {

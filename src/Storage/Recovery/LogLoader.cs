@@ -298,11 +298,13 @@ internal sealed class LogLoader(LogLoadContext context)
             if (isFlushed && segments[i].HasPlausibleIndexes)
                 continue;
             var isCut = Rebuild(segments[i], isFlushed ? segments[i].BaseOffset : _recoveryPoint);
+            // The last segment has no successor, and the search for gaps would read every batch header of the log.
+            if (i + 1 == segments.Count)
+                break;
             // Nothing may follow a hole, and only compaction makes holes that are none.
             if (segments[i].ReadNextOffset() is var next && next != endOfSegment && (isCut || !context.MayHaveGaps))
             {
-                if (i + 1 < segments.Count)
-                    RequireFlushed(segments[..(i + 1)], next);
+                RequireFlushed(segments[..(i + 1)], next);
                 DropSegmentsBehind(segments, i);
             }
         }

@@ -36,11 +36,11 @@ internal sealed partial class LogSegment
 
     /// <summary>Makes the log survive a power cut. The indexes of the newest segment follow now and then only: recovery
     /// finds out how much of them is right.</summary>
-    internal void Flush()
+    internal void Flush(bool withIndexes = false)
     {
         if (!_flushed)
             FlushRecords();
-        var entriesMin = _sealed ? 1 : IndexFlushEntries;
+        var entriesMin = _sealed || withIndexes ? 1 : IndexFlushEntries;
         _offsetIndex.File.Flush(entriesMin);
         _timeIndex.File.Flush(entriesMin);
         // Always: recovery looks for aborted transactions behind the recovery point only.
