@@ -34,7 +34,7 @@ internal sealed class MarkerSender(
             var decision = new Decision(coordinator, partition, coordinatorEpoch, markers);
             if (!await DeliverAsync(decision, [.. markers.Partitions]))
                 return;
-            // Nobody waits for the note when another broker coordinates: it finds the decision in its log.
+            // A new coordinator needs no completion record: it finds the decision in its log.
             while (await coordinator.OnMarkersWrittenAsync(partition, coordinatorEpoch, markers)
                 is not (ErrorCode.None or ErrorCode.NotCoordinator))
             {

@@ -158,7 +158,7 @@ internal sealed class ReplicaRoles(
         }
         catch (IOException error)
         {
-            // The log of an earlier topic of that name may lie there until it is set aside.
+            // The log of an earlier topic of that name may exist until it is set aside.
             if (error is KafkaStorageException or ResourceExhaustedException or LogDirectoryException)
                 deferred.Add(id, error);
             else
@@ -222,7 +222,8 @@ internal sealed class ReplicaRoles(
         if (partition.IsRemoved)
             return;
         replicas.Follow(id, settings.Log, registration.Leader, registration.LeaderEpoch);
-        partition.IsSpareFollower = !registration.Isr.Contains(brokerId) && registration.Isr.Count >= settings.MinInSyncReplicas;
+        partition.IsSpareFollower =
+            !registration.Isr.Contains(brokerId) && registration.Isr.Count >= settings.MinInSyncReplicas;
         Throttle(partition, settings);
         directories.Settle(partition, registration);
         TellWhenOfThePast(partition, registration);
@@ -237,7 +238,8 @@ internal sealed class ReplicaRoles(
         var id = partition.Id;
         var topic = image.Topics.Find(id.TopicId)!;
         if (topic.UndeleteEpochs.Count > 0 || image.DeletedTopics.Named(topic.Name).Any())
-            partition.Log.ExpectSequenceGaps(topic.UndeleteEpochs.ElementAtOrDefault(id.Partition), topic.RenameEpochs.ElementAtOrDefault(id.Partition));
+            partition.Log.ExpectSequenceGaps(
+                topic.UndeleteEpochs.ElementAtOrDefault(id.Partition), topic.RenameEpochs.ElementAtOrDefault(id.Partition));
         MissedMarkers.Append(partition, topic, time.GetUtcNow().ToUnixTimeMilliseconds());
     }
 

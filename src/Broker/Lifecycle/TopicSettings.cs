@@ -42,7 +42,7 @@ internal sealed class TopicSettings(MetadataImage image, BrokerConfig config)
     }
 
     // Compaction changes segments after they are closed, and brokers need their own topics to reach remote storage. Whether this
-    // broker has remote storage does not count: without it, a log must not give up what lies there.
+    // broker has remote storage does not count: without it, a log must not give up its remote segments.
     private static bool IsTiered(string topic, TopicConfig settings) =>
         settings[TopicConfigs.RemoteStorageEnable] && !settings[TopicConfigs.CleanupPolicy].Contains("compact") && !IsOfBrokers(topic);
 }

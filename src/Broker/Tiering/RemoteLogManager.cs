@@ -62,7 +62,8 @@ internal sealed class RemoteLogManager(
 
     private void AssignRoles()
     {
-        foreach (var partition in replicas.Partitions.Where(static partition => partition is { IsRemoved: false, LeaderEpoch: >= 0 }))
+        var withRole = replicas.Partitions.Where(static each => each is { IsRemoved: false, LeaderEpoch: >= 0 });
+        foreach (var partition in withRole)
         {
             var key = (partition.Id.TopicId, partition.Id.Partition);
             var role = RoleOf(partition);

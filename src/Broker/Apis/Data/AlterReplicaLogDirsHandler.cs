@@ -14,7 +14,8 @@ internal sealed class AlterReplicaLogDirsHandler(ReplicaManager replicas, LogMan
 {
     private readonly DirectoryThreads _threads = new("alter log dirs", maxThreads: 1, replicas.Time);
 
-    public async ValueTask<AlterReplicaLogDirsResponse?> HandleAsync(AlterReplicaLogDirsRequest request, RequestContext context)
+    public async ValueTask<AlterReplicaLogDirsResponse?> HandleAsync(
+        AlterReplicaLogDirsRequest request, RequestContext context)
     {
         var errors = new Dictionary<(TopicPartition, string), ErrorCode>();
         foreach (var directory in request.Dirs)

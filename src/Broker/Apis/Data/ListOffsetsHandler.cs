@@ -36,7 +36,8 @@ internal sealed class ListOffsetsHandler(
         from asked in topic.Partitions
         where asked.Timestamp is >= 0 or MaxTimestamp
         select replicas.Find(new TopicPartition(topic.Name, asked.PartitionIndex)))
-        .FirstOrDefault(partition => partition is { Io.IsSlow: true } && (partition.IsLeader || request.ReplicaId == AnyReplica));
+        .FirstOrDefault(partition => partition is { Io.IsSlow: true }
+            && (partition.IsLeader || request.ReplicaId == AnyReplica));
 
     private async ValueTask<ListOffsetsResponse?> ListSlowAsync(Partition slow, ListOffsetsRequest request, RequestContext context)
     {
