@@ -64,6 +64,7 @@ internal sealed class CleanerWorkers : IDisposable
         _cleaner.Options = new LogCleanerOptions
         {
             MapBytes = Math.Min(config[BrokerConfigs.LogCleanerDedupeBufferSize], MemoryLimit.OfProcess.CleanerMaps) / Math.Max(threads, 1),
+            ReplicaWaitMs = config[BrokerConfigs.LogCleanerReplicaWaitMs],
             MapLoadFactor = config[BrokerConfigs.LogCleanerIoBufferLoadFactor],
             BufferBytes = config[BrokerConfigs.LogCleanerIoBufferSize] / Math.Max(threads, 1),
         };

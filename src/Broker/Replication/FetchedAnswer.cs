@@ -41,6 +41,11 @@ internal readonly struct FetchedAnswer(
 
     private void Append()
     {
+        var check = followed.Partition.CheckRemovals(followed.Follower.LeaderEpoch, data);
+        if (check == RemovalCheck.CopyAgain)
+            options.Logger.CopyingAgain(followed.Id.TopicPartition, leader.BrokerId, data.RemovalEndOffset);
+        if (check != RemovalCheck.Append)
+            return;
         var records = data.Records.Memory;
         var appended = followed.Partition.AppendAsFollower(
             records, followed.Follower.LeaderEpoch, data.HighWatermark, data.LogStartOffset);

@@ -98,6 +98,7 @@ internal sealed partial class Partition
                 if (future.RecoveryPoint < Log.RecoveryPoint)
                     future.Flush();
                 future.Config = Log.Config;
+                future.Removals.CopyFrom(Log.Removals);
                 Volatile.Write(ref _log, replace());
                 Io.Directory = context.Disks.Of(Log.LogDirectory);
                 ListenToLog();

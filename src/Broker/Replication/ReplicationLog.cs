@@ -85,6 +85,10 @@ internal static partial class ReplicationLog
     [LoggerMessage(LogLevel.Information, "{Partition} is fully truncated and restarts at {Offset}, the log start offset of broker {Leader}")]
     public static partial void StartingOver(this ILogger logger, TopicPartition partition, long offset, int leader);
 
+    [LoggerMessage(LogLevel.Warning, "{Partition} is fully truncated and replicated again, because broker {Leader} has "
+        + "compacted tombstones or transaction markers below offset {Offset} that this replica may lack")]
+    public static partial void CopyingAgain(this ILogger logger, TopicPartition partition, int leader, long offset);
+
     [LoggerMessage(LogLevel.Information, "Reported log directory assignments ({Count}) to the controller")]
     public static partial void Assigned(this ILogger logger, int count);
 

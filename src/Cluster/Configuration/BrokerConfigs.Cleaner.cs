@@ -45,6 +45,12 @@ public static partial class BrokerConfigs
         min: 0, max: 1, update: ConfigUpdateMode.ClusterWide,
         doc: "Default of the topic config min.cleanable.dirty.ratio.");
 
+    /// <summary>How long compaction waits for an absent replica.</summary>
+    public static readonly ConfigKey<long> LogCleanerReplicaWaitMs = Group.Long("platform.log.cleaner.replica.wait.ms",
+        7 * Time.Day, min: 0, update: ConfigUpdateMode.ClusterWide,
+        doc: "How long after delete.retention.ms compaction keeps a tombstone or transaction marker that a replica "
+        + "lacks. A replica that returns later copies the partition again. Kafka has no such config.");
+
     /// <summary>How long tombstones stay.</summary>
     public static readonly ConfigKey<long> LogCleanerDeleteRetentionMs = Group.Long("log.cleaner.delete.retention.ms",
         Time.Day,

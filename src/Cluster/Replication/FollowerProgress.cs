@@ -27,6 +27,9 @@ internal sealed class FollowerProgress(int brokerId)
     /// <summary>The high watermark waits for a follower outside the ISR only if it has caught up since this time.</summary>
     public long AwaitedFromMs { get; set; } = long.MinValue;
 
+    /// <summary>When its log end offset last changed.</summary>
+    public long ProgressAtMs { get; private set; } = long.MinValue;
+
     /// <summary>When a fetch of it last named this partition.</summary>
     public long LastFetchAtMs { get; private set; }
 
@@ -43,6 +46,8 @@ internal sealed class FollowerProgress(int brokerId)
             CaughtUpAtMs = Math.Max(CaughtUpAtMs, nowMs);
         else if (_leaderEndAtLastFetch >= 0 && fetch.Offset >= _leaderEndAtLastFetch)
             CaughtUpAtMs = Math.Max(CaughtUpAtMs, LastFetchAtMs);
+        if (fetch.Offset != LogEndOffset)
+            ProgressAtMs = nowMs;
         LogEndOffset = fetch.Offset;
         LogStartOffset = fetch.LogStartOffset;
         BrokerEpoch = fetch.BrokerEpoch;

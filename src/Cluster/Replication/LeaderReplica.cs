@@ -12,6 +12,9 @@ public sealed class LeaderReplica
     /// <summary>A follower that the controller removed from the ISR learns that within this time.</summary>
     private const int RemovalNoticeMs = 2_000;
 
+    /// <summary>Even a throttled follower receives a batch within this time.</summary>
+    private const int ProgressTimeoutMs = 10 * 60_000;
+
     private readonly int _brokerId;
     private readonly ReplicationRules _rules;
     private ReplicationRates? _rates;
@@ -164,6 +167,25 @@ public sealed class LeaderReplica
             if (follower.LogStartOffset < logStartOffset && _rules.StandingOf(follower.BrokerId).IsActive)
                 logStartOffset = follower.LogStartOffset;
         return logStartOffset;
+    }
+
+    /// <summary>The offset below which every assigned replica has the committed records, in sync or not.</summary>
+    public long ReplicatedOffset()
+    {
+        var offset = HighWatermark;
+        foreach (var follower in _followers)
+            offset = Math.Min(offset, follower.LogEndOffset);
+        return Math.Max(0, offset);
+    }
+
+    /// <summary>Like <see cref="ReplicatedOffset"/>, but without the followers that are down or stuck.</summary>
+    public long CatchUpOffset(long nowMs)
+    {
+        var offset = HighWatermark;
+        foreach (var follower in _followers)
+            if (follower.ProgressAtMs >= nowMs - ProgressTimeoutMs && IsEligible(follower))
+                offset = Math.Min(offset, follower.LogEndOffset);
+        return offset;
     }
 
     /// <summary>The follower that a consumer had better read <paramref name="offset"/> from (KIP-392); null for the leader.

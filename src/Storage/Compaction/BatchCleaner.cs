@@ -1,5 +1,6 @@
 using Platform.Protocol.Compression;
 using Platform.Storage.Batches;
+using Platform.Storage.Logs;
 
 namespace Platform.Storage.Compaction;
 
@@ -36,16 +37,17 @@ public readonly record struct CleanerStats
 /// <param name="UpperBound">Where the pass ends.</param>
 /// <param name="NowMs">The time, in ms since 1970.</param>
 /// <param name="DeleteRetentionMs">How long tombstones and markers stay from now on.</param>
+/// <param name="ReplicaWaitMs">How much longer they stay for a replica that lacks them.</param>
 internal sealed record CleaningRules(
     OffsetMap Offsets, CleanedTransactions Transactions, Func<RecordBatchHeader, bool> IsLastOfProducer,
-    IReadOnlySet<long> EpochStarts, long UpperBound, long NowMs, long DeleteRetentionMs);
+    IReadOnlySet<long> EpochStarts, long UpperBound, long NowMs, long DeleteRetentionMs, long ReplicaWaitMs);
 
 /// <summary>
 /// Decides what compaction keeps of a batch, and writes it. Batches are never merged, and keep their first and last
 /// offset whatever is left between them. A tombstone or marker stays for <c>delete.retention.ms</c> after the first
-/// pass that met it: that pass puts the time into the batch (KIP-534).
+/// pass that met it: that pass puts the time into the batch (KIP-534). It also stays while a replica lacks it.
 /// </summary>
-internal sealed class BatchCleaner(CleaningRules rules) : IDisposable
+internal sealed class BatchCleaner(CleaningRules rules, RemovalLimits limits) : IDisposable
 {
     private readonly PooledBuffer _kept = new();
     private readonly List<bool> _isKept = [];
@@ -53,6 +55,9 @@ internal sealed class BatchCleaner(CleaningRules rules) : IDisposable
 
     /// <summary>What happened since the last reset.</summary>
     internal CleanerStats Stats { get; private set; }
+
+    /// <summary>The offset after the last tombstone or marker that has expired; 0 if none has.</summary>
+    internal long RemovalEndOffset { get; private set; }
 
     /// <summary>Appends what is kept of a batch to <paramref name="output"/>.</summary>
     /// <exception cref="CorruptRecordException">The records cannot be read.</exception>
@@ -63,8 +68,7 @@ internal sealed class BatchCleaner(CleaningRules rules) : IDisposable
         var isOver = header.IsControl
             ? rules.Transactions.OnControlBatch(header, batch)
             : rules.Transactions.OnBatch(header);
-        var isDiscarded = isOver && (!header.IsControl ||
-            header.HasDeleteHorizon && header.BaseTimestamp <= rules.NowMs);
+        var isDiscarded = isOver && (!header.IsControl || TryExpire(header));
         var kept = isDiscarded || header.RecordCount == 0
             ? 0
             : CleanRecords(batch, header, endsEmptyTransaction: isOver && header.IsControl, output);
@@ -148,14 +152,24 @@ internal sealed class BatchCleaner(CleaningRules rules) : IDisposable
             return true;
         if (!record.HasKey)
             return false;
-        return offset >= rules.Offsets.Get(record.Key) &&
-            (record.HasValue || !header.HasDeleteHorizon || rules.NowMs < header.BaseTimestamp);
+        return offset >= rules.Offsets.Get(record.Key) && (record.HasValue || !TryExpire(header));
+    }
+
+    private bool TryExpire(in RecordBatchHeader header)
+    {
+        if (!header.HasDeleteHorizon || rules.NowMs < header.BaseTimestamp)
+            return false;
+        var isWaitOver = header.BaseTimestamp <= rules.NowMs - rules.ReplicaWaitMs;
+        if (header.NextOffset > (isWaitOver ? limits.CatchUpOffset : limits.ReplicatedOffset))
+            return false;
+        RemovalEndOffset = header.NextOffset;
+        return true;
     }
 
     private void Rebuild(ReadOnlySpan<byte> plain, in RecordBatchHeader header, in Choice choice, bool setsHorizon,
         PooledBuffer output)
     {
-        var horizon = rules.NowMs + rules.DeleteRetentionMs;
+        var horizon = rules.NowMs + Math.Min(rules.DeleteRetentionMs, long.MaxValue - rules.NowMs);
         _kept.Truncate(0);
         var records = new RecordWalker(plain);
         for (var place = 0; records.MoveNext(); place++)

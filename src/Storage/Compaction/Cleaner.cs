@@ -22,7 +22,7 @@ internal sealed class CleaningAbortedException(TopicPartition partition, Excepti
 /// memory allows; 2. groups all segments up to there; 3. rewrites each group into one segment without records that a
 /// newer one of the same key replaces; 4. puts it in the place of the old ones. Readers notice nothing.
 /// </summary>
-internal sealed class Cleaner(CleanerResources resources, long nowMs)
+internal sealed class Cleaner(CleanerResources resources, long nowMs, long replicaWaitMs)
 {
     private CleanerStats _stats;
 
@@ -42,7 +42,7 @@ internal sealed class Cleaner(CleanerResources resources, long nowMs)
                 + "more keys than fit into the log cleaner's offset map: raise log.cleaner.dedupe.buffer.size");
         var segments = Array.FindAll(view.Segments, segment => segment.BaseOffset < endOffset);
         var rules = new CleaningRules(map, new CleanedTransactions(), log.Compaction.IsLastOfProducer, EpochStarts(log),
-            cleanable.FirstUncleanableOffset, nowMs, log.Config.DeleteRetentionMs);
+            cleanable.FirstUncleanableOffset, nowMs, log.Config.DeleteRetentionMs, replicaWaitMs);
         foreach (var group in SegmentGroups.Of(segments, log.Config, cleanable.FirstUncleanableOffset))
             CleanGroup(log, view, group, rules);
         return (endOffset, _stats);
@@ -125,12 +125,12 @@ internal sealed class Cleaner(CleanerResources resources, long nowMs)
         var isPlaced = false;
         try
         {
-            using var batches = new BatchCleaner(rules);
+            using var batches = new BatchCleaner(rules, log.Removals.Limits());
             rules.Transactions.Retained = aborted => cleaned.AbortedTransactions.Append(aborted);
             foreach (var segment in group)
                 CleanSegment(log, view, segment, cleaned, batches, rules.Transactions);
             _stats += batches.Stats;
-            isPlaced = log.Compaction.Replace(view, group, cleaned);
+            isPlaced = log.Compaction.Replace(view, group, cleaned, batches.RemovalEndOffset, nowMs);
         }
         finally
         {

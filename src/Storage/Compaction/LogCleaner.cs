@@ -14,6 +14,8 @@ public sealed record LogCleanerOptions
     /// <summary>Bytes that are collected before they are written: <c>log.cleaner.io.buffer.size</c> divided by the
     /// threads.</summary>
     public int BufferBytes { get; init; } = 512 * 1024;
+    /// <summary><c>platform.log.cleaner.replica.wait.ms</c>.</summary>
+    public long ReplicaWaitMs { get; init; } = long.MaxValue;
 }
 
 /// <summary>A log that compaction leaves alone until the process starts again.</summary>
@@ -143,7 +145,7 @@ public sealed class LogCleaner
         try
         {
             var resources = new CleanerResources(options.MapBytes, options.MapLoadFactor, options.BufferBytes, Pace);
-            var (endOffset, stats) = new Cleaner(resources, nowMs).Clean(log, view);
+            var (endOffset, stats) = new Cleaner(resources, nowMs, options.ReplicaWaitMs).Clean(log, view);
             log.Compaction.SetCleaned(view, endOffset);
             _keepCleanedOffsets();
             return new CleanedLog(log.TopicPartition, firstDirty, endOffset, stats);

@@ -3,7 +3,8 @@ using Platform.Storage.Segments;
 namespace Platform.Storage.Logs;
 
 /// <summary>What a pass of compaction asks of a log and does to it.</summary>
-internal sealed class LogCompaction(LocalLog log, LogProducers producers, CompactionProgress progress, LogLocks locks)
+internal sealed class LogCompaction(
+    LocalLog log, LogProducers producers, CompactionProgress progress, LogRemovals removals, LogLocks locks)
 {
     internal CleaningView Begin()
     {
@@ -51,7 +52,7 @@ internal sealed class LogCompaction(LocalLog log, LogProducers producers, Compac
     /// place. 3. The old files are marked as deleted. 4. Its files get their names.
     /// </summary>
     /// <returns>False when the log changed meanwhile, and nothing was done.</returns>
-    internal bool Replace(CleaningView view, LogSegment[] replaced, LogSegment cleaned)
+    internal bool Replace(CleaningView view, LogSegment[] replaced, LogSegment cleaned, long removalEnd, long nowMs)
     {
         cleaned.FinishCleaned();
         lock (locks.Structure)
@@ -59,9 +60,10 @@ internal sealed class LogCompaction(LocalLog log, LogProducers producers, Compac
             if (!CanReplace(view, replaced))
                 return false;
             progress.ExpectGaps();
+            var removalPoint = removals.Prepare(removalEnd, nowMs);
             log.Guarded("compacting", () => MakeSwap(cleaned));
             lock (locks.State)
-                log.Segments.Replace(replaced, cleaned);
+                removals.Publish(removalPoint, () => log.Segments.Replace(replaced, cleaned));
             log.Guarded("compacting", () => PutInPlace(cleaned, replaced));
         }
         LogSegments.Release(replaced);

@@ -1,3 +1,4 @@
+using Platform.Storage.Checkpoints;
 using Platform.Storage.Directories;
 using Platform.Storage.Indexes;
 using Platform.Storage.Recovery;
@@ -55,7 +56,8 @@ public sealed partial class UnifiedLog
         _retention = new LogRetention(_log, _offsets, _producers, _roller, _locks, context.KeepLogStart);
         _tiering = new LogTiering(_log, _offsets, _producers, _truncation, _locks, context.KeepLogStart);
         _tierable = new TierableSegments(_log, _locks);
-        Compaction = new LogCompaction(_log, _producers, _compaction, _locks);
+        Removals = new LogRemovals(_log, _offsets, _locks, loaded.RemovalPoint);
+        Compaction = new LogCompaction(_log, _producers, _compaction, Removals, _locks);
         Recovery = loaded.Recovery;
     }
 
@@ -136,6 +138,9 @@ public sealed partial class UnifiedLog
     /// <summary>True for a copy that is on its way from another log directory of the node (KIP-113).</summary>
     public bool IsFuture => LogFileNames.IsFuture(DirectoryPath);
 
+    /// <summary>The tombstones and markers that compaction has removed, and may remove.</summary>
+    public LogRemovals Removals { get; }
+
     internal LogCompaction Compaction { get; }
     internal LogFlusher Flusher { get; }
     internal LogShutdown Shutdown { get; }
@@ -160,8 +165,12 @@ public sealed partial class UnifiedLog
     /// <exception cref="KafkaStorageException">The log directory failed, now or before.</exception>
     public LogAppendInfo AppendAsLeader(
         Memory<byte> records, int leaderEpoch, AppendOrigin origin, long nowMs, TransactionAppend transaction = default,
-        long clockSetBackMs = 0) =>
-        _appender.AppendAsLeader(records, Config.AfterClockSetBack(clockSetBackMs), leaderEpoch, origin, nowMs, transaction);
+        long clockSetBackMs = 0)
+    {
+        Removals.PrepareAppend(RemovalPoint.None);
+        var config = Config.AfterClockSetBack(clockSetBackMs);
+        return _appender.AppendAsLeader(records, config, leaderEpoch, origin, nowMs, transaction);
+    }
 
     /// <summary>Appends batches that a leader gave their offsets and epochs. A batch that is cut at the end is left
     /// out, as fetches end anywhere.</summary>

@@ -54,7 +54,10 @@ internal sealed record LogLoadContext(
 
 /// <summary>A log as it was found on disk.</summary>
 internal sealed record LoadedLog(LogSegments Segments, LeaderEpochCache LeaderEpochs, ProducerStateManager Producers,
-    Uuid TopicId, long LogStartOffset, long RecoveryPoint, LogOffsetMetadata End, LogRecoveryReport Recovery);
+    Uuid TopicId, long LogStartOffset, long RecoveryPoint, LogOffsetMetadata End, LogRecoveryReport Recovery)
+{
+    internal RemovalPoint RemovalPoint { get; init; } = RemovalPoint.None;
+}
 
 /// <summary>What opening a log had to repair.</summary>
 /// <param name="BatchesChecked">Batches whose checksum was verified.</param>
@@ -139,6 +142,8 @@ internal sealed class LogLoader(LogLoadContext context)
         // Each shutdown leaves a snapshot; those between segments are of no use but for the newest.
         if (snapshots.Count > 1)
             loaded.Producers.RemoveStraySnapshots(segments.Select(static segment => segment.BaseOffset).ToHashSet());
+        if (names.ContainsKey(RemovalPoint.FileName))
+            return loaded with { RemovalPoint = RemovalPoint.Read(_files, context.Path, context.CleanedOffset) };
         return loaded;
     }
 
