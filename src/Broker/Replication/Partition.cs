@@ -85,7 +85,11 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     public Action? StartListener { get; set; }
 
     /// <summary>Hears from the log when its begin moves, which retention does by itself.</summary>
-    public void ListenToLog() => Log.StartRaised = OnStartRaised;
+    public void ListenToLog()
+    {
+        Log.StartRaised = OnStartRaised;
+        Log.Removals.ReplicaProgress = ReplicaProgress;
+    }
 
     /// <summary>Takes or keeps the lead in an epoch. A new leader rejects producers until <paramref name="prepare"/> has succeeded.</summary>
     /// <exception cref="KafkaStorageException">The disk is stalled or has failed. The caller retries.</exception>
