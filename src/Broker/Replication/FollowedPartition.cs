@@ -66,6 +66,6 @@ internal sealed class FollowedPartition(Partition partition, FollowerReplica fol
         var log = Partition.Followed;
         var next = FollowerReplica.Next(log);
         return new FetchTarget(Id.Topic, Id.TopicId, Id.Partition, next.Offset, maxBytes, Follower.LeaderEpoch,
-            next.LastFetchedEpoch, log.StartOffset, log.HighWatermark);
+            next.LastFetchedEpoch, Partition.ReportLogStart(), log.HighWatermark);
     }
 }

@@ -92,7 +92,7 @@ internal sealed partial class Partition
             }
             lock (_futureLock)
             {
-                if (_future is not { } future || !IsSame(future))
+                if (_future is not { } future || !IsSame(future) || !future.TryFlushLogStartOffset())
                     return false;
                 // What was on one disk must be on the other.
                 if (future.RecoveryPoint < Log.RecoveryPoint)

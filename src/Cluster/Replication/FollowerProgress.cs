@@ -49,7 +49,8 @@ internal sealed class FollowerProgress(int brokerId)
         if (fetch.Offset != LogEndOffset)
             ProgressAtMs = nowMs;
         LogEndOffset = fetch.Offset;
-        LogStartOffset = fetch.LogStartOffset;
+        if (fetch.LogStartOffset >= 0)
+            LogStartOffset = fetch.LogStartOffset;
         BrokerEpoch = fetch.BrokerEpoch;
         (_answeredAtMs, LastFetchAtMs) = (LastFetchAtMs, nowMs);
         _leaderEndAtLastFetch = Math.Max(leaderEnd, _leaderEndAtLastFetch);

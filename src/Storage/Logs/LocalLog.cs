@@ -13,6 +13,7 @@ internal sealed class LocalLog
     private readonly DeletionQueue _deletions;
     private readonly Lock _checksumFileLock = new();
     private LogConfig _config;
+    private long _durableFirstOffset;
     private bool _hasNewNames = true;
     private bool _isClosed;
     private bool _isLeaving;
@@ -23,6 +24,7 @@ internal sealed class LocalLog
         (Segments, LeaderEpochs, TopicId) = (loaded.Segments, loaded.LeaderEpochs, loaded.TopicId);
         _config = context.Config;
         _deletions = deletions;
+        _durableFirstOffset = FirstOffset;
     }
 
     internal IFileSystem Files { get; }
@@ -41,6 +43,9 @@ internal sealed class LocalLog
 
     /// <summary>Base offset of the oldest segment.</summary>
     internal long FirstOffset => Segments.First.BaseOffset;
+
+    /// <summary>A power failure brings back no segment below this offset.</summary>
+    internal long DurableFirstOffset => Volatile.Read(ref _durableFirstOffset);
 
     internal bool IsClosed => Volatile.Read(ref _isClosed);
 
@@ -144,6 +149,13 @@ internal sealed class LocalLog
             foreach (var file in segment.MarkDeleted())
                 _deletions.Add(file, isDirectory: false, dueMs);
         }
+    }
+
+    /// <summary>Makes a deletion of the oldest segments durable. The caller holds the structure lock.</summary>
+    internal void SyncDeletion()
+    {
+        SyncNames();
+        Volatile.Write(ref _durableFirstOffset, FirstOffset);
     }
 
     /// <summary>Makes names in the directory survive a power cut.</summary>

@@ -15,6 +15,7 @@ internal sealed class LogOffsets
     private PublishedOffset _firstUnstable;
     private int _truncations;
     private long _logStart;
+    private long _checkpointedLogStart;
     private long _recoveryPoint;
     private long _cutWhileFlushing = long.MaxValue;
     private long _highestRemote = RemoteCoverage.Nothing;
@@ -31,6 +32,7 @@ internal sealed class LogOffsets
     {
         _directory = directory;
         (_logStart, _recoveryPoint) = (logStart, recoveryPoint);
+        _checkpointedLogStart = logStart;
         _end.Write(end);
         _highWatermark.Write(PlaceOf(Math.Clamp(highWatermark, Math.Max(logStart, localStart), end.Offset)));
         _firstUnstable.Write(new LogOffsetMetadata(NoOffset));
@@ -40,6 +42,9 @@ internal sealed class LogOffsets
     internal bool IsFlushedByOwner { get; set; }
 
     internal long LogStart => Volatile.Read(ref _logStart);
+
+    /// <summary>The last log start offset that is known to be on disk. At most <see cref="LogStart"/>.</summary>
+    internal long CheckpointedLogStart => Volatile.Read(ref _checkpointedLogStart);
 
     /// <summary>Behind the last record.</summary>
     internal LogOffsetMetadata End => _end.Read();
@@ -101,7 +106,14 @@ internal sealed class LogOffsets
     internal void RaiseLogStart(long offset) => Volatile.Write(ref _logStart, Math.Max(_logStart, offset));
 
     /// <summary>Where a log begins whose local part was emptied: what is before that is in remote storage.</summary>
-    internal void SetLogStart(long offset) => Volatile.Write(ref _logStart, offset);
+    internal void SetLogStart(long offset)
+    {
+        Volatile.Write(ref _logStart, Math.Min(offset, _end.Offset));
+        Volatile.Write(ref _checkpointedLogStart, Math.Min(_checkpointedLogStart, _logStart));
+    }
+
+    internal void OnLogStartCheckpointed(long offset) =>
+        Volatile.Write(ref _checkpointedLogStart, Math.Clamp(offset, _checkpointedLogStart, _logStart));
 
     /// <summary>A flush begins; <see cref="RaiseRecoveryPoint"/> tells that it has ended.</summary>
     internal void BeginFlush() => _cutWhileFlushing = long.MaxValue;
@@ -142,7 +154,7 @@ internal sealed class LogOffsets
         _end.Write(end);
         _cutWhileFlushing = Math.Min(_cutWhileFlushing, end.Offset);
         LowerRecoveryPoint(end.Offset);
-        Volatile.Write(ref _logStart, Math.Min(_logStart, end.Offset));
+        SetLogStart(Math.Min(_logStart, end.Offset));
         if (_highWatermark.Offset >= end.Offset)
             _highWatermark.Write(end);
         HighestRemote = _highestRemote;
@@ -155,7 +167,7 @@ internal sealed class LogOffsets
         _truncations++;
         _end.Write(new LogOffsetMetadata(offset, offset, 0));
         _cutWhileFlushing = Math.Min(_cutWhileFlushing, offset);
-        Volatile.Write(ref _logStart, offset);
+        SetLogStart(offset);
         Volatile.Write(ref _recoveryPoint, offset);
         Volatile.Write(ref _highestRemote, RemoteCoverage.Nothing);
         _highWatermark.Write(End);

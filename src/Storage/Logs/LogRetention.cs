@@ -12,7 +12,7 @@ namespace Platform.Storage.Logs;
 /// <param name="locks">Its locks.</param>
 /// <param name="keepLogStart">Writes to disk where the log begins.</param>
 internal sealed class LogRetention(
-    LocalLog log, LogOffsets offsets, LogProducers producers, LogRoller roller, LogLocks locks, Action? keepLogStart)
+    LocalLog log, LogOffsets offsets, LogProducers producers, LogRoller roller, LogLocks locks, Func<bool>? keepLogStart)
 {
     /// <summary>Called when the log begins later than before, without its locks.</summary>
     internal Action? StartRaised { private get; set; }
@@ -27,6 +27,8 @@ internal sealed class LogRetention(
             deleted = log.Config.IsTiering ? TakeCopied(nowMs) : TakeExpired(nowMs);
             if (deleted.Length > 0)
                 log.Guarded("deleting segments", () => Delete(deleted, nowMs + log.Config.FileDeleteDelayMs));
+            if (log.DurableFirstOffset != log.FirstOffset)
+                log.Optional("deleting segments", log.SyncDeletion);
         }
         LogSegments.Release(deleted);
         if (deleted.Length > 0)

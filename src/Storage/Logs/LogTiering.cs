@@ -8,7 +8,8 @@ namespace Platform.Storage.Logs;
 /// <summary>A log whose older part lies in remote storage (KIP-405). What is between the begin of the whole log and that of its oldest
 /// segment on this disk is there only.</summary>
 internal sealed class LogTiering(
-    LocalLog log, LogOffsets offsets, LogProducers producers, LogTruncation truncation, LogLocks locks, Action? keepLogStart)
+    LocalLog log, LogOffsets offsets, LogProducers producers, LogTruncation truncation, LogLocks locks,
+    Func<bool>? keepLogStart)
 {
     /// <summary>First offset on local disk that readers may see.</summary>
     internal long LocalStart => Math.Max(offsets.LogStart, log.FirstOffset);

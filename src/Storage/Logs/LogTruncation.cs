@@ -119,7 +119,7 @@ internal sealed class LogTruncation(
             log.LeaderEpochs.Clear();
             offsets.StartOver(offset);
             producers.Clear(offset);
-            log.SyncNames();
+            log.SyncDeletion();
         });
         return removed;
     }

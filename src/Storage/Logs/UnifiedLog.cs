@@ -58,6 +58,7 @@ public sealed partial class UnifiedLog
         _tierable = new TierableSegments(_log, _locks);
         Removals = new LogRemovals(_log, _offsets, _locks, loaded.RemovalPoint);
         Compaction = new LogCompaction(_log, _producers, _compaction, Removals, _locks);
+        _checkpointLogStart = context.KeepLogStart;
         Recovery = loaded.Recovery;
     }
 

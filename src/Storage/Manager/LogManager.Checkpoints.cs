@@ -39,9 +39,9 @@ public sealed partial class LogManager
             CheckpointLogStartOffsets(directory);
     }
 
-    private void CheckpointLogStartOffsets(LogDirectoryState directory) => Checkpoint(
+    private bool CheckpointLogStartOffsets(LogDirectoryState directory) => Checkpoint(
         directory, directory.LogStartOffsets, static log => log.LogStartOffset,
-        static log => log.LogStartOffset != log.FirstSegmentOffset || log.Config.RemoteStorageEnable);
+        static log => log.NeedsLogStartCheckpoint);
 
     /// <summary>Writes up to where logs are compacted.</summary>
     public void CheckpointCleanedOffsets()

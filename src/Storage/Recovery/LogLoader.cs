@@ -41,8 +41,8 @@ internal sealed record LogLoadContext(
     /// <summary>Taken while segments are read to the end: only so many at a time, as num.recovery.threads.per.data.dir says.</summary>
     internal SemaphoreSlim? Recoveries { get; init; }
 
-    /// <summary>Writes the log start offsets of the directory.</summary>
-    internal Action? KeepLogStart { get; init; }
+    /// <summary>Writes the log start offsets of the directory, and returns false if that fails.</summary>
+    internal Func<bool>? KeepLogStart { get; init; }
 
     /// <summary>Offsets may be missing, because the log is or was compacted. Settings alone do not tell: they are not
     /// known yet when logs are opened at the start of a broker, and the policy may have been another.</summary>

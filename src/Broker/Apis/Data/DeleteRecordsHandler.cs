@@ -45,6 +45,8 @@ internal sealed class DeleteRecordsHandler(ReplicaManager replicas, MetadataCach
             return Answer(asked.PartitionIndex, refusal);
         await partition!.Io.ToAppendThreadIfSlow();
         var (error, offset, leaderEpoch) = partition.DeleteRecords(asked.Offset == ToHighWatermark ? null : asked.Offset);
+        if (error == ErrorCode.None && !await partition.TryFlushLogStartAsync())
+            error = partition.IsLeader ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower;
         if (error == ErrorCode.None)
             error = await replicas.WhenDeletedAsync(partition, offset, leaderEpoch, timeoutMs);
         var answer = Answer(asked.PartitionIndex, error);
