@@ -14,8 +14,8 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
     internal const int EntrySize = 34;
     private const short Version = 0;
 
-    private readonly List<AbortedTransaction> _entries = [];
-    private bool _loaded = fileLength == 0;
+    private readonly AbortedTransactionList _entries = new();
+    private volatile bool _loaded = fileLength == 0;
     private int _count = (int)(fileLength / EntrySize);
     private int _written = (int)(fileLength / EntrySize);
     private bool _flushed = true;
@@ -62,15 +62,17 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
     {
         if (Count == 0)
             return false;
-        lock (Sync)
+        if (!_loaded)
         {
-            foreach (var aborted in Entries())
-            {
-                if (aborted.LastOffset >= fetchOffset && aborted.FirstOffset < upperBound)
-                    (found ??= []).Add(aborted);
-                if (aborted.LastStableOffset >= upperBound)
-                    return true;
-            }
+            lock (Sync)
+                Entries();
+        }
+        foreach (var aborted in _entries.From(fetchOffset))
+        {
+            if (aborted.FirstOffset < upperBound)
+                (found ??= []).Add(aborted);
+            if (aborted.LastStableOffset >= upperBound)
+                return true;
         }
         return false;
     }
@@ -79,7 +81,7 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
     internal AbortedTransaction[] ToArray()
     {
         lock (Sync)
-            return [.. Entries()];
+            return [.. Entries().Snapshot];
     }
 
     /// <summary>All entries as the file holds them.</summary>
@@ -102,8 +104,8 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
             return;
         lock (Sync)
         {
-            var keep = Entries().FindIndex(entry => entry.LastOffset >= offset);
-            if (keep >= 0)
+            var keep = Entries().Count - _entries.From(offset).Length;
+            if (keep < _entries.Count)
                 Keep(keep);
         }
     }
@@ -192,7 +194,7 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
 
     private void Keep(int count)
     {
-        _entries.RemoveRange(count, _entries.Count - count);
+        _entries.KeepFirst(count);
         _count = count;
         if (_written <= count)
             return;
@@ -202,7 +204,7 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
         file.SetLength((long)count * EntrySize);
     }
 
-    private List<AbortedTransaction> Entries()
+    private AbortedTransactionList Entries()
     {
         if (_loaded)
             return _entries;
