@@ -43,10 +43,21 @@ internal sealed class ScrubWorker : IDisposable
         _stop.Dispose();
     }
 
+    /// <summary>The configured rate. The default grows with the logs, or a scrub of 2 TB would take 22 days.</summary>
+    internal static long BytesPerSecond(BrokerConfig config, long totalBytes)
+    {
+        var key = BrokerConfigs.ScrubMaxBytesPerSecond;
+        if (config.Properties.ContainsKey(key.Name) || config.PerBroker.ContainsKey(key.Name)
+            || config.ClusterDefaults.ContainsKey(key.Name))
+            return config[key];
+        var durationMs = Math.Max(config[BrokerConfigs.ScrubIntervalMs], BrokerConfigs.ScrubIntervalMs.DefaultValue);
+        return Math.Max(config[key], totalBytes / (durationMs / TimeSpan.MillisecondsPerSecond));
+    }
+
     private void OnTick()
     {
         var config = _config();
-        _pace.BytesPerSecond = config[BrokerConfigs.ScrubMaxBytesPerSecond];
+        _pace.BytesPerSecond = BytesPerSecond(config, _scrubber.TotalBytes);
         if (_pace.BytesPerSecond <= 0 || _round is not null || _time.GetUtcNow() < _nextRound || _stop.IsCancellationRequested)
             return;
         _nextRound = _time.GetUtcNow() + TimeSpan.FromMilliseconds(config[BrokerConfigs.ScrubIntervalMs]);

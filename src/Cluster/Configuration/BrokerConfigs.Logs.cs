@@ -99,6 +99,7 @@ public static partial class BrokerConfigs
     public static readonly ConfigKey<long> ScrubMaxBytesPerSecond = Group.Long("platform.scrub.max.bytes.per.second",
         Size.MiB, min: 0, update: ConfigUpdateMode.ClusterWide,
         doc: "Rate at which closed segments are read to verify their checksums, which finds disk corruption early. 0 disables scrubbing. "
+        + "If it is not set, a large broker reads fast enough to finish in 7 days, or in a longer scrub interval. "
         + "Kafka has no such config.");
 
     /// <summary>Rounds of scrubbing.</summary>

@@ -22,12 +22,12 @@ public sealed class OffsetCheckpoint(IFileSystem files, string path)
     private readonly Lock _lock = new();
 
     /// <summary>Replaces the file.</summary>
-    public void Write(IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets)
+    public void Write(IReadOnlyCollection<KeyValuePair<TopicPartition, long>> offsets, bool flush = true)
     {
         var text = CheckpointText.Format(offsets, static (line, entry) => line.Append(
             CultureInfo.InvariantCulture, $"{entry.Key.Topic} {entry.Key.Partition} {entry.Value}"));
         lock (_lock)
-            AtomicFile.Write(files, path, text);
+            AtomicFile.Write(files, path, text, flush);
     }
 
     /// <summary>What the file holds; nothing when there is no file.</summary>

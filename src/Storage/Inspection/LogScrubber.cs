@@ -15,7 +15,7 @@ public sealed record CorruptBatch(TopicPartition Partition, long Offset, string 
 
 /// <summary>
 /// Reads closed segments and compares every batch with its checksum, so that a disk that rots is noticed while other
-/// replicas still have the records, and not when somebody reads them. Changes nothing. It starts no threads: the host
+/// replicas still have the records, and not when somebody reads them. Changes no log. It starts no threads: the host
 /// calls <see cref="ScrubAll"/>. One call at a time; the rest is thread-safe.
 /// </summary>
 public sealed class LogScrubber
@@ -25,10 +25,19 @@ public sealed class LogScrubber
 
     private readonly Func<IReadOnlyList<UnifiedLog>> _logs;
     private readonly ConcurrentDictionary<(UnifiedLog Log, long Segment), IReadOnlyList<CorruptBatch>> _findings = new();
+    private readonly ScrubCheckpoint _checkpoint;
     private long _bytesRead;
 
-    /// <param name="logs">Gives the logs of the node.</param>
-    internal LogScrubber(Func<IReadOnlyList<UnifiedLog>> logs) => _logs = logs;
+    /// <param name="logs">Gives the logs of the node, by topic and partition.</param>
+    /// <param name="checkpoint">The position of an unfinished scrub.</param>
+    internal LogScrubber(Func<IReadOnlyList<UnifiedLog>> logs, ScrubCheckpoint checkpoint)
+    {
+        _logs = logs;
+        _checkpoint = checkpoint;
+    }
+
+    /// <summary>The size of all logs.</summary>
+    public long TotalBytes => _logs().Sum(static log => log.SizeInBytes);
 
     /// <summary>A corrupt batch was found that was not known. Called on the thread that scrubs.</summary>
     public event Action<CorruptBatch>? Found;
@@ -47,26 +56,31 @@ public sealed class LogScrubber
         }
     }
 
-    /// <summary>Reads every closed segment that was flushed.</summary>
+    /// <summary>Reads every closed segment that was flushed. An interrupted scrub resumes.</summary>
     /// <param name="pace">Is told of all bytes read. It may block to hold a rate, and throws
     /// <see cref="OperationCanceledException"/> to end the round.</param>
     /// <returns>Segments read.</returns>
     public int ScrubAll(Action<int> pace)
     {
         var count = 0;
+        var last = _checkpoint.Read();
         foreach (var log in _logs())
         {
             if (log.LogDirectory.Failure is not null)
                 continue;
             foreach (var segment in log.Segments.SkipLast(1))
             {
+                if (last?.CompareTo((log.TopicPartition, segment.BaseOffset)) >= 0)
+                    continue;
                 if (segment.BaseOffset + 1 < log.RecoveryPoint && segment.File.TryAcquire())
                 {
                     Scrub(log, segment, pace);
+                    _checkpoint.Write(log.TopicPartition, segment.BaseOffset);
                     count++;
                 }
             }
         }
+        _checkpoint.Delete();
         return count;
     }
 

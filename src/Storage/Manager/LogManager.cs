@@ -40,7 +40,7 @@ public sealed partial class LogManager : IDisposable
         _deletions = new DeletionQueue(files, OnDeletionFailed);
         Retained = new RetainedLogs(files, _deletions);
         Cleaner = new LogCleaner(() => Logs, log => GetFuture(log.TopicPartition) is not null, CheckpointCleanedOffsets);
-        Scrubber = new LogScrubber(() => Logs);
+        Scrubber = new LogScrubber(() => Logs, new ScrubCheckpoint(files, () => Directories));
         _directories = LogDirectoryState.OpenAll(files, options);
         foreach (var directory in _directories)
         {
