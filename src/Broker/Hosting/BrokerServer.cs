@@ -40,12 +40,12 @@ internal sealed class BrokerServer : IAsyncDisposable
         var creation = NewTopicCreation();
         var internalTopics = new InternalTopicCreation(node.Config, () => node.Metadata.Image, () => node.Addresses.Voters,
             creation.CreateInternalAsync, node.Options.Time, logger);
-        var shares = new SharePart(node, Replicas, groups.Coordinator, internalTopics, creation, () => AdvertisedEndPoints);
+        var barrier = new MetadataBarrier(_controller, node.Quorum);
+        var shares = new SharePart(node, Replicas, groups.Coordinator, internalTopics, creation, barrier, () => AdvertisedEndPoints);
         var coordinators = new Coordinators(groups.Coordinator, transactions.Coordinator, shares.Coordinator);
         Replicas.InternalWatermarkListener = partition => coordinators.OnHighWatermark(partition.Id.Topic, partition.Id.Partition);
         _roles = new PartitionRoles(node, _replication, coordinators, topicMetrics, _controller,
             () => BrokerEpoch, logger);
-        var barrier = new MetadataBarrier(_controller, node.Quorum);
         var undelete = new UndeletePart(node, _roles.Deleted, _controller, barrier, () => BrokerEpoch);
         var balancer = new BalancerPart(node, barrier, () => AdvertisedEndPoints);
         var schemas = new SchemaPart(node, () => AdvertisedEndPoints, logger);

@@ -1,6 +1,7 @@
 using Platform.Broker.Apis.Topics;
 using Platform.Broker.Coordination;
 using Platform.Broker.Metadata;
+using Platform.Broker.Quorum;
 using Platform.Broker.Replication;
 using Platform.Broker.Sharing;
 using Platform.Client.Producing;
@@ -19,7 +20,7 @@ internal sealed class SharePart : BrokerPart
 
     public SharePart(
         NodeParts node, ReplicaManager replicas, GroupCoordinator groups, IInternalTopics topics, AutoTopicCreation creation,
-        Func<IReadOnlyList<EndPoint>> ownEndPoints)
+        MetadataBarrier barrier, Func<IReadOnlyList<EndPoint>> ownEndPoints)
     {
         (_node, _peers) = (node, Peers.Of(node, "share-groups"));
         var time = node.Options.Time;
@@ -36,8 +37,9 @@ internal sealed class SharePart : BrokerPart
         _deadLetters = new DeadLetterQueue(node.Metadata, node.Config, Logs, creation.CreateInternalAsync,
             () => ProducerOptions.From(Peers.ClientOf(node, "dead-letters", ownEndPoints())), time,
             node.Options.LoggerFactory.CreateLogger<DeadLetterQueue>());
+        var settings = new ShareGroupSettings(node.Metadata, node.Config, barrier, time);
         Partitions = new SharePartitions(
-            replicas, node.Metadata, persister, Logs, new ShareGroupSettings(node.Metadata, node.Config), _deadLetters,
+            replicas, node.Metadata, persister, Logs, settings, _deadLetters,
             node.Config[BrokerConfigs.GroupShareMaxShareSessions], time);
         Offsets = new ShareGroupOffsets(groups, persister, new LogEnds(replicas, _peers, Image));
     }

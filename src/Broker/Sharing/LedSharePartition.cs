@@ -88,14 +88,14 @@ internal sealed class LedSharePartition(
     public Task Changed => Volatile.Read(ref _changed).Task;
 
     /// <summary>Goes on where the leader before was, or begins where the group wants to.</summary>
-    public async Task<ErrorCode> LoadAsync(ShareSettings settings)
+    public async Task<ErrorCode> LoadAsync(Func<Task<bool>> tryCatchUpMetadata)
     {
         var (error, stored) = await persister.ReadAsync(key, leaderEpoch);
         if (error != ErrorCode.None)
             return ShareStateErrors.ForMember(error);
         var start = stored!.StartOffset;
         if (start < 0)
-            (error, start) = await logs.ResetOffsetAsync(partition, settings.OffsetReset, NowMs);
+            (error, start) = await FindStartOffsetAsync(tryCatchUpMetadata);
         if (error != ErrorCode.None)
             return error;
         lock (_lock)
@@ -106,6 +106,18 @@ internal sealed class LedSharePartition(
         WriteDeadLetters();
         // The next leader must not begin somewhere else.
         return stored.StartOffset >= 0 ? ErrorCode.None : await StoreAsync();
+    }
+
+    // The start offset is final, so it must not come from an outdated config.
+    private async Task<(ErrorCode Error, long Offset)> FindStartOffsetAsync(Func<Task<bool>> tryCatchUpMetadata)
+    {
+        // Before the wait, so that "latest" does not skip the records that arrive during it.
+        var assumed = settingsNow().OffsetReset;
+        var start = await logs.ResetOffsetAsync(partition, assumed, NowMs);
+        if (!await tryCatchUpMetadata() || !IsCurrent)
+            return (ErrorCode.NotLeaderOrFollower, -1);
+        var confirmed = settingsNow().OffsetReset;
+        return confirmed == assumed ? start : await logs.ResetOffsetAsync(partition, confirmed, NowMs);
     }
 
     /// <summary>Where there may be something for members; null while there is nothing.</summary>

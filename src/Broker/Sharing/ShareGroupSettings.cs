@@ -1,12 +1,19 @@
 using System.Collections.Concurrent;
 using Platform.Broker.Metadata;
+using Platform.Broker.Quorum;
 
 namespace Platform.Broker.Sharing;
 
 /// <summary>What share groups have set, as the newest metadata says.</summary>
-internal sealed class ShareGroupSettings(MetadataCache metadata, BrokerConfig config)
+internal sealed class ShareGroupSettings(
+    MetadataCache metadata, BrokerConfig config, MetadataBarrier barrier, TimeProvider time)
 {
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
+
     private volatile Known? _known;
+
+    /// <summary>Waits for every config change that was acknowledged before the call. False after a timeout.</summary>
+    public Task<bool> TryCatchUpAsync() => barrier.TryCatchUpAsync(CatchUpTimeout, time);
 
     public ShareSettings Of(string groupId)
     {

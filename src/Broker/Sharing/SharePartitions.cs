@@ -84,6 +84,6 @@ internal sealed class SharePartitions
     {
         var share = new LedSharePartition(
             key, partition, partition.LeaderEpoch, _persister, _logs, _deadLetters, () => _settings.Of(key.GroupId), _time);
-        return (await share.LoadAsync(_settings.Of(key.GroupId)), share);
+        return (await share.LoadAsync(_settings.TryCatchUpAsync), share);
     });
 }
