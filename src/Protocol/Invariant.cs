@@ -11,6 +11,9 @@ internal static class Invariant
     /// </summary>
     public static bool ChecksAll { get; } = Environment.GetEnvironmentVariable("PLATFORM_CHECK_INVARIANTS") == "1";
 
+    /// <summary>Receives each violation before a catch block can hide it. The test framework sets it.</summary>
+    public static Action<Exception>? Observer { get; set; }
+
     /// <summary>Pass a constant message. To format one, test the condition first and call <see cref="Fail"/>.</summary>
     /// <exception cref="InvariantViolationException">The condition is false.</exception>
     public static void Check([DoesNotReturnIf(false)] bool condition, string violation)
@@ -21,7 +24,18 @@ internal static class Invariant
 
     /// <exception cref="InvariantViolationException">Always.</exception>
     [DoesNotReturn]
-    public static void Fail(string violation) => throw new InvariantViolationException(violation);
+    public static void Fail(string violation) => throw Report(violation);
+
+    /// <summary>Reports a violation. The caller stops the affected component, and throws the result.</summary>
+    public static InvariantViolationException Report(string violation)
+    {
+        var error = new InvariantViolationException(violation);
+        // A process that a test or a campaign has started must not recover unnoticed.
+        if (Observer is null && ChecksAll)
+            Environment.FailFast(error.Message);
+        Observer?.Invoke(error);
+        return error;
+    }
 }
 
 /// <summary>The code has reached a state that its design excludes. No input or hardware fault can cause this.</summary>

@@ -55,4 +55,12 @@ public sealed class HouseRuleTests
         let lines = File.Exists(readme) ? File.ReadAllLines(readme).Length : 0
         where lines is 0 or > 30
         select $"{Path.GetFileName(project)}/README.md: {lines} lines");
+
+    [Fact]
+    public void Assertions_use_Invariant_because_Release_builds_omit_those_of_Debug() => Assert.Empty(
+        from file in SourceTree.Below("src")
+        from line in file.Lines.Index()
+        where line.Item.Contains("Debug.Assert(", StringComparison.Ordinal)
+            || line.Item.Contains("Debug.Fail(", StringComparison.Ordinal)
+        select $"{file.Path}:{line.Index + 1}");
 }

@@ -110,6 +110,8 @@ internal sealed partial class Partition
                 leader.OnLocalAppend(appended.LastOffset + 1, context.NowMs);
             highWatermark = leader.HighWatermark;
         }
+        if (highWatermark > Log.LogEndOffset)
+            throw Log.Violation($"The leader commits up to offset {highWatermark}, beyond its log end offset.");
         return highWatermark > Log.HighWatermark && Log.UpdateHighWatermark(highWatermark);
     }
 
@@ -121,6 +123,8 @@ internal sealed partial class Partition
     {
         try
         {
+            if (Invariant.ChecksAll && leaderEpoch < Log.LatestEpoch)
+                throw Log.Violation($"A leader appends in epoch {leaderEpoch} after epoch {Log.LatestEpoch}.");
             var appended = Log.AppendAsLeader(records, leaderEpoch, origin, nowMs, transaction, context.ClockSetBackMs(nowMs));
             return appended with { LeaderEpoch = leaderEpoch };
         }

@@ -160,6 +160,8 @@ internal sealed partial class Partition
     // A step that has read what is cut off now must not append it to the copy.
     private void Cut(Action<UnifiedLog> cut)
     {
+        if (IsLeader)
+            throw Log.Violation("A leader truncates its log.");
         lock (_futureLock)
         {
             _cuts++;

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Platform.Client.Consuming;
 
 /// <content>
@@ -12,7 +10,7 @@ public sealed partial class KafkaConsumer
     internal async ValueTask ReceiveBatchesAsync(TimeSpan timeout, CancellationToken cancellation)
     {
         using var use = Enter();
-        Debug.Assert(!_fetcher.ReusesBuffers, "Held batches outlive their response.");
+        Invariant.Check(!_fetcher.ReusesBuffers, "Held batches outlive their response.");
         _fetcher.HoldsBatches = true;
         await WaitForRecordAsync((long)timeout.TotalMilliseconds, cancellation);
     }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Platform.Client.Consuming;
 
 /// <summary>
@@ -14,14 +12,14 @@ internal sealed class SharedFrame(IDisposable response) : IDisposable
     /// <summary>Adds a holder, which must dispose the result exactly once.</summary>
     public SharedFrame Share()
     {
-        Debug.Assert(_holders > 0, "The response is already back in the pool.");
+        Invariant.Check(_holders > 0, "The response is already back in the pool.");
         _holders++;
         return this;
     }
 
     public void Dispose()
     {
-        Debug.Assert(_holders > 0, "A holder has released the response twice.");
+        Invariant.Check(_holders > 0, "A holder has released the response twice.");
         if (--_holders == 0)
             response.Dispose();
     }

@@ -46,6 +46,9 @@ public sealed class LeaderReplica
     /// that it appended in them.</summary>
     public int LeadsSinceEpoch { get; init; }
 
+    /// <summary>Stops the partition after a violated invariant, and returns the exception to throw.</summary>
+    public Func<string, Exception> Violation { private get; init; } = Invariant.Report;
+
     /// <summary>Epoch of the registration that the leader knows.</summary>
     public int PartitionEpoch { get; private set; }
 
@@ -206,6 +209,8 @@ public sealed class LeaderReplica
             || committed.Isr.Contains(brokerId) || !HasCaughtUp(follower)
             || !IsEligible(follower))
             return null;
+        if (follower.LogEndOffset < HighWatermark)
+            throw Violation($"Replica {brokerId} joins the ISR below the high watermark {HighWatermark}.");
         _isr = new PendingExpand(committed, brokerId);
         return Change([.. committed.Isr, brokerId]);
     }
@@ -307,10 +312,20 @@ public sealed class LeaderReplica
         foreach (var follower in _followers)
             if (follower.LogEndOffset < slowest && HoldsBack(follower, nowMs))
                 slowest = follower.LogEndOffset;
-        var advanced = slowest > HighWatermark;
-        if (advanced)
-            HighWatermark = slowest;
-        return advanced;
+        if (slowest <= HighWatermark)
+            return false;
+        CheckCommit(slowest);
+        HighWatermark = slowest;
+        return true;
+    }
+
+    private void CheckCommit(long highWatermark)
+    {
+        if (IsUnderMinIsr)
+            throw Violation("The high watermark advances while the ISR is smaller than min.insync.replicas.");
+        foreach (var follower in _followers)
+            if (follower.LogEndOffset < highWatermark && _isr.MayBeInSync(follower.BrokerId))
+                throw Violation($"The high watermark {highWatermark} passes in-sync replica {follower.BrokerId}.");
     }
 
     // A follower that is about to join is waited for: else a fast leader would keep the watermark ahead of it for ever.

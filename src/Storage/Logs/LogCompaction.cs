@@ -4,7 +4,8 @@ namespace Platform.Storage.Logs;
 
 /// <summary>What a pass of compaction asks of a log and does to it.</summary>
 internal sealed class LogCompaction(
-    LocalLog log, LogProducers producers, CompactionProgress progress, LogRemovals removals, LogLocks locks)
+    LocalLog log, LogOffsets offsets, LogProducers producers, CompactionProgress progress, LogRemovals removals,
+    LogLocks locks)
 {
     internal CleaningView Begin()
     {
@@ -75,7 +76,10 @@ internal sealed class LogCompaction(
         lock (locks.State)
         {
             // Retention may have deleted some of them.
-            return !progress.IsOutdated(view) && Array.TrueForAll(replaced, log.Segments.All.Contains);
+            if (progress.IsOutdated(view) || !Array.TrueForAll(replaced, log.Segments.All.Contains))
+                return false;
+            LogInvariants.CheckCompacted(log, offsets, replaced[^1]);
+            return true;
         }
     }
 

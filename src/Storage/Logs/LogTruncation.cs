@@ -33,6 +33,7 @@ internal sealed class LogTruncation(
                 log.Retriable("truncating", () => LowerRecoveryPoint(WhereToCut(offset)));
                 removed = offset < log.FirstOffset ? StartOverAfterCut(offset) : CutTo(offset);
                 compaction.OnTruncated();
+                LogInvariants.CheckTruncated(log, offsets);
             }
         }
         LogSegments.Release(removed);

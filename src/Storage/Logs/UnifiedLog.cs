@@ -57,7 +57,7 @@ public sealed partial class UnifiedLog
         _tiering = new LogTiering(_log, _offsets, _producers, _truncation, _locks, context.KeepLogStart);
         _tierable = new TierableSegments(_log, _locks);
         Removals = new LogRemovals(_log, _offsets, _locks, loaded.RemovalPoint);
-        Compaction = new LogCompaction(_log, _producers, _compaction, Removals, _locks);
+        Compaction = new LogCompaction(_log, _offsets, _producers, _compaction, Removals, _locks);
         _checkpointLogStart = context.KeepLogStart;
         Recovery = loaded.Recovery;
     }
@@ -226,6 +226,7 @@ public sealed partial class UnifiedLog
             if (!_offsets.RaiseHighWatermark(highWatermark))
                 return false;
             _producers.OnHighWatermark();
+            LogInvariants.CheckOffsets(_log, _offsets);
             return true;
         }
     }
@@ -341,6 +342,9 @@ public sealed partial class UnifiedLog
     /// <summary>Makes everything appended so far survive a power cut, and moves the recovery point.</summary>
     /// <exception cref="KafkaStorageException">The log directory failed, now or before.</exception>
     public void Flush() => Flusher.Flush();
+
+    /// <summary>Reports a violated invariant, takes the log directory offline, and returns what to throw.</summary>
+    public KafkaStorageException Violation(string violation) => LogInvariants.Violation(_log, violation);
 
     /// <summary>Flushes, writes the producer snapshot and closes the files, so that the next start has nothing to recover.</summary>
     public void Close() => Shutdown.Close();

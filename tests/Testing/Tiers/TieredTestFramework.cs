@@ -19,6 +19,7 @@ public sealed class TieredTestFramework(IMessageSink diagnostics) : XunitTestFra
         protected override async void RunTestCases(
             IEnumerable<IXunitTestCase> testCases, IMessageSink results, ITestFrameworkExecutionOptions options)
         {
+            InvariantViolations.Observe();
             using var runner = new Runner(TestAssembly, testCases, DiagnosticMessageSink, results, options);
             await runner.RunAsync();
         }
@@ -43,8 +44,11 @@ public sealed class TieredTestFramework(IMessageSink diagnostics) : XunitTestFra
                 else if (decision.Action != TestAction.Omit)
                     summary.Aggregate(Report(bus, test, decision));
             }
-            if (selected.Count > 0)
-                summary.Aggregate(await base.RunTestCollectionAsync(bus, collection, selected, stop));
+            if (selected.Count == 0)
+                return summary;
+            summary.Aggregate(await base.RunTestCollectionAsync(bus, collection, selected, stop));
+            if (InvariantViolations.Take() is { } violation)
+                summary.Aggregate(Report(bus, selected[^1], new TestDecision(TestAction.Fail, violation)));
             return summary;
         }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Platform.Connectors.Databases;
 
 namespace Platform.Connectors.ChangeCapture.Incremental;
@@ -121,7 +120,7 @@ internal sealed class IncrementalSnapshot(CaptureSettings settings, EventWriter 
 
     private static string[]? IdentityOf(TableScan scan, SourceTable table, Value[]? row)
     {
-        Debug.Assert(row is not null, "A change has an old row or a new one.");
+        Invariant.Check(row is not null, "A change has an old row or a new one.");
         var columns = Array.ConvertAll(scan.Identity, table.IndexOf);
         if (Array.Exists(columns, column => column < 0 || row[column].IsNull))
             return null;
@@ -187,7 +186,7 @@ internal sealed class IncrementalSnapshot(CaptureSettings settings, EventWriter 
     private async Task DeliverAsync(Chunk chunk, StructValue source, CancellationToken cancellation)
     {
         var scan = progress.Scan;
-        Debug.Assert(scan is not null, "A chunk belongs to a scan.");
+        Invariant.Check(scan is not null, "A chunk belongs to a scan.");
         var entries = progress.ToEntries();
         foreach (var (key, row) in chunk.Rows)
         {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Npgsql;
 using Platform.Connectors.ChangeCapture.Incremental;
@@ -50,7 +49,7 @@ internal sealed class PostgresChunkReader(NpgsqlConnection connection, CaptureSe
         SourceTable table, string condition, string order, int limit,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        Debug.Assert(_listed?.Id == table.Captured.Id, "A query follows BeginAsync for its table.");
+        Invariant.Check(_listed?.Id == table.Captured.Id, "A query follows BeginAsync for its table.");
         bool IsInOrder(int column) => order.Contains(Quote(table.Columns[column]), StringComparison.Ordinal);
 
         // With a positional parameter, Npgsql does not split the text, and the server rejects a second statement.
