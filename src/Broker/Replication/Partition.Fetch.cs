@@ -182,6 +182,8 @@ internal sealed partial class Partition
         {
             if (_leader is not { } leader || (leaderEpoch >= 0 && leader.LeaderEpoch != leaderEpoch))
                 return;
+            if (leaderEpoch >= 0 && fetch.Offset > Log.LogEndOffset)
+                throw Log.Violation($"Follower {fetch.BrokerId} is counted beyond the leader's log end offset.");
             moved = leader.OnFollowerFetch(fetch, context.NowMs);
             if (moved)
                 PublishHighWatermark();

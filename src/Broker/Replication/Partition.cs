@@ -320,7 +320,10 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
         }
         var leader = new LeaderReplica(context.BrokerId, leaderEpoch, replicas, Log.LogEndOffset, Log.HighWatermark,
             context.Rules, context.NowMs)
-        { LeadsSinceEpoch = _leader?.LeadsSinceEpoch ?? leaderEpoch };
+        {
+            LeadsSinceEpoch = _leader?.LeadsSinceEpoch ?? leaderEpoch,
+            Violation = violation => Log.Violation(violation),
+        };
         LeaderId = context.BrokerId;
         LeaderEpoch = leaderEpoch;
         Volatile.Write(ref _leader, leader);

@@ -138,6 +138,7 @@ internal sealed class LogAppender(
         ReadOnlySpan<byte> records, long first, long last, long maxTimestamp, LogConfig config, long nowMs,
         in TransactionAppend transaction = default)
     {
+        LogInvariants.CheckAppend(log, offsets, records, last);
         var directory = log.Directory;
         try
         {

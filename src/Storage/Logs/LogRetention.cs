@@ -83,6 +83,7 @@ internal sealed class LogRetention(
         offsets.RaiseLogStart(offset);
         log.LeaderEpochs.TruncateFromStart(offsets.LogStart);
         producers.PublishFirstUnstable();
+        LogInvariants.CheckOffsets(log, offsets);
     }
 
     private LogSegment[] TakeExpired(long nowMs)
