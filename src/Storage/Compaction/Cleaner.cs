@@ -40,6 +40,9 @@ internal sealed class Cleaner(CleanerResources resources, long nowMs, long repli
         if (endOffset <= cleanable.FirstDirtyOffset)
             throw new CorruptLogException(log.DirectoryPath, $"the batch at offset {cleanable.FirstDirtyOffset} has "
                 + "more keys than fit into the log cleaner's offset map: raise log.cleaner.dedupe.buffer.size");
+        // A batch's offset is outside its CRC.
+        if (endOffset > cleanable.FirstUncleanableOffset)
+            throw new CorruptLogException(log.DirectoryPath, $"offset {map.LatestOffset} is outside its segment");
         var segments = Array.FindAll(view.Segments, segment => segment.BaseOffset < endOffset);
         var rules = new CleaningRules(map, new CleanedTransactions(), log.Compaction.IsLastOfProducer, EpochStarts(log),
             cleanable.FirstUncleanableOffset, nowMs, log.Config.DeleteRetentionMs, replicaWaitMs);

@@ -41,7 +41,10 @@ public sealed class LogRemovals
     public bool HasMissed(RemovalPoint leader)
     {
         var end = _offsets.End.Offset;
-        return end < leader.EndOffset && end > _offsets.LogStart && _point != leader;
+        if (end >= leader.EndOffset || _point == leader)
+            return false;
+        // A transaction stays open after retention has deleted its records. A tiered log gets it from remote storage.
+        return end > _log.FirstOffset || _offsets.FirstUnstable is not null && !_log.Config.RemoteStorageEnable;
     }
 
     /// <summary>
