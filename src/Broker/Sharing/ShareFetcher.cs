@@ -20,14 +20,16 @@ internal sealed class ShareFetcher(SharePartitions shares, ReplicaManager replic
     /// <summary>Reads as soon as <c>fetch.min.bytes</c> are available, or when the request's time is over.</summary>
     public async Task<List<SharedFetch>> FetchAsync(ShareSession session, ShareFetchRequest request, int maxBytes, RequestContext context)
     {
-        var settings = shares.SettingsOf(session.GroupId);
-        var demand = new ShareDemand(session.MemberId, maxBytes, request.MaxRecords, request.ShareAcquireMode == RecordLimit, settings);
+        var isStrict = request.ShareAcquireMode == RecordLimit;
         var minBytes = Math.Max(1, Math.Min(request.MinBytes, maxBytes));
         var deadlineMs = time.SteadyMs() + request.MaxWaitMs;
         while (!session.IsClosed && !context.Aborted.IsCancellationRequested)
         {
             var read = new List<SharedFetch>();
             var found = await FindAsync(session, context, read);
+            // Starting a partition may have brought newer configs, such as the isolation level.
+            var settings = shares.SettingsOf(session.GroupId);
+            var demand = new ShareDemand(session.MemberId, maxBytes, request.MaxRecords, isStrict, settings);
             // Asked for before the records are: nothing that comes in between is missed.
             var changes = found.ConvertAll(static share => share.Changed);
             var isRemotePending = false;

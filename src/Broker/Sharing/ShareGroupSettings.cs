@@ -8,12 +8,10 @@ namespace Platform.Broker.Sharing;
 internal sealed class ShareGroupSettings(
     MetadataCache metadata, BrokerConfig config, MetadataBarrier barrier, TimeProvider time)
 {
-    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
-
     private volatile Known? _known;
 
-    /// <summary>Waits for every config change that was acknowledged before the call. False after a timeout.</summary>
-    public Task<bool> TryCatchUpAsync() => barrier.TryCatchUpAsync(CatchUpTimeout, time);
+    /// <inheritdoc cref="MetadataBarrier.TryConfirmConfigsAsync"/>
+    public Task<bool> TryCatchUpAsync() => barrier.TryConfirmConfigsAsync(time);
 
     public ShareSettings Of(string groupId)
     {
