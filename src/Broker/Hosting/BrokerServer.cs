@@ -41,6 +41,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         var internalTopics = new InternalTopicCreation(node.Config, () => node.Metadata.Image, () => node.Addresses.Voters,
             creation.CreateInternalAsync, node.Options.Time, logger);
         var barrier = new MetadataBarrier(_controller, node.Quorum);
+        CleanupGate = new CleanupGate(() => barrier.TryConfirmConfigsAsync(node.Options.Time), node.Options.Time);
         var shares = new SharePart(node, Replicas, groups.Coordinator, internalTopics, creation, barrier, () => AdvertisedEndPoints);
         var coordinators = new Coordinators(groups.Coordinator, transactions.Coordinator, shares.Coordinator);
         Replicas.InternalWatermarkListener = partition => coordinators.OnHighWatermark(partition.Id.Topic, partition.Id.Partition);
@@ -50,7 +51,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         var balancer = new BalancerPart(node, barrier, () => AdvertisedEndPoints);
         var schemas = new SchemaPart(node, () => AdvertisedEndPoints, logger);
         var tier = node.Config[BrokerConfigs.RemoteLogStorageSystemEnable]
-            ? new RemoteTier(node, _replication, barrier, internalTopics, () => AdvertisedEndPoints) : null;
+            ? new RemoteTier(node, _replication, barrier, CleanupGate, internalTopics, () => AdvertisedEndPoints) : null;
         var quotas = new ClientQuotaManager(node.Config, node.Options.Time);
         var rates = new ConnectionRates(node.Config, node.Options.Time);
         var telemetry = new TelemetryPart(node);
@@ -78,7 +79,7 @@ internal sealed class BrokerServer : IAsyncDisposable
             () => changes.LastOffset);
 
         // They begin in this order, and end in the reverse one: clients of this very broker before its listeners.
-        BrokerPart?[] parts = [Pressure, transactions, new LogUpkeep(node, logger), groups, shares, _replication, _roles,
+        BrokerPart?[] parts = [Pressure, transactions, new LogUpkeep(node, CleanupGate, logger), groups, shares, _replication, _roles,
             undelete, _listeners, tier, schemas, telemetry, balancer];
         _parts = [.. parts.OfType<BrokerPart>()];
         Follow(_replication, Registered(_roles.Publisher), schemas.Validation, quotas, rates, changes, balancer.History,
@@ -92,6 +93,9 @@ internal sealed class BrokerServer : IAsyncDisposable
     public ReplicaManager Replicas => _replication.Replicas;
 
     public RequestMemoryBudget RequestMemory => _listeners.Server.Memory;
+
+    /// <summary>Delays retention and compaction while the configs may be outdated.</summary>
+    public CleanupGate CleanupGate { get; }
 
     /// <summary>The waits for disks, threads and request memory.</summary>
     public PressurePart Pressure { get; }

@@ -18,7 +18,7 @@ internal sealed class RemoteTier : BrokerPart
     private readonly TimeProvider _time;
 
     /// <summary>Does nothing before metadata comes.</summary>
-    public RemoteTier(NodeParts node, BrokerReplication replication, MetadataBarrier barrier,
+    public RemoteTier(NodeParts node, BrokerReplication replication, MetadataBarrier barrier, CleanupGate gate,
         IInternalTopics internalTopics, Func<IReadOnlyList<EndPoint>> ownEndPoints)
     {
         var (config, logging) = (node.Config, node.Options.LoggerFactory);
@@ -38,7 +38,10 @@ internal sealed class RemoteTier : BrokerPart
             Logger = logging.CreateLogger<RemoteLogMetadataManager>(),
         });
         _context = new RemoteLogContext(node.NodeId, new RemoteLogSettings(config), _storage, _metadata, _time,
-            logging.CreateLogger<RemoteLogManager>());
+            logging.CreateLogger<RemoteLogManager>())
+        {
+            MayExpireAsync = gate.MayDeleteAsync,
+        };
         _fetches = new RemoteFetches(_context, new RemoteLogReader(_context), () => node.EffectiveConfig()[
             BrokerConfigs.RemoteFetchMaxWaitMs]);
         Lookup = new RemoteTimestampLookup(_context);

@@ -1,3 +1,4 @@
+using Platform.Broker.Quorum;
 using Platform.Storage;
 using Platform.Storage.Compaction;
 
@@ -16,14 +17,17 @@ internal sealed class CleanerWorkers : IDisposable
     private readonly PacedIo _pace;
     private readonly Lock _lock = new();
     private readonly HashSet<WorkLoop> _workers = [];
+    private readonly Action _startWorkers;
     private readonly ITimer _timer;
 
     /// <summary>Begins at once.</summary>
-    public CleanerWorkers(LogCleaner cleaner, Func<BrokerConfig> config, TimeProvider time, ILogger logger)
+    public CleanerWorkers(
+        LogCleaner cleaner, Func<BrokerConfig> config, CleanupGate gate, TimeProvider time, ILogger logger)
     {
         (_cleaner, _config, _time, _logger) = (cleaner, config, time, logger);
         _pace = new PacedIo(time, _stop.Token);
         _cleaner.GaveUp += OnGaveUp;
+        _startWorkers = gate.Guard(() => StartWorkers(config()));
         _timer = time.CreateTimer(_ => OnTick(), null, Backoff(config()), Timeout.InfiniteTimeSpan);
     }
 
@@ -53,7 +57,7 @@ internal sealed class CleanerWorkers : IDisposable
             return;
         var config = _config();
         if (config[BrokerConfigs.LogCleanerEnable])
-            StartWorkers(config);
+            _startWorkers();
         _timer.Change(Backoff(config), Timeout.InfiniteTimeSpan);
     }
 

@@ -21,6 +21,12 @@ internal sealed class RemoteExpiration(
         {
             RaiseLogStart();
             var plan = RemoteRetentionPolicy.Choose(Input());
+            if (plan.LogStartOffset > partition.Log.LogStartOffset)
+            {
+                if (!await context.MayExpireAsync().WaitAsync(cancellation))
+                    return;
+                plan = RemoteRetentionPolicy.Choose(Input());
+            }
             // Readers are told before the first copy goes.
             partition.Log.MaybeIncrementLogStartOffset(plan.LogStartOffset);
             Show(plan.Deleted);

@@ -56,6 +56,9 @@ internal sealed class RemoteLogContext : IDisposable
     /// <summary>Bytes that may be read.</summary>
     public RateQuota FetchQuota { get; } = new(double.MaxValue);
 
+    /// <summary>Returns false while the retention configs may be outdated.</summary>
+    public Func<Task<bool>> MayExpireAsync { get; init; } = static () => Task.FromResult(true);
+
     /// <summary>Makes ids of copies.</summary>
     public Func<Uuid> NewId { get; init; } = Uuid.Random;
 
