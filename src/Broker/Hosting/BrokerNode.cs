@@ -139,7 +139,7 @@ internal sealed class BrokerNode : IAsyncDisposable
         _controller?.Bind();
         _broker?.Bind();
         _quorum.Start();
-        _maintenance = new LogMaintenance(_logs, _config, _options.Time, _logger);
+        _maintenance = new LogMaintenance(_logs, _config, _options.Time, _logger, _broker?.CleanupGate);
         _controller?.Start();
         if (_broker is not null)
             await StartAsync(_broker, cancellation);

@@ -1,3 +1,4 @@
+using Platform.Broker.Quorum;
 using Platform.Storage.Directories;
 using Platform.Storage.Manager;
 
@@ -15,7 +16,8 @@ internal sealed class LogMaintenance : IDisposable
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stop = new();
 
-    public LogMaintenance(LogManager logs, BrokerConfig config, TimeProvider time, ILogger logger)
+    public LogMaintenance(
+        LogManager logs, BrokerConfig config, TimeProvider time, ILogger logger, CleanupGate? gate = null)
     {
         (_time, _logger) = (time, logger);
         Every(config[BrokerConfigs.ReplicaHighWatermarkCheckpointIntervalMs], "high watermark checkpoint", _ => logs.CheckpointHighWatermarks());
@@ -23,12 +25,14 @@ internal sealed class LogMaintenance : IDisposable
         Every(config[BrokerConfigs.LogFlushStartOffsetCheckpointIntervalMs], "log start checkpoint", _ => logs.CheckpointLogStartOffsets());
         Every(EverySecondMs, "flush", logs.FlushDirtyLogs);
         var deletion = Every(EverySecondMs, "deletion", now => logs.DeleteScheduled(now, _stop.Token));
-        Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention", now =>
+        var retention = Every(intervalMs: 0, "retention", now =>
         {
             // Without a delay (file.delete.delay.ms) the space comes back at once: a second of writing can be gigabytes.
             if (logs.CleanupLogs(now, time.SteadyMs()) > 0)
                 deletion.Wake();
         });
+        var startRetention = gate?.Guard(retention.Wake) ?? retention.Wake;
+        Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention timer", _ => startRetention());
         Every(EveryMinuteMs, "unused files", _ => logs.CloseUnusedFiles());
         foreach (var directory in logs.Directories)
         {
