@@ -51,6 +51,17 @@ public sealed class ScrubWorkerTests
         Assert.Equal(0, _logs.Scrubber.BytesRead);
     }
 
+    [Fact]
+    public void Only_the_default_rate_grows_with_the_logs()
+    {
+        const long twoTerabytes = 2_000_000_000_000;
+        var configured = LoneNode.Config(new() { ["platform.scrub.max.bytes.per.second"] = "1048576" });
+
+        Assert.Equal(1 << 20, ScrubWorker.BytesPerSecond(LoneNode.Config([]), totalBytes: 1000));
+        Assert.Equal(twoTerabytes / (7 * 86_400), ScrubWorker.BytesPerSecond(LoneNode.Config([]), twoTerabytes));
+        Assert.Equal(1 << 20, ScrubWorker.BytesPerSecond(configured, twoTerabytes));
+    }
+
     private ScrubWorker Worker(Dictionary<string, string> settings)
     {
         var config = LoneNode.Config(settings);

@@ -86,4 +86,21 @@ public sealed class LogScrubberTests
     [Fact]
     public void A_round_ends_when_it_is_told_to() => Assert.Throws<OperationCanceledException>(
         () => Scrubber.ScrubAll(static _ => throw new OperationCanceledException()));
+
+    [Fact]
+    public void An_interrupted_scrub_resumes_after_a_restart_and_the_next_one_reads_everything()
+    {
+        var closed = _harness.Log.SegmentCount - 1;
+        var twoSegments = _harness.Log.Segments.Take(2).Sum(static segment => segment.Size);
+        Assert.Throws<OperationCanceledException>(() => Scrubber.ScrubAll(_ =>
+        {
+            if (Scrubber.BytesRead > twoSegments)
+                throw new OperationCanceledException();
+        }));
+
+        _harness.Restart(isClean: true);
+
+        Assert.Equal(closed - 2, Scrubber.ScrubAll(static _ => { }));
+        Assert.Equal(closed, Scrubber.ScrubAll(static _ => { }));
+    }
 }
