@@ -23,13 +23,11 @@ internal sealed partial class Partition
         if (Volatile.Read(ref _leader) is { } leader
             && leader.CheckFollower(fetch, target.CurrentLeaderEpoch >= 0) is var error && error != ErrorCode.None)
             return FetchErrors.Of(target.Partition, error);
-        var removalPoint = Log.Removals.Point;
         var data = Read(target, FetchIsolation.LogEnd, maxBytes, minOneMessage);
         if (data.ErrorCode != ErrorCode.None || data.DivergingEpoch.Epoch >= 0)
             return data;
         OnFollowerFetch(fetch, target.CurrentLeaderEpoch);
         data.HighWatermark = Log.HighWatermark;
-        ReportRemovals(data, removalPoint);
         return data;
     }
 
@@ -44,7 +42,11 @@ internal sealed partial class Partition
     {
         try
         {
-            return ReadLog(target, isolation, maxBytes, minOneMessage, clientRack);
+            var removalPoint = Log.Removals.Point;
+            var data = ReadLog(target, isolation, maxBytes, minOneMessage, clientRack);
+            if (isolation == FetchIsolation.LogEnd)
+                ReportRemovals(data, removalPoint);
+            return data;
         }
         catch (KafkaStorageException)
         {
