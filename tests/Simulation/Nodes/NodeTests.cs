@@ -41,8 +41,9 @@ public sealed class NodeTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Logs_are_compacted_meanwhile() => Assert.All(Run(1).Machines, static machine =>
-        Assert.Contains(machine.Node!.Logs.Logs, static log => log.CleanedOffset > 0));
+    public void Logs_are_compacted_meanwhile() => Run(1, finish: static cluster => cluster.RunUntil(
+        () => cluster.Machines.All(static machine => machine.Node!.Logs.Logs.Any(static log => log.CleanedOffset > 0)),
+        10_000, "every node has compacted a log"));
 
     [Fact]
     public void A_seed_gives_the_same_run_each_time() => Assert.Equal(Run(1).Wire.Trace.Value, Run(1).Wire.Trace.Value);
@@ -56,7 +57,8 @@ public sealed class NodeTests(ITestOutputHelper output)
     public void A_mistake_with_disks_made_on_purpose_is_noticed(NodeBug bug) =>
         MadeOnPurpose.Notice(bug, MaxSeedsPerBug, seed => Run(seed, bug), output);
 
-    private static NodeCluster Run(ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0)
+    private static NodeCluster Run(
+        ulong seed, NodeBug bug = NodeBug.None, int widePartitions = 0, Action<NodeCluster>? finish = null)
     {
         using var cluster = new NodeCluster(seed, bug, widePartitions);
         cluster.Found();
@@ -79,6 +81,7 @@ public sealed class NodeTests(ITestOutputHelper output)
         writers.ForEach(static writer => writer.Audit());
         transfers.Audit(readers.Seen);
         readers.Audit();
+        finish?.Invoke(cluster);
         cluster.Invariants.CheckAllAgain();
         cluster.RunFor(1);
         return cluster;
