@@ -15,7 +15,7 @@ public sealed record CorruptBatch(TopicPartition Partition, long Offset, string 
 
 /// <summary>
 /// Reads closed segments and compares every batch with its checksum, so that a disk that rots is noticed while other
-/// replicas still have the records, and not when somebody reads them. Changes no log. It starts no threads: the host
+/// replicas still have the records, and not when a consumer reads them. Changes no log. It has no threads: the host
 /// calls <see cref="ScrubAll"/>. One call at a time; the rest is thread-safe.
 /// </summary>
 public sealed class LogScrubber
