@@ -1,3 +1,4 @@
+using Platform.Broker.Quorum;
 using Platform.Storage.Directories;
 using Platform.Storage.Manager;
 
@@ -16,11 +17,16 @@ internal sealed class LogMaintenance : IDisposable
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _stop = new();
 
-    public LogMaintenance(LogManager logs, BrokerConfig config, TimeProvider time, ILogger logger)
+    public LogMaintenance(
+        LogManager logs, BrokerConfig config, TimeProvider time, ILogger logger, CleanupGate? gate = null)
     {
         (_time, _logger) = (time, logger);
+        List<WorkLoop> retention = [];
         foreach (var directory in logs.Directories)
-            Maintain(logs, directory, config);
+            retention.Add(Maintain(logs, directory, config));
+        Action wakeAll = () => retention.ForEach(static loop => loop.Wake());
+        var startRetention = gate?.Guard(wakeAll) ?? wakeAll;
+        Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention timer", _ => startRetention());
         _loops.ForEach(static loop => loop.Start());
     }
 
@@ -32,7 +38,8 @@ internal sealed class LogMaintenance : IDisposable
         _stop.Dispose();
     }
 
-    private void Maintain(LogManager logs, LogDirectory directory, BrokerConfig config)
+    // Returns the loop of retention, which runs only when it is woken.
+    private WorkLoop Maintain(LogManager logs, LogDirectory directory, BrokerConfig config)
     {
         Every(config[BrokerConfigs.ReplicaHighWatermarkCheckpointIntervalMs], "high watermark checkpoint",
             _ => logs.CheckpointHighWatermarks(directory));
@@ -42,7 +49,7 @@ internal sealed class LogMaintenance : IDisposable
             _ => logs.CheckpointLogStartOffsets(directory));
         Every(EverySecondMs, "flush", now => logs.FlushDirtyLogs(now, directory));
         var deletion = Every(EverySecondMs, "deletion", now => logs.DeleteScheduledIn(directory, now, _stop.Token));
-        Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention", now =>
+        var retention = Every(intervalMs: 0, "retention", now =>
         {
             // Without a delay (file.delete.delay.ms) the space comes back at once: a second of writing can be gigabytes.
             if (logs.CleanupLogs(now, _time.SteadyMs(), directory) > 0)
@@ -56,6 +63,7 @@ internal sealed class LogMaintenance : IDisposable
         }
         if (directory.WriteBehind is { } writeBehind)
             Follow(writeBehind);
+        return retention;
     }
 
     private WorkLoop Every(long intervalMs, string task, Action<long> run)

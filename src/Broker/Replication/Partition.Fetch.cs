@@ -42,7 +42,11 @@ internal sealed partial class Partition
     {
         try
         {
-            return ReadLog(target, isolation, maxBytes, minOneMessage, clientRack);
+            var removalPoint = Log.Removals.Point;
+            var data = ReadLog(target, isolation, maxBytes, minOneMessage, clientRack);
+            if (isolation == FetchIsolation.LogEnd)
+                ReportRemovals(data, removalPoint);
+            return data;
         }
         catch (KafkaStorageException)
         {
@@ -180,6 +184,8 @@ internal sealed partial class Partition
         {
             if (_leader is not { } leader || (leaderEpoch >= 0 && leader.LeaderEpoch != leaderEpoch))
                 return;
+            if (leaderEpoch >= 0 && fetch.Offset > Log.LogEndOffset)
+                throw Log.Violation($"Follower {fetch.BrokerId} is counted beyond the leader's log end offset.");
             moved = leader.OnFollowerFetch(fetch, context.NowMs);
             if (moved)
                 PublishHighWatermark();

@@ -92,12 +92,13 @@ internal sealed partial class Partition
             }
             lock (_futureLock)
             {
-                if (_future is not { } future || !IsSame(future))
+                if (_future is not { } future || !IsSame(future) || !future.TryFlushLogStartOffset())
                     return false;
                 // What was on one disk must be on the other.
                 if (future.RecoveryPoint < Log.RecoveryPoint)
                     future.Flush();
                 future.Config = Log.Config;
+                future.Removals.CopyFrom(Log.Removals);
                 Volatile.Write(ref _log, replace());
                 Io.Directory = context.Disks.Of(Log.LogDirectory);
                 ListenToLog();
@@ -159,6 +160,8 @@ internal sealed partial class Partition
     // A step that has read what is cut off now must not append it to the copy.
     private void Cut(Action<UnifiedLog> cut)
     {
+        if (IsLeader)
+            throw Log.Violation("A leader truncates its log.");
         lock (_futureLock)
         {
             _cuts++;

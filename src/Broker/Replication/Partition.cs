@@ -86,7 +86,11 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
     public Action? StartListener { get; set; }
 
     /// <summary>Hears from the log when its begin moves, which retention does by itself.</summary>
-    public void ListenToLog() => Log.StartRaised = OnStartRaised;
+    public void ListenToLog()
+    {
+        Log.StartRaised = OnStartRaised;
+        Log.Removals.ReplicaProgress = ReplicaProgress;
+    }
 
     /// <summary>Takes or keeps the lead in an epoch. A new leader rejects producers until <paramref name="prepare"/> has succeeded.</summary>
     /// <exception cref="KafkaStorageException">The disk is stalled or has failed. The caller retries.</exception>
@@ -328,7 +332,10 @@ internal sealed partial class Partition(TopicIdPartition id, UnifiedLog log, Par
         }
         var leader = new LeaderReplica(context.BrokerId, leaderEpoch, replicas, Log.LogEndOffset, Log.HighWatermark,
             context.Rules, context.NowMs)
-        { LeadsSinceEpoch = _leader?.LeadsSinceEpoch ?? leaderEpoch };
+        {
+            LeadsSinceEpoch = _leader?.LeadsSinceEpoch ?? leaderEpoch,
+            Violation = violation => Log.Violation(violation),
+        };
         LeaderId = context.BrokerId;
         LeaderEpoch = leaderEpoch;
         Volatile.Write(ref _leader, leader);

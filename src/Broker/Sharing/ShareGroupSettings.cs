@@ -1,12 +1,17 @@
 using System.Collections.Concurrent;
 using Platform.Broker.Metadata;
+using Platform.Broker.Quorum;
 
 namespace Platform.Broker.Sharing;
 
 /// <summary>What share groups have set, as the newest metadata says.</summary>
-internal sealed class ShareGroupSettings(MetadataCache metadata, BrokerConfig config)
+internal sealed class ShareGroupSettings(
+    MetadataCache metadata, BrokerConfig config, MetadataBarrier barrier, TimeProvider time)
 {
     private volatile Known? _known;
+
+    /// <inheritdoc cref="MetadataBarrier.TryConfirmConfigsAsync"/>
+    public Task<bool> TryCatchUpAsync() => barrier.TryConfirmConfigsAsync(time);
 
     public ShareSettings Of(string groupId)
     {

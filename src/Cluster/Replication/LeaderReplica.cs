@@ -12,6 +12,9 @@ public sealed class LeaderReplica
     /// <summary>A follower that the controller removed from the ISR learns that within this time.</summary>
     private const int RemovalNoticeMs = 2_000;
 
+    /// <summary>Even a throttled follower receives a batch within this time.</summary>
+    private const int ProgressTimeoutMs = 10 * 60_000;
+
     private readonly int _brokerId;
     private readonly ReplicationRules _rules;
     private ReplicationRates? _rates;
@@ -42,6 +45,9 @@ public sealed class LeaderReplica
     /// <summary>The first of the epochs in which this broker has led without following anybody in between: its log holds all
     /// that it appended in them.</summary>
     public int LeadsSinceEpoch { get; init; }
+
+    /// <summary>Stops the partition after a violated invariant, and returns the exception to throw.</summary>
+    public Func<string, Exception> Violation { private get; init; } = Invariant.Report;
 
     /// <summary>Epoch of the registration that the leader knows.</summary>
     public int PartitionEpoch { get; private set; }
@@ -166,6 +172,25 @@ public sealed class LeaderReplica
         return logStartOffset;
     }
 
+    /// <summary>The offset below which every assigned replica has the committed records, in sync or not.</summary>
+    public long ReplicatedOffset()
+    {
+        var offset = HighWatermark;
+        foreach (var follower in _followers)
+            offset = Math.Min(offset, follower.LogEndOffset);
+        return Math.Max(0, offset);
+    }
+
+    /// <summary>Like <see cref="ReplicatedOffset"/>, but without the followers that are down or stuck.</summary>
+    public long CatchUpOffset(long nowMs)
+    {
+        var offset = HighWatermark;
+        foreach (var follower in _followers)
+            if (follower.ProgressAtMs >= nowMs - ProgressTimeoutMs && IsEligible(follower))
+                offset = Math.Min(offset, follower.LogEndOffset);
+        return offset;
+    }
+
     /// <summary>The follower that a consumer had better read <paramref name="offset"/> from (KIP-392); null for the leader.
     /// Only those in sync are asked for: a consumer could stay for ever with one that falls behind.</summary>
     public int? PreferredReadReplica(string clientRack, long offset, long nowMs) => !_rules.PrefersSameRack ? null
@@ -184,6 +209,8 @@ public sealed class LeaderReplica
             || committed.Isr.Contains(brokerId) || !HasCaughtUp(follower)
             || !IsEligible(follower))
             return null;
+        if (follower.LogEndOffset < HighWatermark)
+            throw Violation($"Replica {brokerId} joins the ISR below the high watermark {HighWatermark}.");
         _isr = new PendingExpand(committed, brokerId);
         return Change([.. committed.Isr, brokerId]);
     }
@@ -285,10 +312,20 @@ public sealed class LeaderReplica
         foreach (var follower in _followers)
             if (follower.LogEndOffset < slowest && HoldsBack(follower, nowMs))
                 slowest = follower.LogEndOffset;
-        var advanced = slowest > HighWatermark;
-        if (advanced)
-            HighWatermark = slowest;
-        return advanced;
+        if (slowest <= HighWatermark)
+            return false;
+        CheckCommit(slowest);
+        HighWatermark = slowest;
+        return true;
+    }
+
+    private void CheckCommit(long highWatermark)
+    {
+        if (IsUnderMinIsr)
+            throw Violation("The high watermark advances while the ISR is smaller than min.insync.replicas.");
+        foreach (var follower in _followers)
+            if (follower.LogEndOffset < highWatermark && _isr.MayBeInSync(follower.BrokerId))
+                throw Violation($"The high watermark {highWatermark} passes in-sync replica {follower.BrokerId}.");
     }
 
     // A follower that is about to join is waited for: else a fast leader would keep the watermark ahead of it for ever.

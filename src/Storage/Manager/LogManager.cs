@@ -37,7 +37,7 @@ public sealed partial class LogManager : IDisposable
         _options = options;
         Retained = new RetainedLogs(StateOf);
         Cleaner = new LogCleaner(() => Logs, log => GetFuture(log.TopicPartition) is not null, CheckpointCleanedOffsets);
-        Scrubber = new LogScrubber(() => Logs);
+        Scrubber = new LogScrubber(() => Logs, new ScrubCheckpoint(files, () => Directories));
         _directories = LogDirectoryState.OpenAll(files, options);
         foreach (var directory in _directories)
         {

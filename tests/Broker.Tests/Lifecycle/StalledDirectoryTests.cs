@@ -160,7 +160,7 @@ public sealed class StalledDirectoryTests : IAsyncLifetime
         var logs = _cluster.Running[1].Logs;
         using var scope = NodeWideScope.Enter("test");
 
-        Assert.Throws<InvariantViolationException>(() => logs.Retained.AvailableBytes(logs.Directories[0]));
+        InvariantViolations.Expect(() => logs.Retained.AvailableBytes(logs.Directories[0]));
     }
 
     // Completes when the first write blocks.
