@@ -31,8 +31,8 @@ public static class BrokerHeartbeat
         var offline = OfflineDirectories.Handle(controller, broker, request.OfflineLogDirs);
         var transition = Transition(FenceBroker.After(controller, offline), broker, next);
         // The changes of partitions must all be based on the same image.
-        var stalled = offline.Count + transition.Count == 0 ? StalledDirectories.Handle(controller, request) : [];
-        IReadOnlyList<IMetadataRecord> records = [.. offline, .. transition, .. stalled, .. Cordon(broker, request)];
+        var elections = offline.Count + transition.Count == 0 ? Elections(controller, request) : [];
+        IReadOnlyList<IMetadataRecord> records = [.. offline, .. transition, .. elections, .. Cordon(broker, request)];
         var isApplied = records.Count == 0 && IsApplied(controller, broker);
         if (!isApplied)
             controller.Heartbeats.Await(broker.Id, records.Count == 0 ? controller.Image.Offset : controller.NextOffset + records.Count - 1);
@@ -44,6 +44,15 @@ public static class BrokerHeartbeat
             HandoverOffset = controller.Heartbeats.HandoverOffsetOf(broker.Id),
         })
         { IsApplied = isApplied };
+    }
+
+    private static List<IMetadataRecord> Elections(ControllerContext controller, BrokerHeartbeatRequest request)
+    {
+        var handovers = StalledDirectories.Handle(controller, request);
+        if (handovers.Count > 0)
+            return handovers;
+        var completed = ImpairedReplicas.CompleteReassignments(controller, request.BrokerId);
+        return [.. completed.Take(ControllerLimits.MaxRecordsPerUserOperation)];
     }
 
     // Other changes may take longer than a session to be applied, when there are many partitions. A broker whose own standing is settled

@@ -9,6 +9,7 @@ namespace Platform.Cluster.Controller;
 public sealed class BrokerHeartbeatTracker(int sessionTimeoutMs)
 {
     private readonly SortedDictionary<int, Contact> _contacts = [];
+    private MetadataDeadline _deadline = new();
 
     private sealed class Contact
     {
@@ -24,12 +25,17 @@ public sealed class BrokerHeartbeatTracker(int sessionTimeoutMs)
 
         public IReadOnlyList<Uuid> DegradedLogDirs = [];
         public long HandoverOffset = -1;
+        public bool LagsInMetadata;
+
+        // Initially true, because the broker may have been impaired under the previous controller.
+        public bool MayHaveRecovered = true;
     }
 
     /// <summary>Starts afresh, when this node becomes the active controller.</summary>
     public void Activate(ClusterImage cluster, long nowMs)
     {
         _contacts.Clear();
+        _deadline = new MetadataDeadline();
         foreach (var id in cluster.Brokers.Keys)
             _contacts[id] = new Contact { AtMs = nowMs };
     }
@@ -42,6 +48,9 @@ public sealed class BrokerHeartbeatTracker(int sessionTimeoutMs)
     {
         var contact = Of(brokerId);
         (contact.AtMs, contact.MetadataOffset, contact.Heard) = (nowMs, metadataOffset, true);
+        var lags = _deadline.IsMissed(metadataOffset, nowMs);
+        contact.MayHaveRecovered |= contact.LagsInMetadata && !lags;
+        contact.LagsInMetadata = lags;
     }
 
     /// <summary>Notes that the broker's heartbeat is answered once an offset is applied, which may take longer than a session.</summary>
@@ -50,6 +59,7 @@ public sealed class BrokerHeartbeatTracker(int sessionTimeoutMs)
     /// <summary>Metadata were applied on this node: those who waited for that have a session from now on.</summary>
     public void OnApplied(long offset, long nowMs)
     {
+        _deadline.OnCommitted(offset, nowMs);
         foreach (var contact in _contacts.Values)
             if (contact.AnswerOffset >= 0 && contact.AnswerOffset <= offset)
                 (contact.AnswerOffset, contact.AtMs) = (-1, nowMs);
@@ -92,9 +102,22 @@ public sealed class BrokerHeartbeatTracker(int sessionTimeoutMs)
         cluster.Brokers.Values.Where(broker => broker.IsActive && broker.Id != brokerId)
             .All(broker => Of(broker.Id).MetadataOffset >= Of(brokerId).ShutdownOffset);
 
-    internal void SetDegradedLogDirs(int brokerId, IReadOnlyList<Uuid> directories) => Of(brokerId).DegradedLogDirs = directories;
+    internal void SetDegradedLogDirs(int brokerId, IReadOnlyList<Uuid> directories)
+    {
+        var contact = Of(brokerId);
+        contact.MayHaveRecovered |= !contact.DegradedLogDirs.All(directories.Contains);
+        contact.DegradedLogDirs = directories;
+    }
 
-    /// <summary>The log directories that the broker's last heartbeat reported as unresponsive, stalled or recovering.</summary>
+    /// <summary>True if the broker's last heartbeat missed the <see cref="MetadataDeadline"/>.</summary>
+    internal bool LagsInMetadata(int brokerId) => _contacts.GetValueOrDefault(brokerId) is { LagsInMetadata: true };
+
+    /// <summary>True from the end of an impairment until <see cref="OnRecoveryHandled"/>.</summary>
+    internal bool MayHaveRecovered(int brokerId) => Of(brokerId).MayHaveRecovered;
+
+    internal void OnRecoveryHandled(int brokerId) => Of(brokerId).MayHaveRecovered = false;
+
+    /// <summary>The log directories that the broker's last heartbeat reported as unresponsive, stalled, recovering or full.</summary>
     internal IReadOnlyList<Uuid> DegradedLogDirsOf(int brokerId) => _contacts.GetValueOrDefault(brokerId)?.DegradedLogDirs ?? [];
 
     /// <summary>Notes the offset at which leaderships leave a stalled log directory of the broker.</summary>

@@ -5,6 +5,7 @@ namespace Platform.Cluster.Controller;
 /// <summary>
 /// Moves leaderships from stalled log directories to healthy in-sync replicas, and back after the recovery (ADR 35). Every
 /// heartbeat repeats the state of the directories, so a new controller needs nothing from its predecessor.
+/// Brokers report a full directory as stalled, because the same rules apply.
 /// </summary>
 internal static class StalledDirectories
 {
@@ -24,31 +25,21 @@ internal static class StalledDirectories
         return [.. changes];
     }
 
-    /// <summary>True if a replica's log directory is unresponsive, stalled or recovering.</summary>
-    public static bool IsDegraded(ControllerContext controller, PartitionRegistration partition, int brokerId) =>
-        IsIn(controller.Heartbeats.DegradedLogDirsOf(brokerId), controller, partition, brokerId);
-
-    // The directory of a new replica may be unassigned. It is then affected only if all of the broker's directories are.
-    private static bool IsIn(
-        IReadOnlyList<Uuid> directories, ControllerContext controller, PartitionRegistration partition, int brokerId)
-    {
-        if (directories.Count == 0)
-            return false;
-        return directories.Contains(partition.DirectoryOf(brokerId))
-            || (controller.Image.Cluster.Broker(brokerId) is { LogDirs.Count: > 0 } broker && broker.LogDirs.All(directories.Contains));
-    }
+    private static bool IsStalled(
+        ControllerContext controller, BrokerHeartbeatRequest request, PartitionRegistration partition) =>
+        ImpairedReplicas.IsIn(request.StalledLogDirs, controller, request.BrokerId, partition.DirectoryOf(request.BrokerId));
 
     // The previous controller may have failed before its response reached the broker.
     private static bool WasHandedOver(ControllerContext controller, BrokerHeartbeatRequest request) =>
         controller.Image.Topics.AllPartitions().Select(static one => one.Registration).Any(partition =>
             partition.HasLeader && partition.Replicas.Contains(request.BrokerId) && !partition.Isr.Contains(request.BrokerId)
-            && IsIn(request.StalledLogDirs, controller, partition, request.BrokerId));
+            && IsStalled(controller, request, partition));
 
     private static bool IsHealthy(ControllerContext controller, PartitionRegistration partition, int brokerId) =>
         controller.Image.Cluster.IsActive(brokerId)
         && controller.Image.Cluster.HasOnlineDirectory(partition, brokerId)
         && controller.Heartbeats.HasSession(brokerId, controller.NowMs)
-        && !IsDegraded(controller, partition, brokerId);
+        && !ImpairedReplicas.IsImpaired(controller, partition, brokerId);
 
     private static IEnumerable<PartitionChangeRecord> HandOver(ControllerContext controller, BrokerHeartbeatRequest request)
     {
@@ -57,7 +48,7 @@ internal static class StalledDirectories
         var stalled = request.BrokerId;
         foreach (var (id, partition) in controller.Image.Topics.AllPartitions())
         {
-            if (!partition.Isr.Contains(stalled) || !IsIn(request.StalledLogDirs, controller, partition, stalled))
+            if (!partition.Isr.Contains(stalled) || !IsStalled(controller, request, partition))
                 continue;
             var healthy = partition.Isr.Where(replica => replica != stalled && IsHealthy(controller, partition, replica)).ToList();
             if (healthy.Count == 0)

@@ -56,7 +56,7 @@ public static class AlterPartition
         ControllerContext controller, string topic, PartitionRegistration partition, Asked asked)
     {
         var joining = asked.NewIsrWithEpochs.Select(member => member.BrokerId).Concat(asked.NewIsr).Except(partition.Isr);
-        return joining.Any(replica => StalledDirectories.IsDegraded(controller, partition, replica))
+        return joining.Any(replica => ImpairedReplicas.IsDegraded(controller, partition, replica))
             && partition.Isr.Count >= controller.MinInSyncReplicas(topic);
     }
 

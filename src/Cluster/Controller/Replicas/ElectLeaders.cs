@@ -82,7 +82,8 @@ public static class ElectLeaders
         if (Build(controller, kind, id, partition) is not { } record)
             return kind == ElectionKind.Preferred
                 ? Failed(name, ErrorCode.PreferredLeaderNotAvailable,
-                $"broker {partition.PreferredLeader} is not in sync, is not active, or has a stalled log directory")
+                $"broker {partition.PreferredLeader} is not in sync, is not active, lags in applying metadata, "
+                + "or has a stalled or full log directory")
                 : Failed(name, ErrorCode.EligibleLeadersNotAvailable, $"no replica of {name} is active");
         records.Add(record);
         return new Result { PartitionId = name.Partition };
@@ -92,7 +93,8 @@ public static class ElectLeaders
     private static PartitionChangeRecord? Build(
         ControllerContext controller, ElectionKind kind, TopicIdPartition id, PartitionRegistration partition)
     {
-        if (kind == ElectionKind.Preferred && partition.HasLeader && StalledDirectories.IsDegraded(controller, partition, partition.PreferredLeader))
+        if (kind == ElectionKind.Preferred && partition.HasLeader
+            && ImpairedReplicas.IsImpaired(controller, partition, partition.PreferredLeader))
             return null;
         var builder = PartitionChangeBuilder.For(controller, id, partition, controller.Image.Cluster.IsActive);
         builder.Election = kind;

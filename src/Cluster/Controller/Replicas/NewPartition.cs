@@ -7,8 +7,10 @@ internal static class NewPartition
 {
     /// <summary>The record of a new partition on brokers that <see cref="CheckAssignment"/> or the
     /// placer allowed.</summary>
-    public static PartitionRecord Record(ClusterImage cluster, Uuid topicId, int number, IReadOnlyList<int> replicas)
+    public static PartitionRecord Record(
+        ControllerContext controller, Uuid topicId, int number, IReadOnlyList<int> replicas)
     {
+        var cluster = controller.Image.Cluster;
         var isr = replicas.Where(cluster.IsActive).ToList();
         return new PartitionRecord
         {
@@ -17,7 +19,7 @@ internal static class NewPartition
             Replicas = [.. replicas],
             Directories = [.. replicas.Select(replica => DirectoryOf(cluster, replica))],
             Isr = isr,
-            Leader = isr[0],
+            Leader = isr.MinBy(replica => ImpairedReplicas.IsImpaired(controller, replica, DirectoryOf(cluster, replica))),
             LeaderEpoch = 0,
             PartitionEpoch = 0,
         };

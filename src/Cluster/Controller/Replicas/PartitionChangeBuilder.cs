@@ -45,27 +45,34 @@ internal sealed class PartitionChangeBuilder(
     /// <summary>Where a new replica of a broker goes.</summary>
     public Func<int, Uuid> DefaultDirectory { get; init; } = static _ => DirectoryId.Unassigned;
 
+    /// <summary>True for a replica that is elected only if there is no other candidate.</summary>
+    public Func<int, bool> IsImpaired { get; init; } = static _ => false;
+
     /// <summary>The directories before, when the partition that the builder got has others already.</summary>
     public IReadOnlyList<Uuid> KnownDirectories { get; set; } = partition.Directories;
 
     /// <summary>A builder by the rules of the cluster.</summary>
     public static PartitionChangeBuilder For(ControllerContext controller, TopicIdPartition id,
-        PartitionRegistration partition, Func<int, bool> canLead) => For(controller.Image.Cluster, id, partition, canLead,
+        PartitionRegistration partition, Func<int, bool> canLead) => For(controller, id, partition, canLead,
             controller.HasEligibleLeaders ? controller.MinInSyncReplicas(id.Topic) : null);
 
     /// <summary>A builder for which min.insync.replicas was looked up already.</summary>
-    public static PartitionChangeBuilder For(ClusterImage cluster, TopicIdPartition id, PartitionRegistration partition,
+    public static PartitionChangeBuilder For(
+        ControllerContext controller, TopicIdPartition id, PartitionRegistration partition,
         Func<int, bool> canLead, int? minInSyncReplicas) =>
-        new(id, partition, replica => canLead(replica) && cluster.HasOnlineDirectory(partition, replica))
+        new(id, partition, replica => canLead(replica) && controller.Image.Cluster.HasOnlineDirectory(partition, replica))
         {
             MinInSyncReplicas = minInSyncReplicas,
-            DefaultDirectory = replica => NewPartition.DirectoryOf(cluster, replica),
+            DefaultDirectory = replica => NewPartition.DirectoryOf(controller.Image.Cluster, replica),
+            IsImpaired = replica => ImpairedReplicas.IsImpaired(controller, partition, replica),
         };
 
     /// <summary>The record, or null when nothing changes.</summary>
     public PartitionChangeRecord? Build()
     {
-        (_target, _isr) = _target.CompleteIfInSync(TargetIsr);
+        _isr = TargetIsr;
+        if (!WouldLeaveOnlyImpairedReplicas())
+            (_target, _isr) = _target.CompleteIfInSync(TargetIsr);
         _eligible = Eligible();
         var record = new PartitionChangeRecord { TopicId = id.TopicId, PartitionId = id.Partition };
         var leader = Elect(out var isUnclean);
@@ -94,6 +101,12 @@ internal sealed class PartitionChangeBuilder(
     public bool ForgetsLastKnown { get; set; }
 
     private bool HasEligibleLeaders => MinInSyncReplicas is not null;
+
+    // The reassignment then waits, and a later heartbeat completes it.
+    private bool WouldLeaveOnlyImpairedReplicas() =>
+        _target.Removing.Count > 0
+        && _target.Removing.Any(replica => IsInSync(replica) && !IsImpaired(replica))
+        && _isr.Except(_target.Removing).All(IsImpaired);
 
     // An empty ISR stems from when the cluster had eligible leaders. Nothing was committed since, so that they still are.
     private bool MayLeadWithoutIsr => HasEligibleLeaders || partition.Isr.Count == 0;
@@ -154,8 +167,8 @@ internal sealed class PartitionChangeBuilder(
             return preferred;
         if (IsInSync(partition.Leader))
             return partition.Leader;
-        foreach (var replica in _target.Replicas.Where(IsInSync))
-            return replica;
+        if (BestOf(IsInSync) is { } inSync)
+            return inSync;
         if (_isr.Count == 0 && ElectWithoutIsr(out isUnclean) is { } eligible)
             return eligible;
         if (Election != ElectionKind.Unclean)
@@ -163,6 +176,7 @@ internal sealed class PartitionChangeBuilder(
         // Who has no directory yet has begun anew, and has the least to give.
         var anybody = _target.Replicas.Where(canLead)
             .OrderBy(replica => DirectoryId.IsUnknown(partition.DirectoryOf(replica)))
+            .ThenBy(IsImpaired)
             .FirstOrDefault(PartitionRegistration.NoLeader);
         isUnclean = anybody != PartitionRegistration.NoLeader;
         return anybody;
@@ -172,11 +186,23 @@ internal sealed class PartitionChangeBuilder(
     private int? ElectWithoutIsr(out bool isUnclean)
     {
         isUnclean = false;
-        foreach (var eligible in _target.Replicas.Where(replica => _eligible.Contains(replica) && canLead(replica)))
+        if (BestOf(replica => _eligible.Contains(replica) && canLead(replica)) is { } eligible)
             return eligible;
         isUnclean = MayLeadWithoutIsr && !ForgetsLastKnown && _eligible.Count == 0
             && partition.LastKnownElr is [var last] && canLead(last);
         return isUnclean ? partition.LastKnownElr[0] : null;
+    }
+
+    private int? BestOf(Func<int, bool> isCandidate)
+    {
+        int? impaired = null;
+        foreach (var replica in _target.Replicas.Where(isCandidate))
+        {
+            if (!IsImpaired(replica))
+                return replica;
+            impaired ??= replica;
+        }
+        return impaired;
     }
 
     private bool IsInSync(int replica) =>

@@ -82,8 +82,7 @@ internal static class PartitionChanges
             if (_last.Topic != id.Topic)
                 _last = (id.Topic, Election(id.Topic),
                     controller.HasEligibleLeaders ? controller.MinInSyncReplicas(id.Topic) : null);
-            var builder = PartitionChangeBuilder.For(
-                controller.Image.Cluster, id, partition, canLead, _last.MinInSyncReplicas);
+            var builder = PartitionChangeBuilder.For(controller, id, partition, canLead, _last.MinInSyncReplicas);
             builder.Election = _last.Election;
             return builder;
         }

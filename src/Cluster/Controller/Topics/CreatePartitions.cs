@@ -81,6 +81,6 @@ public static class CreatePartitions
             : controller.Placer.Place(target.Count - current, topic.Partitions[0].Replicas.Count,
             NewPartition.Candidates(controller.Image.Cluster));
         foreach (var (index, replicas) in placements.Index())
-            records.Add(NewPartition.Record(controller.Image.Cluster, topic.Id, current + index, replicas));
+            records.Add(NewPartition.Record(controller, topic.Id, current + index, replicas));
     }
 }

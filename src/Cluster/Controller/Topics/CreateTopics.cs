@@ -131,7 +131,7 @@ public static class CreateTopics
                 Value = config.Value,
             });
         foreach (var (number, replicas) in placements.Index())
-            records.Add(NewPartition.Record(controller.Image.Cluster, id, number, replicas));
+            records.Add(NewPartition.Record(controller, id, number, replicas));
         return new Result
         {
             ErrorMessage = null,
