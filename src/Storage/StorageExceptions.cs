@@ -18,9 +18,10 @@ public sealed class DiskFullException : ResourceExhaustedException
     }
 
     /// <summary>Only what is kept for metadata and upkeep is left.</summary>
-    internal DiskFullException(string directory, long availableBytes, long reservedBytes)
+    internal DiskFullException(string directory, long availableBytes, long reservedBytes, long resumeBytes)
         : base($"No space is left for records in {directory}: "
-            + $"{availableBytes} bytes are free, and the last {reservedBytes} are reserved for metadata, commits and compaction")
+            + $"{availableBytes} bytes are free, and the last {reservedBytes} are reserved for metadata, commits and compaction"
+            + $" (producers resume at {resumeBytes} free bytes)")
     {
     }
 }

@@ -35,6 +35,9 @@ internal sealed class DirectoryIo(LogDirectory directory, Func<int> ioThreads, T
     /// <summary>True from a stall until the end of the recovery.</summary>
     public bool HasStalled => Health is DiskHealth.Stalled or DiskHealth.Recovering;
 
+    /// <summary>True while other replicas should lead the partitions of this directory.</summary>
+    public bool IsUnfitToLead => HasStalled || directory.IsFull;
+
     /// <summary>The health of this directory alone, for logs and metrics.</summary>
     public DiskHealth OwnHealth
     {

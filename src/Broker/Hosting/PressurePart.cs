@@ -96,6 +96,7 @@ internal sealed class PressurePart : BrokerPart
     private static ResourceWait[] WaitsOf(DirectoryIo io) =>
     [
         new(Waits.StalledDisk, io.Directory.Path, reportAfterMs: 0, () => io.HasStalledItself),
+        new(Waits.FullDisk, io.Directory.Path, reportAfterMs: 0, () => io.Directory is { IsFull: true, Failure: null }),
         new(Waits.SlowDisk, io.Directory.Path, ReportSlowDiskAfterMs, () => io is { IsSlow: true, HasStalledItself: false }),
     ];
 

@@ -7,7 +7,7 @@ using Platform.Cluster.Replication;
 namespace Platform.Broker.Lifecycle;
 
 /// <summary>
-/// Detects stalled log directories and reports them in heartbeats, so that the controller moves their leaderships (ADR 35). It
+/// Detects stalled and full log directories and reports them in heartbeats, so that the controller moves their leaderships (ADR 35). It
 /// never waits for a disk or a partition. One thread calls <see cref="Check"/>, and another the methods for heartbeats.
 /// </summary>
 internal sealed class DiskWatch(
@@ -15,6 +15,9 @@ internal sealed class DiskWatch(
 {
     /// <summary>A broker that needs longer to apply a handover has its metadata on the stalled disk.</summary>
     private const int MaxHandoverApplyMs = 1_000;
+
+    /// <summary>The longest time that followers get to fetch the last records of a full leader.</summary>
+    private const int MaxDrainMs = 1_000;
 
     private readonly LostLeaderships _lost = new(metadata.NodeId, replicas);
     private readonly Lock _handoverLock = new();
@@ -53,7 +56,11 @@ internal sealed class DiskWatch(
         OnMetadataResponsive(metadataHealth == DiskHealth.Healthy || MetadataDirectory?.Directory.Activity is { IsUnresponsive: false });
         var hasChanged = false;
         foreach (var directory in directories)
+        {
+            hasChanged |= CheckFull(directory);
+            hasChanged |= CheckDrained(directory);
             hasChanged |= SetHealth(directory.Io, directory.Io.OwnHealth > metadataHealth ? directory.Io.OwnHealth : metadataHealth);
+        }
         if (hasChanged)
             OnHealthChanged();
         CheckHandover();
@@ -65,9 +72,10 @@ internal sealed class DiskWatch(
         foreach (var directory in directories)
         {
             var health = directory.Io.Health;
-            if (health != DiskHealth.Healthy)
+            var mustHandOver = health == DiskHealth.Stalled || directory.IsDrained;
+            if (mustHandOver || health != DiskHealth.Healthy || directory.Io.Directory.IsFull)
                 heartbeat.DegradedLogDirs.Add(directory.Io.Directory.Id);
-            if (health == DiskHealth.Stalled)
+            if (mustHandOver)
                 heartbeat.StalledLogDirs.Add(directory.Io.Directory.Id);
         }
         heartbeat.ReclaimedPartitions = _lost.Reclaimable(metadata.Image);
@@ -76,6 +84,9 @@ internal sealed class DiskWatch(
     /// <summary>Learns from the response to a heartbeat that leaderships have moved.</summary>
     public void OnResponse(BrokerHeartbeatResponse response)
     {
+        // A full directory blocks neither requests nor metadata, so its handover is an ordinary leader change.
+        if (!directories.Any(static directory => directory.Io.HasStalled))
+            return;
         lock (_handoverLock)
         {
             if (response.HandoverOffset <= _handoverOffset)
@@ -109,9 +120,49 @@ internal sealed class DiskWatch(
             return false;
         io.Health = health;
         if (health == DiskHealth.Stalled)
-            _lost.Add(replicas.Partitions.Where(partition => partition.IsLeader && partition.Io.Directory == io));
+            _lost.Add(LeadersIn(io));
         return true;
     }
+
+    private IEnumerable<Partition> LeadersIn(DirectoryIo io) =>
+        replicas.Partitions.Where(partition => partition.IsLeader && partition.Io.Directory == io);
+
+    // Returns true if the directory has filled, or has space again.
+    private bool CheckFull(WatchedDirectory directory)
+    {
+        var io = directory.Io;
+        var isFull = io.Directory.IsFull;
+        if (isFull == directory.FullSinceMs.HasValue || io.Directory.Failure is not null)
+            return false;
+        directory.FullSinceMs = isFull ? replicas.NowMs : null;
+        directory.IsDrained = false;
+        if (!isFull)
+            logger.LogDirectoryHasSpace(io.Directory.Path);
+        var text = isFull
+            ? "is full. Its partitions move to in-sync replicas with free space where there are any"
+            : "has free space again. The broker takes its leaderships back when its replicas are in sync";
+        Tell(io, text, ClusterEventKind.LogDirectoryFull);
+        return true;
+    }
+
+    // An earlier handover would lose records with acks=1, and make producers repeat those with acks=all.
+    private bool CheckDrained(WatchedDirectory directory)
+    {
+        if (directory.IsDrained || directory.FullSinceMs is not { } fullSinceMs)
+            return false;
+        if (replicas.NowMs - fullSinceMs < MaxDrainMs && LeadersIn(directory.Io).Any(AwaitsFollowers))
+            return false;
+        // Replicas often fill one after another, and only one of them can get the leadership back.
+        _lost.Add(LeadersIn(directory.Io).Where(IsPreferredHere));
+        directory.IsDrained = true;
+        return true;
+    }
+
+    private static bool AwaitsFollowers(Partition partition) =>
+        !partition.Log.Config.MayUseReserve && partition.Log.HighWatermark < partition.Log.LogEndOffset;
+
+    private bool IsPreferredHere(Partition partition) =>
+        metadata.Image.Topics.Find(partition.Id.TopicPartition)?.PreferredLeader == metadata.NodeId;
 
     private void Announce(WatchedDirectory directory, DiskHealth before)
     {
@@ -132,9 +183,8 @@ internal sealed class DiskWatch(
         }
     }
 
-    private void Tell(DirectoryIo io, string what)
+    private void Tell(DirectoryIo io, string what, ClusterEventKind kind = ClusterEventKind.LogDirectoryStall)
     {
-        const ClusterEventKind kind = ClusterEventKind.LogDirectoryStall;
         var nowMs = replicas.Time.GetUtcNow().ToUnixTimeMilliseconds();
         var broker = $"broker {metadata.NodeId}";
         var text = $"the log directory {io.Directory.Path} of {broker} {what}";

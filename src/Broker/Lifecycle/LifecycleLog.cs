@@ -56,6 +56,9 @@ internal static partial class LifecycleLog
         + "Free disk space, delete topics, or lower their retention.ms or retention.bytes. Appends resume automatically when space is available")]
     public static partial void LogDirectoryFull(this ILogger logger, string directory, string problem);
 
+    [LoggerMessage(LogLevel.Information, "The log directory {Directory} has free space again")]
+    public static partial void LogDirectoryHasSpace(this ILogger logger, string directory);
+
     [LoggerMessage(LogLevel.Error, "Clients get KAFKA_STORAGE_ERROR and retry until file descriptors are free again. {Problem}")]
     public static partial void OutOfDescriptors(this ILogger logger, string problem);
 

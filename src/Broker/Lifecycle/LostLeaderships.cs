@@ -2,7 +2,7 @@ using Platform.Broker.Replication;
 
 namespace Platform.Broker.Lifecycle;
 
-/// <summary>The partitions that this broker led when their log directory stalled, until it leads them again. Thread-safe.</summary>
+/// <summary>The partitions that this broker led when their log directory stalled or filled, until it leads them again. Thread-safe.</summary>
 internal sealed class LostLeaderships(int brokerId, ReplicaManager replicas)
 {
     private readonly Lock _lock = new();
@@ -21,7 +21,7 @@ internal sealed class LostLeaderships(int brokerId, ReplicaManager replicas)
         lock (_lock)
         {
             _partitions.RemoveAll(IsSettled);
-            foreach (var partition in _partitions.Where(static partition => !partition.Io.Directory.HasStalled))
+            foreach (var partition in _partitions.Where(static partition => !partition.Io.Directory.IsUnfitToLead))
             {
                 var id = partition.Id;
                 if (image.Topics.Find(id.TopicId)?.Partition(id.Partition)?.Isr.Contains(brokerId) == true)
@@ -34,5 +34,5 @@ internal sealed class LostLeaderships(int brokerId, ReplicaManager replicas)
     // A broker that is behind with its metadata still leads the partitions that it has lost.
     private bool IsSettled(Partition partition) =>
         replicas.Find(partition.Id.TopicId, partition.Id.Partition) != partition
-        || (partition.IsLeader && partition.Io.Directory is { HasStalled: false, IsHandedOver: false });
+        || (partition.IsLeader && partition.Io.Directory is { IsUnfitToLead: false, IsHandedOver: false });
 }

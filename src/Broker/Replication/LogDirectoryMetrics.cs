@@ -15,7 +15,7 @@ internal sealed class LogDirectoryMetrics : NodeMetrics
             () => logs.Directories.Count(static directory => directory.Failure is not null));
         Each("kafka_log_logmanager_logdirectoryoffline", "1 when the log directory is offline.",
             static directory => directory.Failure is not null);
-        Each("platform_log_directory_full", "1 while appends are rejected because the log directory's disk is full.",
+        Each("platform_log_directory_full", "1 while the log directory is full, and rejects the records of producers.",
             static directory => directory.IsFull);
 
         void Each(string name, string help, Func<LogDirectory, bool> read) => Gauges(name, help,

@@ -47,16 +47,25 @@ internal sealed partial class Partition
         {
             if (!IsFollowing(leaderEpoch))
                 return Refused(ErrorCode.FencedLeaderEpoch);
-            var appended = records.IsEmpty ? default : Log.AppendAsFollower(records, leaderEpoch);
-            if (appended.Error != ErrorCode.None)
+            var appended = AppendFetched(records, leaderEpoch);
+            // On a full disk, retention and DeleteRecords need the leader's offsets to free space.
+            if (appended.Error is not (ErrorCode.None or ErrorCode.KafkaStorageError))
                 return appended;
             // The next fetch tells the leader that this replica holds the records.
-            if (Log.Config.FlushOnAck && !records.IsEmpty)
+            if (Log.Config.FlushOnAck && !records.IsEmpty && appended.Error == ErrorCode.None)
                 Log.Flush();
             Log.UpdateHighWatermark(FollowerReplica.HighWatermark(leaderHighWatermark, Log.LogEndOffset));
             Log.MaybeIncrementLogStartOffset(leaderLogStart);
             return appended;
         }
+    }
+
+    private LogAppendInfo AppendFetched(ReadOnlyMemory<byte> records, int leaderEpoch)
+    {
+        // The reserve is for the replicas that producers wait for. The error also makes the fetcher back off.
+        if (IsSpareFollower && Log.LogDirectory.IsInReserve)
+            return Refused(ErrorCode.KafkaStorageError) with { ErrorMessage = "the log directory has no free space" };
+        return records.IsEmpty ? default : Log.AppendAsFollower(records, leaderEpoch);
     }
 
     /// <summary>Cuts the log where it stops being the leader's.</summary>

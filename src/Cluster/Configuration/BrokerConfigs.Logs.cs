@@ -76,14 +76,15 @@ public static partial class BrokerConfigs
     /// <summary>Room for what must go on.</summary>
     public static readonly ConfigKey<long> LogDirReserveBytes = Group.Long("platform.log.dir.reserve.bytes",
         16 * Size.MiB, min: 0,
-        doc: "Disk space per log directory that producers cannot use, so that metadata, commits, transactions, checkpoints and compaction "
-        + "continue on a full disk. It is capped at 5 % of the disk, and 0 disables it. Kafka has no such config.");
+        doc: "Disk space per log directory that producers cannot use, so that metadata, commits, transactions, replication, "
+        + "checkpoints and compaction continue on a full disk. It is capped at 5 % of the disk, and 0 disables it. Kafka has no such config.");
 
     /// <summary>What a full disk means.</summary>
     public static readonly ConfigKey<string> LogDirWhenFull = Group.String("platform.log.dir.when.full", WhenFull[0],
         oneOf: WhenFull,
         doc: "Behavior of a log directory on a full disk. With refuse, appends fail with KAFKA_STORAGE_ERROR until space is available, and "
-        + "everything else continues. With offline, the directory is offline until a restart, as in Kafka. Kafka has no such config.");
+        + "in-sync replicas with free space become the leaders. "
+        + "With offline, the directory is offline until a restart, as in Kafka. Kafka has no such config.");
 
     /// <summary>When a log directory counts as stalled.</summary>
     public static readonly ConfigKey<int> LogDirStallTimeoutMs = Group.Int("platform.log.dir.stall.timeout.ms", 10_000, min: 0,

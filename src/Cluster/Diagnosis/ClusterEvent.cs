@@ -48,6 +48,8 @@ public enum ClusterEventKind
     Balancer,
     /// <summary>A deleted topic was restored.</summary>
     TopicUndeleted,
+    /// <summary>A log directory of a broker is full, or has free space again.</summary>
+    LogDirectoryFull,
 }
 
 /// <summary>Something that an operator should know of, with its cause in words.</summary>

@@ -9,6 +9,9 @@ public static class Waits
     /// <summary>A log directory is stalled, or is recovering from a stall.</summary>
     public const string StalledDisk = "stalled_disk";
 
+    /// <summary>A log directory has no space for the records of producers.</summary>
+    public const string FullDisk = "full_disk";
+
     /// <summary>The reads or writes of a log directory take milliseconds.</summary>
     public const string SlowDisk = "slow_disk";
 
@@ -18,10 +21,14 @@ public static class Waits
     /// <summary>All threads of a pool are blocked.</summary>
     public const string Threads = "threads";
 
+    /// <summary>True if the broker gives up leaderships during such a wait.</summary>
+    public static bool CausesHandover(string? resource) => resource is StalledDisk or FullDisk;
+
     /// <summary>The start of a sentence that ends with the duration.</summary>
     public static string Describe(string resource, string name) => resource switch
     {
         StalledDisk => $"the log directory {name} has been stalled or recovering",
+        FullDisk => $"the log directory {name} has been full",
         SlowDisk => $"the log directory {name} has been slow",
         RequestMemory => $"requests have waited for request memory (pool {name})",
         Threads => $"work has waited for a thread (pool {name})",
@@ -32,6 +39,8 @@ public static class Waits
     public static string Remedy(string resource) => resource switch
     {
         StalledDisk => "Check the disk and the kernel log. The broker takes its leaderships back by itself after the disk has recovered.",
+        FullDisk => "Lower retention.ms or retention.bytes of the largest topics, or add disk capacity or quota. "
+            + "The broker resumes by itself when space is free.",
         SlowDisk => "Check the disk's latency and throughput limit, and look for consumers that read old records. "
             + "If the disk can serve more calls in parallel, raise num.io.threads.",
         RequestMemory => "Look for a slow disk or slow clients, or raise queued.max.request.bytes and the node's memory limit.",

@@ -66,7 +66,7 @@ internal static class BrokerFaults
             { IsAlive: false } => $"{UnreachableBrokerRule.Id}/",
             { OfflineLogDirs.Count: > 0 } => $"{OfflineLogDirRule.Id}/{id}",
             { Disk: { } disk } when disk.Used * 100 >= snapshot.Limits.FullDiskPercent => $"{FullDiskRule.Id}/",
-            { Wait.Resource: Waits.StalledDisk } => $"{WaitingBrokerRule.Id}/{id}",
+            { Wait.Resource: Waits.StalledDisk or Waits.FullDisk } => $"{WaitingBrokerRule.Id}/{id}",
             _ => null,
         };
         return findings.FirstOrDefault(finding => finding.Key == key);

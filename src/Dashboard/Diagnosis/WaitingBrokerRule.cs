@@ -14,7 +14,10 @@ internal static class WaitingBrokerRule
         {
             if (broker.Wait is not { } wait)
                 continue;
-            var level = wait.Resource == Waits.StalledDisk ? HealthLevel.AtRisk : HealthLevel.Degraded;
+            // FullDiskRule reports this disk.
+            if (wait.Resource == Waits.FullDisk && broker.Disk?.Used * 100 >= snapshot.Limits.FullDiskPercent)
+                continue;
+            var level = Waits.CausesHandover(wait.Resource) ? HealthLevel.AtRisk : HealthLevel.Degraded;
             var duration = Words.Time(TimeSpan.FromSeconds(wait.Seconds));
             var summary = $"On broker {broker.Id}, {Waits.Describe(wait.Resource, wait.Name)} for {duration}.";
             yield return new Finding(Id, level, summary, Waits.Remedy(wait.Resource), $"brokers/{broker.Id}")

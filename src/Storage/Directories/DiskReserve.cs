@@ -2,16 +2,17 @@ using Platform.Storage.FileSystem;
 
 namespace Platform.Storage.Directories;
 
-/// <summary>Keeps a part of a disk free for what must go on when clients have filled it: metadata, commits, markers,
-/// checkpoints, compaction. Asks the disk once per so many bytes, and before every append while it is full.
-/// Thread-safe.</summary>
+/// <summary>
+/// Keeps a part of a disk free for metadata, commits, markers, replication, checkpoints and compaction. The disk is
+/// full from when only the reserve is left until half a reserve more is free. Thread-safe.
+/// </summary>
 internal sealed class DiskReserve
 {
     /// <summary>The most that is reserved: this share of the disk, so that small disks stay useful.</summary>
     internal const int LargestShare = 20;
 
-    /// <summary>A disk with so much more than the reserve has room for blocks ahead of records.</summary>
-    private const long Roomy = 128L * 1024 * 1024;
+    /// <summary>Space is scarce while less than this is free beyond the reserve.</summary>
+    private const long ScarceBytes = 128L * 1024 * 1024;
 
     private const long LongestUnchecked = 1024 * 1024;
 
@@ -20,7 +21,10 @@ internal sealed class DiskReserve
     private readonly long _bytes;
     private readonly long _checkEvery;
     private long _unchecked;
-    private int _state;
+    private volatile bool _isScarce;
+
+    // The free space that ends the full state; 0 while the disk is not full.
+    private long _resumeBytes;
 
     /// <summary>Reserves bytes of the disk that holds a directory.</summary>
     internal DiskReserve(IFileSystem files, string directory, long bytes)
@@ -31,27 +35,44 @@ internal sealed class DiskReserve
         _unchecked = _checkEvery;
     }
 
-    private enum State
+    /// <summary>True while the records of producers are rejected, whatever their size.</summary>
+    internal bool IsFull => Volatile.Read(ref _resumeBytes) > 0;
+
+    /// <summary>True if the disk is full or may be soon.</summary>
+    internal bool IsScarce => _isScarce;
+
+    /// <summary>Asks for space for records. Replication may use half of the reserve.</summary>
+    /// <exception cref="DiskFullException">The records must be rejected.</exception>
+    internal void Claim(int count, bool isReplication)
     {
-        Roomy,
-        Scarce,
-        Full,
+        if (!IsFull && Interlocked.Add(ref _unchecked, count) < _checkEvery)
+            return;
+        var available = Measure(count);
+        if (isReplication ? available - count < _bytes / 2 : IsFull)
+            throw Error(available);
     }
 
-    /// <summary>Asks for room for records of clients.</summary>
-    /// <returns>True when there is enough to ask for blocks ahead of what is written.</returns>
-    /// <exception cref="DiskFullException">Only the reserve is left.</exception>
-    internal bool Claim(int count)
+    /// <summary>Measures the free space, and returns the error for producers if the disk is full.</summary>
+    internal DiskFullException? Check()
     {
-        var state = (State)Volatile.Read(ref _state);
-        if (state != State.Full && Interlocked.Add(ref _unchecked, count) < _checkEvery)
-            return state == State.Roomy;
-        Interlocked.Exchange(ref _unchecked, 0);
-        var left = _files.AvailableBytes(_directory) - count;
-        state = left < _bytes ? State.Full : left < _bytes + Roomy ? State.Scarce : State.Roomy;
-        Volatile.Write(ref _state, (int)state);
-        if (state == State.Full)
-            throw new DiskFullException(_directory, left + count, _bytes);
-        return state == State.Roomy;
+        var available = Measure(count: 0);
+        return IsFull ? Error(available) : null;
     }
+
+    private long Measure(int count)
+    {
+        // Read first, so that a measurement from before the disk filled cannot end the full state.
+        var resumeBytes = Volatile.Read(ref _resumeBytes);
+        Interlocked.Exchange(ref _unchecked, 0);
+        var available = _files.AvailableBytes(_directory);
+        _isScarce = available - count - ScarceBytes < _bytes;
+        if (available - count < _bytes)
+            Interlocked.CompareExchange(ref _resumeBytes, _bytes + Math.Max(_bytes / 2, count), 0);
+        else if (available >= resumeBytes)
+            Interlocked.CompareExchange(ref _resumeBytes, 0, resumeBytes);
+        return available;
+    }
+
+    private DiskFullException Error(long available) =>
+        new(_directory, available, _bytes, Volatile.Read(ref _resumeBytes));
 }

@@ -11,6 +11,9 @@ public sealed class LogDirectory(string path)
     private const long ReportIntervalMs = 60_000;
     private const long Never = long.MinValue;
 
+    /// <summary>A quota fails writes although space is free. The directory is then full for this many checks.</summary>
+    internal const int ChecksAfterFailedWrite = 5;
+
     /// <summary>For reports from where no time is known: they are passed on when there was none before.</summary>
     internal const long NoTime = -1;
 
@@ -18,7 +21,7 @@ public sealed class LogDirectory(string path)
     private long _fullReportedMs = Never;
     private long _descriptorsReportedMs = Never;
     private long _changes;
-    private bool _isFull;
+    private int _checksUntilWritable;
     private bool _isCordoned;
 
     /// <summary>The directory.</summary>
@@ -37,15 +40,18 @@ public sealed class LogDirectory(string path)
     /// back.</summary>
     public event Action<KafkaStorageException>? Failed;
 
-    /// <summary>Called when a write was refused because the disk is full, at most once a minute; the same rules as for
+    /// <summary>Called while the disk is full, at most once a minute; the same rules as for
     /// <see cref="Failed"/>. The directory stays online: there may be room again.</summary>
     public event Action<DiskFullException>? Full;
 
     /// <summary>Called when a file cannot be opened for lack of descriptors; the same rules as for <see cref="Full"/>.</summary>
     public event Action<OutOfDescriptorsException>? OutOfDescriptors;
 
-    /// <summary>True from a write that was refused for want of room to the next one that was not.</summary>
-    public bool IsFull => Volatile.Read(ref _isFull);
+    /// <summary>True while only the reserve is left, or writes fail for lack of space.</summary>
+    public bool IsFull => IsInReserve || Volatile.Read(ref _checksUntilWritable) > 0;
+
+    /// <summary>True while the free space is too low for the records of producers.</summary>
+    public bool IsInReserve => Reserve is { IsFull: true };
 
     /// <summary>True while new logs go elsewhere, as long as there is another directory (KIP-1066).</summary>
     public bool IsCordoned
@@ -78,6 +84,32 @@ public sealed class LogDirectory(string path)
     /// <summary>A full disk takes the directory offline as a broken one does, so that other replicas lead.</summary>
     internal bool FailsWhenFull { get; init; }
 
+    /// <summary>Updates <see cref="IsFull"/> without a write. Call it every second; it waits for the disk.</summary>
+    /// <exception cref="IOException">The free space could not be read.</exception>
+    public void CheckSpace(long nowMs)
+    {
+        // Such a directory fails only at a write, so that retention can free it after a restart.
+        if (FailsWhenFull)
+            return;
+        if (Reserve?.Check() is { } full)
+        {
+            Volatile.Write(ref _checksUntilWritable, 0);
+            Report(full, nowMs);
+        }
+        else if (Volatile.Read(ref _checksUntilWritable) > 0)
+        {
+            Interlocked.Decrement(ref _checksUntilWritable);
+        }
+    }
+
+    /// <summary>Like <see cref="ReportExhausted"/>, for an error that keeps a log from growing.</summary>
+    internal void ReportFailedWrite(ResourceExhaustedException error, long nowMs)
+    {
+        if (error is DiskFullException && !IsInReserve)
+            Volatile.Write(ref _checksUntilWritable, ChecksAfterFailedWrite);
+        ReportExhausted(error, nowMs);
+    }
+
     /// <summary>Reports a full disk or a lack of descriptors.</summary>
     /// <exception cref="KafkaStorageException">The directory is configured to go offline when it is full.</exception>
     internal void ReportExhausted(ResourceExhaustedException error, long nowMs)
@@ -97,13 +129,6 @@ public sealed class LogDirectory(string path)
         if (error is not ResourceExhaustedException exhausted)
             return Fail(message, error);
         return Report(exhausted, NoTime) ?? new KafkaStorageException(Path, $"{message}: {error.Message}", error);
-    }
-
-    /// <summary>A write found room.</summary>
-    internal void ReportRoom()
-    {
-        if (IsFull)
-            Volatile.Write(ref _isFull, false);
     }
 
     /// <summary>Takes the directory offline, and returns what to throw.</summary>
@@ -129,7 +154,6 @@ public sealed class LogDirectory(string path)
             OutOfDescriptors?.Invoke(descriptors);
         if (error is not DiskFullException full)
             return null;
-        Volatile.Write(ref _isFull, true);
         if (FailsWhenFull)
             return Fail("Writing failed", full);
         if (IsReportDue(ref _fullReportedMs, nowMs))

@@ -14,6 +14,12 @@ internal sealed class LogAppender(
 {
     private const long NoTime = LogDirectory.NoTime;
 
+    /// <summary>
+    /// The segment size while space is scarce. A full follower stops the high watermark, and retention keeps every
+    /// segment that ends above it, so those segments must be small.
+    /// </summary>
+    internal const int ScarceSegmentBytes = 2 * 1024 * 1024;
+
     /// <summary>Validates batches, gives them offsets and a leader's epoch, and appends them.</summary>
     internal LogAppendInfo AppendAsLeader(
         Memory<byte> records, LogConfig config, int leaderEpoch, AppendOrigin origin, long nowMs, in TransactionAppend transaction)
@@ -56,7 +62,8 @@ internal sealed class LogAppender(
             if (batches.HasGaps || batches.FirstOffset > end)
                 compaction.ExpectGaps();
             appended = Write(
-                records[..batches.Bytes], batches.FirstOffset, batches.LastOffset, batches.MaxTimestamp, config, NoTime);
+                records[..batches.Bytes], batches.FirstOffset, batches.LastOffset, batches.MaxTimestamp, config, NoTime,
+                isReplication: true);
         }
         flusher.FlushWhenDue(config, NoTime);
         return appended;
@@ -136,21 +143,27 @@ internal sealed class LogAppender(
 
     private LogAppendInfo Write(
         ReadOnlySpan<byte> records, long first, long last, long maxTimestamp, LogConfig config, long nowMs,
-        in TransactionAppend transaction = default)
+        in TransactionAppend transaction = default, bool isReplication = false)
     {
         var directory = log.Directory;
         try
         {
-            if (!config.MayUseReserve && directory.Reserve?.Claim(records.Length) == false)
-                config = config with { Preallocate = false };
+            if (!config.MayUseReserve && directory.Reserve is { } reserve)
+            {
+                if (!AreMarkers(records))
+                    reserve.Claim(records.Length, isReplication && !directory.FailsWhenFull);
+                if (reserve.IsScarce && config.Preallocate)
+                    config = config with { Preallocate = false };
+                if (reserve.IsScarce && log.Segments.Active.Size >= ScarceSegmentBytes)
+                    roller.Roll(first, nowMs);
+            }
             roller.RollWhenDue(config, records.Length, maxTimestamp, first, last, nowMs);
             log.Segments.Active.Append(records, config, nowMs);
-            directory.ReportRoom();
             directory.WriteBehind?.OnAppended(log.Segments.Active);
         }
         catch (ResourceExhaustedException exhausted)
         {
-            directory.ReportExhausted(exhausted, nowMs);
+            directory.ReportFailedWrite(exhausted, nowMs);
             producers.OnRefused(records, ErrorCode.KafkaStorageError, exhausted.Message, nowMs);
             return LogAppendInfo.Failed(ErrorCode.KafkaStorageError, $"{log.Partition}: {exhausted.Message}", offsets.LogStart);
         }
@@ -163,6 +176,18 @@ internal sealed class LogAppender(
         var active = log.Segments.Active;
         offsets.Append(new LogOffsetMetadata(last + 1, active.BaseOffset, active.Size));
         return Appended(first, last, -1);
+    }
+
+    private static bool AreMarkers(ReadOnlySpan<byte> records)
+    {
+        while (!records.IsEmpty)
+        {
+            var header = RecordBatchHeader.Read(records);
+            if (!header.IsControl)
+                return false;
+            records = records[header.SizeInBytes..];
+        }
+        return true;
     }
 
     // Producers and leader epochs follow what was written, whoever sent it.

@@ -33,7 +33,7 @@ internal sealed class LogRoller(LocalLog log, LogOffsets offsets, LogProducers p
         }
         catch (ResourceExhaustedException exhausted)
         {
-            log.Directory.ReportExhausted(exhausted, nowMs);
+            log.Directory.ReportFailedWrite(exhausted, nowMs);
             return false;
         }
         catch (IOException error)

@@ -34,6 +34,7 @@ public sealed class HealthRulesTests
             OfflinePartitionsRule.Evaluate(_cluster.WithTopic("orders", 3, [1], leader: -1).Snapshot())!.Level);
 
     [Theory]
+    [InlineData("full_disk", "/data", HealthLevel.AtRisk, "On broker 1, the log directory /data has been full for ")]
     [InlineData("stalled_disk", "/data", HealthLevel.AtRisk, "On broker 1, the log directory /data has been stalled or recovering for ")]
     [InlineData("request_memory", "large", HealthLevel.Degraded, "On broker 1, requests have waited for request memory (pool large) for ")]
     public void A_broker_that_waits_for_a_resource_is_named_with_it(string resource, string name, HealthLevel level, string summary)

@@ -1,3 +1,4 @@
+using Platform.Storage.Directories;
 using Platform.Storage.Manager;
 
 namespace Platform.Storage.Tests.Directories;
@@ -72,6 +73,83 @@ public sealed class DiskReserveTests
         Assert.Equal(["/data"], offline);
         Assert.Throws<KafkaStorageException>(() => Append(topic, 10));
     }
+
+    [Fact]
+    public void A_directory_stays_full_for_smaller_batches_and_after_a_marker()
+    {
+        using var manager = Start();
+        var topic = Log(manager, "t", LogConfig.Default);
+        LeaveFree(Reserve + 30_000);
+        Assert.Equal(ErrorCode.KafkaStorageError, Append(topic, 40_000).Error);
+
+        var marker = topic.AppendAsLeader(TestBatches.Commit(7, epoch: 0), 0, AppendOrigin.Coordinator, nowMs: 1);
+
+        Assert.Equal(ErrorCode.None, marker.Error);
+        Assert.True(topic.LogDirectory.IsFull);
+        Assert.Equal(ErrorCode.KafkaStorageError, Append(topic, 100).Error);
+    }
+
+    [Fact]
+    public void An_idle_directory_is_full_from_the_reserve_until_half_a_reserve_more_is_free()
+    {
+        using var manager = Start();
+        int[] freeBytes = [Reserve, Reserve - 1, Reserve * 3 / 2 - 1, Reserve * 3 / 2];
+
+        var states = freeBytes.Select(bytes =>
+        {
+            LeaveFree(bytes);
+            manager.Directories[0].CheckSpace(nowMs: 0);
+            return manager.Directories[0].IsFull;
+        });
+
+        Assert.Equal([false, true, true, false], states.ToList());
+    }
+
+    [Fact]
+    public void An_exceeded_quota_keeps_the_directory_full_for_several_checks()
+    {
+        using var manager = Start();
+        var topic = Log(manager, "t", LogConfig.Default);
+        _files.Fault = (operation, path) => operation == DiskOperation.Write ? new DiskFullException(path) : null;
+        Append(topic, 100);
+        _files.Fault = null;
+
+        for (var check = 0; check < LogDirectory.ChecksAfterFailedWrite; check++)
+        {
+            Assert.True(topic.LogDirectory.IsFull);
+            topic.LogDirectory.CheckSpace(nowMs: 0);
+        }
+
+        Assert.False(topic.LogDirectory.IsFull);
+    }
+
+    [Theory]
+    [InlineData(Reserve * 3 / 4, ErrorCode.None)]
+    [InlineData(Reserve / 2, ErrorCode.KafkaStorageError)]
+    public void Replication_uses_half_of_the_reserve(int freeBytes, ErrorCode expected)
+    {
+        using var manager = Start();
+        var topic = Log(manager, "t", LogConfig.Default);
+        LeaveFree(freeBytes);
+
+        Assert.Equal(expected, topic.AppendAsFollower(TestBatches.Replicated(0, leaderEpoch: 0, "a"), 0).Error);
+    }
+
+    [Fact]
+    public void Retention_frees_a_full_disk_whose_last_records_are_not_committed()
+    {
+        using var manager = Start();
+        var topic = Log(manager, "t", LogConfig.Default with { RetentionMs = 1, FileDeleteDelayMs = 0 });
+        Fill(topic);
+        topic.UpdateHighWatermark(topic.LogEndOffset - 1);
+
+        manager.CleanupLogs(nowMs: 1_000_000);
+        manager.DeleteScheduled(nowMs: 2_000_000);
+
+        Assert.Equal(ErrorCode.None, Append(topic, 20_000).Error);
+    }
+
+    private void LeaveFree(long bytes) => _files.Capacity += bytes - _files.AvailableBytes("/data");
 
     private LogManager Start(bool failsWhenFull = false)
     {
