@@ -96,8 +96,10 @@ internal readonly struct FetchedAnswer(
 
     private void Fail(ErrorCode error, string reason)
     {
-        options.Logger.PartitionNotFetched(
-            followed.Id.TopicPartition, leader.BrokerId, followed.Follower.LeaderEpoch, reason);
+        // A full directory is logged once a minute, and not for each partition and retry.
+        if (error != ErrorCode.KafkaStorageError || !followed.Partition.Log.LogDirectory.IsInReserve)
+            options.Logger.PartitionNotFetched(
+                followed.Id.TopicPartition, leader.BrokerId, followed.Follower.LeaderEpoch, reason);
         followed.Follower.OnError(error, options.NowMs, options.BackoffMs);
     }
 }

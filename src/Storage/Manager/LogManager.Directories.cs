@@ -103,6 +103,7 @@ public sealed partial class LogManager
         var online = allowed.Where(static state => state.Directory.Failure is null)
             .OrderBy(state => state == wanted || state.Directory.Path == preferred ? 0 : 1)
             .ThenBy(static state => state.Directory.IsCordoned)
+            .ThenBy(static state => state.Directory.IsFull)
             .ThenBy(static state => state.Directory.Activity is { IsUnresponsive: true })
             .ThenBy(static state => state.LogCount).ToList();
         return online.Count > 0 ? online : throw new KafkaStorageException(
