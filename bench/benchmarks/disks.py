@@ -1,6 +1,7 @@
-"""Slow and stalled disks. The library that the chaos tests preload delays the calls of both brokers."""
+"""Slow, stalled and full disks. The library that the chaos tests preload delays the calls of both brokers."""
 
 import contextlib
+import shutil
 import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
@@ -17,6 +18,8 @@ CLIENTS = 4
 PARTITIONS = 8
 SLOW_PRODUCERS = 8
 STALLED_NODE = 2
+FULL_NODE = 2
+FILL_RATE = 1000
 
 
 class SlowDisk:
@@ -41,6 +44,8 @@ def measure(run: Run) -> None:
         measure_slow_neighbor(run, side)
     for side in run.turns(run.sides, 1):
         measure_stall(run, side)
+    for side in run.turns(run.sides, 1):
+        measure_full_disk(run, side)
 
 
 def measure_slow_disk(run: Run, side: Side) -> None:
@@ -119,6 +124,29 @@ def measure_stall(run: Run, side: Side) -> None:
         send([sender], min(5, run.size.stall))
         sender.flush()
     run.record(side, "A leader's disk stalls for two minutes: longest gap in acknowledgements, s", sender.longest_gap)
+
+
+def measure_full_disk(run: Run, side: Side) -> None:
+    """The measured producer fills its leader's disk in the first third of the time."""
+    cluster = Cluster(side, 3, ["min.insync.replicas=2"])
+    disk = cluster.directory / str(FULL_NODE)
+    capacity = run.size.fill * FILL_RATE * RECORD_BYTES
+    formatted = disk.rename(disk.with_name("formatted"))
+    disk.mkdir()
+    execute("mount", "-t", "tmpfs", "-o", f"size={capacity}", "tmpfs", disk)
+    shutil.copytree(formatted, disk, dirs_exist_ok=True)
+    with cluster, contextlib.ExitStack() as cleanup:
+        cleanup.callback(execute, "umount", "--lazy", disk)
+        cluster.nodes[1].wait_until(cluster.has_all_brokers)
+        cluster.create_topic("full", 3, 3)
+        partitions = cluster.query("topics", "describe", "full")
+        led = next(number for number, one in enumerate(partitions) if one["leader"] == FULL_NODE)
+        sender = Sender(cluster, "full", rate=FILL_RATE, partition=led)
+        send([sender], 3 * run.size.fill)
+        # A broker that keeps its leaderships needs space for the remaining records.
+        execute("mount", "-o", f"remount,size={10 * capacity}", disk)
+        sender.flush()
+    run.record(side, "A leader's disk fills: longest gap in acknowledgements, s", sender.longest_gap)
 
 
 class Sender:

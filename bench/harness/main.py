@@ -122,7 +122,7 @@ def run_in_child(benchmark: Benchmark) -> bool:
     command = [sys.executable, "-B", *sys.argv, "--child", benchmark.name]
     if "namespace" in benchmark.needs:
         user = ["--map-root-user"] if os.geteuid() != 0 else []
-        command = ["unshare", "--net", *user, "sh", "-c", NAMESPACE_SETUP, "sh", *command]
+        command = ["unshare", "--net", "--mount", *user, "sh", "-c", NAMESPACE_SETUP, "sh", *command]
     with subprocess.Popen(command) as child:
         try:
             return child.wait() == 0
