@@ -29,6 +29,27 @@ public sealed class Nemesis(ChaosCluster cluster, Recorder recorder, Random rand
     /// <summary>Records an error that clients or scenarios live with.</summary>
     public void Count(string error) => recorder.Count(error);
 
+    /// <summary>Fails the run, which still continues.</summary>
+    public void Fail(string where, string what)
+    {
+        Console.WriteLine($"  {where}: {what}");
+        recorder.Add(new Failure(where, what));
+    }
+
+    /// <summary>Waits until a broker's own metadata lists a topic.</summary>
+    public async Task WhenListedAsync(ChaosNode node, string topic)
+    {
+        var deadline = Recorder.NowUs + 60_000_000;
+        while (!(await ViewsAsync()).Any(view => view.Node == node.Id && Lists(view.Answer)))
+        {
+            if (Recorder.NowUs > deadline)
+                throw new TimeoutException($"node {node.Id} does not list the topic {topic}");
+            await Task.Delay(100);
+        }
+
+        bool Lists(MetadataResponse? metadata) => metadata?.Topics.Exists(listed => listed.Name == topic) == true;
+    }
+
     /// <summary>Breaks something, waits, and undoes it, whatever happens.</summary>
     /// <param name="what">In words.</param>
     /// <param name="tolerable">True when work must go on meanwhile.</param>

@@ -113,7 +113,7 @@ public sealed class ChaosCluster : IAsyncDisposable
             FailingCalls.Set(this, node, "");
             if (node.IsPaused)
                 node.Resume();
-            if (Shape.Disk == DiskKind.Small)
+            if (Shape.Disk is DiskKind.Small or DiskKind.SmallSecond)
                 node.Disk.Free();
             if (!node.IsRunning)
                 node.Start();

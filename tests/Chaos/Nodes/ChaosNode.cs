@@ -110,6 +110,7 @@ public sealed class ChaosNode(int id, string command, NodeDisk disk, string logF
     public IEnumerable<string> Complaints() => !File.Exists(logFile) ? [] : File.ReadLines(logFile).Where(line =>
         line.Contains("Unhandled exception", StringComparison.OrdinalIgnoreCase)
         || line.Contains("InvariantException", StringComparison.Ordinal)
+        || line.Contains("Invariant violated", StringComparison.Ordinal)
         || line.Contains("UNKNOWN_SERVER_ERROR", StringComparison.Ordinal)
         || line.Contains("OutOfMemoryException", StringComparison.Ordinal)
         || line.Contains("NullReferenceException", StringComparison.Ordinal));

@@ -9,12 +9,15 @@ public enum DiskKind
     Small,
     /// <summary>A file system of its own on a loop device, whose power can be cut.</summary>
     Own,
+    /// <summary>Only the second log directory is in memory and can be filled.</summary>
+    SmallSecond,
 }
 
 /// <summary>The disk of one node.</summary>
 public sealed class NodeDisk(string folder, int node, DiskKind kind)
 {
     private const string SmallSize = "192m";
+    private const string SecondSize = "768m";
     private const string Ballast = "ballast";
     private readonly string _image = Path.Combine(folder, $"disk-{node}.img");
 
@@ -27,10 +30,14 @@ public sealed class NodeDisk(string folder, int node, DiskKind kind)
     /// <summary>A second log directory beside it.</summary>
     public string SecondLogDir => Path.Combine(Mount, "second");
 
+    private string MountPoint => kind == DiskKind.SmallSecond ? SecondLogDir : Mount;
+
     /// <summary>Makes and mounts it.</summary>
     public async Task CreateAsync()
     {
-        Directory.CreateDirectory(Mount);
+        Directory.CreateDirectory(MountPoint);
+        if (kind == DiskKind.SmallSecond)
+            await Shell.RunAsync("mount", $"-t tmpfs -o size={SecondSize} tmpfs {MountPoint}");
         if (kind == DiskKind.Small)
             await Shell.RunAsync("mount", $"-t tmpfs -o size={SmallSize} tmpfs {Mount}");
         if (kind != DiskKind.Own)
@@ -43,13 +50,20 @@ public sealed class NodeDisk(string folder, int node, DiskKind kind)
     /// <summary>Takes all space.</summary>
     public async Task FillAsync()
     {
-        var ballast = Path.Combine(Mount, Ballast);
+        var ballast = Path.Combine(MountPoint, Ballast);
         // dd ends with an error when the disk is full, which is what is asked for.
         await Shell.RunAsync("sh", $"-c \"dd if=/dev/zero of={ballast} bs=64k 2>/dev/null; true\"");
     }
 
+    /// <summary>Takes all space but the given bytes.</summary>
+    public async Task FillAsync(long freeBytes)
+    {
+        await FillAsync();
+        await Shell.RunAsync("truncate", $"-s -{freeBytes} {Path.Combine(MountPoint, Ballast)}");
+    }
+
     /// <summary>Gives the space back.</summary>
-    public void Free() => File.Delete(Path.Combine(Mount, Ballast));
+    public void Free() => File.Delete(Path.Combine(MountPoint, Ballast));
 
     /// <summary>From now on nothing reaches the disk, and what was not flushed is gone.</summary>
     public void CutPower() => Shell.CutPower(Mount);
@@ -68,6 +82,6 @@ public sealed class NodeDisk(string folder, int node, DiskKind kind)
     public async Task RemoveAsync()
     {
         if (kind != DiskKind.Plain)
-            await Shell.RunAsync("umount", $"-l {Mount}");
+            await Shell.RunAsync("umount", $"-l {MountPoint}");
     }
 }

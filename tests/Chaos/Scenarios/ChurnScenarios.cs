@@ -143,7 +143,7 @@ public static class ChurnScenarios
         await nemesis.WhenInSyncAsync(TimeSpan.FromSeconds(60));
     }
 
-    private static async Task TryAsync(Nemesis nemesis, Func<Task> administer)
+    internal static async Task TryAsync(Nemesis nemesis, Func<Task> administer)
     {
         try
         {

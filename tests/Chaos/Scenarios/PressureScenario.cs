@@ -1,6 +1,7 @@
 using Platform.Chaos.Checks;
 using Platform.Chaos.Faults;
 using Platform.Chaos.Nodes;
+using Platform.Client.Admin;
 
 namespace Platform.Chaos.Scenarios;
 
@@ -8,16 +9,18 @@ namespace Platform.Chaos.Scenarios;
 public static class PressureScenario
 {
     private const int StallTimeoutMs = 3_000;
-    private static readonly TimeSpan FaultTime = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan FaultTime = TimeSpan.FromSeconds(10);
+    private static int _createdTopics;
 
     /// <summary>The scenario. The metadata log is in the first log directory, and the faults are in the second.</summary>
     public static Scenario Instance { get; } = new(
-        "pressure", "Data disks are slow or stall, and clients stop reading, reset or send oversized requests.", RunAsync)
+        "pressure", "Data disks are slow, stall or fill, and clients stop reading, reset or send oversized requests.", RunAsync)
     {
         Shape = new ClusterShape
         {
             CanFailCalls = true,
             TwoLogDirs = true,
+            Disk = Network.IsPrivate ? DiskKind.SmallSecond : DiskKind.Plain,
             MemoryLimitMiB = 512,
             Settings = new Dictionary<string, string> { ["platform.log.dir.stall.timeout.ms"] = $"{StallTimeoutMs}" },
         },
@@ -30,6 +33,7 @@ public static class PressureScenario
 
     private static async Task RunAsync(Nemesis nemesis)
     {
+        await new OverloadSteps(nemesis, nemesis.AnyBroker(), $"ordered-{_createdTopics++}").RunAsync();
         await HarmDiskAsync(nemesis, await nemesis.ControllerAsync(), "the active controller", "slow 200");
         await MisbehaveAsync(nemesis, "stop reading their fetch responses", static clients => clients.StopReadingAsync());
         await HarmDiskAsync(nemesis, await nemesis.FollowerOfAsync(Nemesis.Prey), "a follower", $"slow {nemesis.Random.Next(5, 1_000)}");
@@ -39,15 +43,33 @@ public static class PressureScenario
         await HarmDiskAsync(nemesis, nemesis.AnyBroker(), "any broker", "stall");
     }
 
-    private static Task HarmDiskAsync(Nemesis nemesis, ChaosNode node, string role, string orders)
+    internal static Task OrderAsync(Nemesis nemesis, ChaosNode node, string orders)
     {
-        return nemesis.BreakAsync($"the data disk of node {node.Id}, {role}: {orders}", tolerable: true, () => Order(orders), FaultTime, () => Order(""));
+        FailingCalls.Set(nemesis.Cluster, node, orders);
+        return Task.CompletedTask;
+    }
 
-        Task Order(string now)
+    // During the fault, a topic is deleted, and a partition under load is reassigned away from the node.
+    private static async Task HarmDiskAsync(Nemesis nemesis, ChaosNode node, string role, string orders)
+    {
+        var topic = $"deleted-{_createdTopics++}";
+        var partition = new TopicPartition(Topics.Plain, nemesis.Random.Next(Topics.Partitions));
+        var brokers = nemesis.Cluster.Shape.Brokers.ToArray();
+        nemesis.Random.Shuffle(brokers);
+        await ChurnScenarios.TryAsync(nemesis, () => nemesis.Admin.CreateTopicsAsync([new NewTopic(topic, 4, 3)]));
+        await nemesis.BreakAsync($"the data disk of node {node.Id}, {role}: {orders}", tolerable: true, async () =>
         {
-            FailingCalls.Set(nemesis.Cluster, node, now);
-            return Task.CompletedTask;
-        }
+            await OrderAsync(nemesis, node, orders);
+            await ChurnScenarios.TryAsync(nemesis, () => nemesis.Admin.DeleteTopicsAsync([topic]));
+            await ReassignAsync(nemesis, partition, [.. brokers.Where(id => id != node.Id)]);
+        }, FaultTime, () => OrderAsync(nemesis, node, ""));
+        await ReassignAsync(nemesis, partition, brokers);
+    }
+
+    private static Task ReassignAsync(Nemesis nemesis, TopicPartition partition, int[] brokers)
+    {
+        var targets = new Dictionary<TopicPartition, IReadOnlyList<int>?> { [partition] = brokers };
+        return ChurnScenarios.TryAsync(nemesis, () => nemesis.Admin.AlterPartitionReassignmentsAsync(targets));
     }
 
     private static async Task MisbehaveAsync(Nemesis nemesis, string what, Func<RudeClients, Task> misbehave)
