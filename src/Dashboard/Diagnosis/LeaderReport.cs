@@ -20,5 +20,6 @@ internal sealed record LeaderReport(IReadOnlyList<TopicPartition> Away, string I
     }
 
     // The controller does not elect a replica on a stalled disk.
-    private static bool CanLead(BrokerState? broker) => broker is { IsUp: true } && !Waits.CausesHandover(broker.Wait?.Resource);
+    private static bool CanLead(BrokerState? broker) =>
+        broker is { IsUp: true } && !Waits.CausesHandover(broker.Wait?.Resource);
 }

@@ -38,7 +38,8 @@ internal sealed class BrokerMeters(AdminClient admin)
             TopicsChangedAt = sums.TryGetValue(TopicChange, out var offset) ? offset : null,
             Wait = samples.Where(static sample => sample.Name == Waits.Metric)
                 .Select(static sample => new BrokerWait(sample.Labels["resource"], sample.Labels["name"], sample.Value))
-                .MaxBy(static wait => (wait.Resource == Waits.StalledDisk, wait.Resource == Waits.FullDisk, wait.Seconds)),
+                .MaxBy(static wait =>
+                    (wait.Resource == Waits.StalledDisk, wait.Resource == Waits.FullDisk, wait.Seconds)),
         };
     }
 }

@@ -17,11 +17,13 @@ public sealed class FullDiskHandoverTests
     {
         var disk = new MemoryFileSystem { Capacity = Capacity };
         MemoryFileSystem[] disks = [new(), disk];
-        await using var cluster = await TestCluster.StartAsync(["broker,controller", "broker"], files: id => disks[id - 1]);
+        await using var cluster =
+            await TestCluster.StartAsync(["broker,controller", "broker"], files: id => disks[id - 1]);
         await using var admin = cluster.Admin();
         await using var producer = cluster.Producer();
         var replicas = new Dictionary<int, IReadOnlyList<int>> { [0] = [Leader, 1] };
-        await admin.CreateTopicsAsync([new NewTopic(Orders.Topic) { ReplicaAssignments = replicas }]).ThrowIfAnyFailed();
+        await admin.CreateTopicsAsync([new NewTopic(Orders.Topic) { ReplicaAssignments = replicas }])
+            .ThrowIfAnyFailed();
         await SendAsync();
 
         disk.Capacity = Capacity - disk.AvailableBytes("/") + 1_000_000;
@@ -37,7 +39,8 @@ public sealed class FullDiskHandoverTests
         Assert.Equal(2, await SendAsync());
 
         PartitionRegistration State() => cluster.Running[1].Image.Topics.Find(Orders)!;
-        async Task<long> SendAsync() => (await producer.SendAsync(new ProducerRecord(Orders.Topic, new byte[1]))).Offset;
+        async Task<long> SendAsync() =>
+            (await producer.SendAsync(new ProducerRecord(Orders.Topic, new byte[1]))).Offset;
     }
 
     [Theory]

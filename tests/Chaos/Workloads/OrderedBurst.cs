@@ -28,7 +28,8 @@ public sealed class OrderedBurst(ChaosCluster cluster, string topic, int partiti
         };
         using var producer = new ProducerBuilder<int, byte[]>(config).SetLogHandler(static (_, _) => { }).Build();
         await start;
-        var messages = Enumerable.Range(0, Records).Select(key => new Message<int, byte[]> { Key = key, Value = Value });
+        var messages = Enumerable.Range(0, Records).Select(key =>
+            new Message<int, byte[]> { Key = key, Value = Value });
         await Task.WhenAll(messages.Select(message => producer.ProduceAsync(_target, message)));
     }
 

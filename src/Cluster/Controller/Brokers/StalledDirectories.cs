@@ -27,7 +27,8 @@ internal static class StalledDirectories
 
     private static bool IsStalled(
         ControllerContext controller, BrokerHeartbeatRequest request, PartitionRegistration partition) =>
-        ImpairedReplicas.IsIn(request.StalledLogDirs, controller, request.BrokerId, partition.DirectoryOf(request.BrokerId));
+        ImpairedReplicas.IsIn(request.StalledLogDirs, controller, request.BrokerId,
+            partition.DirectoryOf(request.BrokerId));
 
     // The previous controller may have failed before its response reached the broker.
     private static bool WasHandedOver(ControllerContext controller, BrokerHeartbeatRequest request) =>

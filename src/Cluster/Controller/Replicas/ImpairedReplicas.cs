@@ -40,8 +40,8 @@ internal static class ImpairedReplicas
         {
             if (!partition.IsReassigning || !partition.Isr.Contains(brokerId))
                 continue;
-            var change = PartitionChangeBuilder.For(controller, id, partition, controller.Image.Cluster.IsActive).Build();
-            if (change?.Replicas is null)
+            var builder = PartitionChangeBuilder.For(controller, id, partition, controller.Image.Cluster.IsActive);
+            if (builder.Build() is not { Replicas: not null } change)
                 continue;
             isDone = false;
             yield return change;

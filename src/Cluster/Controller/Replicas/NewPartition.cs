@@ -19,7 +19,8 @@ internal static class NewPartition
             Replicas = [.. replicas],
             Directories = [.. replicas.Select(replica => DirectoryOf(cluster, replica))],
             Isr = isr,
-            Leader = isr.MinBy(replica => ImpairedReplicas.IsImpaired(controller, replica, DirectoryOf(cluster, replica))),
+            Leader = isr.MinBy(replica =>
+                ImpairedReplicas.IsImpaired(controller, replica, DirectoryOf(cluster, replica))),
             LeaderEpoch = 0,
             PartitionEpoch = 0,
         };

@@ -60,7 +60,8 @@ internal sealed class PartitionChangeBuilder(
     public static PartitionChangeBuilder For(
         ControllerContext controller, TopicIdPartition id, PartitionRegistration partition,
         Func<int, bool> canLead, int? minInSyncReplicas) =>
-        new(id, partition, replica => canLead(replica) && controller.Image.Cluster.HasOnlineDirectory(partition, replica))
+        new(id, partition,
+            replica => canLead(replica) && controller.Image.Cluster.HasOnlineDirectory(partition, replica))
         {
             MinInSyncReplicas = minInSyncReplicas,
             DefaultDirectory = replica => NewPartition.DirectoryOf(controller.Image.Cluster, replica),
