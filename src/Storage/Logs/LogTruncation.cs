@@ -15,6 +15,9 @@ namespace Platform.Storage.Logs;
 internal sealed class LogTruncation(
     LocalLog log, LogOffsets offsets, LogProducers producers, CompactionProgress compaction, LogLocks locks, Action<long>? beforeCut)
 {
+    /// <summary>Writes the log start offsets of the directory, and returns false if that fails.</summary>
+    internal Func<bool>? CheckpointLogStart { private get; init; }
+
     /// <summary>Cuts the log so that it ends at an offset, or in front of the batch that holds it.</summary>
     internal void TruncateTo(long offset)
     {
@@ -30,10 +33,12 @@ internal sealed class LogTruncation(
                     log.LeaderEpochs.TruncateFromEnd(offset);
                     return;
                 }
+                var logStart = offsets.LogStart;
                 log.Retriable("truncating", () => LowerRecoveryPoint(WhereToCut(offset)));
                 removed = offset < log.FirstOffset ? StartOverAfterCut(offset) : CutTo(offset);
                 compaction.OnTruncated();
                 LogInvariants.CheckTruncated(log, offsets);
+                CheckpointIfLowered(logStart);
             }
         }
         LogSegments.Release(removed);
@@ -47,9 +52,11 @@ internal sealed class LogTruncation(
         {
             lock (locks.State)
             {
+                var logStart = offsets.LogStart;
                 LowerRecoveryPoint(offset);
                 removed = StartOver(offset);
                 compaction.OnTruncated();
+                CheckpointIfLowered(logStart);
             }
         }
         LogSegments.Release(removed);
@@ -67,13 +74,26 @@ internal sealed class LogTruncation(
             StartOverAt(first.BaseOffset);
     }
 
-    // The begin of the batch that holds the offset.
+    // With the old checkpoint, a restart would drop the records that are appended below it.
+    private void CheckpointIfLowered(long previousLogStart)
+    {
+        if (offsets.LogStart < previousLogStart)
+            CheckpointLogStart?.Invoke();
+    }
+
+    // A lower bound of the log end offset after the truncation.
     private long WhereToCut(long offset)
     {
         var segments = log.Segments.All;
         var segment = segments[Math.Max(LogSegments.Floor(segments, offset), 0)];
+        // The log will end after the previous batch, and a gap can follow that.
+        if (compaction.MayHaveGaps && !EndsBatch(segment, offset))
+            return Math.Min(segment.BaseOffset, offset);
         return segment.FindBatch(offset, segment.Size) is { } batch ? Math.Min(batch.Header.BaseOffset, offset) : offset;
     }
+
+    private static bool EndsBatch(LogSegment segment, long offset) =>
+        offset > segment.BaseOffset && segment.FindBatch(offset - 1, segment.Size)?.Header.NextOffset == offset;
 
     private void LowerRecoveryPoint(long offset)
     {

@@ -53,7 +53,10 @@ public sealed partial class UnifiedLog
         _reader = new LogReader(_log, _offsets, _compaction, openIndexes);
         _appender = new LogAppender(_log, _offsets, _producers, _roller, Flusher, _compaction, _reader, _locks);
         _timestamps = new TimestampSearch(_log, _offsets, openIndexes);
-        _truncation = new LogTruncation(_log, _offsets, _producers, _compaction, _locks, context.BeforeCut);
+        _truncation = new LogTruncation(_log, _offsets, _producers, _compaction, _locks, context.BeforeCut)
+        {
+            CheckpointLogStart = context.KeepLogStart,
+        };
         _retention = new LogRetention(_log, _offsets, _producers, _roller, _locks, context.KeepLogStart);
         _tiering = new LogTiering(_log, _offsets, _producers, _truncation, _locks, context.KeepLogStart);
         _tierable = new TierableSegments(_log, _locks);

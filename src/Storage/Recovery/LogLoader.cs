@@ -215,7 +215,7 @@ internal sealed class LogLoader(LogLoadContext context)
         if (abortsChanged)
             TransactionIndexChecksums.Write(_files, context.Path, segments);
         return new LoadedLog(new LogSegments([.. segments]), _leaderEpochs, producers, topicId, logStart,
-            Math.Clamp(_recoveryPoint, localStart, nextOffset), end, _report);
+            Math.Clamp(_recoveryPoint, segments[0].BaseOffset, nextOffset), end, _report);
     }
 
     // Indexes that were rebuilt are kept, also when they hold no entry.
@@ -352,6 +352,9 @@ internal sealed class LogLoader(LogLoadContext context)
         segments.Clear();
         _leaderEpochs.Clear();
         segments.Add(LogSegment.Create(_files, context.Path, offset, context.Config.MaxIndexBytes, context.NowMs));
+        // The recovery point starts at this offset, so the segment must survive a power failure.
+        if (offset > 0)
+            _files.SyncDirectory(context.Path);
         return offset;
     }
 
