@@ -24,7 +24,7 @@ internal sealed class QuorumNode : IMetadataPublisher
 
     /// <summary>Opens the node's log and starts it.</summary>
     internal QuorumNode(int id, MemoryFileSystem disk, VoterSet voters, IRaftTransport? transport = null,
-        RaftSettings? settings = null)
+        RaftSettings? settings = null, IMetadataPublisher? broker = null)
     {
         Id = id;
         Format(disk, id);
@@ -47,6 +47,7 @@ internal sealed class QuorumNode : IMetadataPublisher
                 Settings = settings ?? new RaftSettings(),
             },
             Config = BrokerConfig.Default,
+            IsCombined = broker is not null,
             Placer = new StripedReplicaPlacer(new Random(1)),
             NewTopicId = Uuid.Random,
             FormattedWith = () => BootstrapFile.Read(disk, Directory),
@@ -54,6 +55,8 @@ internal sealed class QuorumNode : IMetadataPublisher
             OnFatal = error => Fatal.TrySetResult(error),
         });
         Loop.LeaderChanged += leader => _leading = SetLeading(leader.LeaderId == Id);
+        if (broker is not null)
+            Loop.AddPublisher(broker);
         Loop.AddPublisher(this);
         Loop.Start();
     }
