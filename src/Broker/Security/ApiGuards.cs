@@ -68,10 +68,12 @@ internal sealed class ApiGuards : IHandlerGuards
         Items<ProduceRequest, ProduceResponse, ProduceRequest.TopicProduceData>(
             static request => request.TopicData, (_, topic) => Topic(AclOperation.Write, topic.Name, topic.TopicId),
             static (response, refused) => response.Responses.AddRange(refused.Responses));
-        Items<ListOffsetsRequest, ListOffsetsResponse, ListOffsetsRequest.ListOffsetsTopic>(
-            static request => request.Topics, static (_, topic) => Needed.Topic(AclOperation.Describe, topic.Name),
-            static (response, refused) => response.Topics.AddRange(refused.Topics));
         // Followers have ClusterAction, and need no ACLs on topics.
+        Add(new ClusterBypassGuard<ListOffsetsRequest, ListOffsetsResponse>(_authorizer, AclOperation.ClusterAction,
+            new ItemGuard<ListOffsetsRequest, ListOffsetsResponse, ListOffsetsRequest.ListOffsetsTopic>(
+                _authorizer, static request => request.Topics,
+                static (_, topic) => Needed.Topic(AclOperation.Describe, topic.Name),
+                static (response, refused) => response.Topics.AddRange(refused.Topics))));
         Add(new ClusterBypassGuard<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(_authorizer, AclOperation.ClusterAction,
             new ItemGuard<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, OffsetForLeaderEpochRequest.OffsetForLeaderTopic>(
                 _authorizer, static request => request.Topics, static (_, topic) => Needed.Topic(AclOperation.Describe, topic.Topic),

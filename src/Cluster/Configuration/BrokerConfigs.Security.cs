@@ -14,7 +14,7 @@ public static partial class BrokerConfigs
     /// <summary>Whom no rule binds.</summary>
     public static readonly ConfigKey<string> SuperUsers = Group.String("super.users", "",
         doc: "Semicolon-separated principals that bypass ACLs, such as User:alice. The nodes must be super users, or have ACLs for "
-        + "ClusterAction and Create. Without authentication, their principal is User:ANONYMOUS.");
+        + "ClusterAction, Create and Describe. Without authentication, their principal is User:ANONYMOUS.");
 
     /// <summary>What holds where there are no rules.</summary>
     public static readonly ConfigKey<bool> AllowEveryoneIfNoAclFound = Group.Boolean("allow.everyone.if.no.acl.found", false,

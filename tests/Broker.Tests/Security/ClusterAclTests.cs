@@ -1,3 +1,4 @@
+using Platform.Broker.Quorum;
 using Platform.Broker.Security;
 using Platform.Broker.Tests.Security.Authentication;
 
@@ -33,6 +34,21 @@ public sealed class ClusterAclTests : IAsyncLifetime
         var response = await SendAsync(new DeleteTopicsRequest { TopicNames = [Topic], TimeoutMs = 30_000 }, 5);
 
         Assert.Equal(expected, Assert.Single(response.Responses).ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(AclOperation.ClusterAction, true)]
+    [InlineData(AclOperation.Create, false)]
+    public async Task ClusterAction_lets_a_broker_read_log_and_metadata_offsets(AclOperation granted, bool isAllowed)
+    {
+        await RestrictClusterToAsync(granted);
+        var request = new ListOffsetsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Timestamp = -2 }] }] };
+
+        var offsets = await SendAsync(request, 7);
+        var quorum = await SendAsync(QuorumRequests.Describe(), 1);
+
+        Assert.Equal(isAllowed, offsets.Topics[0].Partitions[0].ErrorCode == ErrorCode.None);
+        Assert.Equal(isAllowed, quorum.ErrorCode == ErrorCode.None);
     }
 
     [Fact]
