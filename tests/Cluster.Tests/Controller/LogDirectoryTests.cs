@@ -13,6 +13,20 @@ public sealed class LogDirectoryTests
     }
 
     [Fact]
+    public void A_leader_with_a_stalled_directory_loses_the_partitions_that_it_has_not_created_yet()
+    {
+        _controller.CreateTopic("t", [1, 2]);
+        var heartbeat = _controller.Heartbeat(1);
+        heartbeat.StalledLogDirs = heartbeat.DegradedLogDirs = [First(1)];
+
+        _controller.Run(context => BrokerHeartbeat.Handle(context, heartbeat));
+        _controller.CreateTopic("later", [1, 2]);
+
+        Assert.Equal(2, _controller.Partition("t", 0).Leader);
+        Assert.Equal(2, _controller.Partition("later", 0).Leader);
+    }
+
+    [Fact]
     public void A_replica_has_no_directory_before_its_broker_has_told_unless_there_is_only_one()
     {
         Add(4, First(4));

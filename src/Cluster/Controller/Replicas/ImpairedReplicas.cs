@@ -19,12 +19,12 @@ internal static class ImpairedReplicas
     public static bool IsDegraded(ControllerContext controller, PartitionRegistration partition, int brokerId) =>
         IsIn(controller.Heartbeats.DegradedLogDirsOf(brokerId), controller, brokerId, partition.DirectoryOf(brokerId));
 
-    /// <summary>An unassigned directory counts as listed only if all of the broker's directories are.</summary>
+    /// <summary>A replica without a directory counts as listed, because its creation may be stuck in one of them.</summary>
     public static bool IsIn(IReadOnlyList<Uuid> directories, ControllerContext controller, int brokerId, Uuid directory)
     {
         if (directories.Count == 0)
             return false;
-        if (directories.Contains(directory))
+        if (directory == DirectoryId.Unassigned || directories.Contains(directory))
             return true;
         return controller.Image.Cluster.Broker(brokerId) is { LogDirs.Count: > 0 } broker
             && broker.LogDirs.All(directories.Contains);
