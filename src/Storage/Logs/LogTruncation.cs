@@ -77,8 +77,8 @@ internal sealed class LogTruncation(
     // With the old checkpoint, a restart would drop the records that are appended below it.
     private void CheckpointIfLowered(long previousLogStart)
     {
-        if (offsets.LogStart < previousLogStart)
-            CheckpointLogStart?.Invoke();
+        if (offsets.LogStart < previousLogStart && CheckpointLogStart?.Invoke() == false)
+            throw log.Fail("truncating", new IOException("The lowered log start offset could not be checkpointed"));
     }
 
     // A lower bound of the log end offset after the truncation.
