@@ -101,7 +101,7 @@ public sealed class TroubledCopies : IAsyncLifetime
     private void Break()
     {
         _disks[Refusing].Fault = (operation, path) => operation == DiskOperation.Write && (path.Contains("/behind-0/") || path.Contains("/copying-0/"))
-            ? new DiskFullException(path) : null;
+            ? new OutOfDescriptorsException(path) : null;
         _disks[Full].Fault = (operation, path) => operation == DiskOperation.Write && path.Contains("/full-0/") ? new DiskFullException(path) : null;
         _disks[Full].WriteAllBytes("/first/of-others", new byte[20_000_000]);
         _disks[Full].Capacity = 1 << 30;
