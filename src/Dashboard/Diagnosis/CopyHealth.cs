@@ -1,3 +1,4 @@
+using Platform.Cluster.Diagnosis;
 using Platform.Cluster.Diagnosis.Copies;
 using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Dashboard.Monitoring;
@@ -28,6 +29,7 @@ internal static class CopyHealth
         new(broker.Id, !broker.IsAlive ? CopyBrokerState.Down : broker.IsSilent ? CopyBrokerState.Silent : CopyBrokerState.Up)
         {
             DiskUsed = broker.Disk?.Used,
+            HasFullDirectory = broker.Wait?.Resource == Waits.FullDisk,
             BytesPerSecond = details.BytesPerSecond.TryGetValue(broker.Id, out var rate) ? rate : null,
             Story = broker.IsUp ? null : stories.OfBroker(broker.Id),
         };

@@ -70,6 +70,9 @@ public sealed record CopyBroker(int Id, CopyBrokerState State)
     /// <summary>The used part of its fullest disk, from 0 to 1; null when it does not tell.</summary>
     public double? DiskUsed { get; init; }
 
+    /// <summary>True if the broker reports a full log directory.</summary>
+    public bool HasFullDirectory { get; init; }
+
     /// <summary>How fast it may copy partitions that are throttled; null when no such rate is set.</summary>
     public long? BytesPerSecond { get; init; }
 

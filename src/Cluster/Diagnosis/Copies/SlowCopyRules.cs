@@ -10,14 +10,14 @@ internal static class SlowCopyRules
 
     public static Cause? DiskFull(CopyFacts facts)
     {
-        var owed = OwedCopies.Of(facts, static (_, broker) => broker.DiskUsed >= Full);
+        var owed = OwedCopies.Of(facts, static (_, broker) => broker.HasFullDirectory || broker.DiskUsed >= Full);
         return owed.IsEmpty ? null : new("disk-full",
             $"A disk of {owed.Who} is full, so replication of {owed.What} has stopped.{CopyWords.Refusal(owed.Partitions)}",
             "Lower the retention of the broker's largest topics, or give the broker a larger disk.", facts.Share(owed.Partitions))
         {
             Evidence =
             [
-                new("Highest disk usage", Percent(owed.Brokers.Max(static broker => broker.DiskUsed!.Value)), "below 85%"),
+                new("Highest disk usage", Percent(owed.Brokers.Max(static broker => broker.DiskUsed ?? 1)), "below 85%"),
                 .. CopyWords.InSync(owed.Partitions),
             ],
         };
