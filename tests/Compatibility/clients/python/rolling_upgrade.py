@@ -1,4 +1,4 @@
-"""Upgrades three nodes from an older release under load, by the steps of docs/operations/upgrade.md.
+"""Upgrades three nodes from an older release under load, with a rollback, by the steps of docs/operations/upgrade.md.
 
   rolling_upgrade.py OLD_BINARY NEW_BINARY [static|dynamic]
 
@@ -26,6 +26,7 @@ MANUAL = os.path.join(os.path.dirname(__file__), "../../../../docs/operations/up
 class UpgradedCluster(Cluster):
     def __init__(self, old, new):
         super().__init__(None, [old])
+        self.old = old
         self.new = new
         self.http = dict(zip(NODES, free_ports(len(NODES))))
 
@@ -65,15 +66,15 @@ class UpgradedCluster(Cluster):
         raise RuntimeError(f"node {node} is not ready after {PATIENCE} s")
 
 
-def replace_binaries(cluster, load):
+def replace_binaries(cluster, load, release="new"):
     active = json.loads(cluster.command("quorum", "describe", "--json"))["leaderId"]
-    cluster.platform = [cluster.new]
+    cluster.platform = [cluster.new if release == "new" else cluster.old]
     for node in sorted(NODES, key=lambda node: node == active):
         cluster.stop(node)
-        cluster.start(node, "new")
+        cluster.start(node, release)
         cluster.wait_ready(node)
         cluster.wait_in_sync()
-        print(f"node {node} is upgraded: {load.report()}")
+        print(f"node {node} runs the {release} release: {load.report()}")
 
 
 def raise_features(cluster):
@@ -100,6 +101,8 @@ def run(cluster, quorum):
     try:
         while not (load.committed and load.consumed) and not load.errors:
             time.sleep(0.2)
+        replace_binaries(cluster, load)
+        replace_binaries(cluster, load, "old")
         replace_binaries(cluster, load)
         raise_features(cluster)
         # The nodes must also start from what the new feature versions wrote.
