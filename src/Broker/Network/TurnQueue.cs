@@ -10,8 +10,11 @@ namespace Platform.Broker.Network;
 /// </summary>
 internal static class TurnQueue
 {
-    /// <summary>The rest goes to the thread pool, so that the responses to many waiting consumers are sent in parallel.</summary>
-    private static readonly TimeSpan MaxRunTime = TimeSpan.FromMilliseconds(2);
+    /// <summary>
+    /// The rest goes to the thread pool, so that the responses to many waiting consumers are sent in parallel. With up
+    /// to two cores, a turn that takes 2 ms has usually been preempted, and more threads would only compete with it.
+    /// </summary>
+    private static readonly TimeSpan MaxRunTime = TimeSpan.FromMilliseconds(Environment.ProcessorCount > 2 ? 2 : 20);
 
     private static readonly ConcurrentDictionary<Thread, ConcurrentQueue<Action>> All = new();
 

@@ -106,7 +106,7 @@ internal sealed class DelayedFetch : DelayedOperation
 
     /// <summary>True if a read ends the wait, whatever its size.</summary>
     public static bool IsNews(in FetchedPartition read) => read.Data.ErrorCode != ErrorCode.None
-        || read.Data.DivergingEpoch.Epoch >= 0 || read.Data.PreferredReadReplica >= 0
+        || read.Data.HasDivergingEpoch || read.Data.PreferredReadReplica >= 0
         // Of more than it holds a follower cannot take the high watermark over.
         || Math.Min(read.Data.HighWatermark, read.Target.FetchOffset) > read.Target.HighWatermark
         || read.Data.Records.Slice is FileRecordsSlice { IsOfOlderSegment: true };

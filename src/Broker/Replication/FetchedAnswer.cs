@@ -18,7 +18,7 @@ internal readonly struct FetchedAnswer(
                 await BuildFromRemoteAsync(build, cancellation);
             else if (data.ErrorCode != ErrorCode.None)
                 Fail(data.ErrorCode, data.ErrorCode.Describe());
-            else if (data.DivergingEpoch.Epoch >= 0)
+            else if (data.HasDivergingEpoch)
                 Truncate();
             else
                 Append();

@@ -75,7 +75,7 @@ internal sealed class FollowedPartitions
         lock (_lock)
         {
             var changed = _changed;
-            _changed = [];
+            _changed = new(changed.Count);
             return changed;
         }
     }

@@ -45,7 +45,7 @@ internal sealed class FollowerLinger(
         if (now >= session.LingersUntil || now.Ticks >= Volatile.Read(ref _pipelinedUntilTicks))
             return false;
         // Only the first read checks the follower, so a second one would not repeat every error.
-        if (found.Exists(static read => read.Data.ErrorCode != ErrorCode.None || read.Data.DivergingEpoch.Epoch >= 0))
+        if (found.Exists(static read => read.Data.ErrorCode != ErrorCode.None || read.Data.HasDivergingEpoch))
             return false;
         return FetchedPartition.BytesOf(found) < LargeBytes && isBusy();
     }

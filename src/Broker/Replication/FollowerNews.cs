@@ -12,8 +12,11 @@ internal sealed class FollowerNews
     /// <summary>Tells a follower from now on, until it gives the partition up or its session ends.</summary>
     public void Watch(SessionPartition follower)
     {
-        if (Volatile.Read(ref _followers).Contains(follower))
-            return;
+        foreach (var known in Volatile.Read(ref _followers))
+        {
+            if (known == follower)
+                return;
+        }
         lock (LazyInitializer.EnsureInitialized(ref _lock))
             _followers = [.. _followers.Where(static one => one.IsAsked), follower];
     }

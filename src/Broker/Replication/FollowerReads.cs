@@ -54,7 +54,7 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     private Task WhenNewsAsync(ReplicaSession session, long deadlineMs)
     {
         var wait = new NewsWait(replicas.Time);
-        _timers.Schedule(wait, Math.Min(deadlineMs - _timers.NowMs, session.TimeUntilWatermarkMs(replicas.NowMs)));
+        _timers.Schedule(wait, session.BeginWait(replicas.NowMs, maxWaitMs: deadlineMs - _timers.NowMs));
         session.WakeOnNews(wait.OnNews);
         return wait.Ended;
     }
@@ -63,7 +63,7 @@ internal sealed class FollowerReads(ReplicaManager replicas)
     private List<FetchedPartition> Read(ReplicaSession session, List<SessionPartition> taken, in FetchParams request, bool mayPostpone)
     {
         var nowMs = replicas.NowMs;
-        var fetched = new List<FetchedPartition>(taken.Count);
+        var fetched = new List<FetchedPartition>();
         List<SessionPartition>? served = null;
         var left = request.MaxBytes;
         foreach (var partition in taken)
@@ -77,36 +77,53 @@ internal sealed class FollowerReads(ReplicaManager replicas)
             }
             var hosted = replicas.Find(partition.Target);
             hosted?.Followers.Watch(partition);
-            var read = Read(partition, request, left, minOneMessage: left == request.MaxBytes);
+            var canPostpone = mayPostpone && hosted is { PostponesWatermarks: true } && !partition.IsWatermarkDue;
+            if (canPostpone && TrySettle(hosted!, partition, request, nowMs))
+                continue;
+            var read = Read(hosted, partition, request, left);
             var hasRecords = read.Data.Records.SizeInBytes > 0;
             var isCaughtUp = !hasRecords && hosted is not null && IsCaughtUp(hosted, partition, read.Data);
             var knowsWatermark = partition.Knows(read.Data.HighWatermark);
-            if (isCaughtUp && !knowsWatermark && mayPostpone && hosted is { PostponesWatermarks: true } && !partition.IsWatermarkDue)
+            if (isCaughtUp && !knowsWatermark && canPostpone)
             {
                 partition.OnWatermarkMoved(nowMs);
                 continue;
             }
+            fetched.EnsureCapacity(taken.Count);
             fetched.Add(read);
             left = Math.Max(0, left - read.Data.Records.SizeInBytes);
             if (hasRecords)
-                (served ??= []).Add(partition);
+                (served ??= new(taken.Count)).Add(partition);
             else if (!isCaughtUp || !knowsWatermark)
                 session.Keep(partition);
         }
-        foreach (var partition in CollectionsMarshal.AsSpan(served))
-            session.Keep(partition);
+        session.Keep(CollectionsMarshal.AsSpan(served));
         return fetched;
     }
 
-    private FetchedPartition Read(SessionPartition partition, in FetchParams request, int left, bool minOneMessage)
+    // Most fetches only confirm the records of the last response.
+    private static bool TrySettle(Partition hosted, SessionPartition partition, in FetchParams request, long nowMs)
     {
-        var asks = request.CountsFor is { } replica ? request with { CountsFor = replica with { Contact = partition.Contact } } : request;
-        return replicas.Read(partition.Target, asks, left, minOneMessage);
+        if (request.CountsFor is not { } replica)
+            return false;
+        if (!hosted.TryCountCaughtUpFetch(partition.Target, replica with { Contact = partition.Contact }))
+            return false;
+        if (!partition.Knows(hosted.Log.HighWatermark))
+            partition.OnWatermarkMoved(nowMs);
+        return true;
+    }
+
+    private static FetchedPartition Read(Partition? hosted, SessionPartition partition, FetchParams request, int left)
+    {
+        if (request.CountsFor is { } replica)
+            request = request with { CountsFor = replica with { Contact = partition.Contact } };
+        var target = partition.Target;
+        return new(target, ReplicaManager.Read(hosted, target, request, left, minOneMessage: left == request.MaxBytes));
     }
 
     // Whether the follower has everything, except perhaps the high watermark.
     private static bool IsCaughtUp(Partition hosted, SessionPartition partition, FetchResponse.PartitionData read) => read.ErrorCode == ErrorCode.None
-        && read.DivergingEpoch.Epoch < 0
+        && !read.HasDivergingEpoch
         && read.LogStartOffset <= Math.Max(0, partition.Target.LogStartOffset)
         && hosted.IsSettled(partition.BrokerId, partition.Target.FetchOffset);
 }

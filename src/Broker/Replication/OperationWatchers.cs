@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Platform.Broker.Network;
 using Platform.Cluster.FetchSessions;
 
@@ -60,10 +61,17 @@ internal sealed class OperationWatchers
 
     private void CheckNow()
     {
-        (DelayedOperation Operation, int Place)[] operations;
+        (DelayedOperation? Operation, int Place) first;
+        (DelayedOperation Operation, int Place)[] others;
+        // Usually one operation waits, which needs no copy of the list.
         lock (_lock!)
-            operations = [.. _operations!];
-        foreach (var (operation, place) in operations)
+        {
+            var operations = CollectionsMarshal.AsSpan(_operations);
+            first = operations.IsEmpty ? default : operations[0];
+            others = operations.Length > 1 ? operations[1..].ToArray() : [];
+        }
+        first.Operation?.TryComplete(first.Place);
+        foreach (var (operation, place) in others)
             operation.TryComplete(place);
         Forget();
     }

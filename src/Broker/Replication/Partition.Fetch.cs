@@ -16,19 +16,37 @@ internal sealed partial class Partition
     /// <param name="maxBytes">Bytes that are left in the response.</param>
     /// <param name="minOneMessage">Return a first batch that is larger than that.</param>
     public FetchResponse.PartitionData ReadForFollower(
-        FetchTarget target, ReplicaIdentity replica, int maxBytes, bool minOneMessage)
+        in FetchTarget target, ReplicaIdentity replica, int maxBytes, bool minOneMessage)
     {
-        var fetch = new FollowerFetch(
-            replica.BrokerId, replica.BrokerEpoch, target.FetchOffset, target.LogStartOffset, replica.Contact);
+        var fetch = FetchOf(target, replica);
         if (Volatile.Read(ref _leader) is { } leader
             && leader.CheckFollower(fetch, target.CurrentLeaderEpoch >= 0) is var error && error != ErrorCode.None)
             return FetchErrors.Of(target.Partition, error);
         var data = Read(target, FetchIsolation.LogEnd, maxBytes, minOneMessage);
-        if (data.ErrorCode != ErrorCode.None || data.DivergingEpoch.Epoch >= 0)
+        if (data.ErrorCode != ErrorCode.None || data.HasDivergingEpoch)
             return data;
         OnFollowerFetch(fetch, target.CurrentLeaderEpoch);
         data.HighWatermark = Log.HighWatermark;
         return data;
+    }
+
+    /// <summary>
+    /// Counts the fetch of an in-sync follower that has the whole log, without a read. If it returns false, the caller
+    /// must use <see cref="ReadForFollower"/>.
+    /// </summary>
+    public bool TryCountCaughtUpFetch(in FetchTarget target, in ReplicaIdentity replica)
+    {
+        var log = Log;
+        var hasWholeLog = target.FetchOffset == log.LogEndOffset
+            && target.LastFetchedEpoch == log.LatestEpoch
+            && target.LogStartOffset >= log.LogStartOffset;
+        if (!hasWholeLog || log.LogDirectory.Failure is not null)
+            return false;
+        if (CheckLeader(target.CurrentLeaderEpoch) != ErrorCode.None)
+            return false;
+        var fetch = FetchOf(target, replica);
+        return Volatile.Read(ref _leader)?.CheckFollower(fetch, gaveLeaderEpoch: true) == ErrorCode.None
+            && OnFollowerFetch(fetch, target.CurrentLeaderEpoch);
     }
 
     /// <summary>Reads for one partition of a fetch. Errors are in the result.</summary>
@@ -38,7 +56,7 @@ internal sealed partial class Partition
     /// <param name="minOneMessage">Return a first batch that is larger than that.</param>
     /// <param name="clientRack">Rack of a consumer that may read from followers; null for those who need the leader.</param>
     public FetchResponse.PartitionData Read(
-        FetchTarget target, FetchIsolation isolation, int maxBytes, bool minOneMessage, string? clientRack = null)
+        in FetchTarget target, FetchIsolation isolation, int maxBytes, bool minOneMessage, string? clientRack = null)
     {
         try
         {
@@ -55,7 +73,7 @@ internal sealed partial class Partition
     }
 
     /// <summary>True if <see cref="Read"/> would wait for a slow disk.</summary>
-    public bool DoesReadBlock(FetchTarget target, in FetchParams request)
+    public bool DoesReadBlock(in FetchTarget target, in FetchParams request)
     {
         if (!Io.IsSlow || CheckAccess(target, request.ClientRack) != ErrorCode.None)
             return false;
@@ -97,11 +115,11 @@ internal sealed partial class Partition
         return Log.VisibleBytesFrom(slice, request.Isolation) is { } bytes ? Math.Min(bytes, target.MaxBytes) : null;
     }
 
-    private ErrorCode CheckAccess(FetchTarget target, string? clientRack) =>
+    private ErrorCode CheckAccess(in FetchTarget target, string? clientRack) =>
         clientRack is null ? CheckLeader(target.CurrentLeaderEpoch) : CheckReadable(target.CurrentLeaderEpoch);
 
     private FetchResponse.PartitionData ReadLog(
-        FetchTarget target, FetchIsolation isolation, int maxBytes, bool minOneMessage, string? clientRack)
+        in FetchTarget target, FetchIsolation isolation, int maxBytes, bool minOneMessage, string? clientRack)
     {
         var data = new FetchResponse.PartitionData
         {
@@ -144,7 +162,7 @@ internal sealed partial class Partition
     }
 
     // The consumer comes back to the leader when the replica does not suit it, and after metadata.max.age.ms.
-    private bool FindBetterReplica(FetchTarget target, string? clientRack, FetchResponse.PartitionData data)
+    private bool FindBetterReplica(in FetchTarget target, string? clientRack, FetchResponse.PartitionData data)
     {
         if (!context.Rules.PrefersSameRack || clientRack is not { Length: > 0 } || Volatile.Read(ref _leader) is not { } leader)
             return false;
@@ -176,30 +194,37 @@ internal sealed partial class Partition
             return _leader?.IsFollowedSince(sinceMs) ?? false;
     }
 
-    private void OnFollowerFetch(in FollowerFetch fetch, int leaderEpoch)
+    private static FollowerFetch FetchOf(in FetchTarget target, in ReplicaIdentity replica) =>
+        new(replica.BrokerId, replica.BrokerEpoch, target.FetchOffset, target.LogStartOffset, replica.Contact);
+
+    // Returns true if the follower is in sync and at the log end offset.
+    private bool OnFollowerFetch(in FollowerFetch fetch, int leaderEpoch)
     {
         bool moved;
+        bool isSettled;
         IsrChange? change;
         lock (_lock)
         {
             if (_leader is not { } leader || (leaderEpoch >= 0 && leader.LeaderEpoch != leaderEpoch))
-                return;
+                return false;
             if (leaderEpoch >= 0 && fetch.Offset > Log.LogEndOffset)
                 throw Log.Violation($"Follower {fetch.BrokerId} is counted beyond the leader's log end offset.");
             moved = leader.OnFollowerFetch(fetch, context.NowMs);
             if (moved)
                 PublishHighWatermark();
             change = leader.ProposeExpansion(fetch.BrokerId);
+            isSettled = leader.IsSettled(fetch.BrokerId, fetch.Offset);
         }
         if (moved)
             NotifyWatchers(hasOnlyWatermarkMoved: true);
         else
             LowWatermarkWatchers.Check();
         Submit(change);
+        return isSettled;
     }
 
     // KIP-320/595: a reader whose last epoch ended earlier here than it believes must truncate, not read on.
-    private bool FindDivergence(FetchTarget target, FetchResponse.PartitionData data)
+    private bool FindDivergence(in FetchTarget target, FetchResponse.PartitionData data)
     {
         if (target.LastFetchedEpoch < 0)
             return false;

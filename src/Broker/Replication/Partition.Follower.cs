@@ -55,7 +55,8 @@ internal sealed partial class Partition
             if (Log.Config.FlushOnAck && !records.IsEmpty && appended.Error == ErrorCode.None)
                 Log.Flush();
             Log.UpdateHighWatermark(FollowerReplica.HighWatermark(leaderHighWatermark, Log.LogEndOffset));
-            Log.MaybeIncrementLogStartOffset(leaderLogStart);
+            if (leaderLogStart > Log.LogStartOffset)
+                Log.MaybeIncrementLogStartOffset(leaderLogStart);
             return appended;
         }
     }

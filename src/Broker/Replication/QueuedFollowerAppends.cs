@@ -45,7 +45,7 @@ internal sealed class QueuedFollowerAppends(LeaderLink leader, ReplicaFetcherOpt
     public bool TryStart(FollowedPartition followed, FetchResponse.PartitionData data)
     {
         var bytes = data.Records.SizeInBytes;
-        if (bytes == 0 || data.ErrorCode != ErrorCode.None || data.DivergingEpoch.Epoch >= 0 || !followed.Partition.DoFollowerAppendsBlock)
+        if (bytes == 0 || data.ErrorCode != ErrorCode.None || data.HasDivergingEpoch || !followed.Partition.DoFollowerAppendsBlock)
             return false;
         var directory = followed.Partition.Io.Directory;
         if (!_queuedBytes.TryGetValue(directory, out var queuedBytes))

@@ -180,7 +180,7 @@ internal sealed class ReplicaFetcher : IAsyncDisposable
             foreach (var data in topic.Partitions)
             {
                 // Another fetcher may have continued a partition that this one has given up.
-                if (_asked.GetValueOrDefault((topic.TopicId, data.PartitionIndex)) is not { IsGivenUp: false } followed)
+                if (!_asked.TryGetValue((topic.TopicId, data.PartitionIndex), out var followed) || followed.IsGivenUp)
                     continue;
                 // An error can lead to long waits for the leader or for remote storage.
                 Volatile.Write(ref _onDiskSinceMs, data.ErrorCode == ErrorCode.None ? _options.NowMs : NotOnDisk);

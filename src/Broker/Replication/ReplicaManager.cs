@@ -46,13 +46,14 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
     public ICollection<Partition> Partitions => _byId.Values;
 
     /// <summary>The partition by the name of its topic, or null when it is not hosted here.</summary>
-    public Partition? Find(TopicPartition partition) => _byName.GetValueOrDefault(partition);
+    public Partition? Find(TopicPartition partition) => _byName.TryGetValue(partition, out var found) ? found : null;
 
     /// <summary>The partition by the id of its topic, or null when it is not hosted here.</summary>
-    public Partition? Find(Uuid topicId, int partition) => _byId.GetValueOrDefault(new Key(topicId, partition));
+    public Partition? Find(Uuid topicId, int partition) =>
+        _byId.TryGetValue(new Key(topicId, partition), out var found) ? found : null;
 
     /// <summary>The partition of a fetch, by id where the request named one.</summary>
-    public Partition? Find(FetchTarget target) =>
+    public Partition? Find(in FetchTarget target) =>
         target.TopicId != Uuid.Zero ? Find(target.TopicId, target.Partition) : Find(new TopicPartition(target.Topic, target.Partition));
 
     /// <summary>Hosts the partition, if it does not yet, and leads it.</summary>
@@ -251,8 +252,9 @@ internal sealed class ReplicaManager(LogManager logs, TimingWheel timers, Partit
         return partition;
     }
 
-    private static FetchResponse.PartitionData Read(
-        Partition? partition, FetchTarget target, in FetchParams request, int left, bool minOneMessage)
+    /// <summary>Reads a target whose partition the caller has looked up.</summary>
+    public static FetchResponse.PartitionData Read(
+        Partition? partition, in FetchTarget target, in FetchParams request, int left, bool minOneMessage)
     {
         if (partition is null)
             return FetchErrors.Of(target.Partition, NotFound(target));

@@ -40,7 +40,7 @@ public sealed class ConsumedPartition
         || !Knows(data.HighWatermark, data.LogStartOffset)
         || IsBehind(data)
         || data.PreferredReadReplica >= 0
-        || data.DivergingEpoch.Epoch >= 0
+        || data.HasDivergingEpoch
         || data.ErrorCode != ErrorCode.None;
 
     internal void OnSent(FetchResponse.PartitionData data)

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Platform.Cluster.FetchSessions;
 
 /// <summary>The follower's side of a fetch session: says only what changed since the last request, and starts over when
@@ -21,10 +23,12 @@ public sealed class FollowerFetchSession
     public void Ask(FetchTarget target)
     {
         var key = (target.TopicId, target.Partition);
-        _forgotten.Remove(key);
-        if (_asked.TryGetValue(key, out var before) && before == target)
+        ref var asked = ref CollectionsMarshal.GetValueRefOrAddDefault(_asked, key, out var wasAsked);
+        if (!wasAsked)
+            _forgotten.Remove(key);
+        else if (asked == target)
             return;
-        _asked[key] = target;
+        asked = target;
         _changed.Add(key);
     }
 

@@ -36,6 +36,9 @@ public sealed class ReplicaSession(int id, int brokerId)
     private Action? _wake;
     private bool _hasNews;
     private bool _isClosed;
+
+    // When the waiting fetch reads again by itself; the smallest number while a fetch is reading.
+    private long _waitEndsAtMs = long.MinValue;
     private long _brokerEpoch = -1;
     private long _shortPollsUntilMs = long.MinValue;
 
@@ -107,7 +110,9 @@ public sealed class ReplicaSession(int id, int brokerId)
         lock (_lock)
         {
             var taken = _listed;
-            (_listed, _hasNews) = ([], false);
+            _listed = new(taken.Count);
+            _hasNews = false;
+            _waitEndsAtMs = long.MinValue;
             foreach (var partition in taken)
                 partition.IsListed = false;
             taken.RemoveAll(static partition => !partition.IsAsked);
@@ -132,18 +137,28 @@ public sealed class ReplicaSession(int id, int brokerId)
         }
     }
 
-    /// <summary>The time until the next postponed high watermark is due; the largest number if there is none.</summary>
-    public long TimeUntilWatermarkMs(long nowMs)
+    /// <summary>Returns for how long a fetch may wait for news before a postponed high watermark is due.</summary>
+    public long BeginWait(long nowMs, long maxWaitMs)
     {
         lock (_lock)
-            return _postponed.TryPeek(out var entry) ? Math.Max(1, entry.DueMs - nowMs) : long.MaxValue;
+        {
+            while (_postponed.TryPeek(out var stale) && stale.Partition.WatermarkDueMs != stale.DueMs)
+                _postponed.Dequeue();
+            if (_postponed.TryPeek(out var next))
+                maxWaitMs = Math.Min(maxWaitMs, Math.Max(1, next.DueMs - nowMs));
+            _waitEndsAtMs = nowMs + maxWaitMs;
+            return maxWaitMs;
+        }
     }
 
-    /// <summary>The next fetch looks at this partition, too, whether something happens to it or not.</summary>
-    public void Keep(SessionPartition partition)
+    /// <summary>The next fetch reads these partitions, even if they do not change.</summary>
+    public void Keep(params ReadOnlySpan<SessionPartition> partitions)
     {
         lock (_lock)
-            List(partition);
+        {
+            foreach (var partition in partitions)
+                List(partition);
+        }
     }
 
     /// <summary>Calls once when there is news, at once if some came since <see cref="Take"/>.</summary>
@@ -163,11 +178,9 @@ public sealed class ReplicaSession(int id, int brokerId)
     /// <summary>The response to what was read: for a session that goes on, only what the follower does not know yet.</summary>
     internal FetchResponse Answer(List<FetchedPartition> fetched, bool isFull)
     {
-        var news = isFull ? fetched : [];
-        foreach (var read in fetched)
-            if (MustSend(read) && !isFull)
-                news.Add(read);
-        return FetchResponses.Of(news, id);
+        lock (_lock)
+            fetched.RemoveAll(read => !MustSend(read) && !isFull);
+        return FetchResponses.Of(fetched, id);
     }
 
     /// <summary>Applies an incremental request. Returns false if it has the wrong epoch, or the session was just closed.</summary>
@@ -222,7 +235,7 @@ public sealed class ReplicaSession(int id, int brokerId)
             var dueMs = nowMs + WatermarkDelayMs;
             partition.WatermarkDueMs = dueMs;
             _postponed.Enqueue((partition, dueMs));
-            if (_postponed.Count > 1)
+            if (_waitEndsAtMs <= dueMs)
                 return;
             // A waiting fetch must shorten its timer.
             _hasNews = true;
@@ -231,11 +244,9 @@ public sealed class ReplicaSession(int id, int brokerId)
         wake?.Invoke();
     }
 
-    private bool MustSend(in FetchedPartition read)
-    {
-        lock (_lock)
-            return !_partitions.TryGetValue((read.Target.TopicId, read.Target.Partition), out var partition) || partition.Differs(read.Data);
-    }
+    private bool MustSend(in FetchedPartition read) =>
+        !_partitions.TryGetValue((read.Target.TopicId, read.Target.Partition), out var partition)
+        || partition.Differs(read.Data);
 
     private void Ask(FetchTarget target)
     {

@@ -68,7 +68,7 @@ public sealed class SessionPartition
             || data.HighWatermark != _highWatermark
             || data.LogStartOffset != _logStartOffset
             || IsBehind(data)
-            || data.DivergingEpoch.Epoch >= 0
+            || data.HasDivergingEpoch
             || data.ErrorCode != ErrorCode.None;
         // After an error everything is told again.
         _highWatermark = data.ErrorCode == ErrorCode.None ? data.HighWatermark : -1;

@@ -18,24 +18,25 @@ public abstract class IsrState
     public bool IsInFlight => !ReferenceEquals(this, Committed);
 
     /// <summary>True for a member of <see cref="MaximalIsr"/>. Asked with every append.</summary>
-    public bool MayBeInSync(int brokerId)
-    {
-        var members = MaximalIsr;
-        for (var i = 0; i < members.Count; i++)
-            if (members[i] == brokerId)
-                return true;
-        return false;
-    }
+    public bool MayBeInSync(int brokerId) =>
+        Committed.Contains(brokerId) || (this is PendingExpand expand && expand.Joining == brokerId);
 }
 
 /// <summary>No change is on its way.</summary>
 public sealed class CommittedIsr(IReadOnlyList<int> isr) : IsrState(null)
 {
+    private readonly int[] _members = [.. isr];
+
     /// <summary>Brokers in sync.</summary>
-    public IReadOnlyList<int> Isr { get; } = [.. isr];
+    public IReadOnlyList<int> Isr => _members;
 
     /// <inheritdoc/>
     public override IReadOnlyList<int> MaximalIsr => Isr;
+
+    // Every append and fetch uses these two, and an interface call costs more than the search.
+    internal int Count => _members.Length;
+
+    internal bool Contains(int brokerId) => _members.AsSpan().Contains(brokerId);
 }
 
 /// <summary>A follower has caught up and is proposed. It counts for the watermark at once: the controller may elect it

@@ -74,7 +74,7 @@ public sealed class LeaderReplica
     public bool HasFollowers => _followers.Length > 0;
 
     /// <summary>True when so few replicas are in sync that acks=all is refused.</summary>
-    public bool IsUnderMinIsr => Isr.Count < EffectiveMinIsr;
+    public bool IsUnderMinIsr => _isr.Committed.Count < EffectiveMinIsr;
 
     /// <summary>True when one replica less would refuse acks=all.</summary>
     public bool IsAtMinIsr => Isr.Count == EffectiveMinIsr;
@@ -155,7 +155,7 @@ public sealed class LeaderReplica
     }
 
     /// <summary>Is there nothing that a follower must still be told, or that it must do to be in sync?</summary>
-    public bool IsSettled(int brokerId, long offset) => offset >= _logEndOffset && Isr.Contains(brokerId);
+    public bool IsSettled(int brokerId, long offset) => offset >= _logEndOffset && _isr.Committed.Contains(brokerId);
 
     /// <summary>True when all in-sync followers had an answer of this leader after a moment, and came again.</summary>
     public bool IsFollowedSince(long sinceMs) =>
@@ -206,7 +206,7 @@ public sealed class LeaderReplica
     public IsrChange? ProposeExpansion(int brokerId)
     {
         if (_isr is not CommittedIsr committed || Find(brokerId) is not { } follower
-            || committed.Isr.Contains(brokerId) || !HasCaughtUp(follower)
+            || committed.Contains(brokerId) || !HasCaughtUp(follower)
             || !IsEligible(follower))
             return null;
         if (follower.LogEndOffset < HighWatermark)

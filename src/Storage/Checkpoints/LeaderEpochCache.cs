@@ -26,17 +26,13 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
     private string _directory = directory;
     private bool _dirty;
 
+    // The epoch of the last entry. Every fetch reads it, without the lock.
+    private volatile int _latestEpoch = -1;
+
     private string FilePath => Path.Combine(_directory, FileName);
 
     /// <summary>The newest epoch; -1 when none is known.</summary>
-    internal int LatestEpoch
-    {
-        get
-        {
-            lock (_lock)
-                return _entries.Count == 0 ? -1 : _entries[^1].Epoch;
-        }
-    }
+    internal int LatestEpoch => _latestEpoch;
 
     internal IReadOnlyList<EpochEntry> Entries
     {
@@ -82,21 +78,31 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
     /// Entries that contradict it, with the same or a later offset, are dropped.</summary>
     internal void Assign(int epoch, long startOffset)
     {
-        if (epoch < 0)
-            return;
         lock (_lock)
         {
-            if (_entries.Count > 0 && epoch == _entries[^1].Epoch && startOffset >= _entries[^1].StartOffset)
+            if (!IsNew(epoch, startOffset))
                 return;
-            if (IsWithin(epoch, startOffset))
-                return;
-            _entries.RemoveAll(entry => entry.Epoch >= epoch || entry.StartOffset >= startOffset);
-            _entries.Add(new EpochEntry(epoch, startOffset));
-            if (_lastDeleted is { } deleted && (deleted.Epoch > epoch || deleted.StartOffset >= startOffset))
-                _lastDeleted = null;
-            _dirty = true;
+            Add(epoch, startOffset);
+            PublishLatestEpoch();
         }
     }
+
+    private bool IsNew(int epoch, long startOffset)
+    {
+        var continuesLatest = _entries is [.., var last] && epoch == last.Epoch && startOffset >= last.StartOffset;
+        return epoch >= 0 && !continuesLatest && !IsWithin(epoch, startOffset);
+    }
+
+    private void Add(int epoch, long startOffset)
+    {
+        _entries.RemoveAll(entry => entry.Epoch >= epoch || entry.StartOffset >= startOffset);
+        _entries.Add(new EpochEntry(epoch, startOffset));
+        if (_lastDeleted is { } deleted && (deleted.Epoch > epoch || deleted.StartOffset >= startOffset))
+            _lastDeleted = null;
+        _dirty = true;
+    }
+
+    private void PublishLatestEpoch() => _latestEpoch = _entries.Count == 0 ? -1 : _entries[^1].Epoch;
 
     // Recovery reads batches of epochs that are known already. Their first batches may lie before what it reads, and in a
     // tiered log before every local segment: the entry says more than the batch.
@@ -115,13 +121,20 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
             EpochEntry[] known = [.. _entries];
             _entries.Clear();
             foreach (var (epoch, startOffset) in older.Concat(known))
-                Assign(epoch, startOffset);
+            {
+                if (IsNew(epoch, startOffset))
+                    Add(epoch, startOffset);
+            }
+            PublishLatestEpoch();
         }
     }
 
     /// <summary>The largest epoch that is at most <paramref name="epoch"/>, and where it ends: where the next begins,
     /// or the end of the log. (-1, -1) when it is newer than all known ones.</summary>
-    internal (int Epoch, long EndOffset) EndOffsetFor(int epoch, long logEndOffset)
+    internal (int Epoch, long EndOffset) EndOffsetFor(int epoch, long logEndOffset) =>
+        epoch >= 0 && epoch == _latestEpoch ? (epoch, logEndOffset) : FindEndOffset(epoch, logEndOffset);
+
+    private (int Epoch, long EndOffset) FindEndOffset(int epoch, long logEndOffset)
     {
         lock (_lock)
         {
@@ -159,6 +172,7 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
         lock (_lock)
         {
             _dirty |= _entries.RemoveAll(entry => entry.StartOffset >= endOffset) > 0;
+            PublishLatestEpoch();
             if (_lastDeleted?.StartOffset >= endOffset)
                 Clear();
         }
@@ -188,6 +202,7 @@ internal sealed class LeaderEpochCache(IFileSystem files, string directory)
             _dirty |= _entries.Count > 0 || _lastDeleted is not null;
             _entries.Clear();
             _lastDeleted = null;
+            PublishLatestEpoch();
         }
     }
 

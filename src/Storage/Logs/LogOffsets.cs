@@ -49,6 +49,11 @@ internal sealed class LogOffsets
     /// <summary>Behind the last record.</summary>
     internal LogOffsetMetadata End => _end.Read();
 
+    /// <summary>Cheaper than <see cref="End"/>, which takes a sequence lock.</summary>
+    internal long EndOffset => _end.Offset;
+
+    internal long HighWatermarkOffset => _highWatermark.Offset;
+
     /// <summary>Up to here records are replicated.</summary>
     internal LogOffsetMetadata HighWatermark => _highWatermark.Read();
 

@@ -98,10 +98,10 @@ public sealed partial class UnifiedLog
     public long LogStartOffset => _offsets.LogStart;
 
     /// <summary>Offset behind the last record.</summary>
-    public long LogEndOffset => _offsets.End.Offset;
+    public long LogEndOffset => _offsets.EndOffset;
 
     /// <summary>Offset up to which records are replicated.</summary>
-    public long HighWatermark => _offsets.HighWatermark.Offset;
+    public long HighWatermark => _offsets.HighWatermarkOffset;
 
     /// <summary>Offset up to which records are replicated and no transaction is open.</summary>
     public long LastStableOffset => _offsets.LastStable;
