@@ -15,6 +15,8 @@ internal sealed class AlterPartitionManager(
     /// <summary>Most partitions of one request, so that its records fit into one batch.</summary>
     internal const int MaxPartitionsPerRequest = 5_000;
 
+    private const long RejectionLogIntervalMs = 5 * 60_000;
+
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
@@ -22,6 +24,10 @@ internal sealed class AlterPartitionManager(
     private readonly CancellationTokenSource _stopping = new();
     private Task _sending = Task.CompletedTask;
     private bool _isSending;
+
+    // Confined to the sending loop.
+    private readonly HashSet<(TopicIdPartition Partition, int PartitionEpoch)> _loggedRejections = [];
+    private long _forgetRejectionsAtMs = long.MinValue;
 
     private sealed record Item(TopicIdPartition Partition, IsrChange Change, Func<IsrAnswer, IsrOutcome> OnAnswer);
 
@@ -55,7 +61,7 @@ internal sealed class AlterPartitionManager(
         {
             var answers = await AskAsync(items);
             var results = items.ConvertAll(item => Settle(item, answers));
-            Log(results);
+            Log(results.FindAll(ShouldLog));
             if (results.Exists(static result => result.Outcome == IsrOutcome.Retry))
                 await Task.Delay(RetryDelay, time, _stopping.Token);
         }
@@ -101,6 +107,19 @@ internal sealed class AlterPartitionManager(
             lock (_lock)
                 _unsent.Enqueue(item);
         return new Result(item, outcome, answer.Error);
+    }
+
+    // A leader proposes a follower with a full or stalled disk every second, for as long as it is caught up.
+    private bool ShouldLog(Result result)
+    {
+        var nowMs = time.SteadyMs();
+        if (nowMs >= _forgetRejectionsAtMs)
+        {
+            _loggedRejections.Clear();
+            _forgetRejectionsAtMs = nowMs + RejectionLogIntervalMs;
+        }
+        return result.Error != ErrorCode.IneligibleReplica
+            || _loggedRejections.Add((result.Item.Partition, result.Item.Change.PartitionEpoch));
     }
 
     // A broker that comes back changes thousands of partitions in the same way: they share a line.

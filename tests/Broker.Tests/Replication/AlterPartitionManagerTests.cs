@@ -76,6 +76,19 @@ public sealed class AlterPartitionManagerTests : IAsyncDisposable
         await _log.UntilAsync("The ISR of topic-1, topic-2, topic-3 and 997 more changed to [1]");
     }
 
+    [Fact]
+    public async Task A_replica_that_stays_ineligible_is_logged_once()
+    {
+        _ = Submit(0);
+
+        for (var attempt = 0; attempt < 3; attempt++)
+            (await _controller.NextAsync()).Answer(ErrorCode.None, ErrorCode.IneligibleReplica);
+        (await _controller.NextAsync()).Answer(ErrorCode.None);
+
+        await _log.UntilAsync("The ISR of topic-0 changed to [1]");
+        Assert.Single(_log.Lines, "The controller did not confirm [1] as the ISR of topic-0: IneligibleReplica");
+    }
+
     private Task<IsrAnswer> Submit(int partition)
     {
         var answered = new TaskCompletionSource<IsrAnswer>();
@@ -98,7 +111,7 @@ public sealed class AlterPartitionManagerTests : IAsyncDisposable
 
     private sealed record Exchange(AlterPartitionRequest Request, TaskCompletionSource<AlterPartitionResponse> Response)
     {
-        public void Answer(ErrorCode topLevel) => Response.SetResult(new AlterPartitionResponse
+        public void Answer(ErrorCode topLevel, ErrorCode ofPartitions = ErrorCode.None) => Response.SetResult(new()
         {
             ErrorCode = topLevel,
             Topics = [.. Request.Topics.Select(topic => new AlterPartitionResponse.TopicData
@@ -107,6 +120,7 @@ public sealed class AlterPartitionManagerTests : IAsyncDisposable
                 Partitions = topic.Partitions.ConvertAll(asked => new AlterPartitionResponse.PartitionData
                 {
                     PartitionIndex = asked.PartitionIndex,
+                    ErrorCode = ofPartitions,
                     Isr = asked.NewIsrWithEpochs.ConvertAll(member => member.BrokerId),
                 }),
             })],
