@@ -57,7 +57,7 @@ internal sealed class OffsetTable
     /// <param name="directory">The directory that it lies in.</param>
     /// <param name="collect">Gives all offsets, in order. Called when nobody else writes, so that what was collected earlier
     /// never replaces what is newer.</param>
-    /// <returns>False when the old file still stands, which only makes recovery longer.</returns>
+    /// <returns>False when the old file still stands.</returns>
     internal bool Write(LogDirectory directory, Func<List<KeyValuePair<TopicPartition, long>>> collect)
     {
         lock (_lock)

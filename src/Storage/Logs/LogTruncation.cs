@@ -53,7 +53,7 @@ internal sealed class LogTruncation(
             lock (locks.State)
             {
                 var logStart = offsets.LogStart;
-                LowerRecoveryPoint(offset);
+                log.Retriable("truncating", () => LowerRecoveryPoint(offset));
                 removed = StartOver(offset);
                 compaction.OnTruncated();
                 CheckpointIfLowered(logStart);

@@ -63,14 +63,23 @@ public sealed partial class LogManager
     private void DropCheckpoints(LogDirectoryState directory, TopicPartition partition)
     {
         if (directory.RecoveryPoints.OnDisk(partition) is not null)
-            CheckpointRecoveryPoints(directory);
+            RequireWritten(directory, CheckpointRecoveryPoints(directory));
         if (directory.HighWatermarks.OnDisk(partition) > 0)
-            CheckpointHighWatermarks(directory);
+            RequireWritten(directory, CheckpointHighWatermarks(directory));
         if (directory.LogStartOffsets.OnDisk(partition) is not null)
-            CheckpointLogStartOffsets(directory);
+            RequireWritten(directory, CheckpointLogStartOffsets(directory));
         if (directory.CleanedOffsets.OnDisk(partition) is not null)
-            CheckpointCleanedOffsets(directory);
+            RequireWritten(directory, CheckpointCleanedOffsets(directory));
         directory.Forget(partition);
+    }
+
+    // A checkpoint waits for descriptors, so a failure that leaves the directory online is a lack of space.
+    private static void RequireWritten(LogDirectoryState directory, bool isWritten)
+    {
+        if (isWritten)
+            return;
+        directory.Directory.ThrowIfFailed();
+        throw new DiskFullException(directory.Directory.Path);
     }
 
     private bool CheckpointHighWatermarks(LogDirectoryState directory) =>
@@ -99,12 +108,12 @@ public sealed partial class LogManager
     private void PrepareCut(LogDirectoryState directory, TopicPartition partition, long offset)
     {
         if (offset < directory.RecoveryPoints.OnDisk(partition))
-            CheckpointRecoveryPoints(directory);
+            RequireWritten(directory, CheckpointRecoveryPoints(directory));
     }
 
-    private void CheckpointRecoveryPoints(LogDirectoryState directory) => Checkpoint(
+    private bool CheckpointRecoveryPoints(LogDirectoryState directory) => Checkpoint(
         directory, directory.RecoveryPoints, static log => log.RecoveryPoint, static _ => true);
 
-    private void CheckpointCleanedOffsets(LogDirectoryState directory) => Checkpoint(directory,
+    private bool CheckpointCleanedOffsets(LogDirectoryState directory) => Checkpoint(directory,
         directory.CleanedOffsets, static log => log.CleanedOffset ?? 0, static log => log.CleanedOffset is not null);
 }

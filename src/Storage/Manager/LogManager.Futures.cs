@@ -145,7 +145,9 @@ public sealed partial class LogManager
         }
         catch (KafkaStorageException) when (_directories.Any(static state => state.Directory.Failure is null))
         {
-            return;     // the directory's event has told
+            // The directory's event reports the error. A future replica that was not truncated must not continue.
+            if (future.LogDirectory.Failure is null && future.LogEndOffset > Get(future.TopicPartition)?.LogEndOffset)
+                DeleteFuture(future.TopicPartition);
         }
     }
 
