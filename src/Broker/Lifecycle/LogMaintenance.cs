@@ -12,6 +12,7 @@ internal sealed class LogMaintenance : IDisposable
     private const long EverySecondMs = 1_000;
     private const long EveryMinuteMs = 60_000;
     private const long RecoveryPointIntervalMs = 3_000;
+    private const long FullRetentionIntervalMs = 5_000;
     private readonly List<WorkLoop> _loops = [];
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -23,7 +24,11 @@ internal sealed class LogMaintenance : IDisposable
         (_time, _logger) = (time, logger);
         List<WorkLoop> retention = [];
         foreach (var directory in logs.Directories)
-            retention.Add(Maintain(logs, directory, config));
+        {
+            var loop = Maintain(logs, directory, config);
+            retention.Add(loop);
+            RepeatWhileFull(directory, gate?.Guard(loop.Wake) ?? loop.Wake);
+        }
         Action wakeAll = () => retention.ForEach(static loop => loop.Wake());
         var startRetention = gate?.Guard(wakeAll) ?? wakeAll;
         Every(config[BrokerConfigs.LogRetentionCheckIntervalMs], "retention timer", _ => startRetention());
@@ -65,6 +70,13 @@ internal sealed class LogMaintenance : IDisposable
             Follow(writeBehind);
         return retention;
     }
+
+    private void RepeatWhileFull(LogDirectory directory, Action startRetention) =>
+        Every(FullRetentionIntervalMs, "full disk timer", _ =>
+        {
+            if (directory is { IsFull: true, Failure: null })
+                startRetention();
+        });
 
     private WorkLoop Every(long intervalMs, string task, Action<long> run)
     {

@@ -42,6 +42,17 @@ internal sealed class DeletionQueue(IFileSystem files, Action<string, IOExceptio
         return deleted;
     }
 
+    /// <summary>Makes all waiting deletions due.</summary>
+    internal void EndDelays()
+    {
+        lock (_lock)
+        {
+            var entries = _waiting.UnorderedItems.Select(static item => item.Element).ToList();
+            _waiting.Clear();
+            _waiting.EnqueueRange(entries, long.MinValue);
+        }
+    }
+
     private bool TryDelete((string Path, bool IsDirectory) entry, long nowMs)
     {
         try

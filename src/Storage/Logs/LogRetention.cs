@@ -14,6 +14,9 @@ namespace Platform.Storage.Logs;
 internal sealed class LogRetention(
     LocalLog log, LogOffsets offsets, LogProducers producers, LogRoller roller, LogLocks locks, Func<bool>? keepLogStart)
 {
+    // True while the producer state of deleted segments exists only in memory. Changed under the state lock.
+    private volatile bool _isSnapshotMissing;
+
     /// <summary>Called when the log begins later than before, without its locks.</summary>
     internal Action? StartRaised { private get; set; }
 
@@ -31,6 +34,8 @@ internal sealed class LogRetention(
                 log.Optional("deleting segments", log.SyncDeletion);
         }
         LogSegments.Release(deleted);
+        if (_isSnapshotMissing)
+            log.Optional("writing a producer snapshot", TakeMissingSnapshot);
         if (deleted.Length > 0)
             StartRaised?.Invoke();
         return deleted.Length;
@@ -62,14 +67,18 @@ internal sealed class LogRetention(
         }
     }
 
-    // A full disk may have no room for a longer name, and retention is what frees it.
+    // A full disk may have no room for a longer name, and retention is what frees it. A missing snapshot needs the
+    // space at once.
     private void Delete(LogSegment[] segments, long dueMs)
     {
         foreach (var segment in segments)
         {
             try
             {
-                log.MarkDeleted([segment], dueMs);
+                if (_isSnapshotMissing)
+                    segment.DeleteUnrenamedFiles();
+                else
+                    log.MarkDeleted([segment], dueMs);
             }
             catch (DiskFullException)
             {
@@ -95,12 +104,34 @@ internal sealed class LogRetention(
             var count = RetentionPolicy.CountDeletable(segments, log.Config, offsets.LogStart, offsets.HighWatermark.Offset, nowMs);
             if (count == 0)
                 return [];
-            if (count == segments.Length && !roller.TryRoll(nowMs) && --count == 0)
+            if (count == segments.Length && !TryRollExpired(count, nowMs) && --count == 0)
                 return [];
             var deleted = log.Segments.Remove(..count);
             BeginAt(log.FirstOffset);
             log.Optional("deleting snapshots", () => producers.State.DeleteSnapshotsBefore(offsets.LogStart));
             return deleted;
+        }
+    }
+
+    private bool TryRollExpired(int segmentCount, long nowMs)
+    {
+        if (roller.TryRoll(nowMs))
+            return true;
+        // The deletion of older segments frees the space for a regular roll in the next round.
+        if (segmentCount > 1 || !log.Directory.IsFull || !roller.TryRollWithoutWrites(nowMs))
+            return false;
+        _isSnapshotMissing = true;
+        return true;
+    }
+
+    private void TakeMissingSnapshot()
+    {
+        lock (locks.State)
+        {
+            if (log.IsGone)
+                return;
+            producers.State.TakeSnapshot(flush: true);
+            _isSnapshotMissing = false;
         }
     }
 
@@ -112,6 +143,7 @@ internal sealed class LogRetention(
                 return [];
         }
         // On disk before a segment goes: a start after a crash must not take the log to begin with what is left.
+        // A full disk must be freed even if this fails. The log then restarts from an earlier checkpoint, or from 0.
         keepLogStart?.Invoke();
         lock (locks.State)
         {

@@ -17,18 +17,31 @@ internal sealed class LogRoller(LocalLog log, LogOffsets offsets, LogProducers p
         flusher.OnSealed(full);
         producers.State.TakeSnapshot(flush: false);
         // Last, because nothing may fail once the file is there: the log would grow past where it begins.
-        log.Segments.Add(log.CreateSegment(offset, nowMs));
-        offsets.Roll(offset);
+        AddSegment(offset, nowMs);
     }
 
     /// <summary>Begins one so that those before it can be deleted. That is what helps a full disk: that there is no room for a new segment
     /// must not keep it from the others.</summary>
     /// <returns>False when there is no room.</returns>
-    internal bool TryRoll(long nowMs)
+    internal bool TryRoll(long nowMs) => Try(Roll, nowMs);
+
+    /// <summary>
+    /// Only creates an empty file, for a disk without a free byte. The caller must delete all earlier segments, whose
+    /// indexes are incomplete, and then take the producer snapshot.
+    /// </summary>
+    internal bool TryRollWithoutWrites(long nowMs) => Try(AddSegment, nowMs);
+
+    private void AddSegment(long offset, long nowMs)
+    {
+        log.Segments.Add(log.CreateSegment(offset, nowMs));
+        offsets.Roll(offset);
+    }
+
+    private bool Try(Action<long, long> roll, long nowMs)
     {
         try
         {
-            Roll(offsets.End.Offset, nowMs);
+            roll(offsets.End.Offset, nowMs);
             return true;
         }
         catch (ResourceExhaustedException exhausted)

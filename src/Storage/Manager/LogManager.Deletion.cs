@@ -27,10 +27,12 @@ public sealed partial class LogManager
     public int DeleteScheduled(long nowMs, CancellationToken stop = default) =>
         _directories.Sum(state => DeleteScheduledIn(state.Directory, nowMs, stop));
 
-    /// <summary>The same for one log directory.</summary>
+    /// <summary>The same for one log directory. A full one does not wait for the delay.</summary>
     public int DeleteScheduledIn(LogDirectory directory, long nowMs, CancellationToken stop)
     {
         var state = StateOf(directory);
+        if (directory.IsFull)
+            state.Deletions.EndDelays();
         state.CloseReplaced(nowMs);
         var deleted = state.Deletions.DeleteDue(nowMs, stop);
         Retained.ForgetDeleted(directory);

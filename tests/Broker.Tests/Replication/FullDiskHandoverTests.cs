@@ -2,6 +2,7 @@ using Platform.Broker.Replication;
 using Platform.Client.Producing;
 using Platform.Cluster.Metadata;
 using Platform.Storage;
+using Platform.Storage.Directories;
 
 namespace Platform.Broker.Tests.Replication;
 
@@ -41,6 +42,26 @@ public sealed class FullDiskHandoverTests
         PartitionRegistration State() => cluster.Running[1].Image.Topics.Find(Orders)!;
         async Task<long> SendAsync() =>
             (await producer.SendAsync(new ProducerRecord(Orders.Topic, new byte[1]))).Offset;
+    }
+
+    [Fact]
+    public async Task A_retry_of_DeleteRecords_succeeds_without_space_for_its_checkpoint()
+    {
+        var disk = new MemoryFileSystem { Capacity = Capacity };
+        await using var cluster = await TestCluster.StartAsync(["broker,controller"], files: _ => disk);
+        await using var admin = cluster.Admin();
+        await using var producer = cluster.Producer();
+        await admin.CreateTopicsAsync([new NewTopic(Orders.Topic, 1, 1)]).ThrowIfAnyFailed();
+        await producer.SendAsync(new ProducerRecord(Orders.Topic, new byte[1]));
+        disk.Capacity = Capacity - disk.AvailableBytes("/") + 1_000_000;
+        disk.Fault = (operation, path) =>
+            operation == DiskOperation.Write && path.Contains(OffsetCheckpoint.LogStartFile, StringComparison.Ordinal)
+                ? new DiskFullException(path)
+                : null;
+
+        var deleted = await admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [Orders] = 1 });
+
+        Assert.Equal((ErrorCode.None, 1L), deleted[Orders]);
     }
 
     [Theory]

@@ -149,6 +149,83 @@ public sealed class DiskReserveTests
         Assert.Equal(ErrorCode.None, Append(topic, 20_000).Error);
     }
 
+    [Fact]
+    public void Retention_deletes_the_only_segment_without_a_free_byte_and_keeps_its_producers()
+    {
+        var manager = Start();
+        var topic = Log(manager, "t", LogConfig.Default with { RetentionMs = 1 });
+        var batch = TestBatches.Idempotent(producerId: 7, epoch: 0, sequence: 0, bytes: 500_000);
+        topic.AppendAsLeader(batch, 0, AppendOrigin.Client, nowMs: 1);
+        topic.UpdateHighWatermark(topic.LogEndOffset);
+        LeaveFree(0);
+
+        Assert.Equal(1, manager.CleanupLogs(nowMs: 1_000_000));
+
+        _files.Kill();
+        using var restarted = Start();
+        topic = Log(restarted, "t", LogConfig.Default);
+        var retry = topic.AppendAsLeader(batch, 0, AppendOrigin.Client, nowMs: 1);
+        Assert.Equal((ErrorCode.None, 1L, 1L), (retry.Error, topic.LogStartOffset, topic.LogEndOffset));
+        Assert.Equal(ErrorCode.None, Append(topic, 20_000).Error);
+    }
+
+    [Fact]
+    public void A_log_keeps_its_end_offset_if_power_fails_while_retention_deletes_its_only_segment()
+    {
+        for (var seed = 0; seed < 400; seed++)
+            new DiskReserveTests().LosePowerDuringRetention(diskCalls: seed % 40, new Random(seed));
+    }
+
+    [Fact]
+    public void A_fetch_in_flight_keeps_the_records_that_a_full_directory_deletes()
+    {
+        using var manager = Start();
+        var topic = Log(manager, "t", LogConfig.Default with { RetentionMs = 1 });
+        Fill(topic);
+        topic.UpdateHighWatermark(topic.LogEndOffset);
+        var records = topic.Read(0, 50_000, FetchIsolation.LogEnd, minOneMessage: true).Records;
+        using var slice = records.Slice!;
+        var (before, after) = (new byte[records.SizeInBytes], new byte[records.SizeInBytes]);
+        slice.CopyTo(before);
+
+        manager.CleanupLogs(nowMs: 1_000_000);
+        Assert.NotEqual(0, manager.DeleteScheduled(nowMs: 1_000_000));
+
+        slice.CopyTo(after);
+        Assert.Equal(before, after);
+    }
+
+    [Fact]
+    public void Deleted_files_wait_for_their_delay_only_until_the_directory_is_full()
+    {
+        using var manager = Start();
+        manager.Delete(Log(manager, "old", LogConfig.Default).TopicPartition, nowMs: 0);
+        Assert.Equal(0, manager.DeleteScheduled(nowMs: 1));
+
+        Fill(Log(manager, "t", LogConfig.Default));
+
+        Assert.Equal(1, manager.DeleteScheduled(nowMs: 2));
+    }
+
+    private void LosePowerDuringRetention(int diskCalls, Random random)
+    {
+        var manager = Start();
+        var topic = Log(manager, "t", LogConfig.Default with { RetentionMs = 1 });
+        Append(topic, 20_000);
+        topic.UpdateHighWatermark(1);
+        topic.Flush();
+        manager.CheckpointRecoveryPoints();
+        LeaveFree(0);
+        _files.Fault = (_, _) => diskCalls-- <= 0 ? new IOException("The power has failed") : null;
+
+        manager.CleanupLogs(nowMs: 1_000_000);
+        _files.Fault = null;
+        _files.Crash(random);
+
+        using var restarted = Start();
+        Assert.Equal(1, restarted.Get(topic.TopicPartition)?.LogEndOffset);
+    }
+
     private void LeaveFree(long bytes) => _files.Capacity += bytes - _files.AvailableBytes("/data");
 
     private LogManager Start(bool failsWhenFull = false)
