@@ -62,6 +62,14 @@ public sealed class CopyExplanationTests
         Assert.Equal((rule, answer), (cause.RuleId, cause.Answer));
     }
 
+    [Theory, InlineData(0.5), InlineData(null)]
+    public void A_reported_full_directory_is_the_cause_at_any_disk_usage(double? used)
+    {
+        var facts = Facts([One, Two with { DiskUsed = used, HasFullDirectory = true }], Partition(0, inSync: [1]));
+
+        Assert.Equal("disk-full", Assert.Single(CopyExplanation.Of(facts).Causes).RuleId);
+    }
+
     [Fact]
     public void A_partition_without_a_leader_names_who_must_come_back()
     {

@@ -54,6 +54,7 @@ internal static class SlowCopyRules
     public static Cause? Behind(CopyFacts facts)
     {
         var owed = OwedCopies.Of(facts, static (partition, broker) => broker is { State: CopyBrokerState.Up, DiskUsed: null or < Full }
+            && !broker.HasFullDirectory
             && !partition.Adding.Contains(broker.Id) && !partition.Failed.Contains(broker.Id) && !IsThrottled(partition, broker));
         return owed.IsEmpty ? null : new("copy-behind",
             $"{Sentence(owed.Who)} {(owed.Brokers.Count == 1 ? "is" : "are")} running but not keeping up with the leader of {owed.What}."
