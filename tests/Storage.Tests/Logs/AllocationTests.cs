@@ -24,7 +24,7 @@ public sealed class AllocationTests : IDisposable
     }
 
     [Theory, InlineData(1), InlineData(200)]
-    public void An_append_allocates_only_the_published_end_of_the_log(int records)
+    public void An_append_allocates_nothing(int records)
     {
         var pristine = TestBatches.OfSize(20_000, records);
         var batch = pristine.ToArray();
@@ -35,7 +35,7 @@ public sealed class AllocationTests : IDisposable
             _log.AppendAsLeader(batch, 0, AppendOrigin.Client, 1000);
         });
 
-        Assert.InRange(allocated, 1, 100);
+        Assert.Equal(0, allocated);
     }
 
     [Fact]
