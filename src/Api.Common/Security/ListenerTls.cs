@@ -46,6 +46,8 @@ internal sealed class ListenerTls
             EnabledSslProtocols = _choices.Protocols,
             CipherSuitesPolicy = _choices.CipherSuites,
             ClientCertificateRequired = _clientAuthentication is Required or Requested,
+            // A session of another port with this certificate would be resumed without a client certificate.
+            AllowTlsResume = _clientAuthentication is not (Required or Requested),
             CertificateChainPolicy = CertificateTrust.Policy(identity.Trusted, ClientUse),
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 (certificate is null && _clientAuthentication != Required)

@@ -92,6 +92,8 @@ internal sealed class TlsServer
             EnabledSslProtocols = _choices.Protocols,
             CipherSuitesPolicy = _choices.CipherSuites,
             ClientCertificateRequired = _asksForCertificate,
+            // .NET shares sessions between listeners with one certificate, and a resumed one asks for no certificate.
+            AllowTlsResume = !_asksForCertificate,
             CertificateChainPolicy = _asksForCertificate ? CertificateTrust.Policy(identity.Trusted, ClientUse) : null,
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             {

@@ -6,7 +6,7 @@ using Platform.Broker.Tests.Network;
 namespace Platform.Broker.Tests.Security.Authentication;
 
 /// <summary>Encrypted listeners, and who clients are by their certificates.</summary>
-public sealed class TlsServerTests : IDisposable
+public sealed partial class TlsServerTests : IDisposable
 {
     private const byte Handshake = 22;
     private readonly string _directory = Directory.CreateTempSubdirectory("platform-tls-").FullName;
@@ -23,6 +23,21 @@ public sealed class TlsServerTests : IDisposable
         await client.AskAsync(new HeartbeatRequest(), 4);
 
         Assert.Equal(["User:CN=alice,OU=Users,O=Acme"], listener.Served);
+    }
+
+    [Theory, InlineData("required"), InlineData("requested")]
+    public async Task A_session_from_a_listener_without_client_certificates_is_not_resumed(string clientAuth)
+    {
+        await using var anonymous = Listen("ssl.client.auth=none");
+        await using var mutual = ListenWithSameCertificate($"ssl.client.auth={clientAuth}");
+        var certificate = _authority.Issue("CN=alice");
+        using var first = await ConnectAsync(anonymous.Port, certificate);
+        await first.AskAsync(new HeartbeatRequest(), 4);
+
+        using var second = await ConnectAsync(mutual.Port, certificate);
+        await second.AskAsync(new HeartbeatRequest(), 4);
+
+        Assert.Equal(["User:CN=alice"], mutual.Served);
     }
 
     [Fact]
@@ -285,6 +300,12 @@ public sealed class TlsServerTests : IDisposable
         var certificate = _authority.Issue("CN=server");
         WriteCertificate(own, certificate);
         File.WriteAllText(trusted, _authority.Certificate.ExportCertificatePem());
+        return ListenWithSameCertificate(settings, clock);
+    }
+
+    private ProtectedListener ListenWithSameCertificate(string settings, TimeProvider? clock = null)
+    {
+        var (own, trusted) = (Path.Combine(_directory, "own.pem"), Path.Combine(_directory, "trusted.pem"));
         return new ProtectedListener(
             $"ssl.keystore.location={own.WithSlashes()}\nssl.truststore.location={trusted.WithSlashes()}\n{settings}",
             usesTls: true, usesSasl: false, clock: clock);
