@@ -65,7 +65,10 @@ internal sealed partial class KafkaConnection : IDisposable
     public long LastActiveMs { get; private set; }
 
     /// <summary>True while a part of a request has come and the rest has not: it takes memory that others wait for.</summary>
-    public bool IsReceiving { get; private set; }
+    public bool IsReceiving => _socket.MissingRequestBytes > 0;
+
+    /// <summary>Returns true if a slow client has sent more of its request, which the connection now reads.</summary>
+    public bool TryContinueReceiving() => _socket.TryWakeEarly();
 
     /// <summary>A number that stays the same until the oldest request in flight completes; null if none is in flight.</summary>
     public long? OldestRequest
@@ -359,16 +362,16 @@ internal sealed partial class KafkaConnection : IDisposable
         var filled = Math.Min(length, _smallEnd - _smallStart);
         _small.AsSpan(_smallStart, filled).CopyTo(frame);
         _smallStart += filled;
-        IsReceiving = filled < length;
         while (filled < length)
         {
+            _socket.MissingRequestBytes = length - filled;
             var received = await ReceiveAsync(frame.AsMemory(filled, length + SmallBufferSize - filled));
             if (received == 0)
                 throw new EndOfStreamException($"the client disconnected after {filled} of {length} bytes of a request");
             filled += received;
             LastActiveMs = _time.SteadyMs();
         }
-        IsReceiving = false;
+        _socket.MissingRequestBytes = 0;
         if (filled == length)
             return;
         (_smallStart, _smallEnd) = (0, filled - length);

@@ -276,6 +276,8 @@ internal sealed class SocketServer(
         var nowMs = time.SteadyMs();
         foreach (var connection in _connections.Keys)
         {
+            if (connection.IsReceiving && connection.TryContinueReceiving())
+                continue;
             var isOwed = connection.IsReceiving || connection.Context.Login is { IsDone: false };
             var maxMs = isOwed ? limits.MaxStallMs : limits.MaxIdleMs;
             if (maxMs >= 0 && nowMs - connection.LastActiveMs > maxMs)

@@ -11,6 +11,15 @@ internal abstract class ClientSocket : IDisposable
 
     public abstract bool HasUnreadBytes { get; }
 
+    /// <summary>The bytes that the connection still needs for its current request; 0 between requests.</summary>
+    public int MissingRequestBytes { get; set; }
+
+    /// <summary>A receive that has to wait may do so until this many bytes have arrived.</summary>
+    public int WakeupBytes { get; set; } = 1;
+
+    /// <summary>Ends a wait for <see cref="WakeupBytes"/> if fewer have arrived. Any thread can call it.</summary>
+    public virtual bool TryWakeEarly() => false;
+
     /// <summary>Takes over a socket that was just accepted.</summary>
     public static ClientSocket Of(Socket socket, bool isController = false, bool readsAhead = false) => PortableIo.UsesLinuxCalls
         ? new PolledSocket(socket, isController ? SocketPoller.ForControllers : SocketPoller.Shared) { ReadsAhead = readsAhead }

@@ -13,6 +13,8 @@ internal static partial class Linux
     public const int Peek = 0x2;
     public const int NoSignal = 0x4000;
     public const int More = 0x8000;
+    private const int SocketLevel = 1;
+    private const int ReceiveLowWatermark = 18;
 
     [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
     public static partial int EpollCreate(int flags);
@@ -37,6 +39,13 @@ internal static partial class Linux
 
     [LibraryImport("libc", EntryPoint = "timerfd_settime", SetLastError = true)]
     public static partial int TimerSet(SafeHandle timer, int flags, ReadOnlySpan<long> setting, nint previous);
+
+    /// <summary>Sets the bytes from which epoll reports a socket as readable. A sandbox may reject it.</summary>
+    public static bool TrySetReceiveLowWatermark(SafeHandle socket, int bytes) =>
+        SetSocketOption(socket, SocketLevel, ReceiveLowWatermark, bytes, sizeof(int)) == 0;
+
+    [LibraryImport("libc", EntryPoint = "setsockopt")]
+    private static partial int SetSocketOption(SafeHandle socket, int level, int option, in int value, int size);
 
     /// <summary>Why the last call of this thread failed.</summary>
     public static IOException LastError() => new(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetLastPInvokeError());

@@ -32,6 +32,9 @@ internal sealed class PolledSocket : ClientSocket
     private ReadAhead _ahead;
     private int _state;
 
+    // SO_RCVLOWAT is at most this value.
+    private volatile int _lowWatermark = 1;
+
     public PolledSocket(Socket socket, SocketPoller poller)
     {
         socket.Blocking = false;
@@ -53,7 +56,23 @@ internal sealed class PolledSocket : ClientSocket
     {
         if (!_ahead.IsEmpty)
             return new(_ahead.Take(buffer.Span));
-        return _receivesLeft > 0 && TryReceive(buffer.Span) is { } count ? new(count) : _pending.Begin(buffer);
+        if (_receivesLeft > 0 && TryReceive(buffer.Span) is { } count)
+            return new(count);
+        if (_lowWatermark != WakeupBytes && Linux.TrySetReceiveLowWatermark(_handle, WakeupBytes))
+            _lowWatermark = WakeupBytes;
+        return _pending.Begin(buffer);
+    }
+
+    public override bool TryWakeEarly()
+    {
+        try
+        {
+            return _lowWatermark > 1 && HasUnreadBytes && Linux.TrySetReceiveLowWatermark(_handle, 1);
+        }
+        catch (Exception error) when (error is SocketException or ObjectDisposedException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Completes when a send would make progress, or a connect has ended.</summary>

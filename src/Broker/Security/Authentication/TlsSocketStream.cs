@@ -23,6 +23,7 @@ internal sealed class TlsSocketStream(ClientSocket socket, TimeSpan patience, Ti
     private byte[]? _received;
     private int _start;
     private int _end;
+    private TlsRecordPosition _record;
     private byte[]? _held;
     private int _heldBytes;
     private TimeSpan _patience = patience;
@@ -50,11 +51,19 @@ internal sealed class TlsSocketStream(ClientSocket socket, TimeSpan patience, Ti
         GiveTurn();
     }
 
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        _received is not null ? new(TakeReceived(buffer.Span))
-            : _isShaking ? ReadInTurnAsync(buffer, cancellationToken)
-            // TLS asks for nothing first, to learn when there is something.
-            : buffer.Length == 0 ? socket.ReceiveAsync(buffer) : ReceiveAsync(buffer);
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        if (_received is not null)
+            return new(TakeReceived(buffer.Span));
+        if (_isShaking)
+            return ReadInTurnAsync(buffer, cancellationToken);
+        // Java clients send two TLS records for each partition of a request, and each would wake a thread. Ciphertext
+        // is never shorter than its plaintext, so these bytes are certain to come.
+        var certainBytes = socket.MissingRequestBytes - _record.IncompleteBytes;
+        socket.WakeupBytes = Math.Clamp(certainBytes ?? 1, 1, ReceiveBytes);
+        // TLS first reads zero bytes, to wait without a buffer.
+        return buffer.Length == 0 ? socket.ReceiveAsync(buffer) : ReceiveAsync(buffer);
+    }
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
         buffer.Length <= WholeBytes && _held is null ? socket.SendAsync(buffer) : HoldAsync(buffer);
@@ -87,6 +96,7 @@ internal sealed class TlsSocketStream(ClientSocket socket, TimeSpan patience, Ti
         var received = ArrayPool<byte>.Shared.Rent(ReceiveBytes);
         // A buffer that a failed call may still write to is left to the collector.
         _end = await socket.ReceiveAsync(received);
+        _record.Advance(received.AsSpan(0, _end));
         (_received, _start) = (received, 0);
         return TakeReceived(buffer.Span);
     }
@@ -126,6 +136,7 @@ internal sealed class TlsSocketStream(ClientSocket socket, TimeSpan patience, Ti
     {
         GiveTurn();
         var count = await ReadPatientlyAsync(buffer);
+        _record.Advance(buffer.Span[..count]);
         // Keys are worked out by the thread pool, not by a thread that serves requests.
         await Turns.WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         _hasTurn = true;

@@ -58,6 +58,22 @@ public sealed class SocketPollerTests
         }
     }
 
+    [Fact, Requires(Need.Linux)]
+    public async Task A_receive_waits_for_its_wakeup_bytes_unless_it_is_woken_early()
+    {
+        using var pair = Connect(OneThread());
+        pair.Server.WakeupBytes = 100;
+        var receiving = pair.Server.ReceiveAsync(new byte[100]).AsTask();
+        Assert.False(pair.Server.TryWakeEarly());
+
+        pair.Client.Send(new byte[10]);
+        await Eventually.TrueAsync(() => pair.Server.HasUnreadBytes);
+
+        Assert.False(receiving.IsCompleted);
+        Assert.True(pair.Server.TryWakeEarly());
+        Assert.Equal(10, await receiving.WaitAsync(Patience));
+    }
+
     // As in a broker, whatever waits goes on in the poller's thread and not in one of the test framework.
     private static SocketPoller OneThread()
     {
