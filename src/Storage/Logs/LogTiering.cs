@@ -47,7 +47,9 @@ internal sealed class LogTiering(
             log.Guarded("restoring the producer state from remote storage", () => LoadProducers(localStart, producerSnapshot));
             producers.OnHighWatermark();
         }
-        keepLogStart?.Invoke();
+        // With the old checkpoint, a restart would drop the remote records from the log.
+        if (keepLogStart?.Invoke() == false)
+            throw log.Fail("rebuilding from remote storage", new IOException("The log start offset is not checkpointed"));
     }
 
     /// <summary>Takes the epochs of what is only in remote storage from a copy of this log, unless they are known.</summary>

@@ -112,7 +112,7 @@ internal sealed class LogTruncation(
             if (removed.Length > 0)
                 log.SyncNames();
             CutActive(offset);
-            log.Segments.Active.Flush();
+            log.Segments.Active.FlushTruncation();
         });
         return removed;
     }

@@ -59,6 +59,12 @@ public sealed partial class LogManager
         CheckpointCleanedOffsets(only);
     }
 
+    private bool TryCheckpointAll(LogDirectoryState directory) =>
+        CheckpointRecoveryPoints(directory)
+        && CheckpointHighWatermarks(directory)
+        && CheckpointLogStartOffsets(directory)
+        && CheckpointCleanedOffsets(directory);
+
     // Before a new log is created: after a crash, it would be opened with the offsets of a deleted log with the same name.
     private void DropCheckpoints(LogDirectoryState directory, TopicPartition partition)
     {

@@ -48,10 +48,9 @@ public sealed partial class LogManager
         foreach (var (retained, partition) in logs)
             Attempt(() => opened.Add((retained, Reopen(retained, partition, nowMs))), failures);
         // Before the rename: a start after a crash must not apply the checkpoints of another topic with the same name.
-        foreach (var directory in opened.Select(static each => each.Retained.Directory).Distinct())
-            CheckpointMove(directory);
+        var checkpointed = opened.Select(each => StateOf(each.Log)).Distinct().Where(TryCheckpointAll).ToList();
         foreach (var (retained, log) in opened)
-            Attempt(() => MoveIntoPlace(retained, log), failures);
+            Attempt(() => MoveIntoPlace(retained, log, checkpointed.Contains(StateOf(log))), failures);
         if (failures.Count > 0)
             throw failures[0];
     }
@@ -102,13 +101,14 @@ public sealed partial class LogManager
             PartitionMetadataFile.Write(files, path, topicId, flush: true);
     }
 
-    private void MoveIntoPlace(RetainedLog retained, UnifiedLog log)
+    private void MoveIntoPlace(RetainedLog retained, UnifiedLog log, bool isCheckpointed)
     {
         try
         {
+            RequireWritten(StateOf(log), isCheckpointed);
             log.MoveTo(Path.Combine(log.LogDirectory.Path, log.TopicPartition.ToString()));
         }
-        catch (KafkaStorageException)
+        catch (IOException)
         {
             Unregister(log.TopicPartition);
             log.Shutdown.ReleaseFiles();

@@ -49,6 +49,22 @@ internal sealed partial class LogSegment
             CloseIndexes();
     }
 
+    /// <summary>Like <see cref="Flush"/>, but needs no free space: a former leader truncates on a full disk.</summary>
+    internal void FlushTruncation()
+    {
+        if (!_flushed)
+            FlushRecords();
+        try
+        {
+            AbortedTransactions.Flush();
+            Flush();
+        }
+        catch (DiskFullException)
+        {
+            // Only new index entries need space. The next flush writes them, or recovery rebuilds them.
+        }
+    }
+
     private void FlushRecords()
     {
         // Set first, so that an append during the flush asks for another one.

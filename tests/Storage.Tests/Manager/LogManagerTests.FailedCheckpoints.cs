@@ -100,6 +100,37 @@ public sealed partial class LogManagerTests
         Assert.Equal((0, 4), (log.LogStartOffset, log.LocalLogStartOffset));
     }
 
+    [Fact]
+    public void A_log_stays_retained_until_its_checkpoints_can_be_written()
+    {
+        var manager = Start();
+        manager.Retain([CheckpointedLog(manager)], isComplete: true);
+        var retained = manager.Retained.Find([TopicId], 0)!;
+        RejectWritesTo(OffsetCheckpoint.RecoveryPointFile);
+
+        Assert.Throws<DiskFullException>(() => manager.Restore([(retained, At("renamed", 0))], nowMs: 0));
+        Assert.Empty(manager.Logs);
+
+        _files.Fault = null;
+        manager.Restore([(retained, At("renamed", 0))], nowMs: 0);
+        Assert.Equal(4, Assert.Single(manager.Logs).LogEndOffset);
+    }
+
+    [Fact]
+    public void A_truncation_needs_no_space_for_the_index_entries_in_memory()
+    {
+        var log = Start().GetOrCreate(At("topic", 0), LogConfig.Default with { IndexIntervalBytes = 1 });
+        for (var i = 0; i < 6; i++)
+            log.AppendAsLeader(TestBatches.Of("old"), 0, AppendOrigin.Client, 1000);
+        RejectWritesTo("index");
+
+        log.TruncateTo(5);
+
+        Assert.Null(log.LogDirectory.Failure);
+        _files.Kill();
+        Assert.Equal(5, Start().Get(log.TopicPartition)?.LogEndOffset);
+    }
+
     private void RejectWritesTo(string file) => _files.Fault = (operation, path) =>
         operation == DiskOperation.Write && path.Contains(file, StringComparison.Ordinal)
             ? new DiskFullException(path)
