@@ -61,7 +61,7 @@ internal sealed class PartitionExplainer(
         if (!now.Replicas.Contains(before.Leader))
             return $"the reassignment removes the replica on broker {before.Leader}";
         if (!now.Isr.Contains(before.Leader))
-            return $"broker {before.Leader} is no longer in sync, or has a stalled disk";
+            return $"broker {before.Leader} is no longer in sync, or has a stalled or full disk";
         return now.Leader == now.PreferredLeader
             ? $"broker {now.Leader} is the preferred leader and is in sync"
             : "an election was requested";
@@ -75,7 +75,7 @@ internal sealed class PartitionExplainer(
         var why = reasons.Count > 0
             ? string.Join(", ", reasons)
             : $"{(left.Count > 1 ? "they" : "it")} did not catch up with the leader, broker {now.Leader}, within replica.lag.time.max.ms, "
-                + "or reported a stalled disk";
+                + "or reported a stalled or full disk";
         return $"{Brokers(left)} left the ISR of {name} [{List(now.Isr)}]: {why}";
     }
 

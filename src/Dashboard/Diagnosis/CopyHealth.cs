@@ -29,7 +29,7 @@ internal static class CopyHealth
         new(broker.Id, !broker.IsAlive ? CopyBrokerState.Down : broker.IsSilent ? CopyBrokerState.Silent : CopyBrokerState.Up)
         {
             DiskUsed = broker.Disk?.Used,
-            HasFullDirectory = broker.Wait?.Resource == Waits.FullDisk,
+            HasFullDirectory = broker.HasFullDirectory,
             BytesPerSecond = details.BytesPerSecond.TryGetValue(broker.Id, out var rate) ? rate : null,
             Story = broker.IsUp ? null : stories.OfBroker(broker.Id),
         };

@@ -15,6 +15,8 @@ internal static class FullDiskRule
             return null;
         var (worst, disk) = (full[0], full[0].Disk!);
         var others = full.Count == 1 ? "" : $" Disk usage is also high on {Words.Count(full.Count - 1, "other broker")}.";
+        if (full.Exists(static broker => broker.HasFullDirectory))
+            others += " Writes fail for partitions that have no in-sync replica with free space.";
         return new Finding(
             Id, disk.Used * 100 >= snapshot.Limits.FullDiskPercent ? HealthLevel.AtRisk : HealthLevel.Degraded,
             $"A disk of broker {worst.Id} is {Math.Floor(disk.Used * 100):0}% full ({Words.Bytes(disk.FreeBytes)} free).{others}",

@@ -16,11 +16,15 @@ internal static class RefusedWritesRule
         if (refusing.Count == 0)
             return null;
         var each = string.Join(", ", refusing.Select(static broker => broker.Id));
+        var nextStep = refusing.FirstOrDefault(static broker => broker.HasFullDirectory) is { } full
+            ? $"Free space on broker {full.Id}, which has a full log directory."
+            : "Check the producers' logs. "
+                + "Common causes are oversized batches, missing ACLs and an ISR below min.insync.replicas.";
         return new Finding(
             Id, HealthLevel.Degraded,
             $"{(refusing.Count == 1 ? "Broker" : "Brokers")} {each} {(refusing.Count == 1 ? "rejects" : "reject")} "
             + $"{Words.Number((long)refusing.Sum(static broker => broker.Rates!.Refused))} produce batches per second.",
-            "Check the producers' logs. Common causes are oversized batches, missing ACLs and an ISR below min.insync.replicas.",
+            nextStep,
             "brokers");
     }
 }

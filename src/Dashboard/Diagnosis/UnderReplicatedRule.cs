@@ -21,7 +21,7 @@ internal static class UnderReplicatedRule
         var last = behind.Count(partition => partition.InSyncReplicas.Count == 1);
         var missing = string.Join(", ",
             behind.SelectMany(partition => partition.Replicas.Where(partition.IsMissingAt)).Distinct().Order());
-        var risk = last == 0 ? Works(behind)
+        var risk = last == 0 ? Works(behind, snapshot)
             : $"{Words.Count(last, "partition")} {(last == 1 ? "has" : "have")} only one in-sync replica, so another failure can lose data.";
         return new Finding(
             Id, last == 0 ? HealthLevel.Degraded : HealthLevel.AtRisk,
@@ -33,8 +33,9 @@ internal static class UnderReplicatedRule
     }
 
     // Whether writes with acks=all are taken depends on a setting that not every cluster tells.
-    private static string Works(List<PartitionState> behind) =>
-        behind.TrueForAll(partition => partition is { MinInSync: not null, RefusesWrites: false })
+    private static string Works(List<PartitionState> behind, ClusterSnapshot snapshot) =>
+        behind.TrueForAll(partition => partition is { MinInSync: not null, RefusesWrites: false }
+            && snapshot.Broker(partition.LeaderId) is not { HasFullDirectory: true })
             ? "This does not block reads or writes."
             : "This does not block reads.";
 }

@@ -156,6 +156,9 @@ public sealed record BrokerState(
     /// <summary>Its worst lasting wait for a disk, request memory or threads; null if it reports none.</summary>
     public BrokerWait? Wait { get; init; }
 
+    /// <summary>True if the broker reports a log directory that rejects writes for lack of space.</summary>
+    internal bool HasFullDirectory => Wait?.Resource == Cluster.Diagnosis.Waits.FullDisk;
+
     /// <summary>True when it tells what it serves, as brokers of this platform do.</summary>
     public bool TellsRates { get; init; }
 

@@ -34,6 +34,20 @@ public sealed class HealthRulesTests
             OfflinePartitionsRule.Evaluate(_cluster.WithTopic("orders", 3, [1], leader: -1).Snapshot())!.Level);
 
     [Theory]
+    [InlineData(1, "This does not block reads.")]
+    [InlineData(3, "This does not block reads or writes.")]
+    public void Writes_are_not_promised_for_a_leader_with_a_full_directory(int fullBroker, string consequence)
+    {
+        var snapshot = new FakeCluster().WithBrokers(1, 2, 3).WithTopic("orders", 1, [1, 2, 3], isr: [1, 2]).Snapshot();
+        var brokers = snapshot.Brokers.Select(broker =>
+            broker.Id == fullBroker ? broker with { Wait = new("full_disk", "/data", Seconds: 5) } : broker);
+
+        var finding = UnderReplicatedRule.Evaluate(snapshot with { Brokers = [.. brokers] })!;
+
+        Assert.EndsWith(consequence, finding.Summary);
+    }
+
+    [Theory]
     [InlineData("full_disk", "/data", HealthLevel.AtRisk, "On broker 1, the log directory /data has been full for ")]
     [InlineData("stalled_disk", "/data", HealthLevel.AtRisk, "On broker 1, the log directory /data has been stalled or recovering for ")]
     [InlineData("request_memory", "large", HealthLevel.Degraded, "On broker 1, requests have waited for request memory (pool large) for ")]

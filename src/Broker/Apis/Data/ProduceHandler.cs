@@ -192,12 +192,18 @@ internal sealed class ProduceHandler(
         : replicas.Find(new TopicPartition(topic.Name, partition));
 
     // With acks=0 nobody reads an error: closing the connection makes the client look at its metadata again.
-    private static ProduceResponse? AnswerNothing(ProduceResponse response)
+    private ProduceResponse? AnswerNothing(ProduceResponse response)
     {
         foreach (var topic in response.Responses)
-            foreach (var partition in topic.PartitionResponses)
-                if (partition.ErrorCode != ErrorCode.None)
-                    throw new DisconnectException($"produce with acks=0 to {topic.Name}-{partition.Index} failed: {partition.ErrorMessage}");
+        {
+            if (topic.PartitionResponses.Find(static one => one.ErrorCode != ErrorCode.None) is not { } failed)
+                continue;
+            var name = topic.TopicId == Uuid.Zero
+                ? topic.Name
+                : replicas.Find(topic.TopicId, failed.Index)?.Id.Topic ?? topic.TopicId.ToString();
+            var reason = failed.ErrorMessage ?? failed.ErrorCode.Describe();
+            throw new DisconnectException($"produce with acks=0 to {name}-{failed.Index} failed: {reason}");
+        }
         return default;
     }
 
