@@ -53,10 +53,18 @@ internal sealed class OperationWatchers
         {
             if (partition.IsInSession)
                 partition.OnChanged();
+            else
+                RemoveEndedSessions();
         }
         // Most appends find nobody waiting: one volatile read.
         if (_any)
             TurnQueue.Defer(_checkNow ??= CheckNow);
+    }
+
+    private void RemoveEndedSessions()
+    {
+        lock (_lock!)
+            _sessions = Array.FindAll(_sessions, static one => one.IsInSession);
     }
 
     private void CheckNow()
