@@ -50,9 +50,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         var undelete = new UndeletePart(node, _roles.Deleted, _controller, barrier, () => BrokerEpoch);
         var balancer = new BalancerPart(node, barrier, () => AdvertisedEndPoints);
         var schemas = new SchemaPart(node, () => AdvertisedEndPoints, logger);
-        var tier = node.Config[BrokerConfigs.RemoteLogStorageSystemEnable]
-            ? new RemoteTier(node, _replication, barrier, CleanupGate, internalTopics, () => AdvertisedEndPoints) : null;
-        _roles.Publisher.RolesChangedLate += () => tier?.Manager.RefreshRoles();
+        var tier = NewRemoteTier(barrier, internalTopics);
         var quotas = new ClientQuotaManager(node.Config, node.Options.Time);
         var rates = new ConnectionRates(node.Config, node.Options.Time);
         var telemetry = new TelemetryPart(node);
@@ -161,6 +159,15 @@ internal sealed class BrokerServer : IAsyncDisposable
         _timers.Dispose();
         _controller.Dispose();
         _membership.Dispose();
+    }
+
+    private RemoteTier? NewRemoteTier(MetadataBarrier barrier, InternalTopicCreation internalTopics)
+    {
+        if (!_node.Config[BrokerConfigs.RemoteLogStorageSystemEnable])
+            return null;
+        var tier = new RemoteTier(_node, _replication, barrier, CleanupGate, internalTopics, () => AdvertisedEndPoints);
+        _roles.Publisher.RolesChangedLate += () => tier.Manager.RefreshRoles();
+        return tier;
     }
 
     private AutoTopicCreation NewTopicCreation() => new(
