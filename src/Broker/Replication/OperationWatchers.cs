@@ -20,7 +20,7 @@ internal sealed class OperationWatchers
 
     /// <summary>Adds an operation; the caller then tests it once more, in case the condition came true in between.</summary>
     /// <param name="operation">The operation.</param>
-    /// <param name="place">What it is told when this partition changes, if it watches several.</param>
+    /// <param name="place">Identifies this partition if the operation watches several.</param>
     public void Watch(DelayedOperation operation, int place = 0)
     {
         lock (LazyInitializer.EnsureInitialized(ref _lock))
@@ -56,7 +56,7 @@ internal sealed class OperationWatchers
             else
                 RemoveEndedSessions();
         }
-        // Most appends find nobody waiting: one volatile read.
+        // Most appends find no waiting operation: one volatile read.
         if (_any)
             TurnQueue.Defer(_checkNow ??= CheckNow);
     }

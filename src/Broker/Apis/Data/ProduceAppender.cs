@@ -47,9 +47,8 @@ internal sealed class ProduceAppender(BrokerTopicMetrics metrics, Func<bool> isI
         return appended;
     }
 
-    // A leader that stood still, or is cut off, lacks what its successor has taken meanwhile. Clients whose metadata lead them back
-    // here would give up for good, or begin anew and write twice, when they were told of a gap that is none. Its successor lacks what
-    // clients still wait for there.
+    // A paused or isolated leader lacks its successor's records, and a new leader lacks the batches that are in flight
+    // to the old one. A false sequence error would make the producer fail, or write its records twice.
     private string? WhyMistaken(Partition partition, ErrorCode error) =>
         error is not (ErrorCode.OutOfOrderSequenceNumber or ErrorCode.UnknownProducerId) ? null
         : !isInTouch() ? Doubt
@@ -63,7 +62,7 @@ internal sealed class ProduceAppender(BrokerTopicMetrics metrics, Func<bool> isI
         if (records.SizeInBytes < RecordBatchHeader.Size)
             return (ErrorCode.CorruptMessage, $"{records.SizeInBytes} bytes of records are shorter than a batch header");
         var batch = RecordBatchHeader.Read(records.Memory.Span);
-        // Whoever may write to a topic must not add to the transactions of others: the right to do so is asked for by the id.
+        // The ACL for a transaction is checked by its id, so a producer must not join one without naming it.
         if (batch.IsTransactional && request.TransactionalId is null)
             return (ErrorCode.TransactionalIdAuthorizationFailed, "transactional records require a transactional id");
         if (batch.Compression == CompressionType.Zstd && context.ApiVersion < FirstVersionWithZstd)
