@@ -45,7 +45,7 @@ internal sealed class MetadataBarrier(IControllerChannel controller, ControllerL
         }
         catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
-            // Kafka's controllers, and ours before 0.4.0, require Describe. Without it, no retry would succeed.
+            // DescribeQuorum requires Describe on the cluster. Without it, no retry would succeed.
             return error is KafkaException { Code: ErrorCode.ClusterAuthorizationFailed };
         }
     }

@@ -53,8 +53,7 @@ internal static class ApiAccess
 
         // The cluster as a whole.
         [ApiKey.DescribeAcls] = [static _ => Describe],
-        // Brokers read the metadata offset here. With ClusterAction, they can fetch the metadata log itself.
-        [ApiKey.DescribeQuorum] = [static _ => [.. Action, .. Describe]],
+        [ApiKey.DescribeQuorum] = [static _ => Describe],
         [ApiKey.AddRaftVoter] = [static _ => Alter],
         [ApiKey.RemoveRaftVoter] = [static _ => Alter],
         [ApiKey.AlterReplicaLogDirs] = [static _ => Alter],

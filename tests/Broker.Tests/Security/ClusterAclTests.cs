@@ -39,16 +39,25 @@ public sealed class ClusterAclTests : IAsyncLifetime
     [Theory]
     [InlineData(AclOperation.ClusterAction, true)]
     [InlineData(AclOperation.Create, false)]
-    public async Task ClusterAction_lets_a_broker_read_log_and_metadata_offsets(AclOperation granted, bool isAllowed)
+    public async Task ClusterAction_lets_a_broker_list_offsets(AclOperation granted, bool isAllowed)
     {
         await RestrictClusterToAsync(granted);
         var request = new ListOffsetsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Timestamp = -2 }] }] };
 
         var offsets = await SendAsync(request, 7);
-        var quorum = await SendAsync(QuorumRequests.Describe(), 1);
 
         Assert.Equal(isAllowed, offsets.Topics[0].Partitions[0].ErrorCode == ErrorCode.None);
-        Assert.Equal(isAllowed, quorum.ErrorCode == ErrorCode.None);
+    }
+
+    [Theory]
+    [InlineData(AclOperation.Describe, ErrorCode.None)]
+    [InlineData(AclOperation.ClusterAction, ErrorCode.ClusterAuthorizationFailed)]
+    public async Task Each_version_of_DescribeQuorum_requires_Describe(AclOperation granted, ErrorCode expected)
+    {
+        await RestrictClusterToAsync(granted);
+
+        for (short version = 0; version <= 2; version++)
+            Assert.Equal(expected, (await SendAsync(QuorumRequests.Describe(), version)).ErrorCode);
     }
 
     [Fact]
