@@ -41,9 +41,29 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
     }
 
     /// <inheritdoc/>
-    public async ValueTask<TResponse> SendAsync<TResponse>(
+    public ValueTask<TResponse> SendAsync<TResponse>(
         IRequest<TResponse> request, RequestContext? client = null, CancellationToken cancellation = default)
-        where TResponse : class, IResponse, new()
+        where TResponse : class, IResponse, new() =>
+        RetryAsync(request.ApiKey, limit => TryAsync(request, client, limit), cancellation);
+
+    /// <summary>The offset of the last metadata record that the quorum has committed.</summary>
+    /// <exception cref="KafkaException">The active controller is not available.</exception>
+    public ValueTask<long> CommittedOffsetAsync(CancellationToken cancellation) =>
+        RetryAsync(ApiKey.Fetch, TryReadCommittedOffsetAsync, cancellation);
+
+    /// <summary>Answers requests that are under way, and all later ones, at once: a node that stops because its quorum has
+    /// failed would else wait for a leader for as long as its clients do.</summary>
+    public void Stop() => _stopping.Cancel();
+
+    /// <summary>Closes the connections.</summary>
+    public void Dispose()
+    {
+        Stop();
+        _voters.Dispose();
+    }
+
+    private async ValueTask<T> RetryAsync<T>(
+        ApiKey api, Func<CancellationToken, ValueTask<T>> attempt, CancellationToken cancellation)
     {
         using var limit = new CancellationTokenSource(_timeout, _time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stopping.Token, cancellation);
@@ -54,7 +74,7 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
             {
                 try
                 {
-                    return await TryAsync(request, client, both.Token);
+                    return await attempt(both.Token);
                 }
                 catch (KafkaException error) when (IsWorthAnotherTry(error.Code))
                 {
@@ -66,21 +86,16 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         catch (OperationCanceledException late) when (!cancellation.IsCancellationRequested)
         {
             if (_stopping.IsCancellationRequested)
-                throw new KafkaException(ErrorCode.NetworkException, $"{request.ApiKey}: this node is stopping", late);
+                throw new KafkaException(ErrorCode.NetworkException, $"{api}: this node is stopping", late);
             throw new KafkaException(ErrorCode.RequestTimedOut,
-                $"the active controller did not respond to {request.ApiKey} within {_timeout.TotalSeconds} s (controller.socket.timeout.ms): {reason}", late);
+                $"the active controller did not respond to {api} within {_timeout.TotalSeconds} s (controller.socket.timeout.ms): {reason}", late);
         }
     }
 
-    /// <summary>Answers requests that are under way, and all later ones, at once: a node that stops because its quorum has
-    /// failed would else wait for a leader for as long as its clients do.</summary>
-    public void Stop() => _stopping.Cancel();
-
-    /// <summary>Closes the connections.</summary>
-    public void Dispose()
+    private async ValueTask<long> TryReadCommittedOffsetAsync(CancellationToken cancellation)
     {
-        Stop();
-        _voters.Dispose();
+        var request = QuorumRequests.HighWatermark(_controller.Leader.Epoch);
+        return QuorumRequests.CommittedOffsetOf(await TryAsync(request, client: null, cancellation));
     }
 
     // Off the quorum's thread, which would otherwise continue the waiting requests.
@@ -167,7 +182,7 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
 
     private static bool IsSentByBrokers(ApiKey key) => key is ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat
         or ApiKey.ControllerRegistration or ApiKey.AlterPartition or ApiKey.AssignReplicasToDirs
-        or ApiKey.AllocateProducerIds or ApiKey.EndDeletedTopicTxn or ApiKey.DescribeQuorum;
+        or ApiKey.AllocateProducerIds or ApiKey.EndDeletedTopicTxn or ApiKey.DescribeQuorum or ApiKey.Fetch;
 
     private static TResponse ThrowIfMoved<TResponse>(TResponse response)
         where TResponse : class, IResponse
@@ -205,9 +220,9 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
     {
         try
         {
-            var answer = await connection.SendAsync(QuorumRequests.Describe(), default, cancellation);
-            if (answer.Topics is [{ Partitions: [{ HighWatermark: > 0 and var committed }] }])
-                await _controller.WhenAppliedAsync(committed - 1).WaitAsync(ApplyLimit, _time, cancellation);
+            var request = QuorumRequests.HighWatermark(_controller.Leader.Epoch);
+            var committed = QuorumRequests.CommittedOffsetOf(await connection.SendAsync(request, default, cancellation));
+            await _controller.WhenAppliedAsync(committed).WaitAsync(ApplyLimit, _time, cancellation);
         }
         catch (Exception error) when (error is KafkaException or TimeoutException)
         {

@@ -12,7 +12,7 @@ internal sealed class LocalControllerChannel(ControllerLoop controller, VoterAdd
         where TResponse : class, IResponse, new() =>
         request is AddRaftVoterRequest add
             ? (TResponse)(IResponse)await addition.RunAsync(add).WaitAsync(cancellation)
-            : request is DescribeQuorumRequest or RemoveRaftVoterRequest
+            : request is DescribeQuorumRequest or FetchRequest or RemoveRaftVoterRequest
             ? (TResponse)await controller.HandleRequest(request).AsTask().WaitAsync(cancellation)
             : KRaftVersionUpdate.Concerns(request)
             ? (TResponse)(IResponse)await KRaftVersionUpdate.RunAsync(controller, (UpdateFeaturesRequest)(IRequest)request)
