@@ -12,7 +12,12 @@ namespace Platform.Broker.Network.Sockets;
 [SupportedOSPlatform("linux")]
 internal sealed class SocketPoller(int usualThreads)
 {
+    /// <summary>The watchdog's interval while threads make progress. Each of its wakeups costs as much as a request.</summary>
+    private const int WatchMs = 30;
+
+    /// <summary>The interval at which extra threads start during a stall.</summary>
     private const int StuckMs = 10;
+
     private const int MaxExtraThreads = 64;
 
     /// <summary>Extra threads stay this long after the last stall: a slow disk is usually slow again.</summary>
@@ -43,6 +48,8 @@ internal sealed class SocketPoller(int usualThreads)
 
     /// <summary>True if no thread is free, although extra threads have replaced blocked ones.</summary>
     public bool IsBlocked => _threads >= usualThreads + MaxExtraThreads && Volatile.Read(ref _freeThreads) == 0;
+
+    private bool HasStalledRecently => TimeProvider.System.SteadyMs() - Volatile.Read(ref _lastStallMs) < LingerMs;
 
     /// <summary>Takes in a watch, and returns its id. No id is used twice, unlike descriptors.</summary>
     public long Add(SocketWatch watch)
@@ -108,7 +115,7 @@ internal sealed class SocketPoller(int usualThreads)
         if (_hasProgress)
         {
             _hasProgress = false;
-            return StuckMs;
+            return HasStalledRecently ? StuckMs : WatchMs;
         }
         _isWatched = false;
         // Whoever takes the last free thread after this sees the flag, and wakes the watchdog.
@@ -138,7 +145,7 @@ internal sealed class SocketPoller(int usualThreads)
     {
         lock (_lock)
         {
-            if (_threads <= usualThreads || TimeProvider.System.SteadyMs() - Volatile.Read(ref _lastStallMs) < LingerMs)
+            if (_threads <= usualThreads || HasStalledRecently)
                 return false;
             _threads--;
         }
