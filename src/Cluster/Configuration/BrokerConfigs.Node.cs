@@ -54,7 +54,7 @@ public static partial class BrokerConfigs
             + "divides its cores among the directories, and uses at least the default. Dynamic configs are not loaded yet at that time.");
 
     public static readonly ConfigKey<long> LogDirRecoveryBytes = Group.Long("platform.log.dir.recovery.bytes",
-        512L * 1024 * 1024,
+        1024L * 1024 * 1024,
         min: 0, importance: Importance.Low,
         doc: "When a restart after a crash would read more than this from the active segments of a log directory, the "
             + "broker flushes the largest ones in the background. 0 disables these flushes.");
