@@ -40,7 +40,7 @@ internal sealed class BrokerServer : IAsyncDisposable
         var creation = NewTopicCreation();
         var internalTopics = new InternalTopicCreation(node.Config, () => node.Metadata.Image, () => node.Addresses.Voters,
             creation.CreateInternalAsync, node.Options.Time, logger);
-        var barrier = new MetadataBarrier(_controller, node.Quorum);
+        var barrier = new MetadataBarrier(_controller);
         CleanupGate = new CleanupGate(() => barrier.TryConfirmConfigsAsync(node.Options.Time), node.Options.Time);
         var shares = new SharePart(node, Replicas, groups.Coordinator, internalTopics, creation, barrier, () => AdvertisedEndPoints);
         var coordinators = new Coordinators(groups.Coordinator, transactions.Coordinator, shares.Coordinator);

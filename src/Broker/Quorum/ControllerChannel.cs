@@ -41,15 +41,24 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask<TResponse> SendAsync<TResponse>(
+    public async ValueTask<TResponse> SendAsync<TResponse>(
         IRequest<TResponse> request, RequestContext? client = null, CancellationToken cancellation = default)
-        where TResponse : class, IResponse, new() =>
-        RetryAsync(request.ApiKey, limit => TryAsync(request, client, limit), cancellation);
+        where TResponse : class, IResponse, new()
+    {
+        var response = await RetryAsync(request.ApiKey, limit => TryAsync(request, client, limit), cancellation);
+        // Outside the retries, because an election during this wait must not repeat a change that has succeeded.
+        if (!IsSentByBrokers(request.ApiKey) && !_controller.IsLeader)
+            await WhenAppliedAsync(cancellation);
+        return response;
+    }
 
-    /// <summary>The offset of the last metadata record that the quorum has committed.</summary>
+    /// <summary>Returns when this node has applied all metadata that was committed before the call.</summary>
     /// <exception cref="KafkaException">The active controller is not available.</exception>
-    public ValueTask<long> CommittedOffsetAsync(CancellationToken cancellation) =>
-        RetryAsync(ApiKey.Fetch, TryReadCommittedOffsetAsync, cancellation);
+    public async Task CatchUpAsync(CancellationToken cancellation)
+    {
+        var committed = await RetryAsync(ApiKey.Fetch, TryReadCommittedOffsetAsync, cancellation);
+        await _controller.WhenAppliedAsync(committed).WaitAsync(cancellation);
+    }
 
     /// <summary>Answers requests that are under way, and all later ones, at once: a node that stops because its quorum has
     /// failed would else wait for a leader for as long as its clients do.</summary>
@@ -171,13 +180,10 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         where TResponse : class, IResponse, new()
     {
         var connection = await _voters.ConnectAsync(leader, cancellation);
-        if (IsSentByBrokers(request.ApiKey))
-            return ThrowIfMoved(await connection.SendAsync(request, default, cancellation));
         // An Envelope must name a client; what this node wants for itself goes without.
-        var response = client is null ? ThrowIfMoved(await connection.SendAsync(request, default, cancellation))
-            : await ForwardAsync(connection, request, client, cancellation);
-        await WhenAppliedAsync(connection, cancellation);
-        return response;
+        if (client is null || IsSentByBrokers(request.ApiKey))
+            return ThrowIfMoved(await connection.SendAsync(request, default, cancellation));
+        return await ForwardAsync(connection, request, client, cancellation);
     }
 
     private static bool IsSentByBrokers(ApiKey key) => key is ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat
@@ -216,15 +222,15 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
     }
 
     // Whoever asks this node next must see the change: it is below the leader's high watermark by now.
-    private async ValueTask WhenAppliedAsync(BrokerConnection connection, CancellationToken cancellation)
+    private async ValueTask WhenAppliedAsync(CancellationToken cancellation)
     {
+        using var limit = new CancellationTokenSource(ApplyLimit, _time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _stopping.Token, cancellation);
         try
         {
-            var request = QuorumRequests.HighWatermark(_controller.Leader.Epoch);
-            var committed = QuorumRequests.CommittedOffsetOf(await connection.SendAsync(request, default, cancellation));
-            await _controller.WhenAppliedAsync(committed).WaitAsync(ApplyLimit, _time, cancellation);
+            await CatchUpAsync(both.Token);
         }
-        catch (Exception error) when (error is KafkaException or TimeoutException)
+        catch (Exception error) when (error is KafkaException or OperationCanceledException)
         {
             // The change is committed all the same, and that is what the answer says.
         }

@@ -2,18 +2,12 @@ namespace Platform.Broker.Quorum;
 
 /// <summary>Lets a node wait for the metadata that the quorum has committed, when its own image may be too old for a decision.</summary>
 /// <param name="controller">Reaches the active controller.</param>
-/// <param name="quorum">This node's part of the quorum.</param>
-internal sealed class MetadataBarrier(ControllerChannel controller, ControllerLoop quorum)
+internal sealed class MetadataBarrier(ControllerChannel controller)
 {
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Returns when this node has applied all metadata that was committed before the call.</summary>
-    /// <exception cref="KafkaException">The active controller is not available.</exception>
-    public async Task CatchUpAsync(CancellationToken cancellation)
-    {
-        var committed = await controller.CommittedOffsetAsync(cancellation);
-        await quorum.WhenAppliedAsync(committed).WaitAsync(cancellation);
-    }
+    /// <inheritdoc cref="ControllerChannel.CatchUpAsync"/>
+    public Task CatchUpAsync(CancellationToken cancellation) => controller.CatchUpAsync(cancellation);
 
     /// <summary>Like <see cref="CatchUpAsync"/>, but returns false on a failure or after the timeout.</summary>
     public async Task<bool> TryCatchUpAsync(TimeSpan timeout, TimeProvider time)
