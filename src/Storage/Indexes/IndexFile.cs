@@ -192,16 +192,29 @@ internal sealed class IndexFile(IFileSystem files, SegmentPath path, int entrySi
         var capacity = _tail.Length / entrySize;
         if (used < capacity)
             return;
-        if (capacity < TailEntriesMax)
+        if (capacity < TailEntriesMax || !TryWritePending())
         {
             Array.Resize(ref _tail, (capacity == 0 ? TailEntriesFirst : capacity * 2) * entrySize);
             return;
         }
         // The newer half stays in memory: consumers at the end of the log never touch the file.
-        WritePending();
         var keep = TailEntriesMax / 2;
         _tail.AsSpan((used - keep) * entrySize, keep * entrySize).CopyTo(_tail);
         _tailStart = _count - keep;
+    }
+
+    // Recovery must succeed on a full disk, so that retention can free it. The next flush writes the entries.
+    private bool TryWritePending()
+    {
+        try
+        {
+            WritePending();
+            return true;
+        }
+        catch (DiskFullException)
+        {
+            return false;
+        }
     }
 
     private void WritePending()

@@ -21,6 +21,10 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
     private bool _flushed = true;
     private bool _deleted;
 
+    // Both count up. They are equal while the partition's checksum file describes the entries.
+    private int _changes;
+    private int _checksummedChanges;
+
     internal int Count => Volatile.Read(ref _count);
 
     /// <summary>Offset of the newest marker in the index; -1 when it is empty.</summary>
@@ -45,6 +49,14 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
         }
     }
 
+    /// <summary>Recovery drops the entries that have no checksum, so the recovery point must not pass them.</summary>
+    internal bool NeedsChecksum => Volatile.Read(ref _checksummedChanges) != Changes;
+
+    internal int Changes => Volatile.Read(ref _changes);
+
+    /// <param name="changes">The value of <see cref="Changes"/> before the entries were read for the checksum.</param>
+    internal void OnChecksumWritten(int changes) => Volatile.Write(ref _checksummedChanges, changes);
+
     /// <summary>Adds an entry behind all others.</summary>
     internal void Append(in AbortedTransaction aborted)
     {
@@ -53,6 +65,7 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
             Entries().Add(aborted);
             _count = _entries.Count;
             _flushed = false;
+            _changes++;
         }
     }
 
@@ -196,6 +209,7 @@ internal sealed class TransactionIndex(IFileSystem files, SegmentPath path, long
     {
         _entries.KeepFirst(count);
         _count = count;
+        _changes++;
         if (_written <= count)
             return;
         _written = count;

@@ -130,7 +130,7 @@ internal sealed class LogFlusher(LocalLog log, LogOffsets offsets, LogLocks lock
             return;         // deleted meanwhile
         try
         {
-            abortsChanged |= segment.AbortedTransactions.IsUnflushed;
+            abortsChanged |= segment.AbortedTransactions.NeedsChecksum;
             segment.Flush(withIndexes);
         }
         catch (SegmentDeletedException)

@@ -21,7 +21,7 @@ internal sealed class LogShutdown(LocalLog log, LogOffsets offsets, LogProducers
         log.Retriable("closing", () =>
         {
             log.LeaderEpochs.Write(offsets.End.Offset, flush: false);
-            if (Array.Exists(log.Segments.All, static segment => segment.AbortedTransactions.IsUnflushed))
+            if (Array.Exists(log.Segments.All, static segment => segment.AbortedTransactions.NeedsChecksum))
                 log.WriteTransactionIndexChecksums();
         });
         ReleaseFiles();

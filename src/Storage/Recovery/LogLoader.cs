@@ -204,18 +204,27 @@ internal sealed class LogLoader(LogLoadContext context)
         var producers = new ProducerStateManager(_files, context.Path, context.Partition);
         ProducerReplay.Run(producers, segments, localStart, nextOffset, _abortsIndexed, snapshots);
         var end = new LogOffsetMetadata(nextOffset, segments[^1].BaseOffset, segments[^1].Size);
-        var abortsChanged = false;
-        foreach (var segment in segments)
-        {
-            abortsChanged |= segment.AbortedTransactions.IsUnflushed;
-            segment.AbortedTransactions.Flush();
-            WriteIndexes(segment);
-        }
-        // Before the recovery point moves behind them: the next recovery keeps only aborted transactions that are noted here.
-        if (abortsChanged)
-            TransactionIndexChecksums.Write(_files, context.Path, segments);
+        FlushAbortedTransactions(segments);
+        segments.ForEach(WriteIndexes);
         return new LoadedLog(new LogSegments([.. segments]), _leaderEpochs, producers, topicId, logStart,
             Math.Clamp(_recoveryPoint, segments[0].BaseOffset, nextOffset), end, _report);
+    }
+
+    private void FlushAbortedTransactions(List<LogSegment> segments)
+    {
+        try
+        {
+            foreach (var segment in segments)
+                segment.AbortedTransactions.Flush();
+            if (segments.Exists(static segment => segment.AbortedTransactions.NeedsChecksum))
+                TransactionIndexChecksums.Write(_files, context.Path, segments);
+        }
+        catch (DiskFullException full)
+        {
+            // The entries stay in memory. The next flush starts at the recovery point, and must include them.
+            _recoveryPoint = Math.Min(_recoveryPoint, _abortsIndexed);
+            context.LogDirectory.ReportExhausted(full, context.NowMs);
+        }
     }
 
     // Indexes that were rebuilt are kept, also when they hold no entry.
@@ -330,7 +339,7 @@ internal sealed class LogLoader(LogLoadContext context)
         }
         _report += recovery;
         if (recovery.BytesTruncated > 0)
-            segment.Flush();
+            segment.FlushTruncation();
         return recovery.BytesTruncated > 0;
     }
 

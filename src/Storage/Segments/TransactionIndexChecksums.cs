@@ -41,13 +41,16 @@ internal sealed class TransactionIndexChecksums
     }
 
     /// <summary>Replaces the file by what the indexes hold now, and forces it to disk.</summary>
-    internal static void Write(IFileSystem files, string directory, IEnumerable<LogSegment> segments)
+    internal static void Write(IFileSystem files, string directory, IReadOnlyList<LogSegment> segments)
     {
+        var changes = segments.Select(static segment => segment.AbortedTransactions.Changes).ToList();
         var entries = segments.Where(static segment => segment.AbortedTransactions.Count > 0)
             .Select(static segment => (segment.BaseOffset, Content: segment.AbortedTransactions.Encode())).ToList();
         AtomicFile.Write(files, Path.Combine(directory, FileName), CheckpointText.Format(entries,
             static (text, entry) => text.Append(CultureInfo.InvariantCulture,
                 $"{entry.BaseOffset} {entry.Content.Length / TransactionIndex.EntrySize} {Crc32C.Compute(entry.Content)}")));
+        for (var i = 0; i < segments.Count; i++)
+            segments[i].AbortedTransactions.OnChecksumWritten(changes[i]);
     }
 
     /// <summary>True when an index holds what it held when it was flushed. After an unclean end more may follow.</summary>

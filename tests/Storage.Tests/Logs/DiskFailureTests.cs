@@ -1,3 +1,5 @@
+using Platform.Storage.FileSystem;
+
 namespace Platform.Storage.Tests.Logs;
 
 /// <summary>A full disk refuses and goes on; a disk that fails takes its directory offline.</summary>
@@ -42,6 +44,76 @@ public sealed class DiskFailureTests
         harness.KillAndRestart();
         Assert.Equal(acknowledged, harness.ReadAll());
         Assert.InRange(acknowledged.Count, 250, 399);
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public void A_log_recovers_without_a_free_byte_and_keeps_its_aborted_transactions(bool hasTornTail)
+    {
+        const string segment = LogHarness.Path + "/00000000000000000000.log";
+        var harness = new LogHarness(LogConfig.Default with { IndexIntervalBytes = 1 });
+        harness.AppendTransactional(producerId: 7, sequence: 0);
+        harness.AppendMarker(TestBatches.Abort(7, 0));
+        for (var i = 0; i < 1000; i++)
+            harness.Append("a");
+        harness.Files.Kill();
+        using (var file = harness.Files.OpenFile(segment, FileOpening.Existing))
+            file.Write(new byte[hasTornTail ? 10 : 0], file.Length);
+        harness.Files.Fault = static (operation, path) =>
+            operation == DiskOperation.Write ? new DiskFullException(path) : null;
+
+        harness.KillAndRestart();
+
+        Assert.Null(harness.Directory.Failure);
+        Assert.Equal(900, harness.ReadAll(from: 900)[0].Offset);
+        Assert.Single(harness.Log.AbortedTransactions(0, 2));
+
+        harness.Files.Fault = null;
+        AdvanceRecoveryPointAndCrash(harness);
+
+        Assert.Equal(1002, harness.Log.LogEndOffset);
+        Assert.Single(harness.Log.AbortedTransactions(0, 2));
+    }
+
+    [Fact]
+    public void An_abort_survives_a_crash_although_the_first_flush_had_no_space_for_its_checksum()
+    {
+        var harness = new LogHarness();
+        harness.AppendTransactional(producerId: 7, sequence: 0);
+        harness.AppendMarker(TestBatches.Abort(7, 0));
+        harness.Log.Flush();
+        harness.AppendTransactional(producerId: 8, sequence: 0);
+        harness.AppendMarker(TestBatches.Abort(8, 0));
+        harness.Files.Fault = static (operation, path) =>
+            operation == DiskOperation.Write && path.Contains("checksums") ? new DiskFullException(path) : null;
+        Assert.Throws<KafkaStorageException>(harness.Log.Flush);
+        harness.Files.Fault = null;
+
+        AdvanceRecoveryPointAndCrash(harness);
+
+        Assert.Equal([7, 8], harness.Log.AbortedTransactions(0, 4).Select(static aborted => aborted.ProducerId));
+    }
+
+    [Fact]
+    public void An_abort_that_is_appended_during_a_flush_survives_a_crash()
+    {
+        var harness = new LogHarness();
+        harness.AppendTransactional(producerId: 7, sequence: 0);
+        harness.AppendMarker(TestBatches.Abort(7, 0));
+        harness.Log.Flush();
+        harness.AppendTransactional(producerId: 8, sequence: 0);
+        harness.Files.Fault = (operation, _) =>
+        {
+            if (operation != DiskOperation.Flush)
+                return null;
+            harness.Files.Fault = null;
+            harness.AppendMarker(TestBatches.Abort(8, 0));
+            return null;
+        };
+        harness.Log.Flush();
+
+        AdvanceRecoveryPointAndCrash(harness);
+
+        Assert.Equal([7, 8], harness.Log.AbortedTransactions(0, 4).Select(static aborted => aborted.ProducerId));
     }
 
     [Fact]
@@ -137,6 +209,13 @@ public sealed class DiskFailureTests
         harness.Log.Flusher.FlushDue(nowMs: 1000);
         Assert.Equal(3, harness.Files.Operations[DiskOperation.Flush]);
         Assert.False(harness.Log.Flusher.IsDue(nowMs: 1000));
+    }
+
+    private static void AdvanceRecoveryPointAndCrash(LogHarness harness)
+    {
+        harness.Log.RecoveryPoints.Advance();
+        harness.RecoveryPoint = harness.Log.RecoveryPoint;
+        harness.CrashAndRestart();
     }
 
     private static long Used(LogHarness harness) =>
