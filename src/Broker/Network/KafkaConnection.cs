@@ -56,6 +56,7 @@ internal sealed partial class KafkaConnection : IDisposable
         LastActiveMs = time.SteadyMs();
         Context = context;
         context.Aborted = _closing.Token;
+        context.Disconnect = reason => _ = DisconnectAsync(new DisconnectException(reason));
     }
 
     /// <summary>What handlers see of this connection.</summary>
@@ -324,7 +325,7 @@ internal sealed partial class KafkaConnection : IDisposable
 
     private bool TryHoldForNextRequest()
     {
-        if (_smallEnd - _smallStart < LengthSize + ApiKeySize)
+        if (Context.IsClosing || _smallEnd - _smallStart < LengthSize + ApiKeySize)
             return false;
         var length = BinaryPrimitives.ReadInt32BigEndian(_small.AsSpan(_smallStart));
         if (length < 0 || length > Math.Min(MaxFrameBytes, MaxHeldForBytes - _heldForBytes))

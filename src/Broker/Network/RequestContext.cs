@@ -125,6 +125,9 @@ internal sealed class ConnectionContext
         set => _isClosing = value;
     }
 
+    /// <summary>Closes the connection for a reason, after the responses to its requests so far.</summary>
+    public Action<string> Disconnect { get; set; } = static _ => { };
+
     /// <summary>Cancelled when the connection closes.</summary>
     public CancellationToken Aborted { get; set; }
 

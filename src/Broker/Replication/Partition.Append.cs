@@ -5,8 +5,6 @@ namespace Platform.Broker.Replication;
 /// <content>The writes of a leader.</content>
 internal sealed partial class Partition
 {
-    private volatile FullDiskRejections? _fullDiskRejections;
-
     /// <summary>True if an append must run on the threads of the log directory. With flush.messages, the append flushes.</summary>
     public bool MustQueueAppends =>
         (Io.MustQueueAppends || Log.Config.FlushMessages != long.MaxValue) && CheckLeader(-1) == ErrorCode.None;
@@ -123,15 +121,11 @@ internal sealed partial class Partition
     private LogAppendInfo AppendToLog(
         Memory<byte> records, int leaderEpoch, AppendOrigin origin, long nowMs, in TransactionAppend transaction)
     {
-        if (origin == AppendOrigin.Client && _fullDiskRejections?.Extend(context.NowMs) is { } rejection)
-            return RefuseForNow(records.Span, rejection.Error, nowMs) with { ErrorMessage = rejection.ErrorMessage };
         try
         {
             if (Invariant.ChecksAll && leaderEpoch < Log.LatestEpoch)
                 throw Log.Violation($"A leader appends in epoch {leaderEpoch} after epoch {Log.LatestEpoch}.");
             var appended = Log.AppendAsLeader(records, leaderEpoch, origin, nowMs, transaction, context.ClockSetBackMs(nowMs));
-            if (appended.Error == ErrorCode.KafkaStorageError && Log.LogDirectory.IsFull)
-                _fullDiskRejections = new FullDiskRejections(appended, context.NowMs);
             return appended with { LeaderEpoch = leaderEpoch };
         }
         catch (KafkaStorageException)

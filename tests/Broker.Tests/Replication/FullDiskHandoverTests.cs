@@ -1,4 +1,3 @@
-using Platform.Broker.Replication;
 using Platform.Client.Producing;
 using Platform.Cluster.Metadata;
 using Platform.Storage;
@@ -62,16 +61,5 @@ public sealed class FullDiskHandoverTests
         var deleted = await admin.DeleteRecordsAsync(new Dictionary<TopicPartition, long> { [Orders] = 1 });
 
         Assert.Equal((ErrorCode.None, 1L), deleted[Orders]);
-    }
-
-    [Theory]
-    [InlineData(10, FullDiskRejections.MaxExtensionMs)]
-    [InlineData(100, 100)]
-    public void A_rejection_extends_to_pipelined_requests_but_not_to_a_retry(int intervalMs, int acceptedAtMs)
-    {
-        var rejections = new FullDiskRejections(default(LogAppendInfo), rejectedAtMs: 0);
-        var arrivals = Enumerable.Range(1, 1_000).Select(request => request * intervalMs);
-
-        Assert.Equal(acceptedAtMs, arrivals.First(nowMs => rejections.Extend(nowMs) is null));
     }
 }

@@ -60,6 +60,7 @@ internal sealed class SimServer(
             IsController = listener.IsController,
             ClientHost = SimMachine.HostOf(from),
             Aborted = end.Closing,
+            Disconnect = _ => Background.Queue(Process, end.Close),
             Order = new RequestOrder(Process),
         });
         if (!serving.IsCompleted)

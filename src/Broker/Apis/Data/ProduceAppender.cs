@@ -10,12 +10,15 @@ namespace Platform.Broker.Apis.Data;
 internal readonly record struct PartitionRecords(Partition Partition, RecordsData Records, TransactionAppend Transaction);
 
 /// <summary>Checks, appends and counts the records for one partition. It can block on the disk.</summary>
-internal sealed class ProduceAppender(BrokerTopicMetrics metrics, Func<bool> isInTouch, TopicClientTracker? clients)
+internal sealed class ProduceAppender(
+    BrokerTopicMetrics metrics, Func<bool> isInTouch, TopicClientTracker? clients, TimeProvider time)
 {
     private const short FirstVersionWithZstd = 7;
     private const string AdminClientId = "__admin_client";
     private const string Doubt = "This broker has had no recent contact with the controller, so another broker may be the leader by now.";
     private const string Early = "This broker has only just become the leader, and earlier batches of this producer may still be in flight.";
+
+    private readonly FullDiskRejections _fullDisks = new(time);
 
     public LogAppendInfo Append(in PartitionRecords input, ProduceRequest request, RequestContext context, long nowMs)
     {
@@ -32,10 +35,12 @@ internal sealed class ProduceAppender(BrokerTopicMetrics metrics, Func<bool> isI
         // This request owns the frame, so the log can write offsets and epochs into it. Both are outside the CRC.
         var records = MemoryMarshal.AsMemory(input.Records.Memory);
         var origin = request.IsRestore ? AppendOrigin.Restore : AppendOrigin.Client;
-        var appended = partition.AppendAsLeader(
+        var appended = _fullDisks.RepeatRejection(partition, context.Connection) ?? partition.AppendAsLeader(
             records, request.Acks, origin, expectedLeaderEpoch: -1, nowMs, input.Transaction);
         if (appended.Error != ErrorCode.None)
         {
+            if (!RecordBatchHeader.Read(records.Span).HasProducerId)
+                _fullDisks.OnRejected(partition, context.Connection, appended);
             metrics.ProduceFailed(partition.Id.Topic);
             if (WhyMistaken(partition, appended.Error) is { } why)
                 return new() { Error = ErrorCode.NotLeaderOrFollower, ErrorMessage = why };
