@@ -1,5 +1,6 @@
 using Platform.Broker.Network;
 using Platform.Client.Network;
+using Platform.Cluster.Raft;
 
 namespace Platform.Broker.Quorum;
 
@@ -28,6 +29,10 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
     // Ends with the leader that requests are sent to.
     private CancellationTokenSource _reign = new();
 
+    // Ends only when another node leads. A leader that is elected again still responds to the change that it makes.
+    private CancellationTokenSource _sameLeader = new();
+    private int? _lastLeaderId;
+
     // The index of the voter to ask while the leader is in doubt.
     private uint _candidate;
 
@@ -36,7 +41,8 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
     {
         (_controller, _local, _nodeId) = (controller, local, controller.Local.Id);
         (_voters, _timeout, _time) = (voters, timeout, time);
-        controller.LeaderChanged += _ => EndReign();
+        _lastLeaderId = controller.Leader.LeaderId;
+        controller.LeaderChanged += OnLeaderChanged;
         controller.DoubtChanged += EndReign;
     }
 
@@ -60,8 +66,8 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         await _controller.WhenAppliedAsync(committed).WaitAsync(cancellation);
     }
 
-    /// <summary>Answers requests that are under way, and all later ones, at once: a node that stops because its quorum has
-    /// failed would else wait for a leader for as long as its clients do.</summary>
+    /// <summary>Fails all requests in flight, and all later ones. A node that stops because its quorum has failed would
+    /// otherwise wait for a leader as long as its clients do.</summary>
     public void Stop() => _stopping.Cancel();
 
     /// <summary>Closes the connections.</summary>
@@ -107,6 +113,15 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         return QuorumRequests.CommittedOffsetOf(await TryAsync(request, client: null, cancellation));
     }
 
+    private void OnLeaderChanged(LeaderAndEpoch leader)
+    {
+        EndReign();
+        if (leader.LeaderId is null || leader.LeaderId == _lastLeaderId)
+            return;
+        _lastLeaderId = leader.LeaderId;
+        Background.Queue(_time, Interlocked.Exchange(ref _sameLeader, new()).Cancel);
+    }
+
     // Off the quorum's thread, which would otherwise continue the waiting requests.
     private void EndReign() => Background.Queue(_time, Interlocked.Exchange(ref _reign, new()).Cancel);
 
@@ -117,7 +132,8 @@ internal sealed class ControllerChannel : IControllerChannel, IDisposable
         IRequest<TResponse> request, RequestContext? client, CancellationToken cancellation)
         where TResponse : class, IResponse, new()
     {
-        var reign = Volatile.Read(ref _reign).Token;
+        // The requests of brokers can be repeated safely. A client's change would fail as a duplicate.
+        var reign = Volatile.Read(ref IsSentByBrokers(request.ApiKey) ? ref _reign : ref _sameLeader).Token;
         // A heartbeat reports a stalled metadata log, and new producers ask any broker for their id. Both can be repeated safely.
         var mustGetThrough = request.ApiKey is ApiKey.BrokerHeartbeat or ApiKey.AllocateProducerIds;
         if (mustGetThrough && _controller.IsLeaderInDoubt && _voters.Ids is { Count: > 1 } voters)
