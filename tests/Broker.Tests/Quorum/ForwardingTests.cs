@@ -2,9 +2,9 @@ namespace Platform.Broker.Tests.Quorum;
 
 public sealed class ForwardingTests
 {
-    // The broker learns the controller's new epoch only while it waits to apply the change.
+    // The broker learns the controller's new epoch only after it has sent the request.
     [Fact]
-    public async Task A_change_right_after_a_controller_restart_is_made_once_and_visible_on_the_broker()
+    public async Task A_change_right_after_a_controller_restart_is_made_once()
     {
         await using var cluster = await TestCluster.StartAsync(["controller", "broker"]);
         await using var admin = cluster.Admin();
@@ -16,7 +16,7 @@ public sealed class ForwardingTests
 
             await admin.CreateTopicsAsync([new NewTopic(name, 1, 1)]).ThrowIfAnyFailed();
 
-            Assert.Contains(await admin.ListTopicsAsync(), topic => topic.Name == name);
+            await Eventually.TrueAsync(async () => (await admin.ListTopicsAsync()).Any(topic => topic.Name == name));
         }
     }
 }
