@@ -23,7 +23,8 @@ internal sealed class SocketServer(
     private readonly ConcurrentDictionary<KafkaConnection, Task> _connections = new();
     private readonly ConcurrentDictionary<string, int> _perIp = new();
     private readonly AddressLimits _addressLimits = new(limits, logger);
-    private readonly List<(Socket Socket, Task Accepting)> _listeners = [];
+    private readonly List<Task> _acceptLoops = [];
+    private readonly List<Socket> _bound = [];
     private readonly ConcurrentDictionary<string, ListenerLimits?> _listenerLimits = new();
     private readonly List<IListenerSecurity> _securities = [];
     private readonly ClosingLog _closing = new(logger, time);
@@ -65,6 +66,7 @@ internal sealed class SocketServer(
             socket.Dispose();
             throw CannotUse(options, error);
         }
+        _bound.Add(socket);
         return new BoundSocket(options, ((IPEndPoint)socket.LocalEndPoint!).Port, socket);
     }
 
@@ -89,7 +91,7 @@ internal sealed class SocketServer(
         }
         logger.Listening(listener.Options.Name, listener.Socket.LocalEndPoint!.ToString()!);
         _listenerLimits[listener.Options.Name] = listener.Options.Limits;
-        _listeners.Add((listener.Socket, AcceptLoopAsync(listener)));
+        _acceptLoops.Add(AcceptLoopAsync(listener));
         _idleSweep ??= time.CreateTimer(_ => CloseIdle(), null, TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10));
     }
 
@@ -112,9 +114,9 @@ internal sealed class SocketServer(
     {
         await _stopping.CancelAsync();
         _idleSweep?.Dispose();
-        foreach (var (socket, _) in _listeners)
-            socket.Dispose();
-        await Task.WhenAll(_listeners.Select(l => l.Accepting));
+        // A start that has failed or was canceled leaves sockets that never listened.
+        _bound.ForEach(static socket => socket.Dispose());
+        await Task.WhenAll(_acceptLoops);
         var open = _connections.ToArray();
         foreach (var (connection, _) in open)
             connection.Abort();

@@ -20,4 +20,19 @@ public sealed class ListenerPortTests
         server.Accept(listener);
         Assert.True(await Ports.IsListeningAsync(listener.Port));
     }
+
+    [Fact]
+    public async Task A_node_that_stops_before_it_listens_releases_its_port()
+    {
+        var dispatcher = new RequestDispatcher(new ApiHandlerTable(new LogLines()), TimeProvider.System);
+        var server = new SocketServer(dispatcher, new(), TimeProvider.System, NullLogger.Instance);
+        var listener = server.Bind(new ListenerOptions("PLAINTEXT", "127.0.0.1", Ports.Free(), IsController: false));
+
+        await server.DisposeAsync();
+
+        using var next = new TcpListener(IPAddress.Loopback, listener.Port);
+        // A child process of another test holds a copy of each socket until it has called exec.
+        await Eventually.TrueAsync(() => Record.Exception(next.Start) is null);
+        GC.KeepAlive(listener);
+    }
 }
