@@ -46,7 +46,7 @@ public sealed class RecoveryProgressTests
         using var after = await Http.GetAsync($"http://{address}/health/ready");
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, during.StatusCode);
-        Assert.Equal("not ready: loading logs, 2 of 3 loaded", await during.Content.ReadAsStringAsync());
+        Assert.Equal("not ready: loading logs, 3 of 4 loaded", await during.Content.ReadAsStringAsync());
         Assert.Equal(HttpStatusCode.OK, after.StatusCode);
     }
 
@@ -58,7 +58,7 @@ public sealed class RecoveryProgressTests
             logs.GetOrCreate(new TopicIdPartition(Uuid.Random(), new TopicPartition("t", i)), LogConfig.Default)
                 .AppendAsLeader(TestBatches.Of("a"), 0, AppendOrigin.Client, nowMs: 0);
         // Whoever has partitions knows of them by the metadata.
-        _disk.CreateDirectory("/metadata/__cluster_metadata-0");
+        _disk.CreateDirectory("/data/__cluster_metadata-0");
         _disk.Kill();
     }
 
@@ -67,7 +67,6 @@ public sealed class RecoveryProgressTests
         ["process.roles"] = "broker,controller",
         ["node.id"] = "1",
         ["log.dirs"] = "/data",
-        ["metadata.log.dir"] = "/metadata",
         ["listeners"] = "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
         ["controller.listener.names"] = "CONTROLLER",
         ["controller.quorum.voters"] = "1@127.0.0.1:0",
