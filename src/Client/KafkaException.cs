@@ -18,7 +18,10 @@ public sealed class KafkaException : Exception
     public bool IsOutcomeUnknown { get; init; }
 
     /// <summary>True when the same request may succeed later, perhaps at another broker.</summary>
-    public bool IsRetriable => Code.IsRetriable();
+    public bool IsRetriable => Code.IsRetriable() && !IsClientClosed;
+
+    /// <summary>True if the client was closed before the call had a connection.</summary>
+    internal bool IsClientClosed { get; init; }
 
     /// <summary>True when a broker does not let this client in, or is not trusted by it.</summary>
     internal bool IsRefusedLogin => Code is ErrorCode.SaslAuthenticationFailed or ErrorCode.UnsupportedSaslMechanism or ErrorCode.IllegalSaslState;

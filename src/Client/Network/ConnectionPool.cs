@@ -11,9 +11,7 @@ internal sealed class ConnectionPool(ClientOptions options) : IDisposable
     /// <summary>An open connection; waits for the backoff when the last attempt failed.</summary>
     public ValueTask<BrokerConnection> GetAsync(BrokerEndpoint endpoint, ConnectionUse use,
         CancellationToken cancellation) =>
-        _closing.IsCancellationRequested
-            ? throw new KafkaException(ErrorCode.NetworkException, "the client is closed")
-            : Slot(endpoint, use).GetAsync(cancellation);
+        Slot(endpoint, use).GetAsync(cancellation);
 
     /// <summary>
     /// A connection to whichever endpoint answers: open and idle ones first, then those that did not just fail.
@@ -29,7 +27,7 @@ internal sealed class ConnectionPool(ClientOptions options) : IDisposable
             {
                 return await slot.GetAsync(cancellation);
             }
-            catch (KafkaException e)
+            catch (KafkaException e) when (!e.IsClientClosed)
             {
                 failures.Add(e);
             }

@@ -31,6 +31,11 @@ internal sealed class ConnectionSlot(BrokerEndpoint endpoint, ClientOptions opti
     /// <summary>The open connection, or a new one.</summary>
     public ValueTask<BrokerConnection> GetAsync(CancellationToken cancellation)
     {
+        if (closing.IsCancellationRequested)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw ClientClosed();
+        }
         if (Current is { } open && options.NowMs - open.LastUsedMs < options.ConnectionsMaxIdleMs)
             return new ValueTask<BrokerConnection>(open);
         lock (_lock)
@@ -41,9 +46,25 @@ internal sealed class ConnectionSlot(BrokerEndpoint endpoint, ClientOptions opti
         }
     }
 
+    private static KafkaException ClientClosed() =>
+        new(ErrorCode.NetworkException, "the client is closed") { IsClientClosed = true };
+
     private async Task<BrokerConnection> ConnectAsync()
     {
         await Task.Yield();
+        try
+        {
+            return await ConnectAfterBackoffAsync();
+        }
+        catch (OperationCanceledException) when (closing.IsCancellationRequested)
+        {
+            // The callers that wait for this connection have canceled nothing, so they expect a KafkaException.
+            throw ClientClosed();
+        }
+    }
+
+    private async Task<BrokerConnection> ConnectAfterBackoffAsync()
+    {
         var wait = _retryAtMs - options.NowMs;
         if (wait > 0)
             await Task.Delay(TimeSpan.FromMilliseconds(wait), options.TimeProvider, closing);

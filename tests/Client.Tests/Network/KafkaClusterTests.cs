@@ -39,6 +39,31 @@ public sealed class KafkaClusterTests
     }
 
     [Fact]
+    public async Task Closing_the_client_fails_a_call_that_is_connecting_and_all_later_calls()
+    {
+        var connecting = new TaskCompletionSource();
+        var client = new KafkaCluster(new ClientOptions
+        {
+            BootstrapServers = "127.0.0.1:1",
+            Connect = async (_, cancellation) =>
+            {
+                connecting.SetResult();
+                return await new TaskCompletionSource<IBrokerTransport>().Task.WaitAsync(cancellation);
+            },
+        });
+        var call = client.RefreshMetadataAsync();
+        await connecting.Task;
+
+        await client.DisposeAsync();
+
+        foreach (var failed in new[] { call, client.RefreshMetadataAsync() })
+        {
+            var failure = await Assert.ThrowsAsync<KafkaException>(() => failed);
+            Assert.Equal(("the client is closed", false), (failure.Message, failure.IsRetriable));
+        }
+    }
+
+    [Fact]
     public async Task A_lost_connection_is_replaced()
     {
         await using var cluster = new FakeCluster();
