@@ -28,6 +28,8 @@ internal sealed class TierableSegments(LocalLog log, LogLocks locks)
 
     private TierableSegment Describe(LogSegment segment, long next)
     {
+        // A recovery without free space leaves the entries in memory, and the copy reads the file.
+        segment.AbortedTransactions.WriteOut();
         var hasAborted = segment.AbortedTransactions.Count > 0;
         return new TierableSegment
         {

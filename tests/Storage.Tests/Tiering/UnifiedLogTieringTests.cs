@@ -1,4 +1,5 @@
 using Platform.Storage.Checkpoints;
+using Platform.Storage.Indexes;
 using Platform.Storage.Tests.Logs;
 
 namespace Platform.Storage.Tests.Tiering;
@@ -50,6 +51,24 @@ public sealed class UnifiedLogTieringTests
         Assert.Equal((border, border), (_harness.Log.LogStartOffset, _harness.Log.LocalLogStartOffset));
         Assert.Equal(ErrorCode.OffsetOutOfRange,
             _harness.Log.Read(border - 1, 1000, FetchIsolation.LogEnd, minOneMessage: true).Error);
+    }
+
+    [Fact]
+    public void A_segment_is_offered_with_the_aborts_that_recovery_had_no_space_to_write()
+    {
+        _harness.AppendTransactional(producerId: 7, sequence: 0);
+        _harness.AppendMarker(TestBatches.Abort(7, 0));
+        _harness.AppendMany(30);
+        _harness.Files.Kill();
+        _harness.Files.DeleteFile($"{LogHarness.Path}/00000000000000000000.txnindex");
+        _harness.Files.Fault = static (operation, path) =>
+            operation == DiskOperation.Write ? new DiskFullException(path) : null;
+        _harness.KillAndRestart();
+        _harness.Files.Fault = null;
+
+        var index = _harness.Log.OpenForCopy(0)!.Data.TransactionIndex!;
+
+        Assert.Equal(TransactionIndex.EntrySize, AtomicFile.Read(_harness.Files, index)?.Length);
     }
 
     [Fact]
