@@ -1,5 +1,6 @@
 using Platform.Broker.Tests.Security.Authentication;
 using Platform.Protocol.Records;
+using Platform.Storage;
 
 namespace Platform.Broker.Tests.Replication;
 
@@ -15,7 +16,7 @@ public sealed class FullDiskOrderTests
         await using var cluster = await TestCluster.StartAsync(["broker,controller"], files: _ => disk);
         await using var admin = cluster.Admin();
         await admin.CreateTopicsAsync([new NewTopic("orders", 1, 1), new NewTopic("probe", 1, 1)]).ThrowIfAnyFailed();
-        using var producer = await ConnectAsync();
+        using var producer = await ConnectAsync(cluster);
         await Eventually.TrueAsync(async () => await ProduceAsync(producer, "orders") == ErrorCode.None);
         disk.Capacity = Capacity - disk.AvailableBytes("/") + 1_000_000;
         await Eventually.TrueAsync(async () => await ProduceAsync(producer, "orders") == ErrorCode.KafkaStorageError);
@@ -27,15 +28,36 @@ public sealed class FullDiskOrderTests
         Assert.True(await producer.IsClosedAsync());
         Assert.True(await IsAcceptedOnNewConnectionAsync("orders"));
 
-        async Task<WireClient> ConnectAsync() =>
-            new(await WireClient.ConnectAsync(new Uri($"tcp://{cluster.BootstrapServers}").Port));
-
         async Task<bool> IsAcceptedOnNewConnectionAsync(string topic)
         {
-            using var client = await ConnectAsync();
+            using var client = await ConnectAsync(cluster);
             return await ProduceAsync(client, topic) == ErrorCode.None;
         }
     }
+
+    [Fact]
+    public async Task A_lack_of_file_descriptors_cannot_reorder_requests_either()
+    {
+        var disk = new MemoryFileSystem();
+        await using var cluster = await TestCluster.StartAsync(["broker,controller"], files: _ => disk);
+        await using var admin = cluster.Admin();
+        await admin.CreateTopicsAsync([new NewTopic("orders", 1, 1)]).ThrowIfAnyFailed();
+        using var producer = await ConnectAsync(cluster);
+        await Eventually.TrueAsync(async () => await ProduceAsync(producer, "orders") == ErrorCode.None);
+        disk.Fault = static (operation, path) =>
+            operation == DiskOperation.Write && path.Contains("/orders-0/") ? new OutOfDescriptorsException(path) : null;
+        Assert.Equal(ErrorCode.KafkaStorageError, await ProduceAsync(producer, "orders"));
+
+        disk.Fault = null;
+
+        Assert.Equal(ErrorCode.KafkaStorageError, await ProduceAsync(producer, "orders"));
+        Assert.True(await producer.IsClosedAsync());
+        using var reconnected = await ConnectAsync(cluster);
+        Assert.Equal(ErrorCode.None, await ProduceAsync(reconnected, "orders"));
+    }
+
+    private static async Task<WireClient> ConnectAsync(TestCluster cluster) =>
+        new(await WireClient.ConnectAsync(new Uri($"tcp://{cluster.BootstrapServers}").Port));
 
     private static async Task<ErrorCode> ProduceAsync(WireClient client, string topic)
     {

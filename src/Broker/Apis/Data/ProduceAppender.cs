@@ -10,15 +10,14 @@ namespace Platform.Broker.Apis.Data;
 internal readonly record struct PartitionRecords(Partition Partition, RecordsData Records, TransactionAppend Transaction);
 
 /// <summary>Checks, appends and counts the records for one partition. It can block on the disk.</summary>
-internal sealed class ProduceAppender(
-    BrokerTopicMetrics metrics, Func<bool> isInTouch, TopicClientTracker? clients, TimeProvider time)
+internal sealed class ProduceAppender(BrokerTopicMetrics metrics, Func<bool> isInTouch, TopicClientTracker? clients)
 {
     private const short FirstVersionWithZstd = 7;
     private const string AdminClientId = "__admin_client";
     private const string Doubt = "This broker has had no recent contact with the controller, so another broker may be the leader by now.";
     private const string Early = "This broker has only just become the leader, and earlier batches of this producer may still be in flight.";
 
-    private readonly FullDiskRejections _fullDisks = new(time);
+    private readonly FullDiskRejections _fullDisks = new();
 
     public LogAppendInfo Append(in PartitionRecords input, ProduceRequest request, RequestContext context, long nowMs)
     {

@@ -18,7 +18,7 @@ internal sealed class ProduceHandler(
 {
     private const short FirstVersionWithHints = 10;
     private readonly LeaderHints _hints = new(replicas, metadata);
-    private readonly ProduceAppender _appender = new(metrics, isInTouch, clients, replicas.Time);
+    private readonly ProduceAppender _appender = new(metrics, isInTouch, clients);
 
     public ValueTask<ProduceResponse?> HandleAsync(ProduceRequest request, RequestContext context)
     {
