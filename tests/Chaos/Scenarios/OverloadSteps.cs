@@ -7,16 +7,19 @@ using Acks = Confluent.Kafka.Acks;
 namespace Platform.Chaos.Scenarios;
 
 /// <summary>Producers overload a node's slow disk. The disk then fills, and deleting their topic frees it.</summary>
-internal sealed class OverloadSteps(Nemesis nemesis, ChaosNode node, string topic)
+internal sealed class OverloadSteps(Nemesis nemesis, ChaosNode node, string topicPrefix)
 {
     // Together they send more than the node's request memory.
     private const int Producers = 24;
+    private const int MinProducers = 18;
+    private const int MaxCreations = 5;
     private const long WithinReserveBytes = 12 << 20;
     private const long FreedBytes = 32 << 20;
 
     public async Task RunAsync()
     {
-        await BurstAsync(await CreateSlowPartitionsAsync());
+        var (topic, partitions) = await CreateTopicOnSlowDiskAsync();
+        await BurstAsync(topic, partitions);
         if (nemesis.Cluster.Shape.Disk != DiskKind.SmallSecond)
         {
             await nemesis.Admin.DeleteTopicsAsync([topic]);
@@ -24,10 +27,25 @@ internal sealed class OverloadSteps(Nemesis nemesis, ChaosNode node, string topi
         }
         var freeBytes = nemesis.Random.Next(2) * WithinReserveBytes;
         await nemesis.BreakAsync($"the data disk of node {node.Id} has {freeBytes} bytes free", tolerable: true,
-            () => node.Disk.FillAsync(freeBytes), PressureScenario.FaultTime, FreeAsync);
+            () => node.Disk.FillAsync(freeBytes), PressureScenario.FaultTime, () => FreeAsync(topic));
     }
 
-    private async Task<List<int>> CreateSlowPartitionsAsync()
+    // The broker avoids the disk until it has noticed that the stall of the previous step is over.
+    private async Task<(string Topic, List<int> Partitions)> CreateTopicOnSlowDiskAsync()
+    {
+        for (var attempt = 0; attempt < MaxCreations; attempt++)
+        {
+            var topic = $"{topicPrefix}.{attempt}";
+            var partitions = await CreateSlowPartitionsAsync(topic);
+            if (partitions.Count >= MinProducers)
+                return (topic, partitions);
+            await nemesis.Admin.DeleteTopicsAsync([topic]);
+            await nemesis.PauseAsync(1);
+        }
+        throw new TimeoutException($"node {node.Id} creates fewer than {MinProducers} replicas on its data disk");
+    }
+
+    private async Task<List<int>> CreateSlowPartitionsAsync(string topic)
     {
         var all = Enumerable.Range(0, 2 * Producers).ToList();
         var replicas = all.ToDictionary(static partition => partition, IReadOnlyList<int> (_) => [node.Id]);
@@ -41,7 +59,7 @@ internal sealed class OverloadSteps(Nemesis nemesis, ChaosNode node, string topi
         bool IsIn(string directory, int partition) => Directory.Exists(Path.Combine(directory, $"{topic}-{partition}"));
     }
 
-    private async Task BurstAsync(List<int> partitions)
+    private async Task BurstAsync(string topic, List<int> partitions)
     {
         var bursts = partitions.ConvertAll(partition =>
             new OrderedBurst(nemesis.Cluster, topic, partition, nemesis.Random.Next(2) == 0 ? Acks.All : Acks.Leader));
@@ -65,7 +83,7 @@ internal sealed class OverloadSteps(Nemesis nemesis, ChaosNode node, string topi
         }
     }
 
-    private async Task FreeAsync()
+    private async Task FreeAsync(string topic)
     {
         await nemesis.Admin.DeleteTopicsAsync([topic]);
         await WaitAsync($"free the space of the deleted topic {topic}",
