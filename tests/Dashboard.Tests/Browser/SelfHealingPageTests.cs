@@ -33,10 +33,13 @@ public sealed class SelfHealingPageTests(Chromium chromium) : PlatformPage(chrom
         var operators = new AdminRebalanceCluster(Admin, TimeProvider.System);
         await operators.ThrottleAsync([], 1000, default);
         await Eventually.TrueAsync(async () => (await operators.ThrottlesAsync(default)).Count > 0);
+        // The throttle's row moves the button, which would lose a click.
+        await Expect(Button("Remove throttle")).ToBeVisibleAsync();
         await Button("Run this plan").ClickAsync();
         await Expect(Page.GetByText("has a replication throttle rate")).ToBeVisibleAsync();
         await operators.UnthrottleAsync(default);
         await Eventually.TrueAsync(async () => (await operators.ThrottlesAsync(default)).Count == 0);
+        await Expect(Button("Remove throttle")).ToBeHiddenAsync();
 
         await Button("Run this plan").ClickAsync();
 
