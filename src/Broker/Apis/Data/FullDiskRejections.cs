@@ -13,10 +13,10 @@ namespace Platform.Broker.Apis.Data;
 /// </summary>
 internal sealed class FullDiskRejections
 {
-    // An entry ends with its connection. It has no timeout, because a throttled connection can delay a request for long.
+    // An entry ends with its connection. It has no timeout, because throttling can delay a request for minutes.
     private readonly ConditionalWeakTable<ConnectionContext, ConcurrentDictionary<Partition, LogAppendInfo>> _all = [];
 
-    // Saves the lookup on a broker whose disks were never full.
+    // Saves the lookup on a broker that has never rejected a batch in this way.
     private volatile bool _hasAny;
 
     /// <summary>Call it for each rejected batch without a producer id.</summary>
