@@ -1,5 +1,5 @@
 using BenchmarkDotNet.Attributes;
-using Platform.Client.Balancing.Policy;
+using Platform.Operations.Balancing;
 using Platform.Protocol;
 
 namespace Platform.Micro;

@@ -2,25 +2,16 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Platform.Client.Observability;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard;
 
 /// <summary>What a dashboard is told at its start.</summary>
-public sealed record DashboardOptions
+public sealed record DashboardOptions : MonitorOptions
 {
-    /// <summary>
-    /// <c>bootstrap.servers</c>: one or more <c>host:port</c> of the cluster to show, separated by commas.
-    /// </summary>
-    public string BootstrapServers { get; init; } = "localhost:9092";
-
-    /// <summary>How to reach brokers that ask who is there; null for plain ones.</summary>
-    public ClientSecurity? Security { get; init; }
-
     /// <summary>How people reach the cluster from their own terminals.</summary>
     public TerminalOptions Terminal { get; init; } = new();
-
-    /// <summary>What every client of the cluster begins with.</summary>
-    internal ClientOptions Client => new() { BootstrapServers = BootstrapServers, Security = Security, TimeProvider = TimeProvider };
 
     /// <summary>Port to listen on; 0 picks a free one.</summary>
     public int DashboardPort { get; init; } = 8080;
@@ -58,29 +49,11 @@ public sealed record DashboardOptions
     /// </summary>
     public Func<Uri?>? SchemaRegistry { get; init; }
 
-    /// <summary>
-    /// Returns <c>connect.url</c> and the other <c>connect.*</c> client properties; null without Kafka Connect. In <c>platform dev</c> the
-    /// function returns null until the worker has started.
-    /// </summary>
-    public Func<IReadOnlyDictionary<string, string>?>? Connect { get; init; }
-
-    /// <summary>The same for a SQL server: <c>sql.url</c> and the other <c>sql.*</c> client properties.</summary>
-    public Func<IReadOnlyDictionary<string, string>?>? Sql { get; init; }
-
-    /// <summary>The same for the REST proxy that serves the queues: the <c>rest.proxy.*</c> properties.</summary>
-    public Func<IReadOnlyDictionary<string, string>?>? RestProxy { get; init; }
-
     /// <summary>Fields of messages that nobody sees, such as <c>orders-* value.card.number last 4</c>.</summary>
     public IReadOnlyList<string> Masking { get; init; } = [];
 
-    /// <summary>Compacted topic that stores the dashboard's state; null to keep that in memory.</summary>
-    public string? ConsoleTopic { get; init; }
-
-    /// <summary>Whether a second topic next to <see cref="ConsoleTopic"/> stores the charts.</summary>
+    /// <summary>Whether a second topic next to <see cref="MonitorOptions.ConsoleTopic"/> stores the charts.</summary>
     public bool StoresHistory { get; init; } = true;
-
-    /// <summary>Where alerts are sent to, as Alertmanager sends them; null to only show them.</summary>
-    public Uri? AlertWebhook { get; init; }
 
     /// <summary>The path under which a reverse proxy offers the dashboard, such as <c>/kafka</c>; empty for the root.</summary>
     public string PathPrefix { get; init => field = new PathString(value.TrimEnd('/')).ToUriComponent(); } = "";
@@ -93,9 +66,6 @@ public sealed record DashboardOptions
 
     /// <summary>Returns the Markdown of a page of the manual by its name, or null for an unknown page.</summary>
     public Func<string, string?>? Manual { get; init; }
-
-    /// <summary>What becomes an alert.</summary>
-    public AlertLimits Alerts { get; init; } = new();
 
     /// <summary>True when pages show and change nothing.</summary>
     public bool IsReadOnly { get; init; }
@@ -111,6 +81,5 @@ public sealed record DashboardOptions
     /// <summary>How long people wait for an answer of the cluster.</summary>
     internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The clock; tests put a manual one here.</summary>
-    public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
+    internal override ServiceChecks NewServiceChecks(AdminClient admin) => new Monitoring.HttpServiceChecks(this, admin);
 }

@@ -7,7 +7,11 @@ namespace Platform.Architecture;
 /// <summary>Who may import whom, and what the pure core may not touch; see ARCHITECTURE.md.</summary>
 public sealed class BorderTests
 {
-    private static readonly string[] PureFolders = ["src/Cluster", "src/Connect/Herding", "src/Streams/Operators", "src/Streams/Topologies"];
+    private static readonly string[] PureFolders =
+    [
+        "src/Cluster", "src/Connect/Herding", "src/Operations/Explanations", "src/Streams/Operators",
+        "src/Streams/Topologies",
+    ];
 
     private static readonly string[] ImpureNamespaces =
         ["System.IO", "System.Net", "System.Net.Sockets", "System.Threading.Tasks", "System.Threading.Channels", "Microsoft.Extensions.Logging"];
@@ -22,7 +26,7 @@ public sealed class BorderTests
     private static readonly string[] Servers =
     [
         "src/Broker", "src/Api", "src/Api.Common", "src/Connect/Server", "src/Sql/Server", "src/Dashboard",
-        "src/Platform",
+        "src/Operations", "src/Platform",
     ];
 
     public static TheoryData<string> Projects =>

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Platform.Architecture;
 
-/// <summary>The folders of one project from the ground up, as ARCHITECTURE.md lists them.</summary>
+/// <summary>The folders of one project from the ground up, as folders.md lists them.</summary>
 internal sealed partial class RoomOrder(string project, IReadOnlyList<string> folders)
 {
     private const int Unlisted = -2;
@@ -33,7 +33,7 @@ internal sealed partial class RoomOrder(string project, IReadOnlyList<string> fo
     {
         var own = PlaceOf(file.Path[$"src/{project}/".Length..].Replace('/', '.'));
         if (own == Unlisted)
-            return [$"{file.Path}: ARCHITECTURE.md does not say where its folder stands"];
+            return [$"{file.Path}: folders.md does not say where its folder stands"];
         return from line in file.Lines.Index()
                from name in Names().Matches(line.Item.Split("//")[0])
                where name.Value.StartsWith(_namespace, StringComparison.Ordinal) && PlaceOf(name.Value[_namespace.Length..] + ".") > own

@@ -1,9 +1,9 @@
 namespace Platform.Architecture;
 
-/// <summary>Each project's folders have an order, and none uses what stands above it; ARCHITECTURE.md lists them.</summary>
+/// <summary>Each project's folders have an order, and none uses what stands above it; folders.md lists them.</summary>
 public sealed class RoomTests
 {
-    private static readonly RoomOrder[] Projects = [.. RoomOrder.Read(File.ReadLines(Path.Combine(SourceTree.Root, "ARCHITECTURE.md")))];
+    private static readonly RoomOrder[] Projects = [.. RoomOrder.Read(File.ReadLines(Repository.PathOf("tests/Architecture/folders.md")))];
 
     [Fact]
     public void Every_project_with_folders_lists_them() => Assert.Equal(
@@ -41,7 +41,7 @@ public sealed class RoomTests
         Assert.Equal(["src/Shop/Orders/Order.cs:1 climbs to Platform.Shop.Orders.Returns.Refund"],
             Problems("src/Shop/Orders/Order.cs", "var refund = new Platform.Shop.Orders.Returns.Refund();"));
         Assert.Equal(["src/Shop/Order.cs:1 climbs to Platform.Shop.Goods"], Problems("src/Shop/Order.cs", "using Platform.Shop.Goods;"));
-        Assert.Equal(["src/Shop/Cellar/Rat.cs: ARCHITECTURE.md does not say where its folder stands"], Problems("src/Shop/Cellar/Rat.cs", ""));
+        Assert.Equal(["src/Shop/Cellar/Rat.cs: folders.md does not say where its folder stands"], Problems("src/Shop/Cellar/Rat.cs", ""));
     }
 
     [Fact]

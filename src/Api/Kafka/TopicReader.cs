@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
+using Platform.Operations.Services;
 
 namespace Platform.Api.Kafka;
 

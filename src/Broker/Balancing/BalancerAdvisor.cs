@@ -1,7 +1,7 @@
 using System.Globalization;
 using Platform.Broker.Metadata;
 using Platform.Broker.Quorum;
-using Platform.Client.Balancing.Policy;
+using Platform.Operations.Balancing;
 using AdminClient = Platform.Client.Admin.AdminClient;
 using LogDirDescription = Platform.Client.Admin.LogDirDescription;
 

@@ -1,7 +1,7 @@
 using Platform.Broker.Observability;
 using Platform.Client.Balancing;
-using Platform.Client.Balancing.Policy;
 using Platform.Cluster.Diagnosis;
+using Platform.Operations.Balancing;
 
 namespace Platform.Broker.Balancing;
 
@@ -73,7 +73,7 @@ internal sealed partial class BalancerEvents(ClusterEventRing events, int nodeId
         _failure = error.Message;
     }
 
-    private static string Reassignments(int count) => Cluster.Diagnosis.Reasons.Words.Count(count, "reassignment");
+    private static string Reassignments(int count) => Operations.Words.Count(count, "reassignment");
 
     private void Report(string text, int broker = BalancerHold.NoBroker)
     {

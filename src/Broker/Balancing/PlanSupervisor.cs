@@ -1,6 +1,6 @@
 using Platform.Broker.Metadata;
 using Platform.Client.Balancing;
-using Platform.Client.Balancing.Policy;
+using Platform.Operations.Balancing;
 
 namespace Platform.Broker.Balancing;
 

@@ -1,6 +1,6 @@
 using Platform.Broker.Quorum;
-using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Cluster.Replication;
+using Platform.Operations;
 
 namespace Platform.Broker.Replication;
 

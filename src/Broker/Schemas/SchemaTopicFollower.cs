@@ -1,6 +1,7 @@
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Cluster.Schemas;
+using Platform.Operations.Services;
 
 namespace Platform.Broker.Schemas;
 

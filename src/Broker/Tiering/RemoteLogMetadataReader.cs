@@ -1,5 +1,6 @@
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
+using Platform.Operations.Services;
 
 namespace Platform.Broker.Tiering;
 

@@ -4,6 +4,7 @@ using Platform.Client.Consuming;
 using Platform.Client.Producing;
 using Platform.Connect.Configuration;
 using Platform.Connect.Herding;
+using Platform.Operations.Services;
 using Platform.Protocol.Records;
 
 namespace Platform.Connect.Storage;

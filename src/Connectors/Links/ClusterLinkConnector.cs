@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
 

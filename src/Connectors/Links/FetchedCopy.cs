@@ -1,5 +1,5 @@
 using Platform.Client.Consuming;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 using Platform.Protocol.Messages;
 using Platform.Protocol.Records;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 using Offsets = System.Collections.Generic.Dictionary<Platform.Protocol.TopicPartition,
     Platform.Client.Admin.OffsetAndMetadata>;
 

@@ -1,6 +1,6 @@
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
 

@@ -1,5 +1,5 @@
-using Platform.Client.Copying;
 using Platform.Client.Producing;
+using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
 

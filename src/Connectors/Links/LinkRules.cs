@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
 using Platform.Client.Metadata;
+using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
 

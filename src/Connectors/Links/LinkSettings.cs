@@ -1,10 +1,10 @@
 using System.IO.Enumeration;
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
 using Platform.Client.Metadata;
 using Platform.Connectors.Mirror;
 using Platform.Connectors.Registry;
+using Platform.Operations.Copying;
 using Platform.Serialization.Registry;
 
 namespace Platform.Connectors.Links;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
 

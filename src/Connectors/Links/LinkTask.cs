@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Platform.Client;
-using Platform.Client.Copying;
 using Platform.Connectors.Mirror;
+using Platform.Operations.Copying;
 using Platform.Serialization.Registry;
 
 namespace Platform.Connectors.Links;

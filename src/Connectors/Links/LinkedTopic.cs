@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
 

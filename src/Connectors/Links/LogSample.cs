@@ -1,7 +1,7 @@
 using Platform.Client;
 using Platform.Client.Consuming;
-using Platform.Client.Copying;
 using Platform.Client.Network;
+using Platform.Operations.Copying;
 using Platform.Protocol.Messages;
 using Platform.Protocol.Records;
 

@@ -1,5 +1,5 @@
 using Platform.Client.Admin;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
 

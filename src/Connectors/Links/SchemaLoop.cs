@@ -1,4 +1,4 @@
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 using Platform.Serialization.Registry;
 
 namespace Platform.Connectors.Links;

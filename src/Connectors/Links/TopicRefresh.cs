@@ -1,7 +1,7 @@
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
 using Platform.Client.Metadata;
+using Platform.Operations.Copying;
 
 namespace Platform.Connectors.Links;
 

@@ -1,4 +1,3 @@
-using Platform.Cluster.Diagnosis.Reasons;
 
 namespace Platform.Dashboard.Actions;
 

@@ -1,6 +1,6 @@
 using Platform.Dashboard.Auditing;
-using Platform.Dashboard.Live;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Actions;
 

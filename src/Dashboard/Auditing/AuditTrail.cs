@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Platform.Dashboard.Accounts;
 using Platform.Dashboard.Live;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Auditing;
 

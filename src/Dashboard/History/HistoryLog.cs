@@ -1,4 +1,4 @@
-using Platform.Dashboard.Records.Reading;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.History;
 

@@ -1,4 +1,4 @@
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.History;
 

@@ -28,6 +28,9 @@ using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
 using Platform.Dashboard.Shell;
 using Platform.Dashboard.SignIn;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Health;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Hosting;
 
@@ -164,7 +167,7 @@ public static class DashboardHost
 
     private static void AddServices(IServiceCollection services, DashboardOptions options)
     {
-        services.AddSingleton(options);
+        services.AddSingleton(options).AddSingleton<MonitorOptions>(options);
         services.AddSingleton(_ => new KafkaCluster(options.Client with { ClientId = "platform-dashboard" }));
         services.AddSingleton(provider => new AdminClient(provider.GetRequiredService<KafkaCluster>()));
         services.AddScoped(provider => new ClusterCommands(provider.GetRequiredService<AdminClient>(), provider.GetRequiredService<Viewer>(),
@@ -187,7 +190,7 @@ public static class DashboardHost
         services.AddSingleton<LagInquiry>();
         services.AddSingleton<BrokerInquiry>();
         services.AddHostedService<LagWatch>();
-        services.AddSingleton<ServiceChecks>().AddHostedService<ServiceWatch>();
+        services.AddSingleton<ServiceChecks, HttpServiceChecks>().AddHostedService<ServiceWatch>();
         services.AddSingleton<AlertWebhook>().AddSingleton<AlertStore>();
         services.AddSingleton<AlertMonitor>();
         services.AddHostedService(provider => provider.GetRequiredService<AlertMonitor>());

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Hosting;
 

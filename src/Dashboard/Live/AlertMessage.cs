@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Live;
 

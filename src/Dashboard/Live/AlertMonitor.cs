@@ -1,7 +1,8 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Platform.Client.Observability;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Live;
 

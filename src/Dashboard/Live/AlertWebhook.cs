@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using Microsoft.Extensions.Logging;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Live;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Live;
 

@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Platform.Dashboard.History;
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Health;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Live;
 

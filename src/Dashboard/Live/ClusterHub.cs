@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.SignalR;
 using Platform.Dashboard.History;
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Live;
 

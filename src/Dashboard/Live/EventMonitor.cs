@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Platform.Client.Observability;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Live;
 

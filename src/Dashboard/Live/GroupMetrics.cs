@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Platform.Client.Observability;
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Health;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Live;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Platform.Client.Observability;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Live;
 

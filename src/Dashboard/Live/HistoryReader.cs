@@ -1,7 +1,8 @@
 using System.Text;
 using Platform.Dashboard.History;
-using Platform.Dashboard.Monitoring;
-using Platform.Dashboard.Records.Reading;
+using Platform.Operations.Health;
+using Platform.Operations.Monitoring;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Live;
 

@@ -2,7 +2,8 @@ using System.Security.Cryptography;
 using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Platform.Dashboard.History;
-using Platform.Dashboard.Records.Reading;
+using Platform.Operations.Health;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Live;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Health;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Live;
 

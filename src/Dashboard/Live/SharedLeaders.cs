@@ -1,4 +1,5 @@
 using Platform.Dashboard.History;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Live;
 

@@ -1,4 +1,3 @@
-using Platform.Dashboard.Diagnosis;
 using Platform.Serialization.Text;
 
 namespace Platform.Dashboard.Shared;

@@ -1,4 +1,5 @@
 using Platform.Client.Observability;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Shared;
 

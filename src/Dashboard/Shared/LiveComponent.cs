@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Components;
-using Platform.Dashboard.Live;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Shared;
 

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Rendering;
-using Platform.Dashboard.Live;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Shared;
 

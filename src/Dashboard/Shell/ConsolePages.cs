@@ -1,6 +1,6 @@
 using MudBlazor;
-using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Shell;
 

@@ -1,5 +1,6 @@
 using MudBlazor;
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Shell;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using Platform.Client;
-using Platform.Cluster.Diagnosis.Reasons;
+using Platform.Operations;
 
 namespace Platform.Commands;
 

@@ -1,10 +1,10 @@
 using Platform.Api.Queues;
 using Platform.Client;
-using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Connect.Rest;
 using Platform.Dashboard;
-using Platform.Dashboard.Diagnosis;
-using Platform.Dashboard.Live;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Explanations;
+using Platform.Operations.Health;
 using Platform.Sql.Remote;
 
 namespace Platform.Commands;

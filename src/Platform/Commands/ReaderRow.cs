@@ -1,5 +1,5 @@
 using System.Globalization;
-using Platform.Cluster.Diagnosis.Reasons;
+using Platform.Operations;
 
 namespace Platform.Commands;
 

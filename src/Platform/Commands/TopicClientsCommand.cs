@@ -1,6 +1,6 @@
 using Platform.Client;
-using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Dashboard.Shared;
+using Platform.Operations;
 using Command = System.CommandLine.Command;
 
 namespace Platform.Commands;

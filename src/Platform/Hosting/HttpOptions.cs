@@ -1,6 +1,7 @@
 using Platform.Api;
 using Platform.Cluster.Configuration;
 using Platform.Dashboard;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Hosting;
 

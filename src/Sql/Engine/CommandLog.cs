@@ -4,6 +4,7 @@ using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Client.Producing;
+using Platform.Operations.Services;
 
 namespace Platform.Sql.Engine;
 

@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Consuming;
 using Platform.Client.Producing;
+using Platform.Operations.Services;
 using Platform.Sql.Planning.Rows;
 using Platform.Streams;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
-using Platform.Client.Consuming;
+using Platform.Operations.Services;
 using Platform.Protocol.Records;
 using Platform.Serialization.Mapping;
 using Platform.Serialization.Registry;

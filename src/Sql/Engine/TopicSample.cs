@@ -1,5 +1,5 @@
-using Platform.Client.Consuming;
 using Platform.Connect;
+using Platform.Operations.Services;
 using Platform.Protocol.Records;
 using Platform.Serialization.Registry;
 using Platform.Sql.Catalog;

@@ -1,6 +1,6 @@
-using Platform.Client.Consuming;
 using Platform.Client.Serialization;
 using Platform.Connect;
+using Platform.Operations.Services;
 using Platform.Serialization.Schemas;
 using Platform.Streams.State;
 

@@ -1,5 +1,4 @@
 using Platform.Client.Admin;
-using Platform.Client.Consuming;
 
 namespace Platform.Streams.Runtime;
 

@@ -2,6 +2,7 @@ using Platform.Api.Queues;
 using Platform.Api.Tests.Callers;
 using Platform.Client.Admin;
 using Platform.Client.Producing;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.Tests.Queues;
 

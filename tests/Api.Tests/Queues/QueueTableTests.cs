@@ -1,5 +1,5 @@
-using Platform.Api.Queues;
 using Platform.Api.RestProxy.Queues.State;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.Tests.Queues;
 

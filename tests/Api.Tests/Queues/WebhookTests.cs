@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Platform.Api.Queues;
 using Platform.Api.Tests.EndToEnd;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.Tests.Queues;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Platform.Client.Consuming;
 using Platform.Client.Producing;
+using Platform.Operations.Services;
 
 namespace Platform.Broker.Tests.Clients;
 

@@ -1,7 +1,7 @@
 using Platform.Client.Balancing;
-using Platform.Client.Balancing.Policy;
 using Platform.Client.Producing;
 using Platform.Cluster.Diagnosis;
+using Platform.Operations.Balancing;
 
 namespace Platform.Broker.Tests.Replication;
 

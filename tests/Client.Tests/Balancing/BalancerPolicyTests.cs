@@ -1,4 +1,4 @@
-using Platform.Client.Balancing.Policy;
+using Platform.Operations.Balancing;
 
 namespace Platform.Client.Tests.Balancing;
 

@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using Platform.Operations.Diagnosis;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;

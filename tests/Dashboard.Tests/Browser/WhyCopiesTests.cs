@@ -1,5 +1,5 @@
 using Microsoft.Playwright;
-using Platform.Cluster.Diagnosis.Reasons;
+using Platform.Operations.Explanations;
 using static Microsoft.Playwright.Assertions;
 
 namespace Platform.Dashboard.Tests.Browser;

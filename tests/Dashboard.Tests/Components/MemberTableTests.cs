@@ -1,6 +1,5 @@
 using Bunit;
 using Platform.Dashboard.Features.Groups;
-using Platform.Dashboard.Monitoring;
 
 namespace Platform.Dashboard.Tests.Components;
 

@@ -1,6 +1,6 @@
 using Bunit;
-using Platform.Cluster.Diagnosis.Reasons;
 using Platform.Dashboard.Reasons;
+using Platform.Operations.Explanations;
 
 namespace Platform.Dashboard.Tests.Components;
 

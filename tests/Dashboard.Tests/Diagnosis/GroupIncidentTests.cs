@@ -1,4 +1,4 @@
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
 using static Platform.Protocol.RebalanceCauseKind;
 
 namespace Platform.Dashboard.Tests.Diagnosis;

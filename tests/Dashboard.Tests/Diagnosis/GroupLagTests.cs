@@ -1,6 +1,6 @@
-using Platform.Cluster.Diagnosis.Lag;
-using Platform.Cluster.Diagnosis.Reasons;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Explanations;
+using Platform.Operations.Explanations.Lag;
 
 namespace Platform.Dashboard.Tests.Diagnosis;
 

@@ -1,4 +1,4 @@
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Diagnosis;
 

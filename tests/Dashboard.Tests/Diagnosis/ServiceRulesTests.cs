@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Platform.Api.Queues;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Diagnosis;
 

@@ -1,5 +1,6 @@
-using Platform.Cluster.Diagnosis.Reasons;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Explanations;
 
 namespace Platform.Dashboard.Tests.Diagnosis;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Platform.Cluster.Diagnosis.Lag;
-using Platform.Cluster.Diagnosis.Reasons;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
+using Platform.Operations.Explanations;
+using Platform.Operations.Explanations.Lag;
 using static Platform.Protocol.RebalanceCauseKind;
 
 namespace Platform.Dashboard.Tests.Diagnosis;

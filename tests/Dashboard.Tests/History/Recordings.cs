@@ -1,6 +1,6 @@
 using Platform.Client.Network;
 using Platform.Dashboard.History;
-using Platform.Dashboard.Records.Reading;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Tests.History;
 

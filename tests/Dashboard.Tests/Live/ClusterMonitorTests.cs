@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Live;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Platform.Dashboard.Accounts;
 using Platform.Dashboard.Auditing;
-using Platform.Dashboard.Diagnosis;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Live;
 

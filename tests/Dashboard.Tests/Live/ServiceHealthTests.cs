@@ -1,8 +1,8 @@
-using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Hosting;
 using Platform.Dashboard.Tests.Features.Connectors;
 using Platform.Dashboard.Tests.Features.Queues;
 using Platform.Dashboard.Tests.Features.Sql;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Live;
 
@@ -42,7 +42,7 @@ public sealed class ServiceHealthTests : KeepingConsoles
     public async Task The_check_leaves_an_unused_SQL_engine_idle_and_finds_the_group_of_a_paused_query()
     {
         await using var sql = await LocalSqlServer.StartAsync(Options.BootstrapServers);
-        using var checks = new ServiceChecks(Plain with { Sql = () => sql.ClientProperties }, Admin);
+        using var checks = new HttpServiceChecks(Plain with { Sql = () => sql.ClientProperties }, Admin);
 
         await Eventually.AssertAsync(async () => Assert.Equal([], (await checks.CheckAsync(default)).Queries!.Items));
         Assert.False(sql.HasStartedEngine);
@@ -72,7 +72,7 @@ public sealed class ServiceHealthTests : KeepingConsoles
             "Queue invoices has 12 new dead letters from the last 5 min.", (await ExamineAsync(options)).Summary));
 
         var later = new FakeClock(DateTimeOffset.UtcNow.AddMinutes(6).ToUnixTimeMilliseconds());
-        using var checks = new ServiceChecks(options with { TimeProvider = later }, Admin);
+        using var checks = new HttpServiceChecks(options with { TimeProvider = later }, Admin);
         Assert.Equal(0, Assert.Single((await checks.CheckAsync(default)).Queues!.Items!).NewDeadLetters);
     }
 

@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Hosting;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Tests.Live;
 

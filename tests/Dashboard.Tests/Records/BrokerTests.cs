@@ -6,6 +6,7 @@ using Platform.Dashboard.Records.Filters.Expressions;
 using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Records.Views;
 using Platform.Dashboard.Records.Writing;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Tests.Records;
 

@@ -1,4 +1,4 @@
-using Platform.Dashboard.Records.Reading;
+using Platform.Operations.Records;
 using Platform.Protocol.Records;
 
 namespace Platform.Dashboard.Tests.Records;

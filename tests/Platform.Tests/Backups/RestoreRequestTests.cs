@@ -1,6 +1,6 @@
 using Platform.Client.Admin;
-using Platform.Client.Copying;
 using Platform.Client.Network;
+using Platform.Operations.Copying;
 using Platform.Protocol;
 using Platform.Protocol.Messages;
 using Platform.Protocol.Records;

@@ -1,7 +1,7 @@
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
-using Platform.Client.Copying;
 using Platform.Client.Sharing;
+using Platform.Operations.Copying;
 using Platform.Protocol;
 using Platform.Tests.Backups;
 using Platform.Tests.Cli;

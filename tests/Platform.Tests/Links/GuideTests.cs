@@ -1,11 +1,11 @@
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
-using Platform.Client.Copying;
 using Platform.Client.Producing;
 using Platform.Client.Sharing;
 using Platform.Cluster.Configuration;
 using Platform.Hosting;
+using Platform.Operations.Copying;
 using Platform.Protocol;
 using Platform.Protocol.Records;
 using Platform.Tests.Backups;

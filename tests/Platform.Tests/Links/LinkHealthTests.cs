@@ -1,7 +1,7 @@
 using Platform.Client.Admin;
-using Platform.Client.Copying;
 using Platform.Dashboard;
-using Platform.Dashboard.Live;
+using Platform.Operations.Copying;
+using Platform.Operations.Health;
 
 namespace Platform.Tests.Links;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Http.Json;
-using Platform.Client.Copying;
 using Platform.Connect;
 using Platform.Connectors.Links;
+using Platform.Operations.Copying;
 using Platform.Serialization.Registry;
 using Platform.Serialization.Schemas;
 using Platform.Tests.Backups;

@@ -1,8 +1,8 @@
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Copying;
 using Platform.Connect;
 using Platform.Connectors.Links;
+using Platform.Operations.Copying;
 using Platform.Tests.Backups;
 using Platform.Tests.Cli;
 

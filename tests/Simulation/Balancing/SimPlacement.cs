@@ -1,5 +1,5 @@
 using Platform.Client.Balancing;
-using Platform.Client.Balancing.Policy;
+using Platform.Operations.Balancing;
 
 namespace Platform.Simulation.Balancing;
 

@@ -3,6 +3,7 @@ using Platform.Api.Kafka;
 using Platform.Client;
 using Platform.Client.Consuming;
 using Platform.Client.Metadata;
+using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.Reading;
 

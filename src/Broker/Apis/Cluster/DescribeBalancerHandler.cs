@@ -1,6 +1,6 @@
 using Platform.Broker.Balancing;
 using Platform.Broker.Network;
-using Platform.Client.Balancing.Policy;
+using Platform.Operations.Balancing;
 using AdminClient = Platform.Client.Admin.AdminClient;
 
 namespace Platform.Broker.Apis.Cluster;

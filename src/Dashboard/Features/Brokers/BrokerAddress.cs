@@ -1,6 +1,6 @@
 using Platform.Cluster.Configuration;
-using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Brokers;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
-using Platform.Dashboard.Live;
+using Platform.Operations.Health;
 
 namespace Platform.Dashboard.Features.Doctor;
 

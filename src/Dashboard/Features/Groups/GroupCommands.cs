@@ -1,8 +1,8 @@
 using Platform.Client.Metadata;
 using Platform.Dashboard.Actions;
-using Platform.Dashboard.Monitoring;
-using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Monitoring;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Features.Groups;
 

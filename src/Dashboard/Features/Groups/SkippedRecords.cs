@@ -1,6 +1,6 @@
 using Platform.Client.Consuming;
-using Platform.Dashboard.Monitoring;
-using Platform.Dashboard.Records.Reading;
+using Platform.Operations.Monitoring;
+using Platform.Operations.Records;
 using Platform.Protocol.Records;
 
 namespace Platform.Dashboard.Features.Groups;

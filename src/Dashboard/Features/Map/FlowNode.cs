@@ -1,4 +1,5 @@
 using MudBlazor;
+using Platform.Operations.Diagnosis;
 
 namespace Platform.Dashboard.Features.Map;
 

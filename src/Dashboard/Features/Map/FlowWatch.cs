@@ -1,6 +1,6 @@
 using Platform.Dashboard.Actions;
 using Platform.Dashboard.Features.Topics;
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Map;
 

@@ -2,8 +2,8 @@ using Platform.Dashboard.Actions;
 using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Features.Queues;
 using Platform.Dashboard.Features.Sql;
-using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shell;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Map;
 

@@ -1,7 +1,7 @@
 using Platform.Api.Queues;
 using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Features.Sql;
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Map;
 

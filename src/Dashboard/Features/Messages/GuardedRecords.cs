@@ -1,5 +1,5 @@
-using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Features.Messages;
 

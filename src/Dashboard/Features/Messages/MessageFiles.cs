@@ -8,6 +8,7 @@ using Platform.Dashboard.Records.Export;
 using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Records.Views;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Features.Messages;
 

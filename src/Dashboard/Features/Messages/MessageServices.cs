@@ -5,6 +5,7 @@ using Platform.Dashboard.Records.Masking;
 using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Records.Writing;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Records;
 using Platform.Serialization.Registry;
 
 namespace Platform.Dashboard.Features.Messages;

@@ -1,4 +1,3 @@
-using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Records.Reading;
 using Platform.Dashboard.Shared;
 

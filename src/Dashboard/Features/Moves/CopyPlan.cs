@@ -1,5 +1,5 @@
 using Platform.Client.Balancing;
-using Platform.Dashboard.Monitoring;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Moves;
 

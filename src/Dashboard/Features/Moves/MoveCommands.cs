@@ -1,8 +1,7 @@
 using Platform.Client.Balancing;
-using Platform.Client.Balancing.Policy;
 using Platform.Dashboard.Actions;
-using Platform.Dashboard.Diagnosis;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Balancing;
 
 namespace Platform.Dashboard.Features.Moves;
 

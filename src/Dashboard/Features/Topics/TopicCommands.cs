@@ -1,6 +1,6 @@
 using Platform.Dashboard.Actions;
-using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Topics;
 

@@ -1,5 +1,5 @@
-using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Topics;
 

@@ -1,6 +1,5 @@
-using Platform.Dashboard.Diagnosis;
-using Platform.Dashboard.Monitoring;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Transactions;
 

@@ -1,3 +1,4 @@
+using Platform.Operations.Records;
 using Platform.Protocol.Records;
 
 namespace Platform.Dashboard.Records.Reading;

@@ -1,6 +1,7 @@
 using Platform.Client.Consuming;
 using Platform.Dashboard.Records.Filters;
 using Platform.Dashboard.Records.Views;
+using Platform.Operations.Records;
 using Platform.Protocol.Records;
 
 namespace Platform.Dashboard.Records.Reading;

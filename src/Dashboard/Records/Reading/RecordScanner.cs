@@ -1,6 +1,7 @@
 using Platform.Dashboard.Records.Decoding;
 using Platform.Dashboard.Records.Masking;
 using Platform.Dashboard.Records.Views;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Records.Reading;
 

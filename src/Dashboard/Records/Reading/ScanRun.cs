@@ -1,4 +1,5 @@
 using Platform.Dashboard.Records.Decoding;
+using Platform.Operations.Records;
 
 namespace Platform.Dashboard.Records.Reading;
 

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
-using Platform.Client.Consuming;
 using Platform.Dashboard.Records.Decoding;
 using Platform.Dashboard.Records.Masking;
+using Platform.Operations.Services;
 using Platform.Protocol.Records;
 
 namespace Platform.Dashboard.Records.Views;

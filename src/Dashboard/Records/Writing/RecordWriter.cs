@@ -1,5 +1,5 @@
 using Platform.Client.Producing;
-using Platform.Dashboard.Records.Reading;
+using Platform.Operations.Records;
 using Platform.Protocol.Records;
 
 namespace Platform.Dashboard.Records.Writing;

@@ -1,11 +1,11 @@
 using Platform.Client;
 using Platform.Client.Configuration;
-using Platform.Client.Copying;
 using Platform.Commands.Connectors;
 using Platform.Connect;
 using Platform.Connect.Rest;
 using Platform.Connectors.Links;
 using Platform.Hosting;
+using Platform.Operations.Copying;
 
 namespace Platform.Commands.Links;
 

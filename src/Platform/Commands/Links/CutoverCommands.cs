@@ -1,5 +1,5 @@
-using Platform.Client.Copying;
 using Platform.Connectors.Links;
+using Platform.Operations.Copying;
 
 namespace Platform.Commands.Links;
 

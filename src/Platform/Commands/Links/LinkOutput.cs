@@ -1,4 +1,4 @@
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 
 namespace Platform.Commands.Links;
 

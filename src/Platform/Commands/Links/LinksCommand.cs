@@ -1,6 +1,6 @@
-using Platform.Client.Copying;
 using Platform.Connectors.Links;
 using Platform.Hosting;
+using Platform.Operations.Copying;
 
 namespace Platform.Commands.Links;
 

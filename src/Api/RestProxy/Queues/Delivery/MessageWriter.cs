@@ -5,6 +5,7 @@ using Platform.Api.SchemaRegistry.Registration;
 using Platform.Api.SchemaRegistry.Storage;
 using Platform.Api.Serialization;
 using Platform.Client.Consuming;
+using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.Queues.Delivery;
 

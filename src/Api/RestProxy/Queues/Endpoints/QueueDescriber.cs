@@ -8,6 +8,7 @@ using Platform.Api.RestProxy.V3;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.RestProxy.Queues.Endpoints;
 

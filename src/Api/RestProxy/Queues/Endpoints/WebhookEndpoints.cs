@@ -7,6 +7,7 @@ using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.RestProxy.Queues.Webhooks;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.Security;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.RestProxy.Queues.Endpoints;
 

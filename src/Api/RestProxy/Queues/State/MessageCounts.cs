@@ -1,4 +1,4 @@
-using Platform.Api.Queues;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.RestProxy.Queues.State;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Platform.Api.Queues;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.RestProxy.Queues.State;
 

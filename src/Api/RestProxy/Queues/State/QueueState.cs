@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Platform.Api.Queues;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.RestProxy.Queues.State;
 

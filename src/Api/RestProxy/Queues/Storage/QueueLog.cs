@@ -3,8 +3,8 @@ using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Client;
-using Platform.Client.Consuming;
 using Platform.Client.Producing;
+using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.Queues.Storage;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
 using Platform.Api.Http;
 using Platform.Api.Http.Middleware;
-using Platform.Api.Queues;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Client.Observability;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.RestProxy.Queues.Storage;
 

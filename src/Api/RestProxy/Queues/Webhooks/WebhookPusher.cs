@@ -1,10 +1,10 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
-using Platform.Api.Queues;
 using Platform.Api.RestProxy.Queues.Delivery;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Client;
+using Platform.Operations.Monitoring;
 
 namespace Platform.Api.RestProxy.Queues.Webhooks;
 

@@ -2,6 +2,7 @@ using Platform.Api.Security;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
+using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.V2.Instances;
 

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Mvc;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 
 namespace Platform.Api.RestProxy.V3.Links;
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Mvc;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
-using Platform.Client.Copying;
+using Platform.Operations.Copying;
 using Platform.Protocol.JavaRegex;
 
 namespace Platform.Api.RestProxy.V3.Links;

@@ -1,0 +1,108 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Platform.Api.Queues;
+using Platform.Connect.Rest;
+using Platform.Operations.Monitoring;
+using Platform.Sql.Remote;
+
+namespace Platform.Dashboard.Monitoring;
+
+/// <summary>Reads the state of connectors, queries and queues from their HTTP APIs.</summary>
+internal sealed class HttpServiceChecks(DashboardOptions options, AdminClient admin) : ServiceChecks(options, admin)
+{
+    private const string DefaultSlot = "debezium";
+
+    private readonly ConnectConnection _connect = new(options);
+    private readonly SqlConnection _sql = new(options);
+    private readonly QueueConnection _proxy = new(options);
+
+    /// <summary>Checks all configured services at once.</summary>
+    public override async Task<ServiceFacts> CheckAsync(CancellationToken cancellation)
+    {
+        // The requests inherit "not sampled" from this activity, so the services export no trace for each check.
+        using var untraced = new Activity(nameof(ServiceChecks)).Start();
+        var connectors = TryAsync(Options.Connect is not null, ListConnectorsAsync, cancellation);
+        var queries = TryAsync(Options.Sql is not null, ListQueriesAsync, cancellation);
+        var queues = TryAsync(Options.RestProxy is not null, ListQueuesAsync, cancellation);
+        await Task.WhenAll(connectors, queries, queues);
+        return new ServiceFacts { Connectors = await connectors, Queries = await queries, Queues = await queues };
+    }
+
+    public override void Dispose()
+    {
+        _connect.Dispose();
+        _sql.Dispose();
+        _proxy.Dispose();
+    }
+
+    private static ConnectorFacts FactsOf(string name, ConnectorStateInfo status, ConnectorInfo info)
+    {
+        var isPostgres = ConnectClient.ClassOf(info.Config)?.Contains("Postgres", StringComparison.Ordinal) == true;
+        var failed = status.Tasks.Where(static task => task.State == ConnectorFacts.Failed);
+        return new ConnectorFacts(name, ConnectClient.OverallState(status))
+        {
+            Group = status.Type == "source" ? null : ConnectClient.GroupOf(info),
+            FailedTasks = [.. failed.Select(static task => task.Id).Order()],
+            IsRetrying = status.Connector.Trace is not null || status.Tasks.Any(static task => task.Trace is not null),
+            Slot = isPostgres && status.Type == "source"
+                ? info.Config.GetValueOrDefault("slot.name", DefaultSlot)
+                : null,
+            RetainedWalBytes = status.Tasks.Sum(static task => task.RetainedWalBytes),
+        };
+    }
+
+    private async Task<List<ConnectorFacts>> ListConnectorsAsync(CancellationToken cancellation)
+    {
+        var connectors = new List<ConnectorFacts>();
+        var listed = await _connect.Client.ListAsync(cancellation);
+        foreach (var (name, connector) in listed.OrderBy(static entry => entry.Key, StringComparer.Ordinal))
+        {
+            if (connector is { Status: { } status, Info: { } info })
+                connectors.Add(FactsOf(name, status, info));
+        }
+        return connectors;
+    }
+
+    private async Task<List<QueryFacts>> ListQueriesAsync(CancellationToken cancellation)
+    {
+        var queries = await ShowAsync("SHOW QUERIES;", "queries", cancellation);
+        if (queries.TrueForAll(static query => query.State == QueryFacts.Running))
+            return queries;
+        // Only this form names the groups, but it makes the server compile every query.
+        return await ShowAsync("SHOW QUERIES EXTENDED;", "queryDescriptions", cancellation);
+    }
+
+    private async Task<List<QueryFacts>> ShowAsync(string statement, string field, CancellationToken cancellation)
+    {
+        var entities = await _sql.Client.ExecuteIfStartedAsync(statement, cancellation);
+        return [.. entities.SelectMany(entity => entity?[field].Deserialize<List<QueryFacts>>(EntityText.Json) ?? [])];
+    }
+
+    private async Task<List<QueueFacts>> ListQueuesAsync(CancellationToken cancellation)
+    {
+        var queues = await _proxy.Client.ListAsync(cancellation);
+        return [.. await Task.WhenAll(queues.Select(async queue =>
+            new QueueFacts(queue.QueueName, queue.Webhook?.State, await NewDeadLettersAsync(queue, cancellation))))];
+    }
+
+    // The timestamps give the growth in one check, so a restarted dashboard and the doctor need not watch the queue.
+    private async Task<long?> NewDeadLettersAsync(QueueDescription queue, CancellationToken cancellation)
+    {
+        if (queue.Status.DeadLetters is not ({ } open and > 0))
+            return queue.Status.DeadLetters;
+        var partition = new TopicPartition(queue.DeadLetterTopicName, 0);
+        var sinceMs = (Time.GetUtcNow() - QueueFacts.DeadLetterWindow).ToUnixTimeMilliseconds();
+        var first = await OffsetAsync(partition, OffsetSpec.ForTimestamp(sinceMs), cancellation);
+        if (first < 0)
+            return 0;
+        var recent = await OffsetAsync(partition, OffsetSpec.Latest, cancellation) - first;
+        return recent is null ? null : Math.Min(open, recent.Value);
+    }
+
+    private async Task<long?> OffsetAsync(TopicPartition partition, OffsetSpec spec, CancellationToken cancellation)
+    {
+        var offsets = await new LimitedQuestions(Time)
+            .TryAsync(limited => Admin.ListOffsetsAsync([partition], spec, limited), cancellation);
+        return offsets?[partition] is { Error: ErrorCode.None } found ? found.Offset : null;
+    }
+}

@@ -1,0 +1,147 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Platform.Client.Consuming;
+using Platform.Client.Producing;
+using Platform.Operations.Services;
+
+namespace Platform.Operations.Copying;
+
+/// <summary>What a link knows about the source of a partition.</summary>
+/// <param name="SourceEnd">The source's high watermark, or -1.</param>
+/// <param name="CaughtUpMs">The mirror has all records that the source had at this time; 0 during the first
+/// copy.</param>
+/// <param name="SourceStart">The source's log start offset.</param>
+internal readonly record struct PartitionReport(long SourceEnd, long CaughtUpMs, long SourceStart = 0);
+
+/// <summary>One record of <see cref="LinkReports.Topic"/>. It is about a topic, a task, or the copied ACLs.</summary>
+internal sealed record LinkReport(long UpdatedMs)
+{
+    /// <summary>The id of the mirror topic. A report about another one is outdated.</summary>
+    public string? TopicId { get; init; }
+
+    /// <summary>Only in the report of a task.</summary>
+    public string? SourceClusterId { get; init; }
+
+    /// <summary>Only in the report of a task: the selected topics that it cannot create.</summary>
+    public int? UncopiedTopics { get; init; }
+
+    /// <summary>Only in the report of the task that copies schemas: when it last had all of them, or 0.</summary>
+    public long? SchemasCopiedMs { get; init; }
+
+    /// <summary>Only in the report of a task: a digest of the registries, while their ids do not collide.</summary>
+    public string? SeparateRegistries { get; init; }
+
+    public IReadOnlyList<PartitionReport>? Partitions { get; init; }
+
+    /// <summary>Why the link makes no progress, or why a promotion waits.</summary>
+    public string? Problem { get; init; }
+
+    public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>By group, digests of the offsets that the link has committed, or is about to.</summary>
+    public IReadOnlyDictionary<string, string>? Groups { get; init; }
+
+    /// <summary>Digests of the ACLs and quotas that the link has created, and therefore may remove.</summary>
+    public IReadOnlyList<string>? Copied { get; init; }
+}
+
+/// <summary>The compacted topic in which links report on their sources, which only their workers can reach.</summary>
+internal static class LinkReports
+{
+    public const string Topic = "_links";
+
+    /// <summary>Starts a subject that is not a topic. No topic name contains it.</summary>
+    public const char Special = '#';
+
+    public const string TaskPrefix = "#task-";
+
+    /// <summary>A task reports at least this often.</summary>
+    public const int IntervalMs = 2000;
+
+    private const int MaxReplicas = 3;
+
+    /// <summary>A write to a deleted topic must fail before readers take its task for dead.</summary>
+    private const int WriteTimeoutMs = 10_000;
+
+    private static readonly TopicPartition Partition = new(Topic, 0);
+
+    /// <summary>A null report deletes the earlier one.</summary>
+    public static ProducerRecord RecordOf(string link, string subject, LinkReport? report)
+    {
+        var value = report is null ? null : JsonSerializer.SerializeToUtf8Bytes(report, LinkJson.Default.LinkReport);
+        return new ProducerRecord(Topic, value, Encoding.UTF8.GetBytes($"{link}/{subject}")) { Partition = 0 };
+    }
+
+    /// <summary>A producer that does not create the topic, because the brokers would not compact it.</summary>
+    public static KafkaProducer CreateProducer(ClientOptions options)
+    {
+        var producer = new KafkaProducer(ProducerOptions.From(options) with
+        {
+            MaxBlockMs = WriteTimeoutMs,
+            DeliveryTimeoutMs = WriteTimeoutMs,
+            RequestTimeoutMs = WriteTimeoutMs / 2,
+        });
+        producer.Cluster.MetadataCache.AllowAutoTopicCreation = false;
+        return producer;
+    }
+
+    /// <summary>Creates the topic if it is missing. Returns its id, or null if it was missing.</summary>
+    public static async Task<Uuid?> EnsureTopicAsync(AdminClient admin, CancellationToken cancellation)
+    {
+        if ((await admin.DescribeTopicsAsync([Topic], cancellation))[0] is { Error: ErrorCode.None } existing)
+            return existing.Id;
+        var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers.Count;
+        // Every command reads the whole topic, so its active segment must stay small.
+        var configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact", ["segment.bytes"] = "1048576" };
+        var topic = new NewTopic(Topic, 1, (short)Math.Min(brokers, MaxReplicas)) { Configs = configs };
+        var result = (await admin.CreateTopicsAsync([topic], cancellation: cancellation))[0];
+        if (result.Error != ErrorCode.TopicAlreadyExists && result.Exception is { } error)
+            throw error;
+        return null;
+    }
+
+    /// <summary>The latest reports, by link and subject.</summary>
+    public static async Task<Dictionary<(string Link, string Subject), LinkReport>> ReadAsync(
+        AdminClient admin, CancellationToken cancellation)
+    {
+        var reports = new Dictionary<(string Link, string Subject), LinkReport>();
+        if ((await admin.DescribeTopicsAsync([Topic], cancellation))[0].Error == ErrorCode.UnknownTopicOrPartition)
+            return reports;
+        var end = (await admin.OffsetsAsync([Partition], OffsetSpec.Latest, cancellation))[Partition];
+        var options = admin.Cluster.Options;
+        await using var reader = new StateTopicReader(Topic, () => ConsumerOptions.From(options), options.TimeProvider);
+        reader.Follow(Partition.Partition);
+        var deadlineMs = options.TimeProvider.SteadyMs() + options.DefaultApiTimeoutMs;
+        while (reader.Position(Partition.Partition) < end)
+        {
+            if (options.TimeProvider.SteadyMs() > deadlineMs)
+                throw KafkaException.For(ErrorCode.RequestTimedOut, $"reading the topic {Topic}");
+            await reader.PollAsync(record => Apply(reports, record), TimeSpan.FromMilliseconds(100), cancellation);
+        }
+        return reports;
+    }
+
+    private static void Apply(Dictionary<(string Link, string Subject), LinkReport> reports, ConsumeResult record)
+    {
+        if (record.Key is not { } key || Encoding.UTF8.GetString(key.Span).Split('/') is not [var link, var subject])
+            return;
+        reports.Remove((link, subject));
+        try
+        {
+            if (record.Value is { } value
+                && JsonSerializer.Deserialize(value.Span, LinkJson.Default.LinkReport) is { } report)
+                reports[(link, subject)] = report;
+        }
+        catch (JsonException)
+        {
+            // Without a report, the lag is unknown, and a link assumes that it has never caught up.
+        }
+    }
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(LinkReport))]
+internal sealed partial class LinkJson : JsonSerializerContext;

@@ -1,0 +1,35 @@
+namespace Platform.Operations.Diagnosis;
+
+/// <summary>A finding that lasts, or has lasted.</summary>
+/// <param name="Finding">What is wrong, in its latest words.</param>
+/// <param name="SinceMs">When it was found first, in ms since 1970.</param>
+/// <param name="SeenMs">When it was found last.</param>
+public sealed record Alert(Finding Finding, long SinceMs, long SeenMs)
+{
+    /// <summary>True once it has lasted long enough to tell people.</summary>
+    public bool IsFiring { get; init; }
+
+    /// <summary>Since when it has not been found; null while it fires.</summary>
+    public long? EndedMs { get; init; }
+
+    /// <summary>Whether its start is to be sent, or was. Then its end is sent as well.</summary>
+    public bool IsTold { get; init; }
+
+    /// <summary>Whether the webhook has accepted the notification of its start.</summary>
+    public bool IsStartDelivered { get; init; }
+
+    /// <summary>Whether the webhook has accepted the notification of its end.</summary>
+    public bool IsEndDelivered { get; init; }
+
+    /// <summary>The finding, with its cause, at the moment when the alert fired; null before.</summary>
+    public Finding? FiredAs { get; init; }
+
+    /// <summary>
+    /// Identifies this firing of the problem on all replicas, which each have their own <see cref="SinceMs"/>. Null if
+    /// it has not fired, or if the dashboard had no epoch.
+    /// </summary>
+    public string? Occurrence { get; init; }
+
+    /// <summary>Distinguishes it from earlier and later alerts about the same problem.</summary>
+    internal string Id => string.Create(CultureInfo.InvariantCulture, $"{SinceMs}/{Finding.Key}");
+}

@@ -1,0 +1,147 @@
+using Platform.Operations.Monitoring;
+
+namespace Platform.Operations.Diagnosis;
+
+/// <summary>Reports what could not be checked, so that the cluster is not called healthy without evidence.</summary>
+internal static class UncheckedRule
+{
+    public const string Id = "unchecked";
+
+    /// <summary>A configured service has failed its check. Unlike other unknowns, this raises an alert.</summary>
+    public const string ServiceId = "service-unavailable";
+
+    /// <param name="snapshot">The cluster now.</param>
+    /// <param name="before">The earlier findings, by key.</param>
+    public static IEnumerable<Finding> Evaluate(
+        ClusterSnapshot snapshot, IReadOnlyDictionary<string, ActiveFinding> before)
+    {
+        var services = snapshot.Services;
+        Finding?[] findings =
+        [
+            Service(services.Connectors, "connectors", "the Connect worker", "connect", "connectors"),
+            Service(services.Queries, "queries", "the SQL server", "sql", "sql/queries"),
+            Service(services.Queues, "queues", "the REST proxy", "rest.proxy", "queues"),
+            Quorum(snapshot),
+            LogDirs(snapshot),
+            Groups(snapshot),
+            Lag(snapshot),
+            Progress(snapshot, before),
+            Slots(services),
+            Queries(services),
+            DeadLetters(services),
+            Backup(snapshot),
+        ];
+        return findings.OfType<Finding>();
+    }
+
+    /// <summary>Whether a group coordinator is unavailable, so that groups may be missing from the snapshot.</summary>
+    public static bool LacksCoordinator(ClusterSnapshot snapshot) =>
+        snapshot.Brokers.Any(static broker => broker is { IsAlive: true, IsSilent: true })
+        || snapshot.Topic(SnapshotBuilder.OffsetsTopic)?.Offline > 0 || snapshot.Warmup.GroupsListedAtMs is null;
+
+    /// <summary>The finding about groups that may be stalled or too slow.</summary>
+    public static Finding Undecided(IEnumerable<string> groups) => Unknown("progress",
+        $"The watch has been too short to tell whether these groups keep up: {Words.Names(groups)}.",
+        "Wait for their next commits. For 'platform doctor', raise --seconds.", "groups");
+
+    private static Finding? Service<T>(
+        ServiceCheck<T>? check, string subject, string server, string prefix, string path)
+    {
+        if (check is not { Items: null })
+            return null;
+        if (check.Error is null)
+            return Unknown(subject, $"The {subject} have not been checked yet.", $"Wait for {server}.", path);
+        var summary = $"The {subject} cannot be checked: {check.Error}.";
+        var nextStep = $"Check that {server} is running, and check {prefix}.url and its credentials.";
+        return Unknown(subject, summary, nextStep, path) with { RuleId = ServiceId };
+    }
+
+    private static Finding? Quorum(ClusterSnapshot snapshot) => snapshot.ControllerId is not null ? null : Unknown(
+        "quorum", "The controller quorum cannot be checked.", "Allow Describe on the cluster.", "brokers");
+
+    private static Finding? LogDirs(ClusterSnapshot snapshot)
+    {
+        var brokers = snapshot.Missed.UnknownLogDirs.ToList();
+        return brokers.Count == 0 ? null : Unknown("log-dirs",
+            $"The log directories of {Words.Brokers(brokers)} cannot be checked.",
+            "Allow Describe on the cluster, and check that the brokers respond.", "brokers");
+    }
+
+    private static Finding? Groups(ClusterSnapshot snapshot)
+    {
+        if (LacksCoordinator(snapshot))
+        {
+            return Unknown("groups", "Some groups cannot be checked, because their coordinator is unavailable.",
+                "Check the brokers that are down or do not respond.", "brokers");
+        }
+        var groups = snapshot.Missed.UnknownGroups.Order(StringComparer.Ordinal).ToList();
+        return groups.Count == 0 ? null : Unknown("groups",
+            $"The offsets of {Words.Count(groups.Count, "group")} have not been read: {Words.Names(groups)}.",
+            $"Groups are read in turn, {SamplePlan.MaxGroupsPerSecond} per second. If this lasts, allow Describe on "
+            + "the groups, and check their coordinators.", "groups");
+    }
+
+    private static Finding? Lag(ClusterSnapshot snapshot)
+    {
+        var groups = snapshot.Groups.Where(static group => group.Members.Count > 0
+                && group.Partitions.Any(static one => one is { Owner: not null, Committed: not null, EndOffset: < 0 }))
+            .Select(static group => group.GroupId).ToList();
+        return groups.Count == 0 ? null : Unknown("lag",
+            $"The lag of {Words.Names(groups)} cannot be checked, because some log end offsets are unknown.",
+            "Check that the partitions have a leader that responds.", "groups");
+    }
+
+    // Consumers that start later are watched from their start on, so the lag rules miss nothing about them.
+    private static Finding? Progress(ClusterSnapshot snapshot, IReadOnlyDictionary<string, ActiveFinding> before)
+    {
+        var readAtMs = snapshot.Warmup.GroupsReadAtMs ?? snapshot.TakenAtMs;
+        var turnMs = readAtMs - snapshot.WatchedSinceMs;
+        var watchMs = (snapshot.Limits.Standstill + LastingFindings.TrendTime).TotalMilliseconds;
+        if (snapshot.TakenAtMs - readAtMs > turnMs + watchMs)
+            return null;
+        var groups = snapshot.Groups
+            .Where(group => group.Run.StartedAtMs <= readAtMs && IsInDoubt(group, snapshot.Limits))
+            .Select(static group => group.GroupId)
+            .Where(id => before.GetValueOrDefault($"{LaggingGroupsRule.Id}/{id}") is not { Finding.RaisesAlert: true })
+            .ToList();
+        return groups.Count == 0 ? null : Undecided(groups);
+    }
+
+    // After a commit that leaves only a few seconds of records, the status does not wait for a trend.
+    private static bool IsInDoubt(GroupState group, AlertLimits limits) =>
+        group.Partitions.Any(static partition => partition is { MinLag: > 0, Backlog: null } or { HasBacklog: true })
+        && LaggingGroupsRule.IsUndecided(group, limits);
+
+    private static Finding? Slots(ServiceFacts services)
+    {
+        var slots = Names(services.Connectors, static one => one.State == ConnectorFacts.Stopped ? one.Slot : null);
+        return slots is null ? null : Unknown("slots",
+            $"The WAL that the replication slots of stopped connectors retain is unknown: {slots}.",
+            "Resume the connectors, or watch pg_replication_slots in PostgreSQL.", "connectors");
+    }
+
+    private static Finding? Queries(ServiceFacts services)
+    {
+        var queries = Names(services.Queries, static query => query.State == QueryFacts.Unresponsive ? query.Id : null);
+        return queries is null ? null : Unknown("queries",
+            $"Some queries cannot be checked, because one of their servers does not respond: {queries}.",
+            "Check that all SQL servers are running and can reach each other.", "sql/queries");
+    }
+
+    private static Finding? DeadLetters(ServiceFacts services)
+    {
+        var queues = Names(services.Queues, static queue => queue.NewDeadLetters is null ? queue.Name : null);
+        return queues is null ? null : Unknown("queues",
+            $"The dead letters of some queues cannot be counted: {queues}.",
+            "Allow Describe on their dead-letter topics, and check that those have a leader.", "queues");
+    }
+
+    private static Finding? Backup(ClusterSnapshot snapshot) => !snapshot.Missed.IsBackupUnknown ? null : Unknown(
+        "backup", "The time of the last backup cannot be read.", "Allow DescribeConfigs on the cluster.", "brokers");
+
+    private static string? Names<T>(ServiceCheck<T>? check, Func<T, string?> nameIfUnknown) =>
+        check?.Items?.Select(nameIfUnknown).OfType<string>().ToList() is [_, ..] names ? Words.Names(names) : null;
+
+    private static Finding Unknown(string subject, string summary, string nextStep, string path) =>
+        new(Id, HealthLevel.Unknown, summary, nextStep, path) { Subject = subject };
+}

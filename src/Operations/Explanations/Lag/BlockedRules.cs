@@ -1,0 +1,102 @@
+using static Platform.Operations.Words;
+
+namespace Platform.Operations.Explanations.Lag;
+
+/// <summary>Records that cannot be read, however fast the consumers are.</summary>
+internal static class BlockedRules
+{
+    /// <summary>A transaction of less is usual.</summary>
+    private static readonly TimeSpan LongTransaction = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan DefaultMaxPollInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PollTimeoutSlack = TimeSpan.FromSeconds(15);
+
+    public static Cause? NoMembers(LagFacts facts)
+    {
+        if (facts.Members.Count > 0 || facts.CommitsWithoutMembers)
+            return null;
+        var cause = new Cause("no-members", $"The group has no active consumers.{PollTimeout(facts)}",
+            "Start its consumers, or delete the group if it is no longer used.", Share: 1)
+        {
+            Evidence =
+            [
+                new("Consumers", "0"),
+                new("Lag", Count(facts.Lag, "record")),
+                new("State", $"{facts.State} for {Time(facts.StateAge)}", "Stable"),
+            ],
+        };
+        if (ServiceGroups.IsOfSqlServer(facts.GroupId))
+        {
+            return cause with
+            {
+                NextStep = "The group belongs to a SQL query that is paused or has failed, or whose servers are down. "
+                    + "SHOW QUERIES EXTENDED reports its error.",
+            };
+        }
+        // A record can be skipped only while the consumers are stopped.
+        if (StandstillRule.SuspectsAtExit(facts) is not [_, ..] suspects)
+            return cause;
+        return cause with
+        {
+            Answer = $"{cause.Answer} It had already stalled on {TimelineRules.Positions(suspects)}.",
+            NextStep = "Inspect the record and the consumer's log, and skip the record if it is the cause. "
+                + "Then start the consumers.",
+            Repairs = [.. suspects.Select(static partition => partition.SkipNextRecord)],
+        };
+    }
+
+    // Older versions of librdkafka give no reason when they leave after a poll timeout.
+    private static string PollTimeout(LagFacts facts)
+    {
+        var exit = facts.Timeline.LastOrDefault(static one => one.IsDeparture);
+        var waited = facts.Partitions.Max(static partition => partition.OldestUnread) - exit?.Age;
+        return exit?.Kind == RebalanceCauseKind.Left && (waited - DefaultMaxPollInterval)?.Duration() < PollTimeoutSlack
+            ? " The last one had committed no offsets for 5 min, so it probably exceeded max.poll.interval.ms."
+            : "";
+    }
+
+    public static Cause? NoLeader(LagFacts facts)
+    {
+        var leaderless = facts.Partitions.Where(static partition => !partition.HasLeader && partition.Lag > 0).ToList();
+        var names = Names(leaderless.Select(static partition => partition.Name));
+        return leaderless.Count == 0 ? null : new(
+            "no-leader", $"{names} {(leaderless.Count == 1 ? "has" : "have")} no leader, so consumers cannot fetch the records.",
+            "Start a broker that hosts a replica.", facts.Share(leaderless))
+        {
+            Evidence = [new("Offline partitions", $"{leaderless.Count}", "0")],
+        };
+    }
+
+    public static Cause? OpenTransaction(LagFacts facts)
+    {
+        var held = facts.Partitions.Where(static partition => partition is { Transaction: { } open, Lag: > 0 }
+            && open.Age > LongTransaction && partition.IsAtOpenTransaction).ToList();
+        if (held.Count == 0)
+            return null;
+        var (worst, open) = held.Select(static partition => (partition, partition.Transaction!)).MaxBy(static pair => pair.Item2.Age);
+        var name = open.TransactionalId is { } id ? $"Transaction {id}" : $"A transaction of producer {open.ProducerId}";
+        return new("open-transaction",
+            $"{name} has been open for {Time(open.Age)}. Consumers with read_committed are blocked at offset {open.FirstOffset} of {worst.Name}.",
+            "Check the producing application, or abort the transaction.", facts.Share(held))
+        {
+            Evidence =
+            [
+                new("Oldest open transaction", Time(open.Age), $"under {Time(LongTransaction)}"),
+                new("Blocked partitions", $"{held.Count} of {facts.Partitions.Count}", "0"),
+            ],
+            Repairs = [new(RepairKind.AbortTransaction, open.TransactionalId ?? "")],
+        };
+    }
+
+    public static Cause? Unowned(LagFacts facts)
+    {
+        var unowned = facts.Partitions.Where(static partition => partition is { Owner: null, Lag: > 0 }).ToList();
+        if (unowned.Count == 0 || facts.Members.Count == 0 || facts.State != "Stable")
+            return null;
+        return new("unowned", $"No consumer of the group is assigned {Names(unowned.Select(static partition => partition.Name))}.",
+            "Check that the consumers subscribe to the topic. Restart any consumer that assigns its partitions manually.", facts.Share(unowned))
+        {
+            Evidence = [new("Partitions without a consumer", $"{unowned.Count} of {facts.Partitions.Count}", "0")],
+        };
+    }
+}

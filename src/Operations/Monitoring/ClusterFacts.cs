@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using Platform.Client.Metadata;
+
+namespace Platform.Operations.Monitoring;
+
+/// <summary>What one round of questions to the cluster found. What was not asked this time is null.</summary>
+internal sealed record ClusterFacts
+{
+    public required ClusterDescription Cluster { get; init; }
+
+    /// <summary>Node that leads the controllers; -1 when none does, null when the cluster does not tell.</summary>
+    public required int? ControllerId { get; init; }
+
+    /// <summary>Null if the quorum has no leader, or the principal may not describe it.</summary>
+    public QuorumDescription? Quorum { get; init; }
+
+    public required IReadOnlyList<TopicMetadata> Topics { get; init; }
+
+    /// <summary>Brokers that the cluster lists as alive and that do not answer.</summary>
+    public IReadOnlySet<int> Silent { get; init; } = new HashSet<int>();
+
+    /// <summary>Those of <see cref="Silent"/> that failed twice in a row. Only these are reported.</summary>
+    public IReadOnlySet<int> Unresponsive { get; init; } = new HashSet<int>();
+
+    /// <summary>Copies that a reassignment is making, by partition.</summary>
+    public IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>> Adding { get; init; } =
+        new Dictionary<TopicPartition, IReadOnlyList<int>>();
+
+    /// <summary>Copies that must be in sync for acks=all, as far as known, of topics that lack some.</summary>
+    public IReadOnlyDictionary<string, int> MinInSync { get; init; } = new Dictionary<string, int>();
+
+    public IReadOnlyDictionary<TopicPartition, long>? StartOffsets { get; init; }
+    public IReadOnlyDictionary<TopicPartition, long>? EndOffsets { get; init; }
+
+    /// <summary>What brokers have on their disks; a broker that does not tell is not in it.</summary>
+    public IReadOnlyDictionary<int, BrokerLogs>? Logs { get; init; }
+
+    public BackupFacts? Backup { get; init; }
+
+    public IReadOnlyList<GroupListing>? GroupList { get; init; }
+
+    /// <summary>Whether a broker has not listed its groups yet, for example because it is still loading them.</summary>
+    public bool IsGroupListIncomplete { get; init; }
+
+    public IReadOnlyList<GroupFacts> Groups { get; init; } = [];
+
+    /// <summary>The oldest unconsumed records at the positions that <see cref="NextRecordPlan"/> chose.</summary>
+    public IReadOnlyDictionary<LogPosition, NextRecord> NextRecords { get; init; } = ImmutableDictionary<LogPosition, NextRecord>.Empty;
+
+    /// <summary>Counters of brokers that tell them.</summary>
+    public IReadOnlyDictionary<int, BrokerCounters> Counters { get; init; } = new Dictionary<int, BrokerCounters>();
+}
+
+/// <summary>What was found about one group; null where it was not asked.</summary>
+internal sealed record GroupFacts(
+    string GroupId, GroupDescription? Description, IReadOnlyDictionary<TopicPartition, OffsetAndMetadata>? Committed);

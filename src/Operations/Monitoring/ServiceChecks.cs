@@ -1,0 +1,58 @@
+using Platform.Operations.Copying;
+
+namespace Platform.Operations.Monitoring;
+
+/// <summary>
+/// Reads the state of the services next to the brokers. A failure is a result, not an exception. This class reads the
+/// cluster links. A component that has HTTP clients for the other services adds those.
+/// </summary>
+internal class ServiceChecks(MonitorOptions options, AdminClient admin) : IDisposable
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    protected MonitorOptions Options => options;
+
+    protected AdminClient Admin => admin;
+
+    protected TimeProvider Time => options.TimeProvider;
+
+    /// <summary>Checks the services that have an HTTP API.</summary>
+    public virtual Task<ServiceFacts> CheckAsync(CancellationToken cancellation) => Task.FromResult(ServiceFacts.None);
+
+    /// <summary>Also checks the cluster links. Without their topic in the snapshot, that sends no request.</summary>
+    public async Task<ServiceFacts> CheckAsync(ClusterSnapshot? snapshot, CancellationToken cancellation)
+    {
+        var hasLinks = snapshot?.Topic(LinkReports.Topic) is not null;
+        var links = TryAsync(hasLinks, new LinkAdmin(admin).ListReportedAsync, cancellation);
+        return await CheckAsync(cancellation) with { Links = await links };
+    }
+
+    /// <summary>Whether the brokers are known to run Apache Kafka, which cannot be the target of a link.</summary>
+    public async Task<bool> LacksLinkSupportAsync(CancellationToken cancellation) =>
+        await new LimitedQuestions(options.TimeProvider).TryAsync<object>(
+            async limited => await new LinkAdmin(admin).CanBeTargetAsync(limited), cancellation) is false;
+
+    public virtual void Dispose()
+    {
+    }
+
+    protected async Task<ServiceCheck<T>?> TryAsync<T>(
+        bool isConfigured, Func<CancellationToken, Task<List<T>>> list, CancellationToken cancellation)
+    {
+        if (!isConfigured)
+            return null;
+        using var timeout = new CancellationTokenSource(Timeout, options.TimeProvider);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
+        try
+        {
+            return new ServiceCheck<T>(await list(either.Token));
+        }
+        catch (Exception error) when (!cancellation.IsCancellationRequested)
+        {
+            // Any exception counts, because a wrong URL can lead to a server whose responses have any form.
+            return new ServiceCheck<T>(Error: timeout.IsCancellationRequested
+                ? $"there was no response within {Timeout.TotalSeconds:0} seconds"
+                : error.Message.TrimEnd('.'));
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using Platform.Operations.Copying;
+
+namespace Platform.Operations.Monitoring;
+
+/// <summary>The latest checks of the services next to the brokers. A service that is not configured is null.</summary>
+internal sealed record ServiceFacts
+{
+    public static ServiceFacts None { get; } = new();
+
+    public ServiceCheck<ConnectorFacts>? Connectors { get; init; }
+
+    public ServiceCheck<QueryFacts>? Queries { get; init; }
+
+    public ServiceCheck<QueueFacts>? Queues { get; init; }
+
+    /// <summary>Null if the cluster has never had a cluster link, and before the first check.</summary>
+    public ServiceCheck<LinkStatus>? Links { get; init; }
+
+    /// <summary>Whether a configured service has not had its first check.</summary>
+    public bool IsPending => Connectors is { Items: null, Error: null } || Queries is { Items: null, Error: null }
+        || Queues is { Items: null, Error: null };
+
+    /// <summary>The facts before the first check of the configured services.</summary>
+    public static ServiceFacts Pending(MonitorOptions options) => new()
+    {
+        Connectors = options.Connect is null ? null : new(),
+        Queries = options.Sql is null ? null : new(),
+        Queues = options.RestProxy is null ? null : new(),
+    };
+}
+
+/// <summary>The result of one check. Before the first check, both values are null.</summary>
+/// <param name="Items">Everything that the service has listed; null if that is unknown.</param>
+/// <param name="Error">Why the check failed.</param>
+internal sealed record ServiceCheck<T>(IReadOnlyList<T>? Items = null, string? Error = null);
+
+/// <summary>A connector. It has no trace, because a trace can quote a record, and every role sees alerts.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="State">The worst state of the connector and its tasks, as the REST API names it.</param>
+internal sealed record ConnectorFacts(string Name, string State)
+{
+    public const string Failed = "FAILED";
+    public const string Restarting = "RESTARTING";
+    public const string Unassigned = "UNASSIGNED";
+    public const string Paused = "PAUSED";
+    public const string Stopped = "STOPPED";
+
+    /// <summary>The consumer group of a sink; null for a source.</summary>
+    public string? Group { get; init; }
+
+    public IReadOnlyList<int> FailedTasks { get; init; } = [];
+
+    /// <summary>Whether the worker reports an error that it retries.</summary>
+    public bool IsRetrying { get; init; }
+
+    /// <summary>The PostgreSQL replication slot; null for other connectors.</summary>
+    public string? Slot { get; init; }
+
+    /// <summary>The WAL that the slot retains; 0 if it is little, or if the worker does not report it.</summary>
+    public long RetainedWalBytes { get; init; }
+}
+
+/// <summary>A persistent SQL query.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="State">Its worst state on any server.</param>
+/// <param name="ConsumerGroupId">Its group; may be null while it runs.</param>
+internal sealed record QueryFacts(string Id, string State, string? ConsumerGroupId = null)
+{
+    public const string Running = "RUNNING";
+    public const string Paused = "PAUSED";
+    public const string Error = "ERROR";
+    public const string Unresponsive = "UNRESPONSIVE";
+}
+
+/// <summary>A queue. Its share group has the same name.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="WebhookState">One of <see cref="WebhookStates"/>; null without a webhook.</param>
+/// <param name="NewDeadLetters">The dead letters of the last <see cref="DeadLetterWindow"/>; null if unknown.</param>
+internal sealed record QueueFacts(string Name, string? WebhookState, long? NewDeadLetters)
+{
+    public static readonly TimeSpan DeadLetterWindow = TimeSpan.FromMinutes(5);
+}
