@@ -1,5 +1,5 @@
 using Platform.Client;
-using Platform.Commands;
+using Platform.Operations.Admin;
 using Platform.Protocol;
 
 namespace Platform.Tests;

@@ -1,5 +1,6 @@
 using Platform.Api.Http;
 using Platform.Client;
+using Platform.Operations.Admin;
 
 namespace Platform.Api.Kafka;
 
@@ -12,6 +13,7 @@ internal static class KafkaProblems
     public static ProblemException? Explain(Exception error) => error switch
     {
         KafkaException kafka => new ProblemException(CodeOf(kafka.Code), kafka.Message),
+        OperationException rejected => new ProblemException(StatusOf(rejected.Reason), rejected.Message),
         TimeoutException => new ProblemException(50003, $"The cluster did not respond in time: {error.Message}"),
         _ => null,
     };
@@ -35,5 +37,12 @@ internal static class KafkaProblems
             or ErrorCode.InvalidGroupId or ErrorCode.OffsetOutOfRange or ErrorCode.OffsetMetadataTooLarge
             or ErrorCode.InvalidTimestamp or ErrorCode.InvalidRecord or ErrorCode.TopicDeletionDisabled or ErrorCode.SecurityDisabled => 40002,
         _ => code.IsRetriable() ? 50003 : 50002,
+    };
+
+    private static int StatusOf(Rejection reason) => reason switch
+    {
+        Rejection.NotFound => StatusCodes.Status404NotFound,
+        Rejection.Conflict => StatusCodes.Status409Conflict,
+        _ => StatusCodes.Status422UnprocessableEntity,
     };
 }

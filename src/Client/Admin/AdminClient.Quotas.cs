@@ -31,12 +31,17 @@ public sealed partial class AdminClient
 
     /// <summary>Sets quotas of an entity, or removes those whose value is null.</summary>
     /// <exception cref="KafkaException">A quota was refused; the message says why.</exception>
-    public async Task AlterClientQuotasAsync(IReadOnlyDictionary<string, string?> entity,
-        IReadOnlyDictionary<string, double?> values, CancellationToken cancellation = default)
+    public Task AlterClientQuotasAsync(IReadOnlyDictionary<string, string?> entity,
+        IReadOnlyDictionary<string, double?> values, CancellationToken cancellation = default) =>
+        SendQuotaChangesAsync(entity, values, validateOnly: false, cancellation);
+
+    internal async Task SendQuotaChangesAsync(IReadOnlyDictionary<string, string?> entity,
+        IReadOnlyDictionary<string, double?> values, bool validateOnly, CancellationToken cancellation)
     {
         CallerContext.Leave();
         var request = new AlterClientQuotasRequest
         {
+            ValidateOnly = validateOnly,
             Entries =
             [
                 new()

@@ -1,3 +1,4 @@
+using Platform.Operations.Admin;
 
 namespace Platform.Dashboard.Actions;
 
@@ -31,7 +32,7 @@ internal sealed class Attempts<TFailure>(string who, TimeSpan patience, TimeProv
             await action(limit.Token);
             return null;
         }
-        catch (TFailure failure)
+        catch (Exception failure) when (failure is TFailure or OperationException)
         {
             return $"Could not {what}: {failure.Message.TrimEnd('.')}.";
         }

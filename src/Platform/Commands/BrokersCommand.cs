@@ -88,12 +88,7 @@ internal static class BrokersCommand
     }
 
     private static async Task<IReadOnlyCollection<TopicPartition>> HeldAsync(AdminClient admin, int id, CancellationToken cancellation) =>
-    [
-        .. from topic in await admin.ListTopicsAsync(includeInternal: true, cancellation)
-           from partition in topic.Partitions
-           where partition.Replicas.Contains(id)
-           select new TopicPartition(topic.Name, partition.Index),
-    ];
+        [.. (await NodeChecks.ReplicasByBrokerAsync(admin, cancellation))[id]];
 
     private static void ThrowIfDown(int id, bool isLive)
     {
@@ -114,11 +109,7 @@ internal static class BrokersCommand
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var id = parsed.GetValue(Id);
-        // Kafka's request forgets a live broker, too, which then serves nobody until somebody restarts it.
-        if ((await admin.DescribeClusterAsync(cancellation)).Brokers.Any(broker => broker.Id == id))
-            throw new CommandException(
-                $"broker {id} is running, and unregistering it would take it out of service until it restarts. Drain it and stop it first");
-        await admin.UnregisterBrokerAsync(id, cancellation);
+        await NodeChecks.UnregisterBrokerAsync(admin, id, cancellation);
         output.Done($"broker {id} is unregistered", new { Broker = id });
     }
 }

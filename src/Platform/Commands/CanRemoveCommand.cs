@@ -20,11 +20,8 @@ internal static class CanRemoveCommand
         var first = parsed.GetValue(Id);
         var last = parsed.GetValue(AndAbove) ? int.MaxValue : first;
         var reasons = (
-            from topic in await admin.ListTopicsAsync(includeInternal: true, cancellation)
-            from partition in topic.Partitions
-            from broker in partition.Replicas
-            where broker >= first && broker <= last
-            group new TopicPartition(topic.Name, partition.Index) by broker into hosted
+            from hosted in await NodeChecks.ReplicasByBrokerAsync(admin, cancellation)
+            where hosted.Key >= first && hosted.Key <= last
             orderby hosted.Key
             select $"broker {hosted.Key} cannot be removed, because it hosts "
                 + $"{Output.Count(hosted.Count(), "partition")} ({PartitionNames.InWords([.. hosted])}). "

@@ -1,7 +1,3 @@
-using System.Globalization;
-using Platform.Client;
-using Platform.Client.Metadata;
-using Platform.Cluster.Configuration;
 using Platform.Cluster.Replication;
 
 namespace Platform.Commands;
@@ -24,23 +20,7 @@ internal static class CanStopCommand
     private static async Task RunAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var id = parsed.GetValue(Id);
-        var topics = await admin.ListTopicsAsync(includeInternal: true, cancellation);
-        var quorum = await admin.DescribeQuorumAsync(cancellation);
-        var hosted = topics.Where(topic => topic.Partitions.Any(partition => partition.Replicas.Contains(id))).ToList();
-        var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers;
-        var isKnown = hosted.Count > 0 || brokers.Any(broker => broker.Id == id) || quorum.Voters.Concat(quorum.Observers).Any(node => node.Id == id);
-        if (!isKnown)
-            throw new CommandException($"the cluster has no node {id}; 'platform brokers list' and 'platform quorum describe' show the nodes");
-
-        var minIsr = await MinInSyncReplicasAsync(admin, hosted, cancellation);
-        var partitions =
-            from topic in hosted
-            from partition in topic.Partitions
-            orderby topic.Name, partition.Index
-            select new PartitionIsr(topic.Name, partition.Index, partition.Replicas, partition.InSyncReplicas, minIsr[topic.Name]);
-        if (parsed.GetValue(IgnoreLowReplication))
-            partitions = partitions.Where(partition => !HasLowReplication(partition));
-        var check = StopCheck.Of(id, partitions, QuorumHealth.Of([.. quorum.Voters.Select(voter => (voter.Id, voter.LastCaughtUpMs))]));
+        var check = await NodeChecks.CanStopAsync(admin, id, parsed.GetValue(IgnoreLowReplication), cancellation);
         if (check.CanStop)
         {
             output.Done($"node {id} can stop", check);
@@ -50,22 +30,6 @@ internal static class CanStopCommand
             Output.Json(check);
         throw new UnfinishedException($"node {id} cannot stop: {string.Join("; ", Reasons(check))}");
     }
-
-    private static async Task<Dictionary<string, int>> MinInSyncReplicasAsync(
-        AdminClient admin, IEnumerable<TopicMetadata> topics, CancellationToken cancellation)
-    {
-        var byTopic = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (var configs in await admin.DescribeConfigsAsync(topics.Select(topic => ConfigResource.Topic(topic.Name)), cancellation: cancellation))
-        {
-            if (configs.Error != ErrorCode.None)
-                throw new KafkaException(configs.Error, $"cannot read the configs of topic {configs.Resource.Name}: {configs.Error.Describe()}");
-            var entry = configs.Entries.First(entry => entry.Name == TopicConfigs.MinInSyncReplicas.Name);
-            byTopic[configs.Resource.Name] = int.Parse(entry.Value!, CultureInfo.InvariantCulture);
-        }
-        return byTopic;
-    }
-
-    private static bool HasLowReplication(PartitionIsr partition) => partition.Replicas.Count <= partition.MinInSyncReplicas;
 
     private static IEnumerable<string> Reasons(StopCheck check)
     {
@@ -79,7 +43,7 @@ internal static class CanStopCommand
             yield return $"the controller quorum would lose its majority (voters: {string.Join(", ", quorum.Voters)}; "
                 + $"caught up: {string.Join(", ", quorum.CaughtUp)})";
         }
-        if (check.Partitions.FirstOrDefault(HasLowReplication) is { } low)
+        if (check.Partitions.FirstOrDefault(NodeChecks.HasLowReplication) is { } low)
         {
             yield return $"waiting does not help for topic {low.Topic}, because its replication factor does not exceed min.insync.replicas. "
                 + $"Add a replica, or accept the downtime with {IgnoreLowReplication.Name}";

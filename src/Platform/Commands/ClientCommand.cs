@@ -107,11 +107,12 @@ internal static class ClientCommand
             return output.IsEndless ? ExitCodes.Clean : ExitCodes.Stopped;
         }
         catch (Exception error) when (error is KafkaException or SocketException or TimeoutException or IOException or UnauthorizedAccessException
-            or RegistryException or CommandException or UnfinishedException or FormatException or ArgumentException)
+            or RegistryException or CommandException or UnfinishedException or FormatException or ArgumentException
+            or OperationException)
         {
             var context = output.ErrorContext is null ? "" : $" ({output.ErrorContext})";
             await Console.Error.WriteLineAsync(Printable.Lines(Encoding.UTF8.GetBytes($"error: {error.Message}{Hint(error)}{context}")));
-            return error is CommandException or FormatException ? ExitCodes.WrongUse : ExitCodes.Failed;
+            return error is CommandException or FormatException or OperationException ? ExitCodes.WrongUse : ExitCodes.Failed;
         }
     }
 

@@ -4,11 +4,7 @@ namespace Platform.Commands;
 internal static class GroupsCommand
 {
     private static readonly Argument<string> Group = new("group") { Description = "Id of the group." };
-    private static readonly Option<string?> Topic = new("--topic", "-t") { Description = "Reset only the offsets of this topic." };
-    private static readonly Option<string?> To = new("--to") { Description = "earliest, latest, an offset, or a time such as 2026-11-21T10:00:00Z." };
-    private static readonly Option<long?> By = new("--by") { Description = "Shift the offsets by this number. A negative number shifts them back." };
     private static readonly Option<bool> Members = new("--members") { Description = "Print one row per member, including members without partitions." };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show the new offsets without committing them." };
 
     private static readonly Option<string> DeletedTopic = new("--topic", "-t")
     {
@@ -22,11 +18,11 @@ internal static class GroupsCommand
         ClientCommand.ForAdmin("list", "List all groups.", ListAsync),
         ClientCommand.ForAdmin("describe", "Show the committed offset, lag and consumer of each partition.", DescribeAsync, Group, Members),
         ClientCommand.ForAdmin("rebalances", "Show the group's rebalances with their causes, duration and slowest member.", RebalancesAsync, Group),
-        ClientCommand.ForAdmin("reset-offsets", "Reset the committed offsets of a group that has no members.", ResetAsync, Group, Topic, To, By, DryRun),
+        ResetOffsetsCommand.Create("Reset the committed offsets of a group that has no members.", isShare: false),
         CreateDeleteOffsets(),
         ClientCommand.ForAdmin("delete", "Delete a group that has no members.", DeleteAsync, Group),
         UndoCommand.CreateHistory(),
-        UndoCommand.Create(DryRun),
+        UndoCommand.Create(ResetOffsetsCommand.DryRun),
     };
 
     /// <summary>The noun for share groups only, as Kafka has a tool of their own.</summary>
@@ -36,11 +32,11 @@ internal static class GroupsCommand
         ClientCommand.ForAdmin("describe",
             "Show the lag and members of each partition. The offset is the log end offset minus the lag.",
             DescribeAsync, Group, Members),
-        ClientCommand.ForAdmin("reset-offsets", "Reset the offsets of a share group that has no members.", ResetSharedAsync, Group, Topic, To, By, DryRun),
+        ResetOffsetsCommand.Create("Reset the offsets of a share group that has no members.", isShare: true),
         CreateDeleteOffsets(),
         ClientCommand.ForAdmin("delete", "Delete a share group that has no members.", DeleteAsync, Group),
         UndoCommand.CreateHistory(),
-        UndoCommand.Create(DryRun),
+        UndoCommand.Create(ResetOffsetsCommand.DryRun),
     };
 
     private static Command CreateDeleteOffsets() => ClientCommand.ForAdmin("delete-offsets",
@@ -87,12 +83,12 @@ internal static class GroupsCommand
         AdminClient admin, GroupDescription group, IReadOnlyDictionary<string, MemberActivity> activity, CancellationToken cancellation)
     {
         var owners = group.Members.SelectMany(m => m.Assignment.Select(p => (Partition: p, Member: m))).ToLookup(o => o.Partition, o => o.Member);
-        var committed = await OffsetReset.CommittedAsync(admin, group, cancellation);
+        var committed = await GroupOffsets.CommittedAsync(admin, group, cancellation);
         var partitions = committed.Keys.Union(owners.Select(owner => owner.Key)).Order().ToList();
         var ends = await LedPartitions.OffsetsAsync(admin, partitions, OffsetSpec.Latest, cancellation);
         // Members of a share group have partitions together.
         return partitions.SelectMany(p => owners[p].DefaultIfEmpty(), (p, owner) => new GroupRow(
-            p, committed.TryGetValue(p, out var commit) ? commit.Offset : null, ends[p], owner,
+            p, committed.TryGetValue(p, out var offset) ? offset : null, ends[p], owner,
             owner is null ? null : activity.GetValueOrDefault(owner.MemberId))).ToList();
     }
 
@@ -118,42 +114,13 @@ internal static class GroupsCommand
                 ? $"{clientId} ({memberId})" : memberId;
     }
 
-    private static Task ResetAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation) =>
-        ResetAsync(admin, isShared: false, parsed, output, cancellation);
-
-    private static Task ResetSharedAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation) =>
-        ResetAsync(admin, isShared: true, parsed, output, cancellation);
-
-    private static async Task ResetAsync(AdminClient admin, bool isShared, ParseResult parsed, Output output, CancellationToken cancellation)
-    {
-        var (groupId, to, by) = (parsed.GetValue(Group)!, parsed.GetValue(To), parsed.GetValue(By));
-        if (to is null == by is null)
-            throw new CommandException("specify either --to earliest|latest|OFFSET|TIME or --by RECORDS");
-        var group = await admin.DescribeGroupAsync(groupId, cancellation);
-        if (isShared && group.IsMissing())
-            group = group with { ProtocolType = GroupDescription.Share };
-        var partitions = await OffsetReset.PartitionsAsync(admin, group, parsed.GetValue(Topic), by, cancellation);
-        var targets = await OffsetReset.TargetsAsync(admin, partitions, to, by, cancellation);
-        if (!parsed.GetValue(DryRun))
-            await new OffsetEditor(admin, groupId, Output.Warning).ResetAsync(targets, group.ProtocolType == GroupDescription.Share, cancellation);
-        var rows = targets.OrderBy(t => t.Key).Select(t => new { t.Key.Topic, t.Key.Partition, t.Value.Offset }).ToList();
-        output.Rows(rows, ("TOPIC", r => r.Topic), ("PARTITION", r => r.Partition), ("NEW OFFSET", r => r.Offset));
-    }
-
     private static async Task DeleteOffsetsAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var topic = parsed.GetValue(DeletedTopic)!;
-        var group = await admin.DescribeGroupAsync(parsed.GetValue(Group)!, cancellation);
-        group.ThrowIfMissing();
-        var committed = await OffsetReset.CommittedAsync(admin, group, cancellation);
-        var partitions = committed.Keys.Where(partition => partition.Topic == topic).ToList();
-        if (partitions.Count == 0)
-            throw new CommandException($"the group {group.GroupId} has no offsets of the topic {topic}");
-        await new OffsetEditor(admin, group.GroupId, Output.Warning)
-            .DeleteOffsetsAsync(partitions, group.ProtocolType == GroupDescription.Share, cancellation);
-        output.Done($"deleted the offsets of topic {topic} in group {group.GroupId}",
-            new { Group = group.GroupId, Topic = topic, Deleted = true });
+        var (groupId, topic) = (parsed.GetValue(Group)!, parsed.GetValue(DeletedTopic)!);
+        await GroupOffsets.DeleteAsync(admin, groupId, topic, Output.Warning, cancellation);
+        output.Done($"deleted the offsets of topic {topic} in group {groupId}",
+            new { Group = groupId, Topic = topic, Deleted = true });
     }
 
     private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
@@ -162,16 +129,4 @@ internal static class GroupsCommand
         await new OffsetEditor(admin, groupId, Output.Warning).DeleteGroupAsync(cancellation);
         output.Done($"deleted group {groupId}", new { Group = groupId, Deleted = true });
     }
-}
-
-/// <summary>Whether a group is there at all.</summary>
-internal static class MissingGroups
-{
-    /// <summary>True when there is no such group. Brokers before Kafka 4.0 call it dead instead.</summary>
-    public static bool IsMissing(this GroupDescription group) =>
-        group.Error == ErrorCode.GroupIdNotFound || group is { Error: ErrorCode.None, State: "Dead" };
-
-    /// <summary>Throws when the group is missing, or cannot be described.</summary>
-    public static void ThrowIfMissing(this GroupDescription group) => Client.KafkaException.ThrowIfError(
-        group.IsMissing() ? ErrorCode.GroupIdNotFound : group.Error, $"group {group.GroupId}", group.ErrorMessage);
 }

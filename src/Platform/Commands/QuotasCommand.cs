@@ -5,7 +5,7 @@ namespace Platform.Commands;
 /// <summary>`platform quotas`: how much users and clients may produce and fetch (KIP-546).</summary>
 internal static class QuotasCommand
 {
-    private const string DefaultName = "<default>";
+    private const string DefaultName = QuotaAlteration.DefaultName;
 
     private static readonly Option<string?> User = new("--user")
     {
@@ -16,6 +16,13 @@ internal static class QuotasCommand
     {
         Description = $"Client id, or {DefaultName} for the default client quota.",
     };
+
+    private static readonly Option<string?> Ip = new("--ip")
+    {
+        Description = $"IP address, or {DefaultName} for the default IP quota.",
+    };
+
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only validate the change." };
 
     private static readonly Option<string[]> Add = new("--add")
     {
@@ -28,8 +35,8 @@ internal static class QuotasCommand
     public static Command Create() => new("quotas", "List and alter client quotas.")
     {
         ClientCommand.ForAdmin("list", "List all quotas.", ListAsync),
-        ClientCommand.ForAdmin("alter", "Set and remove quotas of a user, a client id, or both.", AlterAsync,
-            User, ClientId, Add, Remove),
+        ClientCommand.ForAdmin("alter", "Set and remove quotas of a user, a client id, both, or an IP.", AlterAsync,
+            User, ClientId, Ip, Add, Remove, DryRun),
     };
 
     private static async Task ListAsync(
@@ -48,19 +55,12 @@ internal static class QuotasCommand
     private static async Task AlterAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var entity = new Dictionary<string, string?>(StringComparer.Ordinal);
-        foreach (var (type, name) in ((string, string?)[])[("user", parsed.GetValue(User)), ("client-id", parsed.GetValue(ClientId))])
-            if (name is not null)
-                entity[type] = name == DefaultName ? null : name;
-        if (entity.Count == 0)
-            throw new CommandException("a quota needs an entity: specify --user, --client-id, or both");
-        var values = KeyValues.ParseAll(parsed.GetValue(Add)).ToDictionary(add => add.Key, add => (double?)Number(add));
-        foreach (var key in parsed.GetValue(Remove) ?? [])
-            values[key] = null;
-        if (values.Count == 0)
-            throw new CommandException("specify what to change: --add quota=value, or --remove quota");
-        await admin.AlterClientQuotasAsync(entity, values, cancellation);
-        output.Done("altered the quotas", new { Entity = entity, Quotas = values });
+        var added = KeyValues.ParseAll(parsed.GetValue(Add)).ToDictionary(add => add.Key, Number);
+        var change = new QuotaAlteration(
+            parsed.GetValue(User), parsed.GetValue(ClientId), parsed.GetValue(Ip), added, parsed.GetValue(Remove) ?? []);
+        var isDryRun = parsed.GetValue(DryRun);
+        await change.RunAsync(admin, isDryRun, cancellation);
+        output.Done($"{(isDryRun ? "would alter" : "altered")} the quotas", new { change.Entity, Quotas = change.Values });
     }
 
     private static double Number(KeyValuePair<string, string> quota) =>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Platform.Serialization.Text;
-using Platform.Serialization.Values;
 
 namespace Platform.Commands;
 
@@ -13,8 +12,6 @@ internal static class TimeArgument
     // A shorter number is more likely seconds or a date without separators than a time before 1973.
     private const long MinMilliseconds = 100_000_000_000;
     private const long MaxMilliseconds = 100_000_000_000_000;
-
-    private static readonly DateTimeOffset FirstKafkaRelease = new(2011, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>Returns milliseconds since 1970.</summary>
     /// <exception cref="CommandException">The text has none of the <see cref="Formats"/>.</exception>
@@ -38,19 +35,6 @@ internal static class TimeArgument
 
     /// <summary>True if a valid text is relative to the current time.</summary>
     public static bool IsAge(string text) => UnitOf(text) is not null;
-
-    /// <summary>The time that a number means in seconds, milliseconds, microseconds or nanoseconds since 1970, if a record could have it.</summary>
-    public static Timestamp? AsRecentTime(long number)
-    {
-        const long NanosPerSecond = 1_000_000_000;
-        for (var perSecond = 1L; perSecond <= NanosPerSecond; perSecond *= 1_000)
-        {
-            var (seconds, fraction) = Math.DivRem(number, perSecond);
-            if (seconds >= FirstKafkaRelease.ToUnixTimeSeconds() && seconds <= DateTimeOffset.UtcNow.AddYears(1).ToUnixTimeSeconds())
-                return new Timestamp(seconds, (int)(fraction * (NanosPerSecond / perSecond)));
-        }
-        return null;
-    }
 
     private static long? UnitOf(string text) => text switch
     {

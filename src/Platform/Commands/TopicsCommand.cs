@@ -28,7 +28,7 @@ internal static class TopicsCommand
 
     private static readonly Option<bool> Deleted = new("--deleted") { Description = "List the deleted topics that can be undeleted instead." };
 
-    private static readonly Option<int[]> Only = new("--partition") { Description = "Partition number; may be repeated. Default: all partitions." };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only validate the change." };
     private static readonly Option<bool> Unclean = new("--unclean")
     {
         Description = "Elect any live replica as the leader of an offline partition. This can lose acknowledged records.",
@@ -41,8 +41,9 @@ internal static class TopicsCommand
         ClientCommand.ForAdmin("create", "Create a topic.", CreateAsync, Topic, Partitions, ReplicationFactor, Config, IfNotExists),
         ClientCommand.ForAdmin("describe", "Show the leader, replicas, ISR and offsets of each partition.", DescribeAsync, Topic),
         TopicClientsCommand.Create(),
-        ClientCommand.ForAdmin("alter", "Add partitions or change configs.", AlterAsync, Topic, Partitions, Config),
-        ClientCommand.ForAdmin("elect", "Elect the preferred replicas as leaders.", ElectAsync, Topic, Only, Unclean),
+        ClientCommand.ForAdmin("alter", "Add partitions or change configs.", AlterAsync, Topic, Partitions, Config, DryRun),
+        ClientCommand.ForAdmin("elect", "Elect the preferred replicas as leaders.", ElectAsync, Topic, PartitionNumbers.Option, Unclean),
+        DeleteRecordsCommand.Create(),
         DeletedTopicsCommand.Delete(),
         DeletedTopicsCommand.Undelete(),
         DeletedTopicsCommand.Purge(),
@@ -131,24 +132,19 @@ internal static class TopicsCommand
         var changes = KeyValues.ParseAll(parsed.GetValue(Config)).Select(c => AlterConfig.Set(c.Key, c.Value)).ToList();
         if (partitions < 0 && changes.Count == 0)
             throw new CommandException("nothing to alter: specify --partitions or --config key=value");
-        if (partitions >= 0)
-            await admin.CreatePartitionsAsync([new NewPartitions(name, partitions)], cancellation: cancellation).ThrowIfAnyFailed();
-        if (changes.Count > 0)
-            await admin.IncrementalAlterConfigsAsync(
-                new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>> { [ConfigResource.Topic(name)] = changes },
-                cancellation: cancellation).ThrowIfAnyFailed();
-        output.Done($"altered topic {name}", new { Topic = name, Altered = true });
+        var alteration = new TopicAlteration(name, partitions < 0 ? null : partitions, changes);
+        var isDryRun = parsed.GetValue(DryRun);
+        await (isDryRun ? alteration.ValidateAsync(admin, cancellation) : alteration.ApplyAsync(admin, cancellation));
+        output.Done($"{(isDryRun ? "would alter" : "altered")} topic {name}", new { Topic = name, Altered = !isDryRun });
     }
 
     private static async Task ElectAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var (name, only) = (parsed.GetValue(Topic)!, parsed.GetValue(Only) ?? []);
-        var numbers = only.Length > 0 ? only : (await admin.DescribeTopicAsync(name, cancellation)).Partitions.Select(p => p.Index);
-        var results = await admin.ElectLeadersAsync(parsed.GetValue(Unclean) ? ElectionType.Unclean : ElectionType.Preferred,
-            [.. numbers.Distinct().Select(number => new TopicPartition(name, number))], cancellation);
-        // Who leads already is what was asked for.
-        results.Where(result => result.Error != ErrorCode.ElectionNotNeeded).ToList().ThrowIfAnyFailed();
-        var elected = results.Where(result => result.Error == ErrorCode.None).Select(result => result.Item.Partition).Order().ToList();
+        var name = parsed.GetValue(Topic)!;
+        var type = parsed.GetValue(Unclean) ? ElectionType.Unclean : ElectionType.Preferred;
+        var partitions = await Selection.PartitionsAsync(admin, name, PartitionNumbers.Of(parsed), cancellation);
+        var results = await LeaderElection.RunAsync(admin, type, partitions, cancellation);
+        var elected = results.Select(partition => partition.Partition).ToList();
         output.Done(elected.Count == 0 ? $"topic {name} needs no election" : $"elected leaders of {name}: partitions {string.Join(", ", elected)}",
             new { Topic = name, Elected = elected });
     }

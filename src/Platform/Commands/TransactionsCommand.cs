@@ -24,7 +24,7 @@ internal static class TransactionsCommand
     private static readonly Option<int> MaxTimeout = new("--max-transaction-timeout")
     {
         Description = "Check only transactions that have been open for longer than this many minutes.",
-        DefaultValueFactory = _ => 15,
+        DefaultValueFactory = _ => TransactionRepair.DefaultMaxTimeoutMinutes,
     };
 
     /// <summary>The noun with its verbs.</summary>
@@ -72,28 +72,22 @@ internal static class TransactionsCommand
     {
         if (parsed.GetValue(IdOption) is { } id)
         {
-            await admin.DescribeTransactionAsync(id, cancellation);
-            await admin.FenceProducerAsync(id, cancellation);
+            await TransactionRepair.AbortAsync(admin, id, cancellation);
             output.Done($"aborted the transaction of {id}", new { TransactionalId = id, Aborted = true });
             return;
         }
         if (parsed.GetValue(Topic) is not { } topic || parsed.GetValue(Partition) is not { } number || parsed.GetValue(StartOffset) is not { } start)
             throw new CommandException("specify the transaction: --transactional-id, or --topic with --partition and --start-offset");
         var partition = new TopicPartition(topic, number);
-        var (error, producers) = (await admin.DescribeProducersAsync([partition], cancellation))[partition];
-        Client.KafkaException.ThrowIfError(error, partition.ToString());
-        var producer = producers.FirstOrDefault(p => p.TransactionStartOffset == start)
-            ?? throw new CommandException($"no open transaction of {partition} starts at offset {start}");
-        await admin.AbortTransactionAsync(partition, producer, cancellation);
+        var producer = await TransactionRepair.AbortAsync(admin, partition, start, cancellation);
         output.Done($"aborted the transaction of producer {producer.ProducerId} in {partition}",
             new { topic, partition = number, producer.ProducerId, producer.ProducerEpoch, Aborted = true });
     }
 
     private static async Task FindHangingAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var partitions = await PartitionsAsync(admin, parsed.GetValue(Topic), parsed.GetValue(Partition), cancellation);
-        var (found, unknown) = await HangingTransactions.FindAsync(
-            admin, partitions, TimeSpan.FromMinutes(parsed.GetValue(MaxTimeout)), DateTimeOffset.UtcNow, cancellation);
+        var (found, unknown) = await TransactionRepair.FindHangingAsync(
+            admin, parsed.GetValue(Topic), parsed.GetValue(Partition), parsed.GetValue(MaxTimeout), cancellation);
         output.Rows(found,
             ("TOPIC", h => h.Topic), ("PARTITION", h => h.Partition), ("PRODUCER ID", h => h.ProducerId), ("EPOCH", h => h.ProducerEpoch),
             ("COORDINATOR EPOCH", h => h.CoordinatorEpoch), ("START OFFSET", h => h.StartOffset),
@@ -101,19 +95,5 @@ internal static class TransactionsCommand
         if (unknown.Count > 0)
             throw new UnfinishedException($"could not check {PartitionNames.InWords(unknown)} for hanging transactions, because the leader did not respond. "
                 + $"'platform topics describe {unknown[0].Topic}' shows the leader");
-    }
-
-    private static async Task<IReadOnlyList<TopicPartition>> PartitionsAsync(
-        AdminClient admin, string? topic, int? partition, CancellationToken cancellation)
-    {
-        if (topic is null && partition is not null)
-            throw new CommandException("--partition needs --topic");
-        if (topic is not null && partition is not null)
-            return [new TopicPartition(topic, partition.Value)];
-        var names = topic is not null ? [topic] : (await admin.ListTopicsAsync(cancellation: cancellation)).Select(t => t.Name).ToList();
-        var found = new List<TopicPartition>();
-        foreach (var name in names)
-            found.AddRange((await admin.DescribeTopicAsync(name, cancellation)).Partitions.Select(p => new TopicPartition(name, p.Index)));
-        return found;
     }
 }

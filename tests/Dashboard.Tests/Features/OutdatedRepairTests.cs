@@ -4,6 +4,7 @@ using Platform.Dashboard.Auditing;
 using Platform.Dashboard.Features.Groups;
 using Platform.Dashboard.Features.Transactions;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Admin;
 
 namespace Platform.Dashboard.Tests.Features;
 
@@ -44,13 +45,13 @@ public sealed class OutdatedRepairTests : IAsyncLifetime
         for (var i = 0; i < 10; i++)
             await SendAsync(producer, partition: 0);
         await CommitAsync(3);
-        var (plan, _) = await _commands.PlanAsync("billing", [Orders], new ResetWish(to, 4, ""));
+        var (plan, _) = await _commands.PlanAsync(ResetOfOrders(to, 4));
         await CommitAsync(since);
 
-        var error = await _commands.ResetAsync("billing", plan!, _ => { });
+        var error = await _commands.ResetAsync(plan!, _ => { });
 
         Assert.Equal(after, (await _admin.ListGroupOffsetsAsync("billing"))[Orders].Offset);
-        Assert.Equal(after != plan![0].Next, error?.Contains("since the preview") ?? false);
+        Assert.Equal(after != plan!.Rows[0].Next, error?.Contains("since the preview") ?? false);
     }
 
     [Fact]
@@ -69,8 +70,8 @@ public sealed class OutdatedRepairTests : IAsyncLifetime
 
         await Eventually.AssertAsync(async () =>
         {
-            var (plan, _) = await _commands.PlanAsync("billing", [Orders], new ResetWish(ResetTo.Offset, 5, ""));
-            Assert.Equal((5, 1), (plan![0].Next, plan[0].Skipped));
+            var (plan, _) = await _commands.PlanAsync(ResetOfOrders(ResetTo.Offset, 5));
+            Assert.Equal((5, 1), (plan!.Rows[0].Next, plan.Rows[0].Skipped));
         });
     }
 
@@ -107,6 +108,9 @@ public sealed class OutdatedRepairTests : IAsyncLifetime
 
     private static async Task SendAsync(KafkaProducer producer, int partition) =>
         await producer.SendAsync(new ProducerRecord(Orders.Topic, "order"u8.ToArray()) { Partition = partition });
+
+    private static OffsetReset ResetOfOrders(ResetTo to, long number) =>
+        new("billing", new ResetWish(to, number)) { Topic = Orders.Topic, Partitions = [Orders.Partition] };
 
     private async Task CommitAsync(long offset) => await _admin.AlterGroupOffsetsAsync(
         "billing", new Dictionary<TopicPartition, OffsetAndMetadata> { [Orders] = new(offset) }).ThrowIfAnyFailed();

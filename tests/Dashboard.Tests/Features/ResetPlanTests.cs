@@ -1,4 +1,4 @@
-using Platform.Dashboard.Features.Groups;
+using Platform.Operations.Admin;
 
 namespace Platform.Dashboard.Tests.Features;
 
@@ -13,6 +13,7 @@ public sealed class ResetPlanTests
     [InlineData(ResetTo.Offset, 60, 60, -10)]
     [InlineData(ResetTo.By, -5, 45, 5)]
     [InlineData(ResetTo.By, 1_000, 100, -50)]
+    [InlineData(ResetTo.By, long.MaxValue, 100, -50)]
     [InlineData(ResetTo.Offset, 3, 10, 40)]
     public void A_partition_goes_on_at_an_offset_that_exists(ResetTo to, long number, long next, long again)
     {

@@ -1,4 +1,5 @@
 using Platform.Client.Consuming;
+using Platform.Operations.Admin;
 using Platform.Operations.Monitoring;
 using Platform.Operations.Records;
 using Platform.Protocol.Records;

@@ -1,6 +1,7 @@
 using Platform.Client.Balancing;
 using Platform.Dashboard.Actions;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Admin;
 using Platform.Operations.Balancing;
 
 namespace Platform.Dashboard.Features.Moves;
@@ -57,12 +58,8 @@ internal static class MoveCommands
 
     /// <summary>Gives partitions back to the brokers that should lead them.</summary>
     public static Task<string?> ElectPreferredAsync(this ClusterCommands commands, IReadOnlyList<TopicPartition> partitions) =>
-        commands.ChangeAsync(Change.Cluster, Told(partitions.Count), "elect the preferred leaders", async (admin, cancellation) =>
-        {
-            var results = await admin.ElectLeadersAsync(ElectionType.Preferred, partitions, cancellation);
-            // Some may have gone back by themselves meanwhile.
-            results.Where(result => result.Error != ErrorCode.ElectionNotNeeded).ToList().ThrowIfAnyFailed();
-        });
+        commands.ChangeAsync(Change.Cluster, Told(partitions.Count), "elect the preferred leaders", (admin, cancellation) =>
+            LeaderElection.RunAsync(admin, ElectionType.Preferred, partitions, cancellation));
 
     private static string Told(int partitions) => Words.Count(partitions, "partition");
 

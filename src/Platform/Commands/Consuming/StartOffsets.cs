@@ -49,7 +49,7 @@ internal static class StartOffsets
         var end = (await offsets.FindAsync(OffsetSpec.Latest, cancellation))[partition];
         if (offset > end)
         {
-            var hint = TimeArgument.AsRecentTime(offset) is null ? "" : $". Use {FromTime.Name} for a timestamp";
+            var hint = MistakenOffsets.AsRecentTime(offset, DateTimeOffset.UtcNow) is null ? "" : $". Use {FromTime.Name} for a timestamp";
             throw new CommandException($"offset {offset} is beyond the end of {partition}: "
                 + $"its log start offset is {start} and its log end offset is {end}{hint}");
         }

@@ -2,6 +2,7 @@ using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Client.Admin;
 using Platform.Client.Metadata;
+using Platform.Operations.Admin;
 
 namespace Platform.Api.RestProxy.V3.Topics;
 
@@ -75,8 +76,11 @@ internal static class TopicEndpoints
         var links = await ResourceLinks.ForAsync(context, gateway, clusterId);
         var request = await JsonBody.ReadAsync<UpdatePartitionCountRequest>(context);
         var topic = await RequireAsync(gateway, topicName, context.RequestAborted);
-        var growth = new NewPartitions(topic.Name, request.PartitionsCount);
-        await gateway.Admin.CreatePartitionsAsync([growth], false, context.RequestAborted).ThrowIfAnyFailed();
+        var change = new TopicAlteration(topic.Name, request.PartitionsCount, Configs: []);
+        if (request.ValidateOnly)
+            await change.ValidateAsync(gateway.Admin, context.RequestAborted);
+        else
+            await change.ApplyAsync(gateway.Admin, context.RequestAborted);
         return new(Describe(links, topic) with { PartitionsCount = request.PartitionsCount });
     }
 

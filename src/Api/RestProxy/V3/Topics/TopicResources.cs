@@ -22,4 +22,4 @@ internal sealed record CreateTopicRequest(
 internal sealed record CreateTopicConfig(string Name, string? Value);
 
 /// <summary>The new partition count of a topic.</summary>
-internal sealed record UpdatePartitionCountRequest(int PartitionsCount);
+internal sealed record UpdatePartitionCountRequest(int PartitionsCount, bool ValidateOnly = false);

@@ -1,6 +1,4 @@
-using Platform.Client;
-
-namespace Platform.Commands;
+namespace Platform.Operations.Admin;
 
 /// <summary>
 /// Finds the outcome of a RemoveRaftVoter request. A leader that removes itself can lose its leadership before it

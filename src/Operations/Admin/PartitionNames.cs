@@ -1,4 +1,4 @@
-namespace Platform.Commands;
+namespace Platform.Operations.Admin;
 
 /// <summary>Partitions in a sentence.</summary>
 internal static class PartitionNames

@@ -1,4 +1,4 @@
-namespace Platform.Dashboard.Features.Groups;
+namespace Platform.Operations.Admin;
 
 /// <summary>Where a group is to go on reading.</summary>
 public enum ResetTo
@@ -21,7 +21,7 @@ public enum ResetTo
 /// <param name="To">Where to.</param>
 /// <param name="Number">The offset, the records to move by, or the time in ms since 1970.</param>
 /// <param name="Other">The other group.</param>
-public sealed record ResetWish(ResetTo To, long Number, string Other);
+public sealed record ResetWish(ResetTo To, long Number = 0, string Other = "");
 
 /// <summary>What becomes of one partition.</summary>
 /// <param name="Partition">The partition.</param>
@@ -54,9 +54,40 @@ internal sealed record ResetRow(TopicPartition Partition, long? Now, long Next)
     }
 }
 
-/// <summary>Turns a wish into offsets that exist.</summary>
-internal static class ResetPlan
+/// <summary>The result of <see cref="OffsetReset.PlanAsync"/>.</summary>
+/// <param name="Group">The group at the time of the plan.</param>
+/// <param name="Rows">The new offsets, which all exist.</param>
+/// <param name="Warning">Says where a requested offset was replaced; null if none was.</param>
+internal sealed record ResetPlan(GroupDescription Group, IReadOnlyList<ResetRow> Rows, string? Warning)
 {
+    /// <exception cref="KafkaException">The group has members, so its coordinator would reject the reset.</exception>
+    public void Validate()
+    {
+        if (Group.Members.Count > 0)
+        {
+            throw new KafkaException(
+                ErrorCode.NonEmptyGroup, $"group {Group.GroupId} has {Words.Count(Group.Members.Count, "member")}");
+        }
+    }
+
+    /// <summary>Commits the offsets, and records the previous ones in the offset history first.</summary>
+    /// <exception cref="OperationException">The group has committed offsets that change the effect.</exception>
+    public async Task ApplyAsync(AdminClient admin, Action<string> warn, CancellationToken cancellation)
+    {
+        // The plan may be from before the group's consumers were stopped.
+        var committed = await GroupOffsets.CommittedAsync(admin, Group, cancellation);
+        foreach (var row in Rows)
+        {
+            if (committed.TryGetValue(row.Partition, out var offset) && offset >= 0 && row.IsOutdatedBy(offset))
+            {
+                throw new OperationException(Rejection.Conflict, $"the group has committed offset {offset} for "
+                    + $"{row.Partition} since the preview. Preview the reset again");
+            }
+        }
+        var offsets = Rows.ToDictionary(static row => row.Partition, static row => new OffsetAndMetadata(row.Next));
+        await new OffsetEditor(admin, Group.GroupId, warn).ResetAsync(offsets, Group.IsShare(), cancellation);
+    }
+
     /// <summary>The offsets after the reset.</summary>
     /// <param name="wish">What is wanted.</param>
     /// <param name="committed">What the group has committed.</param>
@@ -84,7 +115,8 @@ internal static class ResetPlan
             ResetTo.Earliest => start,
             ResetTo.Latest => end,
             ResetTo.Offset => wish.Number,
-            ResetTo.By => now + wish.Number,
+            // A sum that overflowed would be negative, and rewind the group.
+            ResetTo.By => now + Math.Min(wish.Number, end),
             // No record is as late as the time: the next one will be.
             ResetTo.Time => found.TryGetValue(partition, out var offset) && offset >= 0 ? offset : end,
             _ => found.TryGetValue(partition, out var other) ? other : null,

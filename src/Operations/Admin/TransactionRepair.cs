@@ -1,0 +1,46 @@
+namespace Platform.Operations.Admin;
+
+/// <summary>Finds and aborts transactions that block read_committed consumers.</summary>
+internal static class TransactionRepair
+{
+    /// <summary>Kafka's default transaction.max.timeout.ms, after which a coordinator aborts a transaction.</summary>
+    public const int DefaultMaxTimeoutMinutes = 15;
+
+    /// <summary>Aborts the open transaction of a transactional id, if it has one, and fences its producer.</summary>
+    public static async Task AbortAsync(AdminClient admin, string transactionalId, CancellationToken cancellation)
+    {
+        // Fencing would create an id that was mistyped.
+        await admin.DescribeTransactionAsync(transactionalId, cancellation);
+        await admin.FenceProducerAsync(transactionalId, cancellation);
+    }
+
+    /// <summary>Writes an abort marker for the transaction that starts at an offset. Returns its producer.</summary>
+    /// <exception cref="OperationException">No open transaction starts there.</exception>
+    public static async Task<ProducerState> AbortAsync(
+        AdminClient admin, TopicPartition partition, long startOffset, CancellationToken cancellation)
+    {
+        var (error, producers) = (await admin.DescribeProducersAsync([partition], cancellation))[partition];
+        KafkaException.ThrowIfError(error, partition.ToString());
+        var producer = producers.FirstOrDefault(producer => producer.TransactionStartOffset == startOffset)
+            ?? throw new OperationException(
+                Rejection.NotFound, $"no open transaction of {partition} starts at offset {startOffset}");
+        await admin.AbortTransactionAsync(partition, producer, cancellation);
+        return producer;
+    }
+
+    /// <summary>Also returns the partitions whose leader did not respond. A null topic selects all.</summary>
+    public static async Task<(IReadOnlyList<HangingTransaction> Found, IReadOnlyList<TopicPartition> Unknown)>
+        FindHangingAsync(
+            AdminClient admin, string? topic, int? partition, int maxTimeoutMinutes, CancellationToken cancellation)
+    {
+        if (topic is null && partition is not null)
+            throw OperationException.Invalid("a partition number needs a topic");
+        var partitions = topic is null
+            ? [.. (await admin.ListTopicsAsync(cancellation: cancellation)).SelectMany(
+                static one => one.Partitions, static (one, part) => new TopicPartition(one.Name, part.Index))]
+            : await Selection.PartitionsAsync(admin, topic, partition is { } only ? [only] : null, cancellation);
+        var now = admin.Cluster.Options.TimeProvider.GetUtcNow();
+        return await HangingTransactions.FindAsync(
+            admin, partitions, TimeSpan.FromMinutes(maxTimeoutMinutes), now, cancellation);
+    }
+}
