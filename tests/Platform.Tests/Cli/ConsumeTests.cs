@@ -137,8 +137,8 @@ public sealed class ConsumeTests(CliCluster cluster)
     }
 
     [Theory]
-    [InlineData("1769940000000", "Use --to 2026-02-01T10:00:00Z")]
-    [InlineData("1769940000", "Use --to 2026-02-01T10:00:00Z")]
+    [InlineData("1769940000000", "Reset to the time 2026-02-01T10:00:00Z")]
+    [InlineData("1769940000", "Reset to the time 2026-02-01T10:00:00Z")]
     [InlineData("01.02.2026", "ISO 8601")]
     public async Task Reset_offsets_rejects_a_time_that_it_would_misread(string to, string expected)
     {
