@@ -1,3 +1,4 @@
+using Platform.Cluster.Groups;
 using Platform.Cluster.Groups.Consumer;
 using static Platform.Cluster.Tests.Groups.GroupRequests;
 

@@ -1,5 +1,4 @@
 using Platform.Cluster.Coordination;
-using Platform.Cluster.Groups.Rebalances;
 
 namespace Platform.Cluster.Groups.Classic;
 

@@ -1,5 +1,4 @@
 using Platform.Cluster.Coordination;
-using Platform.Cluster.Groups.Consumer;
 using Owned = Platform.Protocol.Messages.StreamsGroupCurrentMemberAssignmentValue.TaskIds;
 using Target = Platform.Protocol.Messages.StreamsGroupTargetAssignmentMemberValue.TaskIds;
 

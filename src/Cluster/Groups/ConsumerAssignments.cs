@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
+using Platform.Cluster.Groups.Consumer;
 
-namespace Platform.Cluster.Groups.Consumer;
+namespace Platform.Cluster.Groups;
 
 /// <summary>Assignments as members of the classic protocol read them: a version, and the partitions by the names of their topics.</summary>
 internal static class ConsumerAssignments
