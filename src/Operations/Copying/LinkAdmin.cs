@@ -44,6 +44,15 @@ internal sealed record LinkStatus(string Name, IReadOnlyList<MirrorStatus> Mirro
     /// <summary>False for a deleted link, of which only stopped topics or outdated reports remain.</summary>
     public bool IsInUse => IsRunning || Mirrors.Any(mirror => !mirror.Topic.IsStopped);
 
+    /// <summary>
+    /// Why a promotion of all topics must not start; null if it may. A link whose topics have all stopped creates no
+    /// further ones.
+    /// </summary>
+    public string? FullPromotionBlocker => UncopiedTopics == 0
+        ? null
+        : $"{Words.Count(UncopiedTopics, "topic")} would stay behind. {string.Join(' ', Problems)} "
+            + "To promote the others, select them by name.";
+
     public List<MirrorStatus> ReadOnlyMirrors() => [.. Mirrors.Where(mirror => !mirror.Topic.IsStopped)];
 }
 

@@ -96,6 +96,7 @@ public sealed class CutoverTests(CliCluster cli, ClusterPair clusters) : LinkTes
             Assert.Contains("1 topic would stay behind", (await RunAsync("promote", "--dry-run")).Errors));
 
         Assert.Equal(1, (await RunAsync("promote")).ExitCode);
+        Assert.Equal(1, (await RunAsync("promote", "--topic *")).ExitCode);
         Assert.Equal(0, (await RunAsync("promote", $"--topic {Name}")).ExitCode);
     }
 

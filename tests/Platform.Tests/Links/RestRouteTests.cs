@@ -74,6 +74,28 @@ public sealed class RestRouteTests(LinkSites sites) : IClassFixture<LinkSites>
     }
 
     [Fact]
+    public async Task A_promotion_of_all_topics_leaves_none_behind_that_the_link_cannot_create()
+    {
+        await sites.Source.CreateTopicAsync("partial-1");
+        await sites.Source.CreateTopicAsync("partial.2");
+        // In metric names, the two topics would collide.
+        await sites.Target.CreateTopicsAsync([new NewTopic("partial_2", 1)]).ThrowIfAnyFailed();
+        await sites.SucceedAsync("POST ?link_name=partial", sites.LinkWith("topics=partial*"));
+
+        await Eventually.AssertAsync(async () =>
+        {
+            var (status, body) = await sites.SendAsync(
+                "POST /partial/mirrors:promote?validate_only=true", """{"mirror_topic_name_pattern":".*"}""");
+            Assert.Equal((409, true), (status, body.Contains("1 topic would stay behind", StringComparison.Ordinal)));
+        });
+
+        await sites.UntilStateAsync("partial", "partial-1", "ACTIVE");
+        await sites.SucceedAsync("POST /partial/mirrors:promote", """{"mirror_topic_names":["partial-1"]}""");
+        await sites.UntilStateAsync("partial", "partial-1", "STOPPED");
+        await sites.SucceedAsync("DELETE /partial");
+    }
+
+    [Fact]
     public async Task A_new_link_with_the_name_of_a_deleted_one_copies_its_topics()
     {
         await sites.Source.CreateTopicAsync("wave-1");

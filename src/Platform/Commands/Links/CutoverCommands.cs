@@ -60,12 +60,9 @@ internal static class CutoverCommands
         if (parsed.GetValue(DryRun))
             LinkOutput.Print(link with { Mirrors = mirrors }, output);
         ThrowIfBlocked(mirrors);
-        // A link whose topics have all stopped creates no further ones.
-        if (link.UncopiedTopics > 0 && parsed.GetValue(LinksCommand.Topic) is not { Length: > 0 })
-        {
-            throw new UnfinishedException($"{Output.Count(link.UncopiedTopics, "topic")} would stay behind. "
-                + $"{string.Join(' ', link.Problems)} To promote the others, name them with --topic");
-        }
+        var selectsAll = parsed.GetValue(LinksCommand.Topic) is not [_, ..] patterns || patterns.Contains("*");
+        if (selectsAll && link.FullPromotionBlocker is { } blocker)
+            throw new UnfinishedException(blocker);
         if (parsed.GetValue(DryRun))
         {
             Output.Warning("A dry run does not check whether producers or consumers still use the source.");

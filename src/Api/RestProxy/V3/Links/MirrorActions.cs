@@ -45,7 +45,11 @@ internal static class MirrorActions
         var mirrors = link.Mirrors.ToDictionary(mirror => mirror.Topic.Name);
         var accepted = new List<MirrorStatus>();
         var results = new List<MirrorActionResult>();
-        foreach (var name in Select(request, link))
+        var selected = Select(request, link);
+        var selectsAll = request.MirrorTopicNames is not [_, ..] && selected.Count == link.ReadOnlyMirrors().Count;
+        if (verb == Verb.Promote && selectsAll && link.FullPromotionBlocker is { } blocker)
+            throw new ProblemException(StatusCodes.Status409Conflict, blocker);
+        foreach (var name in selected)
         {
             var mirror = mirrors.GetValueOrDefault(name);
             var problem = mirror is null ? LinkProblems.MirrorNotFound(linkName, name) : ProblemOf(mirror, verb);
