@@ -23,6 +23,12 @@ public sealed record ApiOptions
     /// <see cref="Security"/> says how to log in there, and by which mechanism passwords are checked.</summary>
     public AuthenticationMethods Authentication { get; init; }
 
+    /// <summary>The config behind <see cref="AllowsAnonymousAdmin"/>.</summary>
+    internal const string AnonymousAdminConfig = "api.v3.admin.anonymous.enable";
+
+    /// <summary>Whether a proxy without authentication serves the admin routes that change the cluster.</summary>
+    internal bool AllowsAnonymousAdmin { get; init; }
+
     /// <summary>Makes a user of the name in a caller's certificate, as ssl.principal.mapping.rules do at brokers; null for nobody.</summary>
     public Func<string, string?> UserOfCertificate { get; init; } = static name => name;
 

@@ -23,8 +23,11 @@ internal static class KafkaProblems
     {
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId => 40403,
         ErrorCode.GroupIdNotFound => 40405,
-        ErrorCode.NoReassignmentInProgress => StatusCodes.Status404NotFound,
+        ErrorCode.NoReassignmentInProgress or ErrorCode.ResourceNotFound or ErrorCode.TransactionalIdNotFound
+            or ErrorCode.BrokerIdNotRegistered => StatusCodes.Status404NotFound,
         ErrorCode.NonEmptyGroup or ErrorCode.GroupSubscribedToTopic => StatusCodes.Status409Conflict,
+        ErrorCode.PreferredLeaderNotAvailable or ErrorCode.EligibleLeadersNotAvailable => StatusCodes.Status409Conflict,
+        ErrorCode.UnacceptableCredential => 40002,
         ErrorCode.SaslAuthenticationFailed => 40101,
         ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
             or ErrorCode.TransactionalIdAuthorizationFailed => 40301,

@@ -7,6 +7,7 @@ using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.RestProxy.Queues.Webhooks;
 using Platform.Api.RestProxy.V2.Consumers;
 using Platform.Api.RestProxy.V2.Instances;
+using Platform.Api.RestProxy.V3.Admin;
 using Platform.Api.RestProxy.V3.Links;
 using Platform.Api.RestProxy.V3.Records;
 using Platform.Api.RestProxy.V3.Transactions;
@@ -35,6 +36,7 @@ internal static class ApiServices
         .AddScoped(scope => new TransactionalProducers(scope.GetRequiredService<Caller>().Options))
         .AddScoped<SequenceSlots>()
         .AddScoped<CallerLinks>()
+        .AddScoped<HealthChecks>()
         .AddKeyedSingleton(RecordProducer.ForState, (_, _) => RecordProducer.CreateForState(options))
         .AddSingleton<IdempotencyLog>()
         .AddSingleton(new StreamLimits(options.Time, options.StreamingConnectionMaxDuration,

@@ -70,6 +70,8 @@ internal static class ParameterExamples
         "topicId" => "q1Sh-9_ISia_zwGINzRvyQ",
         "partitionId" or "partition" or "offset" => 0,
         "groupId" or "group" => "readers",
+        "userName" => "alice",
+        "transactionalId" => "payments",
         "queueName" => "shipping",
         "linkName" or "link_name" => "move",
         "mirrorTopicName" => "payments",

@@ -8,6 +8,7 @@ using Platform.Api.RestProxy.V2.Metadata;
 using Platform.Api.RestProxy.V2.Records;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.RestProxy.V3.Acls;
+using Platform.Api.RestProxy.V3.Admin;
 using Platform.Api.RestProxy.V3.Brokers;
 using Platform.Api.RestProxy.V3.Clusters;
 using Platform.Api.RestProxy.V3.Configs;
@@ -58,6 +59,7 @@ internal static class RestProxyEndpoints
         v3.MapTopicReads();
         v3.MapGroupReads();
         v3.MapViewer();
+        MapAdmin(v3.MapGroup("").RejectAnonymousChanges());
         root.MapGroup("").WithTags("Queues (v3)")
             .WithErrors(MediaTypes.Json, QueueProblems.NotFound("shipping"), QueueProblems.HasWebhook("shipping"))
             .MapQueues();
@@ -69,5 +71,15 @@ internal static class RestProxyEndpoints
         v2.MapConsumers();
         v2.MapPositions();
         v2.MapConsume();
+    }
+
+    private static void MapAdmin(RouteGroupBuilder admin)
+    {
+        admin.MapClusterHealth();
+        admin.MapUsers();
+        admin.MapQuotas();
+        admin.MapOpenTransactions();
+        admin.MapRepairs();
+        admin.MapNodes();
     }
 }

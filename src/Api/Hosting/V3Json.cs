@@ -3,6 +3,7 @@ using Platform.Api.Queues;
 using Platform.Api.RestProxy.Queues.Endpoints;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.RestProxy.V3.Acls;
+using Platform.Api.RestProxy.V3.Admin;
 using Platform.Api.RestProxy.V3.Brokers;
 using Platform.Api.RestProxy.V3.Clusters;
 using Platform.Api.RestProxy.V3.Configs;
@@ -98,4 +99,18 @@ namespace Platform.Api.Hosting;
 [JsonSerializable(typeof(DeadLetterList))]
 [JsonSerializable(typeof(RedriveRequest))]
 [JsonSerializable(typeof(RedriveResponse))]
+[JsonSerializable(typeof(KafkaClusterHealth))]
+[JsonSerializable(typeof(ResourceList<KafkaUser>))]
+[JsonSerializable(typeof(PutUserRequest))]
+[JsonSerializable(typeof(ResourceList<KafkaClientQuota>))]
+[JsonSerializable(typeof(AlterClientQuotaRequest))]
+[JsonSerializable(typeof(ResourceList<KafkaTransactionListing>))]
+[JsonSerializable(typeof(KafkaTransaction))]
+[JsonSerializable(typeof(KafkaHangingTransactions))]
+[JsonSerializable(typeof(AbortHangingTransactionRequest))]
+[JsonSerializable(typeof(ElectLeaderRequest))]
+[JsonSerializable(typeof(ElectLeaderResponse))]
+[JsonSerializable(typeof(KafkaStopCheck))]
+[JsonSerializable(typeof(ResourceList<KafkaLogDir>))]
+[JsonSerializable(typeof(KafkaQuorum))]
 internal sealed partial class V3JsonContext : JsonSerializerContext;

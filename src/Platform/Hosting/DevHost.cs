@@ -212,6 +212,9 @@ internal sealed class DevHost : IAsyncDisposable
         BootstrapServers = InnerServers,
         Security = options.Security?.ForClients,
         Authentication = options.Security is null ? AuthenticationMethods.None : AuthenticationMethods.Basic,
+        AllowsAnonymousAdmin = options.Http.Has(ApiOptions.AnonymousAdminConfig)
+            ? options.Http[HttpConfigs.Callers.AnonymousAdmin]
+            : IPAddress.IsLoopback(options.Http.Get(HttpConfigs.Host)),
         Metrics = _metrics,
         WebhookTargets = options.Http.Has(WebhookTargets.ConfigName)
             ? options.Http.Get(HttpConfigs.Queues.AllowedTargets)

@@ -20,6 +20,10 @@ internal static partial class HttpConfigs
             + " several of these. The brokers verify the credentials and apply their ACLs, so command.config must use authentication. With"
             + " NONE, every caller acts as the principal of command.config.", oneOf: [None, "BASIC", "BEARER", "CERTIFICATE"]);
 
+        public ConfigKey<bool> AnonymousAdmin { get; } = group.Boolean(ApiOptions.AnonymousAdminConfig, false,
+            "Without authentication, let every caller change users and quotas, abort transactions, elect leaders, "
+            + "delete a group's offsets and unregister brokers. platform dev allows that by default on loopback.");
+
         public ConfigKey<string> Realm { get; } = group.String("authentication.realm", Api.AuthenticationRealm,
             "Realm that browsers show in the password prompt.");
 

@@ -18,6 +18,7 @@ internal static class HttpOptions
         {
             ConfigureLogging = ConsoleLogging.ForWebServers,
             Authentication = HttpConfigs.Callers.Methods(config),
+            AllowsAnonymousAdmin = config[HttpConfigs.Callers.AnonymousAdmin],
             UserOfCertificate = HttpConfigs.Callers.UserOfCertificate(config),
             AuthenticationRealm = config[HttpConfigs.Callers.Realm],
             Ssl = config.Beginning([Ssl]).ToDictionary(),

@@ -72,6 +72,7 @@ public class ClusterFixture : BrokerFixture
             RegistryPort = 0,
             RestPort = 0,
             WebhookTargets = WebhookTargets.Loopback,
+            AllowsAnonymousAdmin = true,
         }));
         await _app.StartAsync();
         Registry = new HttpClient { BaseAddress = _app.Addresses().Registry };

@@ -32,6 +32,9 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
         ["createKafkaTopic"] = ["deleteConsumerV2", "deleteKafkaTopic"],
         ["deleteKafkaConsumerGroup"] = ["deleteConsumerV2"],
         ["undoKafkaConsumerGroupOffsetChange"] = ["deleteConsumerV2", "resetKafkaConsumerGroupOffsets", "deleteKafkaConsumerGroup"],
+        ["getKafkaUser"] = ["putKafkaUser"],
+        ["deleteKafkaUser"] = ["putKafkaUser"],
+        ["deleteKafkaConsumerGroupOffsets"] = ["deleteConsumerV2", "resetKafkaConsumerGroupOffsets"],
         ["createConsumerV2"] = ["deleteConsumerV2"],
         ["assignV2"] = ["unsubscribeV2"],
         ["seekV2"] = ["unsubscribeV2", "assignV2"],
@@ -49,6 +52,8 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
     [
         "getKafkaReassignment", "cancelKafkaReassignment", "getKafkaConsumer", "listKafkaConsumerAssignment", "getKafkaConsumerAssignment",
         "deleteContext", "getKafkaDeletedTopic", "purgeKafkaDeletedTopic", "undeleteKafkaTopic",
+        // No example leaves a transaction open.
+        "getKafkaTransaction", "abortKafkaTransaction", "abortKafkaHangingTransaction",
     ];
 
     [Fact]
@@ -73,9 +78,13 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
             var (status, error) = await call.SendAsync(Client);
             // This proxy has no Connect worker, so it cannot create the link of the examples.
             var lacksLink = call.Address.AbsolutePath.Contains("/links/move", StringComparison.Ordinal);
-            var isExpected = call.Id == "createKafkaLink"
-                ? status == 503
-                : status == 404 && (lacksLink || NotThere.Contains(call.Id));
+            var isExpected = call.Id switch
+            {
+                "createKafkaLink" => status == 503,
+                // The only broker is running.
+                "unregisterKafkaBroker" => status == 409,
+                _ => status == 404 && (lacksLink || NotThere.Contains(call.Id)),
+            };
             if (status >= 400 && !isExpected)
                 refused.Add($"{call}: {status} {error}");
             if (call.Id == "putWebhook")

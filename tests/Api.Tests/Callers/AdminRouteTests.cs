@@ -1,0 +1,145 @@
+using Platform.Api.Hosting;
+using Platform.Client;
+using Platform.Client.Admin;
+using Platform.Client.Producing;
+
+namespace Platform.Api.Tests.Callers;
+
+/// <summary>The admin routes act as their caller. Bob has access only to the topic and the groups "his".</summary>
+public sealed class AdminRouteTests(SecuredCluster cluster) : IClassFixture<SecuredCluster>
+{
+    public static TheoryData<string, string, string?> Changes => new()
+    {
+        { "PUT", "/users/mallory", """{"password":"secret"}""" },
+        { "DELETE", "/users/alice", null },
+        { "POST", "/client-quotas:alter", """{"user":"alice","set":{"producer_byte_rate":1}}""" },
+        { "POST", "/transactions/payments:abort", null },
+        { "POST", "/hanging-transactions:abort", """{"topic_name":"hers","partition_id":0,"start_offset":0}""" },
+        { "POST", "/topics/his/leaders:elect", "{}" },
+        { "DELETE", "/consumer-groups/hers/offsets/hers", null },
+        { "POST", "/brokers/1:unregister", null },
+    };
+
+    [Theory]
+    [MemberData(nameof(Changes))]
+    [InlineData("GET", "/health", null)]
+    [InlineData("GET", "/quorum", null)]
+    [InlineData("GET", "/users", null)]
+    [InlineData("GET", "/users/alice", null)]
+    [InlineData("GET", "/client-quotas", null)]
+    [InlineData("GET", "/transactions", null)]
+    [InlineData("GET", "/transactions/payments", null)]
+    [InlineData("GET", "/hanging-transactions", null)]
+    [InlineData("GET", "/brokers/1/stop-check", null)]
+    [InlineData("GET", "/brokers/1/log-dirs", null)]
+    public async Task A_caller_without_the_ACL_gets_403(string method, string path, string? body)
+    {
+        using var bob = cluster.Rest(SecuredCluster.Bobs);
+
+        var response = await bob.CallAsync(new HttpMethod(method), cluster.Cluster + path, body, "application/json");
+
+        Assert.True(response.Status == 403, response.Body.Text());
+    }
+
+    [Fact]
+    public async Task A_proxy_without_authentication_serves_reads_but_no_changes_by_default()
+    {
+        await using var open = CheckedApi.Build(cluster.Options with
+        {
+            Authentication = AuthenticationMethods.None,
+            Security = ClientSecurity.FromSettings(Login("admin", "all")),
+        });
+        await open.StartAsync();
+        using var anonymous = SecuredCluster.Client(open.Addresses().Rest, login: null);
+
+        Assert.Equal(200, (await anonymous.CallAsync(HttpMethod.Get, cluster.Cluster + "/users")).Status);
+        foreach (var change in Changes)
+        {
+            var response = await anonymous.CallAsync(
+                new HttpMethod((string)change[0]), cluster.Cluster + change[1], (string?)change[2], "application/json");
+            Assert.Equal(403, response.Status);
+            Assert.Contains("api.v3.admin.anonymous.enable", response.Body.Text(), StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task An_administrator_creates_a_user_with_a_quota_and_deletes_it()
+    {
+        await AdminAsync(HttpMethod.Put, "/users/shop", """{"password":"first"}""");
+        await AdminAsync(HttpMethod.Post, "/client-quotas:alter",
+            """{"user":"shop","client_id":"<default>","set":{"producer_byte_rate":1000}}""");
+
+        using var shop = cluster.Rest("shop:first");
+        Assert.Equal(200, (await shop.CallAsync(HttpMethod.Get, cluster.Cluster)).Status);
+        var quota = Assert.Single((await AdminAsync(HttpMethod.Get, "/client-quotas")).GetProperty("data").EnumerateArray());
+        Assert.Equal("<default>", quota.GetProperty("client_id").GetString());
+        Assert.Equal(1000, quota.GetProperty("quotas").GetProperty("producer_byte_rate").GetDouble());
+
+        await AdminAsync(HttpMethod.Delete, "/users/shop");
+        Assert.DoesNotContain("shop", (await AdminAsync(HttpMethod.Get, "/users")).Text(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_administrator_finds_and_aborts_an_open_transaction()
+    {
+        var client = new ClientOptions
+        {
+            BootstrapServers = cluster.Options.BootstrapServers,
+            Security = ClientSecurity.FromSettings(Login("admin", "all")),
+        };
+        await using var producer = new KafkaProducer(ProducerOptions.From(client) with { TransactionalId = "stuck" });
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        await producer.SendAsync(new ProducerRecord("hers", new byte[1]));
+
+        var open = await AdminAsync(HttpMethod.Get, "/transactions?state=Ongoing");
+        var described = await AdminAsync(HttpMethod.Get, "/transactions/stuck");
+        await AdminAsync(HttpMethod.Post, "/transactions/stuck:abort");
+
+        Assert.Equal("stuck", open.GetProperty("data")[0].GetProperty("transactional_id").GetString());
+        Assert.Equal("hers", described.GetProperty("partitions")[0].GetProperty("topic_name").GetString());
+        await Assert.ThrowsAsync<KafkaException>(() => producer.CommitTransactionAsync());
+        Assert.Empty(await cluster.Admin.ListTransactionsAsync(new TransactionFilter(["Ongoing"])));
+    }
+
+    [Fact]
+    public async Task The_health_names_a_group_whose_offset_is_out_of_range()
+    {
+        var offsets = new Dictionary<Protocol.TopicPartition, OffsetAndMetadata> { [new("his", 0)] = new(500) };
+        await cluster.Admin.AlterGroupOffsetsAsync("lost", offsets).ThrowIfAnyFailed();
+
+        var health = await AdminAsync(HttpMethod.Get, "/health?seconds=2");
+
+        var findings = health.GetProperty("findings").EnumerateArray();
+        Assert.True(findings.Any(finding => finding.GetProperty("subject").GetString() == "lost"), health.Text());
+    }
+
+    [Fact]
+    public async Task The_only_node_cannot_stop_and_reports_its_replicas()
+    {
+        var check = await AdminAsync(HttpMethod.Get, "/brokers/1/stop-check");
+        var directories = await AdminAsync(HttpMethod.Get, "/brokers/1/log-dirs");
+        var quorum = await AdminAsync(HttpMethod.Get, "/quorum");
+
+        Assert.False(check.GetProperty("can_stop").GetBoolean());
+        Assert.True(check.GetProperty("breaks_quorum").GetBoolean());
+        Assert.Contains("\"topic_name\":\"hers\"", directories.Text(), StringComparison.Ordinal);
+        Assert.Equal(1, quorum.GetProperty("leader_id").GetInt32());
+    }
+
+    private static Dictionary<string, string> Login(string user, string password) => new()
+    {
+        ["security.protocol"] = "SASL_PLAINTEXT",
+        ["sasl.mechanism"] = "SCRAM-SHA-512",
+        ["sasl.username"] = user,
+        ["sasl.password"] = password,
+    };
+
+    private async Task<JsonElement> AdminAsync(HttpMethod method, string path, string? body = null)
+    {
+        using var admin = cluster.Rest(SecuredCluster.Admins);
+        var response = await admin.CallAsync(method, cluster.Cluster + path, body, "application/json");
+        Assert.True(response.Status < 300, $"{method} {path}: {response.Status} {response.Body}");
+        return response.Body;
+    }
+}
