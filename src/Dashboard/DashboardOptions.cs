@@ -55,6 +55,9 @@ public sealed record DashboardOptions : MonitorOptions
     /// <summary>Whether a second topic next to <see cref="MonitorOptions.ConsoleTopic"/> stores the charts.</summary>
     public bool StoresHistory { get; init; } = true;
 
+    /// <summary>The <c>alert.webhook.ssl.*</c> configs.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> AlertWebhookSsl { get; init; } = [];
+
     /// <summary>The path under which a reverse proxy offers the dashboard, such as <c>/kafka</c>; empty for the root.</summary>
     public string PathPrefix { get; init => field = new PathString(value.TrimEnd('/')).ToUriComponent(); } = "";
 

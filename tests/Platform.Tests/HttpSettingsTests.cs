@@ -207,6 +207,21 @@ public sealed class HttpSettingsTests
     public void A_client_config_that_would_have_no_effect_is_an_error(string config, string message) =>
         Assert.Contains(message, Assert.Throws<FormatException>(() => ProcessConfig.Parse(HttpConfigs.Group, config).ForApi()).Message);
 
+    [Fact]
+    public void An_invalid_alert_webhook_is_not_quoted_because_its_url_is_a_secret() => Assert.Equal(
+        "alert.webhook: must be an http:// or https:// URL",
+        Assert.Throws<ConfigException>(() => OfClusters("alert.webhook=example.com/secret-part")).Message);
+
+    [Fact]
+    public void A_cluster_can_have_its_own_truststore_for_the_alert_webhook()
+    {
+        const string Truststore = "alert.webhook.ssl.truststore.location";
+
+        var dashboard = OfClusters($"clusters=a\na.bootstrap.servers=a:9092\na.{Truststore}=ca.pem").ForDashboard();
+
+        Assert.Equal([new(Truststore, "ca.pem")], dashboard.AlertWebhookSsl);
+    }
+
     private static ProcessConfig OfClusters(string text) => ProcessConfig.Parse(HttpConfigs.Group, text, parts: HttpConfigs.OfCluster);
 
     [Fact]

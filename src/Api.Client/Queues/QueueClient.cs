@@ -1,13 +1,11 @@
 using System.Net;
+using Platform.Client.Network;
 
 namespace Platform.Api.Queues;
 
 /// <summary>A client of the REST proxy's queue API, for the CLI, the dashboard and the demo.</summary>
-/// <param name="http">Provides TLS, credentials and retries. The caller disposes it.</param>
-/// <param name="url">The proxy's URL, without credentials or a trailing slash.</param>
-/// <param name="causeOf">Explains a failed connection.</param>
 /// <remarks>Each method throws <see cref="QueueRequestException"/> if the request fails.</remarks>
-internal sealed class QueueClient(HttpClient http, string url, Func<HttpRequestException, string> causeOf)
+internal sealed class QueueClient(ServiceConnection proxy)
 {
     /// <summary>The prefix of the client properties.</summary>
     public const string Prefix = "rest.proxy.";
@@ -15,7 +13,10 @@ internal sealed class QueueClient(HttpClient http, string url, Func<HttpRequestE
     public const string UserInfoProperty = Prefix + "basic.auth.user.info";
     public const string DefaultUrl = "http://localhost:8082";
 
-    private readonly QueueHttp _http = new(http, url, causeOf);
+    public static readonly HttpService Service = new(
+        "the REST proxy", Prefix, DefaultUrl, (message, cause) => new QueueRequestException(message, cause));
+
+    private readonly QueueHttp _http = new(proxy);
 
     public async Task<IReadOnlyList<QueueDescription>> ListAsync(CancellationToken cancellation)
     {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Platform.Client.Network;
 
 namespace Platform.Api.Queues;
 
@@ -13,7 +14,7 @@ internal sealed class QueueRequestException(string message, Exception? cause = n
 }
 
 /// <summary>Exchanges JSON with a REST proxy. Each failure is a <see cref="QueueRequestException"/>.</summary>
-internal sealed class QueueHttp(HttpClient http, string url, Func<HttpRequestException, string> causeOf)
+internal sealed class QueueHttp(ServiceConnection proxy)
 {
     private static readonly JsonSerializerOptions Json = new()
     {
@@ -30,30 +31,16 @@ internal sealed class QueueHttp(HttpClient http, string url, Func<HttpRequestExc
     /// <summary>Returns the body of a successful response.</summary>
     public async Task<byte[]> SendAsync(HttpMethod method, string path, object? body, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(method, $"{url}/{path}");
-        if (body is not null)
-            request.Content = JsonContent.Create(body, options: Json);
-        try
-        {
-            using var response = await http.SendAsync(request, cancellation);
-            var content = await response.Content.ReadAsByteArrayAsync(cancellation);
-            if (response.IsSuccessStatusCode)
-                return content;
-            throw new QueueRequestException(MessageOf(response.StatusCode, content)) { Status = response.StatusCode };
-        }
-        catch (HttpRequestException error)
-        {
-            throw new QueueRequestException($"the REST proxy at {url} cannot be reached: {causeOf(error)}", error);
-        }
-        catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
-        {
-            throw new QueueRequestException(
-                $"the REST proxy at {url} did not respond within {http.Timeout.TotalSeconds} s", error);
-        }
+        var json = body is null ? null : JsonContent.Create(body, options: Json);
+        using var response = await proxy.SendAsync(method, path, json, cancellation);
+        var content = await response.Content.ReadAsByteArrayAsync(cancellation);
+        if (response.IsSuccessStatusCode)
+            return content;
+        throw new QueueRequestException(MessageOf(response.StatusCode, content)) { Status = response.StatusCode };
     }
 
     public QueueRequestException NotAProxy() =>
-        new($"the server at {url} is not a REST proxy with queues. Check the URL");
+        new($"the server at {proxy.Url} is not a REST proxy with queues. Check the URL");
 
     private static T? Parse<T>(byte[] content)
         where T : class
@@ -71,8 +58,8 @@ internal sealed class QueueHttp(HttpClient http, string url, Func<HttpRequestExc
     private string MessageOf(HttpStatusCode status, byte[] content)
     {
         if (status == HttpStatusCode.Unauthorized)
-            return $"authentication with the REST proxy at {url} failed. Check {QueueClient.UserInfoProperty}";
-        return Parse<ErrorBody>(content)?.Message ?? $"the REST proxy at {url} responded with HTTP {(int)status}";
+            return $"authentication with the REST proxy at {proxy.Url} failed. Check {QueueClient.UserInfoProperty}";
+        return Parse<ErrorBody>(content)?.Message ?? $"the REST proxy at {proxy.Url} responded with HTTP {(int)status}";
     }
 
     private sealed record ErrorBody(string? Message);

@@ -79,8 +79,9 @@ internal static class ConfigValueTypes
             }, value => (string)(object)value!, text => (text, OneOf(oneOf)));
 
     /// <summary>Text that must pass a check.</summary>
-    public static ConfigValueType<T> Text<T>(string allowed, Func<string, bool> isValid, Func<string, string> whyNot)
-        where T : class? => new(ConfigType.String, allowed, (string text, [MaybeNullWhen(false)] out T value) =>
+    public static ConfigValueType<T> Text<T>(
+        string allowed, Func<string, bool> isValid, Func<string, string> whyNot, ConfigType type = ConfigType.String)
+        where T : class? => new(type, allowed, (string text, [MaybeNullWhen(false)] out T value) =>
         {
             value = (T)(object)text.Trim();
             return isValid(text.Trim());

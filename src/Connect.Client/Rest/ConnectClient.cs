@@ -1,17 +1,24 @@
 using System.Text.Json;
+using Platform.Client.Network;
 using Platform.Connect.Configuration;
 using Platform.Connect.Herding;
 
 namespace Platform.Connect.Rest;
 
 /// <summary>A client of the REST API, for the CLI and the dashboard. It also works with Apache Kafka's workers.</summary>
-/// <param name="properties">See <see cref="ConnectHttp"/>.</param>
 /// <remarks>Each method throws <see cref="ConnectRequestException"/> if the request fails.</remarks>
-internal sealed class ConnectClient(Properties properties) : IDisposable
+internal sealed class ConnectClient(ServiceConnection worker) : IDisposable
 {
-    private readonly ConnectHttp _http = new(properties);
+    private readonly ConnectHttp _http = new(worker);
 
-    public string Url => _http.Url;
+    /// <summary>Connects with the <c>connect.*</c> properties.</summary>
+    /// <exception cref="FormatException">A property is invalid.</exception>
+    public ConnectClient(Properties properties)
+        : this(new ServiceConnection(ConnectHttp.Service, properties))
+    {
+    }
+
+    public string Url => worker.Url;
 
     public static string? ClassOf(Properties config) => config.GetValueOrDefault(ConnectorKeys.Class.Name)?.Trim() is { Length: > 0 } name ? name : null;
 
@@ -109,7 +116,7 @@ internal sealed class ConnectClient(Properties properties) : IDisposable
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => worker.Dispose();
 
     private static string PathOf(string name) => $"connectors/{Uri.EscapeDataString(name)}";
 

@@ -1,5 +1,6 @@
 using System.Net.Http.Headers;
 using System.Text.Json;
+using Platform.Client.Network;
 
 namespace Platform.Connect.Rest;
 
@@ -12,37 +13,25 @@ internal sealed class ConnectRequestException(int? status, string message, Excep
     public int? Status => status;
 }
 
-/// <summary>Sends requests to a Connect worker, with authentication, TLS and retries.</summary>
-internal sealed class ConnectHttp : IDisposable
+/// <summary>Sends requests to a Connect worker, and retries them during a rebalance.</summary>
+internal sealed class ConnectHttp(ServiceConnection worker)
 {
     public const string Prefix = "connect.";
     public const string UrlProperty = Prefix + "url";
     public const string UserInfoProperty = Prefix + "basic.auth.user.info";
-    public const string TlsPrefix = Prefix + "ssl.";
+    public const string DefaultUrl = "http://localhost:8083";
 
-    private const int MaxResponseBytes = 64 << 20;
+    public static readonly HttpService Service = new(
+        "Kafka Connect", Prefix, DefaultUrl, (message, cause) => new ConnectRequestException(null, message, cause))
+    {
+        // A little longer than a worker's own limit, so that its explanation arrives.
+        Timeout = TimeSpan.FromSeconds(95),
+        MaxResponseBytes = 64 << 20,
+    };
+
     private const int MaxRebalanceRetries = 10;
 
-    // A little longer than a worker's own limit, so that its explanation arrives.
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(95);
     private static readonly TimeSpan RetryBackoff = TimeSpan.FromMilliseconds(300);
-
-    // The name of a connector may be a dot segment.
-    private static readonly UriCreationOptions Verbatim = new() { DangerousDisablePathAndQueryCanonicalization = true };
-
-    private readonly ServiceConnection _worker;
-
-    /// <param name="properties">Has <c>connect.url</c>, and optionally <c>connect.basic.auth.user.info</c> and <c>connect.ssl.*</c>.</param>
-    /// <exception cref="FormatException">A property is invalid.</exception>
-    public ConnectHttp(Properties properties)
-    {
-        _worker = new ServiceConnection(properties, Prefix, "http://localhost:8083");
-        _worker.Http.MaxResponseContentBufferSize = MaxResponseBytes;
-        _worker.Http.Timeout = RequestTimeout;
-    }
-
-    /// <summary>The worker's URL, without credentials.</summary>
-    public string Url => _worker.Url;
 
     /// <summary>Returns the body of a successful response.</summary>
     /// <exception cref="ConnectRequestException">The request has failed.</exception>
@@ -50,17 +39,20 @@ internal sealed class ConnectHttp : IDisposable
     {
         for (var retry = 0; ; retry++)
         {
-            var (status, response) = await SendOnceAsync(method, path, body, cancellation);
-            if (status is >= 200 and < 300)
-                return response;
+            using var json = body is null ? null : new ByteArrayContent(body);
+            json?.Headers.ContentType = new MediaTypeHeaderValue("application/json");
+            using var response = await worker.SendAsync(method, path, json, cancellation);
+            var content = await response.Content.ReadAsByteArrayAsync(cancellation);
+            if (response.IsSuccessStatusCode)
+                return content;
+            var status = (int)response.StatusCode;
             // Apache Kafka's workers answer 409 during a rebalance. For a new connector, it can also mean that the name is taken.
             if (status != 409 || path == "connectors" || retry == MaxRebalanceRetries)
-                throw new ConnectRequestException(status, MessageOf(response) ?? $"Kafka Connect at {Url} responded with HTTP {status}");
+                throw new ConnectRequestException(
+                    status, MessageOf(content) ?? $"Kafka Connect at {worker.Url} responded with HTTP {status}");
             await Task.Delay(RetryBackoff, TimeProvider.System, cancellation);
         }
     }
-
-    public void Dispose() => _worker.Dispose();
 
     private static string? MessageOf(byte[] response)
     {
@@ -71,26 +63,6 @@ internal sealed class ConnectHttp : IDisposable
         catch (JsonException)
         {
             return null;
-        }
-    }
-
-    private async Task<(int Status, byte[] Body)> SendOnceAsync(HttpMethod method, string path, byte[]? body, CancellationToken cancellation)
-    {
-        using var request = new HttpRequestMessage(method, new Uri($"{Url}/{path}", Verbatim));
-        if (body is not null)
-            request.Content = new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
-        try
-        {
-            using var response = await _worker.Http.SendAsync(request, cancellation);
-            return ((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellation));
-        }
-        catch (HttpRequestException error)
-        {
-            throw new ConnectRequestException(null, $"Kafka Connect at {Url} cannot be reached: {_worker.CauseOf(error)}", error);
-        }
-        catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
-        {
-            throw new ConnectRequestException(null, $"Kafka Connect at {Url} did not respond within {RequestTimeout.TotalSeconds} s", error);
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Microsoft.Extensions.Logging;
+using Platform.Client.Network;
 using Platform.Operations.Diagnosis;
 using Platform.Operations.Health;
 
@@ -10,12 +11,21 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
 {
     private const int MaxAlertsPerMessage = 100;
     private const int MaxBackoffSeconds = 30;
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    private static readonly HttpService Service = new(
+        "the webhook", "alert.webhook.", "https://example.com/alerts", (text, cause) => new IOException(text, cause))
+    {
+        Timeout = TimeSpan.FromSeconds(10),
+        FollowsRedirects = true,
+    };
 
     /// <summary>How long a request may continue when the dashboard stops. A cancelled one is sent again.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly HttpClient _http = new() { Timeout = Timeout };
+    private readonly ServiceConnection? _connection = options.AlertWebhook is { } url
+        ? new(Service, options.AlertWebhookSsl.Append(new(Service.Prefix + "url", url.AbsoluteUri)).ToDictionary())
+        : null;
+
     private int _consecutiveFailures;
 
     /// <summary>The alerts of the last message.</summary>
@@ -44,7 +54,7 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
         return [];
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _connection?.Dispose();
 
     private IReadOnlyList<Alert> Select(IReadOnlyList<Alert> due)
     {
@@ -70,7 +80,8 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
         using var onStop = stopping.Register(() => stopped.CancelAfter(StopTimeout));
         try
         {
-            using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stopped.Token);
+            using var answer = await _connection!.Http.SendAsync(
+                request, HttpCompletionOption.ResponseHeadersRead, stopped.Token);
             // After HTTP 301, 302 or 303, the client follows with a GET, whose success says nothing about the alerts.
             if (request.Method != HttpMethod.Post)
                 return "the webhook redirects to another URL, which did not receive the alerts";
@@ -78,11 +89,13 @@ internal sealed class AlertWebhook(DashboardOptions options, ILogger<AlertWebhoo
         }
         catch (HttpRequestException error)
         {
-            return error.HttpRequestError == HttpRequestError.NameResolutionError ? "the host name cannot be resolved" : "the host is unreachable";
+            if (error.HttpRequestError == HttpRequestError.NameResolutionError)
+                return "the host name cannot be resolved";
+            return _connection!.TlsFailureOf(error) ?? "the host is unreachable";
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {
-            return $"the webhook did not respond within {Timeout.TotalSeconds:0} seconds";
+            return $"the webhook did not respond within {Service.Timeout.TotalSeconds:0} seconds";
         }
     }
 }

@@ -71,7 +71,7 @@ internal static class ClientCommand
         return Local(name, description, async (parsed, output, cancellation) =>
         {
             using var proxy = new Connection(parsed).OpenRestProxy();
-            await run(new QueueClient(proxy.Http, proxy.Url, proxy.CauseOf), parsed, output, cancellation);
+            await run(new QueueClient(proxy), parsed, output, cancellation);
         }, [Connection.RestProxy, Connection.CommandConfig, Connection.Profile, .. symbols]);
     }
 

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Platform.Api.Queues;
 using Platform.Client;
 using Platform.Client.Configuration;
+using Platform.Client.Network;
 using Platform.Commands.Profiles;
 using Platform.Connect.Rest;
 using Platform.Dashboard.Actions;
@@ -141,7 +142,7 @@ internal sealed class Connection
     public ServiceConnection OpenRestProxy()
     {
         var properties = ServiceProperties("REST proxy", RestProxy, QueueClient.UrlProperty, QueueClient.DefaultUrl);
-        return new ServiceConnection(properties, QueueClient.Prefix, QueueClient.DefaultUrl);
+        return new ServiceConnection(QueueClient.Service, properties);
     }
 
     /// <summary>The client properties of a service that the cluster need not have; null if it has none.</summary>

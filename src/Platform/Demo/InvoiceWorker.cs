@@ -1,5 +1,5 @@
 using Platform.Api.Queues;
-using Platform.Connect.Rest;
+using Platform.Client.Network;
 
 namespace Platform.Demo;
 
@@ -24,8 +24,8 @@ internal sealed class InvoiceWorker(IReadOnlyDictionary<string, string> proxy)
     /// <exception cref="IOException">A request has failed.</exception>
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var connection = new ServiceConnection(proxy, QueueClient.Prefix, QueueClient.DefaultUrl);
-        var client = new QueueClient(connection.Http, connection.Url, connection.CauseOf);
+        using var connection = new ServiceConnection(QueueClient.Service, proxy);
+        var client = new QueueClient(connection);
         // An existing queue keeps the configs that a user has changed.
         if (!await client.ExistsAsync(Queue, stopping))
             await client.PutAsync(Queue, new PutQueueRequest(ShopClients.Orders, RetryBackoffMs: 5_000), stopping);

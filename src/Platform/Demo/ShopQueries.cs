@@ -1,4 +1,4 @@
-using Platform.Connect.Rest;
+using Platform.Client.Network;
 using Platform.Sql.Remote;
 
 namespace Platform.Demo;
@@ -21,7 +21,7 @@ internal sealed class ShopQueries(Task<IReadOnlyDictionary<string, string>> serv
     /// <exception cref="IOException">A statement has failed.</exception>
     public async Task CreateAsync(CancellationToken stopping)
     {
-        using var connection = new ServiceConnection(await server.WaitAsync(stopping), SqlHttpClient.Prefix, SqlHttpClient.DefaultUrl);
-        await new SqlHttpClient(connection.Http, connection.Url, connection.CauseOf).ExecuteAsync(Script, new ClientSession(), stopping);
+        using var connection = new ServiceConnection(SqlHttpClient.Service, await server.WaitAsync(stopping));
+        await new SqlHttpClient(connection).ExecuteAsync(Script, new ClientSession(), stopping);
     }
 }

@@ -78,8 +78,15 @@ internal static partial class HttpConfigs
         + "day in memory.");
 
     public static readonly ConfigKey<string?> AlertWebhook = Group.Custom("alert.webhook", ConfigValueTypes.Text<string?>(
-            "an http:// or https:// URL", IsWebAddress, _ => "Not a URL"), null,
+            "an http:// or https:// URL", IsWebAddress, _ => "Not a URL", ConfigType.Password), null,
         "URL to which the dashboard posts alerts, in the format of Prometheus Alertmanager with an additional text field for chat services.");
+
+    public static readonly ConfigKey<string?> AlertWebhookTruststore = Group.OptionalString(
+        "alert.webhook.ssl.truststore.location",
+        "Truststore with the CA of the alert webhook. Defaults to the operating system's CAs.");
+
+    public static readonly ConfigKey<string?> AlertWebhookTruststorePassword = Group.OptionalPassword(
+        "alert.webhook.ssl.truststore.password", "Password of that truststore.");
 
     public static readonly ConfigKey<int> AlertLagSeconds = Seconds("alert.lag.seconds", Dashboard.Alerts.Lag,
         "A consumer group raises an alert if its time lag exceeds this many seconds.");
@@ -194,7 +201,7 @@ internal static partial class HttpConfigs
         [BootstrapServers, CommandConfig, ClusterColor, ReadOnly, SchemaRegistry, Masking, ConsoleTopic, AlertWebhook,
         AlertLagSeconds, AlertStuckSeconds, AlertDiskPercent, AlertDiskFullPercent, AlertErrorsPerSecond, AlertForSeconds, AlertResolveSeconds,
         ConsoleHistory, Callers.RegistryLoginSource, Callers.RegistryUserInfo, .. Connect.All, .. SqlClient.All,
-        .. RestProxyClient.All])
+        .. RestProxyClient.All, AlertWebhookTruststore, AlertWebhookTruststorePassword])
     {
         Passed = ["security.", "ssl.", "sasl."],
     };

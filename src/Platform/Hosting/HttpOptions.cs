@@ -123,6 +123,7 @@ internal static class HttpOptions
         ConsoleTopic = config.Get(HttpConfigs.ConsoleTopic) is { Length: > 0 } topic ? topic : null,
         StoresHistory = config[HttpConfigs.ConsoleHistory],
         AlertWebhook = config.Get(HttpConfigs.AlertWebhook) is { } webhook ? new Uri(webhook) : null,
+        AlertWebhookSsl = config.Beginning([$"{HttpConfigs.AlertWebhook.Name}.{Ssl}"]),
         Alerts = config.ForAlerts(),
         IsReadOnly = config[HttpConfigs.ReadOnly],
         SignIn = config.ForSignIn(),

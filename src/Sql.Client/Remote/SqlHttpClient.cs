@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Platform.Client.Network;
 using Platform.Sql.Syntax;
 using Platform.Sql.Types;
 
@@ -38,26 +39,21 @@ internal sealed class ClientSession
 }
 
 /// <summary>A client of ksqlDB's HTTP API, for the CLI and the dashboard. Requests have no timeout, because a push query has no end.</summary>
-internal sealed class SqlHttpClient
+internal sealed class SqlHttpClient(ServiceConnection server)
 {
     /// <summary>The prefix of the client properties, such as <c>sql.url</c>.</summary>
     public const string Prefix = "sql.";
     public const string DefaultUrl = "http://localhost:8088";
     public const string IfStartedParameter = "if_started";
 
-    private readonly HttpClient _http;
-    private readonly Func<HttpRequestException, string> _causeOf;
-
-    /// <summary><paramref name="causeOf"/> explains why the server cannot be reached.</summary>
-    public SqlHttpClient(HttpClient http, string url, Func<HttpRequestException, string> causeOf)
+    public static readonly HttpService Service = new(
+        "the SQL server", Prefix, DefaultUrl, (message, cause) => new SqlRequestException(message, inner: cause))
     {
-        _http = http;
-        _http.Timeout = Timeout.InfiniteTimeSpan;
-        _causeOf = causeOf;
-        Url = url;
-    }
+        Timeout = Timeout.InfiniteTimeSpan,
+        MaxResponseBytes = null,
+    };
 
-    public string Url { get; }
+    public string Url => server.Url;
 
     /// <summary>Runs statements other than SELECT and PRINT, and returns their entities.</summary>
     public Task<JsonArray> ExecuteAsync(string text, ClientSession session, CancellationToken cancellation) =>
@@ -118,21 +114,13 @@ internal sealed class SqlHttpClient
 
     private async Task<HttpResponseMessage> SendAsync(string path, object body, CancellationToken cancellation)
     {
-        try
+        var response = await server.SendAsync(HttpMethod.Post, path, JsonContent.Create(body), cancellation);
+        if (response.IsSuccessStatusCode)
+            return response;
+        using (response)
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, $"{Url}/{path}") { Content = JsonContent.Create(body) };
-            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
-            if (response.IsSuccessStatusCode)
-                return response;
-            using (response)
-            {
-                var error = await ReadJsonAsync(response, cancellation) as JsonObject;
-                throw error?["message"] is null ? NotASqlServer(response) : ErrorOf(error);
-            }
-        }
-        catch (HttpRequestException error)
-        {
-            throw new SqlRequestException($"the SQL server at {Url} cannot be reached: {_causeOf(error)}", inner: error);
+            var error = await ReadJsonAsync(response, cancellation) as JsonObject;
+            throw error?["message"] is null ? NotASqlServer(response) : ErrorOf(error);
         }
     }
 }

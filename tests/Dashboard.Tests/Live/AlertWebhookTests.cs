@@ -118,6 +118,49 @@ public sealed class AlertWebhookTests : IAsyncLifetime
         Assert.Contains("redirects", _webhook.Failure);
     }
 
+    [Fact]
+    public async Task The_credentials_in_the_url_are_sent_and_its_query_is_kept()
+    {
+        using var server = new RecordingServer();
+
+        Assert.Null(await FailureOfAsync($"{server.Url.Replace("//", "//ann:p%40ss@")}/hook/?key=1"));
+
+        var request = Assert.Single(server.Accepted);
+        Assert.Equal("/hook/?key=1", request.Path);
+        Assert.Equal($"Basic {Convert.ToBase64String("ann:p@ss"u8)}", request.Headers["Authorization"]);
+    }
+
+    [Fact]
+    public async Task A_private_ca_needs_the_truststore_and_the_failure_says_so_without_the_url()
+    {
+        var authority = new TestAuthority();
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0,
+            listener => listener.UseHttps(TestAuthority.ForTls(authority.Issue("CN=receiver")))));
+        await using var receiver = builder.Build();
+        receiver.MapPost("/secret-part", () => "ok");
+        await receiver.StartAsync();
+        using var directory = new TemporaryDirectory();
+        await File.WriteAllTextAsync(directory.PathOf("ca.pem"), authority.Certificate.ExportCertificatePem());
+        var url = $"https://localhost:{new Uri(receiver.Urls.First()).Port}/secret-part";
+
+        var failure = await FailureOfAsync(url);
+
+        Assert.StartsWith("the TLS handshake failed: its certificate (CN=receiver) was rejected", failure);
+        Assert.Contains("alert.webhook.ssl.*", failure);
+        Assert.DoesNotContain("secret-part", failure);
+        Assert.Null(await FailureOfAsync(
+            url, KeyValuePair.Create("alert.webhook.ssl.truststore.location", directory.PathOf("ca.pem"))));
+    }
+
+    private static async Task<string?> FailureOfAsync(string url, params KeyValuePair<string, string>[] ssl)
+    {
+        var options = new DashboardOptions { AlertWebhook = new Uri(url), AlertWebhookSsl = ssl };
+        using var webhook = new AlertWebhook(options, NullLogger<AlertWebhook>.Instance);
+        await webhook.SendAsync([Begun], default);
+        return webhook.Failure;
+    }
+
     private async Task<IResult> TakeAsync(HttpRequest request)
     {
         _keys.Add(request.Headers["Idempotency-Key"].ToString());

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Platform.Api.Queues;
+using Platform.Client.Network;
 using Platform.Client.Producing;
 using Platform.Demo;
 using static Platform.Tests.Cli.CliCluster;
@@ -9,11 +10,12 @@ namespace Platform.Tests.Cli;
 [Collection(nameof(CliCluster))]
 public sealed class QueueTests(CliCluster cluster) : IDisposable
 {
-    private readonly HttpClient _http = new();
+    private readonly ServiceConnection _proxy =
+        new(QueueClient.Service, new Dictionary<string, string> { [QueueClient.UrlProperty] = cluster.RestProxy });
 
-    private QueueClient Client => new(_http, cluster.RestProxy, error => error.Message);
+    private QueueClient Client => new(_proxy);
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _proxy.Dispose();
 
     [Fact]
     public async Task A_queue_is_created_once_and_listed_until_it_is_deleted()

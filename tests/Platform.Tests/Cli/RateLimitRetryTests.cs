@@ -1,4 +1,4 @@
-using Platform.Connect.Rest;
+using Platform.Client.Network;
 using Platform.Sql.Remote;
 
 namespace Platform.Tests.Cli;
@@ -38,8 +38,8 @@ public sealed class RateLimitRetryTests
     private static async Task InsertAsync(RecordingServer server)
     {
         var properties = new Dictionary<string, string> { ["sql.url"] = server.Url };
-        using var connection = new ServiceConnection(properties, SqlHttpClient.Prefix, SqlHttpClient.DefaultUrl);
-        var client = new SqlHttpClient(connection.Http, connection.Url, connection.CauseOf);
+        using var connection = new ServiceConnection(SqlHttpClient.Service, properties);
+        var client = new SqlHttpClient(connection);
         await client.ExecuteAsync(Insert, new ClientSession(), CancellationToken.None);
     }
 }

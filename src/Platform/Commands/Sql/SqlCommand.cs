@@ -1,7 +1,7 @@
 using System.Text;
 using Platform.Client.Configuration;
+using Platform.Client.Network;
 using Platform.Commands.Producing;
-using Platform.Connect.Rest;
 using Platform.Hosting;
 using Platform.Sql.Remote;
 
@@ -42,7 +42,7 @@ internal static class SqlCommand
             throw new CommandException($"specify either {Execute.Name} or {ScriptFile.Name}");
         var properties = parsed.GetValue(ConfigFile) is { } file ? ClientProperties.Load(file) : [];
         properties[Prefix + "url"] = parsed.GetValue(Url) ?? properties.GetValueOrDefault(Prefix + "url", DefaultUrl);
-        using var connection = new ServiceConnection(ConfigProviders.Resolve(properties), Prefix, DefaultUrl);
+        using var connection = new ServiceConnection(SqlHttpClient.Service, ConfigProviders.Resolve(properties));
         var shell = new SqlShell(connection, output, KeyValues.ParseAll(parsed.GetValue(Define)));
         output.IsEndless = true;
         if (parsed.GetValue(Execute) is { } statements)

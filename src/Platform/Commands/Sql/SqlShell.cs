@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Platform.Connect.Rest;
+using Platform.Client.Network;
 using Platform.Sql.Parsing;
 using Platform.Sql.Remote;
 using Platform.Sql.Types;
@@ -17,7 +17,7 @@ internal sealed partial class SqlShell
 
     public SqlShell(ServiceConnection server, Output output, IEnumerable<KeyValuePair<string, string>> variables)
     {
-        _server = new SqlHttpClient(server.Http, server.Url, server.CauseOf);
+        _server = new SqlHttpClient(server);
         _output = output;
         foreach (var (name, value) in variables)
             _session.Variables[name] = value;

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Platform.Connect.Rest;
+namespace Platform.Client.Network;
 
 /// <summary>Retries a request that a rate limit rejected. The server has not run it, so a POST is safe too.</summary>
 internal sealed class RateLimitRetryHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
