@@ -222,6 +222,20 @@ public sealed class HttpSettingsTests
         Assert.Equal([new(Truststore, "ca.pem")], dashboard.AlertWebhookSsl);
     }
 
+    [Theory]
+    [InlineData("", "staging:9092")]
+    [InlineData("bootstrap.servers=production:9092", "production:9092")]
+    public void A_server_uses_the_brokers_of_its_command_config_unless_it_has_its_own(string own, string expected)
+    {
+        using var directory = new TemporaryDirectory();
+        var file = directory.PathOf("client.properties");
+        File.WriteAllText(file, "bootstrap.servers=staging:9092");
+
+        var config = ProcessConfig.Parse(HttpConfigs.Group, own, Settings($"command.config={file}"));
+
+        Assert.Equal((expected, expected), (config.ForApi().BootstrapServers, config.ForDashboard().BootstrapServers));
+    }
+
     private static ProcessConfig OfClusters(string text) => ProcessConfig.Parse(HttpConfigs.Group, text, parts: HttpConfigs.OfCluster);
 
     [Fact]

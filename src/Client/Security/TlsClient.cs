@@ -7,11 +7,15 @@ namespace Platform.Client.Security;
 /// <summary>The client's end of TLS: what it shows, whom it trusts and what it agrees to.</summary>
 internal sealed class TlsClient
 {
+    /// <summary>Trusts the operating system's CAs in addition to the truststore.</summary>
+    public const string IncludesSystemCas = "ssl.platform.include.system.cas";
+
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private readonly CertificateSource _certificates;
     private readonly TlsChoices _choices;
     private readonly bool _checksHost;
     private readonly bool _checksCertificate;
+    private readonly bool _includesSystemCas;
 
     /// <summary>Reads the stores that the settings name.</summary>
     /// <exception cref="FormatException">A setting is wrong, or a store cannot be read.</exception>
@@ -27,6 +31,7 @@ internal sealed class TlsClient
                 + $"or empty to disable host name verification, not {other}"),
         };
         _checksCertificate = settings.Boolean("enable.ssl.certificate.verification") ?? true;
+        _includesSystemCas = settings.Boolean(IncludesSystemCas) ?? false;
         _certificates = new(StoreSettings.OwnKey(name => settings[name]), StoreSettings.Trusted(name => settings[name]), time);
     }
 
@@ -65,10 +70,21 @@ internal sealed class TlsClient
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             {
                 var problem = _checksCertificate ? CertificateTrust.Problem(chain, identity.Trusted, errors, _checksHost ? host : null) : null;
+                if (problem is not null && _includesSystemCas && IsTrustedBySystem(chain, errors))
+                    return true;
                 if (problem is not null)
                     onRejected(problem);
                 return problem is null;
             },
         };
+    }
+
+    private static bool IsTrustedBySystem(X509Chain? presented, SslPolicyErrors errors)
+    {
+        if (errors != SslPolicyErrors.RemoteCertificateChainErrors || presented is not { ChainElements: [var own, ..] })
+            return false;
+        using var chain = new X509Chain { ChainPolicy = CertificateTrust.Policy(trusted: null, ServerUse) };
+        chain.ChainPolicy.ExtraStore.AddRange(presented.ChainPolicy.ExtraStore);
+        return chain.Build(own.Certificate);
     }
 }

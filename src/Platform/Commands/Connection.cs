@@ -1,7 +1,7 @@
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using Platform.Api.Queues;
 using Platform.Client;
-using Platform.Client.Configuration;
 using Platform.Client.Network;
 using Platform.Commands.Profiles;
 using Platform.Connect.Rest;
@@ -12,36 +12,52 @@ using Platform.Sql.Remote;
 
 namespace Platform.Commands;
 
-/// <summary>Resolves the addresses and credentials of a command from its options and the profile.</summary>
+/// <summary>
+/// Resolves the addresses and credentials of a command from its options, its --command-config file and the profile, in
+/// that order. A source that names another cluster than an earlier one contributes no address.
+/// </summary>
 internal sealed class Connection
 {
-    public const string BootstrapServersProperty = "bootstrap.servers";
-    public const string RegistryUrlProperty = "schema.registry.url";
+    public const string BootstrapServersProperty = ClientProperties.BootstrapServers;
+    public const string RegistryUrlProperty = ClientProperties.RegistryPrefix + "url";
+    public const string DefaultConnect = ConnectHttp.DefaultUrl;
 
     private const string DefaultServers = "localhost:9092";
     private const string DefaultRegistry = "http://localhost:8081";
-    public const string DefaultConnect = "http://localhost:8083";
 
-    private static readonly string[] RegistryPrefixes = ["schema.registry.", "basic.auth.", "bearer.auth.", "config.providers"];
+    // One command may create several connections, but a pipe can be read only once.
+    private static readonly ConditionalWeakTable<ParseResult, ClientProperties> Files = [];
 
     private readonly ParseResult _parsed;
+    private readonly ClientProperties _file;
+    private readonly ClientProperties _profile = ClientProperties.None;
     private readonly string? _profileName;
-    private readonly SortedDictionary<string, string> _profile = [];
-    private readonly string? _propertiesFile;
 
-    /// <exception cref="CommandException">The profile does not exist.</exception>
+    /// <summary>Why the current profile is not used with the file; null if they agree.</summary>
+    private readonly string? _conflict;
+
+    /// <exception cref="CommandException">The profile does not exist, or contradicts the file.</exception>
     public Connection(ParseResult parsed)
     {
         _parsed = parsed;
+        _file = Files.GetValue(parsed, static one => ClientProperties.Open(one.GetValue(CommandConfig)));
         var store = ProfileStore.OfUser;
         // An address on the command line may be another cluster, which must not receive the credentials of the current profile.
-        var isRegistryCommand = !parsed.CommandResult.Command.Options.Contains(BootstrapServer);
+        var options = parsed.CommandResult.Command.Options;
         var hasAddress = parsed.Has(ConnectUrl) || parsed.Has(RestProxy) || parsed.Has(SqlUrl)
-            || (isRegistryCommand ? parsed.Has(SchemaRegistry) : parsed.Has(BootstrapServer));
-        _profileName = parsed.GetValue(Profile) ?? (hasAddress ? null : store.Current);
-        if (_profileName is not null)
-            _profile = store.Load(_profileName);
-        _propertiesFile = parsed.GetValue(CommandConfig) ?? (_profileName is null ? null : store.PathOf(_profileName));
+            || (options.Contains(BootstrapServer) ? parsed.Has(BootstrapServer) : parsed.Has(SchemaRegistry));
+        var usesCurrent = !hasAddress && options.Contains(Profile);
+        if ((parsed.GetValue(Profile) ?? (usesCurrent ? store.Current : null)) is not { } name)
+            return;
+        var profile = new ClientProperties(store.PathOf(name), store.Load(name));
+        if (_file.FindConflict(profile) is not { } property)
+        {
+            (_profileName, _profile) = (name, profile);
+            return;
+        }
+        _conflict = $"{parsed.GetValue(CommandConfig)} and profile {name} have different values of {property}";
+        if (parsed.Has(Profile))
+            throw new CommandException($"{_conflict}. Specify either {CommandConfig.Name} or {Profile.Name}");
     }
 
     public static Option<string> BootstrapServer { get; } = new("--bootstrap-server", "--bootstrap-servers", "-b")
@@ -62,43 +78,31 @@ internal sealed class Connection
         CompletionSources = { ProfileStore.Complete },
     };
 
-    public static Option<string?> SchemaRegistry { get; } = new("--schema-registry")
-    {
-        Description = $"URL of the schema registry. Default: {RegistryUrlProperty} of the profile or --command-config; "
-            + $"{DefaultRegistry} if no cluster is given.",
-        HelpName = "url",
-    };
+    public static Option<string?> SchemaRegistry { get; } =
+        UrlOption("--schema-registry", "the schema registry", RegistryUrlProperty, DefaultRegistry);
 
-    public static Option<string?> ConnectUrl { get; } = new("--connect")
-    {
-        Description = $"URL of a Kafka Connect worker. Default: {ConnectHttp.UrlProperty} of the profile or --command-config; "
-            + $"{DefaultConnect} if no cluster is given.",
-        HelpName = "url",
-    };
+    public static Option<string?> ConnectUrl { get; } =
+        UrlOption("--connect", "a Kafka Connect worker", ConnectHttp.UrlProperty, DefaultConnect);
 
-    public static Option<string?> RestProxy { get; } = new("--rest-proxy")
-    {
-        Description = $"URL of a REST proxy. Default: {QueueClient.UrlProperty} of the profile or --command-config; "
-            + $"{QueueClient.DefaultUrl} if no cluster is given.",
-        HelpName = "url",
-    };
+    public static Option<string?> RestProxy { get; } =
+        UrlOption("--rest-proxy", "a REST proxy", QueueClient.UrlProperty, QueueClient.DefaultUrl);
 
-    public static Option<string?> SqlUrl { get; } = new("--sql")
-    {
-        Description = $"URL of a SQL server. Default: {SqlHttpClient.Prefix}url of the profile or --command-config; "
-            + $"{SqlHttpClient.DefaultUrl} if no cluster is given.",
-        HelpName = "url",
-    };
+    public static Option<string?> SqlUrl { get; } =
+        UrlOption("--sql", "a SQL server", SqlHttpClient.Prefix + "url", SqlHttpClient.DefaultUrl);
 
-    private string Servers =>
-        _parsed.Has(BootstrapServer) ? _parsed.GetValue(BootstrapServer)! : _profile.GetValueOrDefault(BootstrapServersProperty, DefaultServers);
+    private string? GivenServers => _parsed.Has(BootstrapServer) ? _parsed.GetValue(BootstrapServer) : null;
 
-    /// <summary>Reads the registry properties among <paramref name="properties"/>, and warns of those without effect.</summary>
+    /// <summary>Null if the file belongs to a cluster whose brokers no source names.</summary>
+    private string? Servers => GivenServers ?? _file.Text(BootstrapServersProperty)
+        ?? _profile.Text(BootstrapServersProperty) ?? (_conflict is null ? DefaultServers : null);
+
+    private ClientProperties Credentials => _file == ClientProperties.None ? _profile : _file;
+
+    /// <summary>Reads the registry's properties, and warns of those without effect.</summary>
     /// <exception cref="FormatException">A property is invalid.</exception>
-    public static SchemaRegistryOptions RegistryOptions(IEnumerable<KeyValuePair<string, string>> properties)
+    public static SchemaRegistryOptions RegistryOptions(Dictionary<string, string> properties)
     {
-        var relevant = properties.Where(property => RegistryPrefixes.Any(prefix => property.Key.StartsWith(prefix, StringComparison.Ordinal)));
-        var options = SchemaRegistryOptions.FromProperties(ConfigProviders.Resolve(relevant));
+        var options = SchemaRegistryOptions.FromProperties(properties);
         foreach (var warning in options.Warnings)
             Output.Warning(warning);
         return options;
@@ -109,52 +113,56 @@ internal sealed class Connection
         .Where(option => parsed.Has(option)).Select(option => $"{option.Name} {Terminal.Quote(parsed.GetResult(option)!.Tokens[0].Value)}");
 
     /// <summary>The options of a Kafka client. A timeout in the properties file overrides the command's.</summary>
+    /// <exception cref="CommandException">The cluster's brokers are unknown.</exception>
     public ClientOptions ClientOptions(int? apiTimeoutMs = null)
     {
-        var file = ClientProperties.ReadForCommand(_propertiesFile);
-        var options = new ClientOptions { BootstrapServers = Servers, ClientId = "platform-cli", Security = file.Security };
-        return options with { DefaultApiTimeoutMs = file.ApiTimeoutMs ?? apiTimeoutMs ?? options.DefaultApiTimeoutMs };
+        var servers = Servers ?? throw new CommandException(
+            $"{_conflict}. Add {BootstrapServersProperty} to the file, or specify {BootstrapServer.Name}");
+        Credentials.WarnIfOverridden(servers);
+        var options = new ClientOptions
+        {
+            BootstrapServers = servers,
+            ClientId = "platform-cli",
+            Security = Credentials.Security,
+        };
+        var timeoutMs = Credentials.ApiTimeoutMs ?? apiTimeoutMs ?? options.DefaultApiTimeoutMs;
+        return options with { DefaultApiTimeoutMs = timeoutMs };
     }
 
     /// <summary>Creates the registry client, which the caller disposes.</summary>
     /// <exception cref="CommandException">The URL of the cluster's registry is unknown.</exception>
-    public SchemaRegistryClient OpenRegistry()
-    {
-        var properties = _propertiesFile is null ? [] : ClientProperties.Load(_propertiesFile);
-        var savedUrl = properties.GetValueOrDefault(RegistryUrlProperty) ?? _profile.GetValueOrDefault(RegistryUrlProperty);
-        var url = _parsed.GetValue(SchemaRegistry) ?? savedUrl;
-        if (url != savedUrl && !_parsed.Has(Profile) && !_parsed.Has(CommandConfig))
-            properties.Clear();
-        // The local registry assigns other ids than the registry of a remote cluster.
-        if (url is null && Servers != DefaultServers)
-            throw new CommandException($"the schema registry of this cluster is unknown. Specify {SchemaRegistry.Name} URL, or save it in a profile");
-        properties[RegistryUrlProperty] = url ?? DefaultRegistry;
-        return new SchemaRegistryClient(RegistryOptions(properties));
-    }
+    public SchemaRegistryClient OpenRegistry() => new(RegistryOptions(ServiceProperties(
+        SchemaRegistry.Name, _parsed.GetValue(SchemaRegistry), RegistryUrlProperty, DefaultRegistry)));
 
     /// <summary>Creates the Connect client, which the caller disposes.</summary>
     /// <exception cref="CommandException">The URL of the cluster's worker is unknown.</exception>
-    public ConnectClient OpenConnect() =>
-        new(ServiceProperties("Kafka Connect", ConnectUrl, ConnectHttp.UrlProperty, DefaultConnect));
+    public ConnectClient OpenConnect() => new(Open(ConnectHttp.Service, ConnectUrl.Name, _parsed.GetValue(ConnectUrl)));
 
     /// <summary>Creates the connection to the REST proxy, which the caller disposes.</summary>
     /// <exception cref="CommandException">The URL of the cluster's proxy is unknown.</exception>
-    public ServiceConnection OpenRestProxy()
-    {
-        var properties = ServiceProperties("REST proxy", RestProxy, QueueClient.UrlProperty, QueueClient.DefaultUrl);
-        return new ServiceConnection(QueueClient.Service, properties);
-    }
+    public ServiceConnection OpenRestProxy() => Open(QueueClient.Service, RestProxy.Name, _parsed.GetValue(RestProxy));
+
+    /// <summary>Connects to a service at the URL from the command line, or else at the saved one.</summary>
+    /// <exception cref="CommandException">The URL of the cluster's service is unknown.</exception>
+    public ServiceConnection Open(HttpService service, string option, string? givenUrl) =>
+        new(service, ServiceProperties(option, givenUrl, service.Prefix + "url", service.DefaultUrl));
 
     /// <summary>The client properties of a service that the cluster need not have; null if it has none.</summary>
     public async Task<IReadOnlyDictionary<string, string>?> FindServiceAsync(
         Option<string?> option, string urlProperty, string defaultUrl, CancellationToken cancellation)
     {
-        var properties = _propertiesFile is null ? [] : ClientProperties.Load(_propertiesFile);
-        var isConfigured = ConfiguredUrl(option, urlProperty, properties) is not null;
+        var isConfigured = (_parsed.GetValue(option) ?? SavedUrl(urlProperty)) is not null;
         if (!isConfigured && (Servers != DefaultServers || !await IsListeningAsync(new Uri(defaultUrl), cancellation)))
             return null;
-        return ServiceProperties(option.Name, option, urlProperty, defaultUrl);
+        return ServiceProperties(option.Name, _parsed.GetValue(option), urlProperty, defaultUrl);
     }
+
+    private static Option<string?> UrlOption(string name, string service, string property, string url) => new(name)
+    {
+        Description = $"URL of {service}. Default: {property} of the profile or --command-config; "
+            + $"{url} if no cluster is given.",
+        HelpName = "url",
+    };
 
     private static async Task<bool> IsListeningAsync(Uri url, CancellationToken cancellation)
     {
@@ -170,22 +178,29 @@ internal sealed class Connection
         }
     }
 
-    private string? ConfiguredUrl(Option<string?> option, string urlProperty, IDictionary<string, string> properties) =>
-        _parsed.GetValue(option)
-        ?? (properties.TryGetValue(urlProperty, out var url) ? url : _profile.GetValueOrDefault(urlProperty));
+    private bool IsSelected(ClientProperties source) => GivenServers is not { } servers || source.MayDescribe(servers);
 
-    private IReadOnlyDictionary<string, string> ServiceProperties(
-        string service, Option<string?> option, string urlProperty, string defaultUrl)
+    private string? SavedUrl(string urlProperty) => ((ClientProperties[])[_file, _profile]).Where(IsSelected)
+        .Select(source => source.Address(urlProperty)).FirstOrDefault(static url => url is not null);
+
+    private Dictionary<string, string> ServiceProperties(
+        string option, string? givenUrl, string urlProperty, string defaultUrl)
     {
-        var properties = _propertiesFile is null ? [] : ClientProperties.Load(_propertiesFile);
-        var url = ConfiguredUrl(option, urlProperty, properties);
-        if (url is null && Servers != DefaultServers)
-            throw new CommandException(
-                $"the {service} URL of this cluster is unknown. Specify {option.Name} URL, or save it in a profile");
-        properties[urlProperty] = url ?? defaultUrl;
-        return ConfigProviders.Resolve(properties);
+        var savedUrl = SavedUrl(urlProperty);
+        var url = givenUrl ?? savedUrl;
+        // The local services belong to the local cluster. Its registry, for example, assigns other schema ids.
+        if (url is null && (Servers != DefaultServers || !IsSelected(Credentials)))
+        {
+            throw new CommandException($"the {urlProperty} of this cluster is unknown. Specify {option} URL, "
+                + $"or set that property in the profile or the {CommandConfig.Name} file");
+        }
+        // The credentials of the current profile are only for its own URL.
+        var hasCredentials = url == savedUrl || _parsed.Has(Profile) || _parsed.Has(CommandConfig);
+        var source = hasCredentials ? Credentials : ClientProperties.None;
+        return source.ForService(urlProperty[..^"url".Length], url ?? defaultUrl);
     }
 
     /// <summary>Names the cluster in error messages.</summary>
-    public override string ToString() => _profileName is null ? $"bootstrap server {Servers}" : $"profile {_profileName}, bootstrap server {Servers}";
+    public override string ToString() =>
+        $"{(_profileName is null ? "" : $"profile {_profileName}, ")}bootstrap server {Servers ?? "unknown"}";
 }

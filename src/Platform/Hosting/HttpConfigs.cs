@@ -23,7 +23,8 @@ internal static partial class HttpConfigs
         "Bootstrap servers, as a comma-separated list of host:port.");
 
     public static readonly ConfigKey<string?> CommandConfig = Group.OptionalString("command.config",
-        "Properties file with client configs for a secured cluster, as for Kafka's tools: security.protocol, sasl.* and ssl.*.");
+        "Properties file with client configs, as for Kafka's tools: security.protocol, sasl.* and ssl.*. "
+        + "Its bootstrap.servers applies unless you set the bootstrap servers yourself.");
 
     public static readonly ConfigKey<IPAddress> Host = Group.Custom("host", new ConfigValueType<IPAddress>(
             ConfigType.String, "an IP address such as 127.0.0.1 or 0.0.0.0", TryParseAddress, address => address.ToString(),

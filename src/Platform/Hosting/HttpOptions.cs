@@ -12,8 +12,9 @@ internal static class HttpOptions
 
     public static ApiOptions ForApi(this ProcessConfig config)
     {
-        var (security, isolationLevel) = ClientProperties.ReadForProxy(config.Get(HttpConfigs.CommandConfig));
-        var standard = new ApiOptions { BootstrapServers = config[HttpConfigs.BootstrapServers], Security = security };
+        var client = ClientProperties.Open(config.Get(HttpConfigs.CommandConfig));
+        var isolationLevel = client.Text("consumer.isolation.level") ?? client.Text("isolation.level");
+        var standard = new ApiOptions { BootstrapServers = config.ServersOf(client), Security = client.Security };
         return standard with
         {
             ConfigureLogging = ConsoleLogging.ForWebServers,
@@ -105,10 +106,23 @@ internal static class HttpOptions
             .Select(setting => KeyValuePair.Create(setting.Key[(cluster.Length + 1)..], setting.Value)),
     ];
 
-    private static DashboardOptions ForOnlyCluster(this ProcessConfig config) => new()
+    // The server's own config wins over that of its client properties.
+    private static string ServersOf(this ProcessConfig config, ClientProperties client)
     {
-        BootstrapServers = config[HttpConfigs.BootstrapServers],
-        Security = ClientProperties.Read(config.Get(HttpConfigs.CommandConfig)),
+        var servers = config[HttpConfigs.BootstrapServers];
+        if (!config.Has(HttpConfigs.BootstrapServers.Name))
+            return client.Text(ClientProperties.BootstrapServers) ?? servers;
+        client.WarnIfOverridden(servers);
+        return servers;
+    }
+
+    private static DashboardOptions ForOnlyCluster(this ProcessConfig config) =>
+        config.ForOnlyCluster(ClientProperties.Open(config.Get(HttpConfigs.CommandConfig)));
+
+    private static DashboardOptions ForOnlyCluster(this ProcessConfig config, ClientProperties client) => new()
+    {
+        BootstrapServers = config.ServersOf(client),
+        Security = client.Security,
         Host = config.Get(HttpConfigs.Host).ToString(),
         DashboardPort = config[HttpConfigs.DashboardPort],
         AllowedHosts = config[HttpConfigs.AllowHost],

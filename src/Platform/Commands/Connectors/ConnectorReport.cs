@@ -72,14 +72,15 @@ internal static class ConnectorReport
             return unknown;
         }
         var connection = new Connection(parsed);
-        await using var admin = new AdminClient(connection.ClientOptions() with { DefaultApiTimeoutMs = BrokerTimeoutMs });
         try
         {
+            var client = connection.ClientOptions() with { DefaultApiTimeoutMs = BrokerTimeoutMs };
+            await using var admin = new AdminClient(client);
             if ((await admin.DescribeClusterAsync(cancellation)).ClusterId == (await connect.GetServerInfoAsync(cancellation)).KafkaClusterId)
                 return await MeasureAsync(admin, connector, topics, cancellation);
             Output.Warning($"throughput and lag are unknown: the worker belongs to another cluster than {connection}; use --bootstrap-server");
         }
-        catch (Exception error) when (error is KafkaException or TimeoutException)
+        catch (Exception error) when (error is KafkaException or TimeoutException or CommandException)
         {
             Output.Warning($"throughput and lag are unknown: {error.Message} ({connection})");
         }

@@ -78,7 +78,7 @@ internal sealed partial class ProfileStore(string directory)
             var saved = ClientProperties.Load(draft);
             if (properties.Keys.FirstOrDefault(key => saved.GetValueOrDefault(key) != properties[key]) is { } changed)
                 throw new FormatException($"'{changed}' cannot be saved: its name contains a separator, or its value ends with a space");
-            ClientProperties.Read(draft);
+            _ = new ClientProperties(draft, saved).Security;
             File.Move(draft, path, overwrite: true);
         }
         catch (FormatException error)

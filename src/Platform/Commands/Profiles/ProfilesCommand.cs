@@ -93,8 +93,11 @@ internal static partial class ProfilesCommand
             properties[key] = IsRelativePath(key, value) ? Path.GetFullPath(value) : value;
         properties.TryAdd(Connection.BootstrapServersProperty, parsed.GetValue(Connection.BootstrapServer)!);
         await AddCredentialsAsync(properties, parsed, cancellation);
-        if (properties.ContainsKey(Connection.RegistryUrlProperty))
-            Connection.RegistryOptions(properties);
+        if (properties.TryGetValue(Connection.RegistryUrlProperty, out var registry))
+        {
+            var profile = new ClientProperties(name, properties);
+            Connection.RegistryOptions(profile.ForService(ClientProperties.RegistryPrefix, registry));
+        }
         store.Save(name, properties);
         output.Done($"saved profile {name} in {store.PathOf(name)}", new { Profile = name, Path = store.PathOf(name) });
     }

@@ -1,8 +1,5 @@
 using System.Text;
-using Platform.Client.Configuration;
-using Platform.Client.Network;
 using Platform.Commands.Producing;
-using Platform.Hosting;
 using Platform.Sql.Remote;
 
 namespace Platform.Commands.Sql;
@@ -10,12 +7,9 @@ namespace Platform.Commands.Sql;
 /// <summary>`platform sql`: a prompt for a SQL server, which also runs files.</summary>
 internal static class SqlCommand
 {
-    private const string Prefix = SqlHttpClient.Prefix;
-    private const string DefaultUrl = SqlHttpClient.DefaultUrl;
-
     private static readonly Argument<string?> Url = new("url")
     {
-        Description = $"URL of the SQL server. Default: sql.url of --command-config, or {DefaultUrl}.",
+        Description = $"URL of the SQL server. Default: sql.url of --command-config, or {SqlHttpClient.DefaultUrl}.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -23,14 +17,10 @@ internal static class SqlCommand
     private static readonly Option<string?> ScriptFile = new("--file", "-f") { Description = "Run the statements of this file and exit." };
     private static readonly Option<string[]> Define = new("--define", "-d") { Description = "Variable to define, as name=value; may be repeated." };
 
-    private static readonly Option<string?> ConfigFile = new("--command-config")
-    {
-        Description = "Properties file with sql.url, sql.basic.auth.user.info and sql.ssl.* configs.",
-    };
-
     public static Command Create() =>
         ClientCommand.Local(
-            "sql", "Run SQL statements at a prompt, from a file, or from standard input.", RunAsync, Url, Execute, ScriptFile, Define, ConfigFile);
+            "sql", "Run SQL statements at a prompt, from a file, or from standard input.",
+            RunAsync, Url, Execute, ScriptFile, Define, Connection.CommandConfig);
 
     /// <summary>Whether the command line opens the prompt.</summary>
     public static bool IsInteractive(ParseResult parsed) =>
@@ -40,9 +30,7 @@ internal static class SqlCommand
     {
         if (parsed.GetValue(Execute) is not null && parsed.GetValue(ScriptFile) is not null)
             throw new CommandException($"specify either {Execute.Name} or {ScriptFile.Name}");
-        var properties = parsed.GetValue(ConfigFile) is { } file ? ClientProperties.Load(file) : [];
-        properties[Prefix + "url"] = parsed.GetValue(Url) ?? properties.GetValueOrDefault(Prefix + "url", DefaultUrl);
-        using var connection = new ServiceConnection(SqlHttpClient.Service, ConfigProviders.Resolve(properties));
+        using var connection = new Connection(parsed).Open(SqlHttpClient.Service, "the server's", parsed.GetValue(Url));
         var shell = new SqlShell(connection, output, KeyValues.ParseAll(parsed.GetValue(Define)));
         output.IsEndless = true;
         if (parsed.GetValue(Execute) is { } statements)
