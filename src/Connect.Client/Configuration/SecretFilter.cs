@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using Platform.Client.Configuration;
 
 namespace Platform.Connect.Configuration;
 
@@ -18,7 +19,7 @@ internal sealed partial class SecretFilter
         var secrets = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (name, value) in configs)
         {
-            if (isSecret(name) || HasSecretName(name))
+            if (isSecret(name) || SecretNames.Contains(name))
                 secrets.Add(value.Trim());
             foreach (Match embedded in EmbeddedSecret().Matches(value))
                 secrets.UnionWith([embedded.Value, Uri.UnescapeDataString(embedded.Value)]);
@@ -26,8 +27,6 @@ internal sealed partial class SecretFilter
         // A secret that contains another one goes first, so that no part of it stays.
         _secrets = [.. secrets.Where(secret => secret.Length > 0).OrderByDescending(secret => secret.Length)];
     }
-
-    public static bool HasSecretName(string name) => SecretName().IsMatch(name);
 
     /// <summary>Masks passwords in URLs, connection strings and JAAS entries.</summary>
     public static string MaskEmbedded(string text) => EmbeddedSecret().Replace(text, Config.Mask);
@@ -45,11 +44,6 @@ internal sealed partial class SecretFilter
 
     /// <summary>Returns a logger that names the connector or task in each message, and filters messages and exceptions.</summary>
     public ILogger Guard(ILogger logger, string owner) => new FilteredLogger(logger, this, owner);
-
-    [GeneratedRegex(
-        @"(password|passwd|secret|secret\.access\.key|secret\.?key|token|api\.key|private\.key|keystore\.key|jaas\.config|user\.info|authorization)$",
-        RegexOptions.IgnoreCase)]
-    private static partial Regex SecretName();
 
     [GeneratedRegex(
         """(?<=://[^/:@\s]*:)[^/\s]+(?=@)|(?<=(password|pwd|secret|token|api_?key)\s*=\s*")[^"]+|(?<=(password|pwd|secret|token|api_?key)=)[^&;\s"]+""",

@@ -1,3 +1,4 @@
+using Platform.Client.Configuration;
 using Platform.Connect.Configuration;
 
 namespace Platform.Connect.Rest;
@@ -40,7 +41,7 @@ internal sealed class SecretMask(IReadOnlySet<string> passwords)
         throw new FormatException($"The value of {name} contains {Config.Mask} in place of a secret. Enter the secret again.");
     }
 
-    private bool IsSecret(string name) => passwords.Contains(name) || SecretFilter.HasSecretName(name);
+    private bool IsSecret(string name) => passwords.Contains(name) || SecretNames.Contains(name);
 
     private string Apply(string name, string value)
     {

@@ -1,4 +1,5 @@
 using Platform.Client.Binding;
+using Platform.Client.Configuration;
 using Platform.Connect.Configuration;
 
 namespace Platform.Connect.Plugins;
@@ -81,7 +82,7 @@ internal sealed class ConnectorValidator(ConnectorSetup setup)
     {
         if (setup.Written.TextOf(key) is not { } text)
             return key.Default;
-        return key.Type == ConfigType.Password || SecretFilter.HasSecretName(key.Name) ? Config.Mask : SecretFilter.MaskEmbedded(text);
+        return key.Type == ConfigType.Password || SecretNames.Contains(key.Name) ? Config.Mask : SecretFilter.MaskEmbedded(text);
     }
 
     private bool Check(Action check)

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Platform.Client.Configuration;
 using Platform.Client.Security;
 using Platform.Serialization.Registry;
 
@@ -23,7 +24,6 @@ internal static class DestinationConfig
     private const string TokenSource = "bearer.auth.credentials.source";
     private const string Prefix = "schema.registry.";
     private const string Hidden = "[hidden]";
-    private static readonly string[] Secrets = ["password", "secret", "user.info", "token", "jaas", "keystore.key"];
 
     /// <summary>Addresses of the other registry, the first of which is tried first.</summary>
     public static IReadOnlyList<Uri> Urls(IReadOnlyDictionary<string, string> config) =>
@@ -98,9 +98,9 @@ internal static class DestinationConfig
     private static bool IsAddress(string url) =>
         Uri.TryCreate(url, UriKind.Absolute, out var parsed) && parsed.Scheme is "http" or "https";
 
-    private static string Masked(string name, string value) =>
-        Secrets.Any(secret => name.Contains(secret, StringComparison.OrdinalIgnoreCase)) ? Hidden
-        : name != Url ? value : string.Join(',', value.Split(',').Select(WithoutUser));
+    private static string Masked(string name, string value) => SecretNames.Contains(name) ? Hidden
+        : name.EndsWith(".url", StringComparison.Ordinal) ? string.Join(',', value.Split(',').Select(WithoutUser))
+        : value;
 
     private static string WithoutUser(string url)
     {

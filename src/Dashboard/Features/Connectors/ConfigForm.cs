@@ -1,3 +1,4 @@
+using Platform.Client.Configuration;
 using Platform.Connect.Configuration;
 using Platform.Connect.Rest;
 
@@ -85,7 +86,7 @@ internal sealed class ConfigForm(string plugin, IReadOnlyList<ConfigKeyInfo> def
     {
         var isName = name == ConnectorKeys.Name.Name;
         var isClass = name == ConnectorKeys.Class.Name;
-        var isSecret = key?.Type == "PASSWORD" || SecretFilter.HasSecretName(name);
+        var isSecret = key?.Type == "PASSWORD" || SecretNames.Contains(name);
         return new ConfigField(name, draft.Config.GetValueOrDefault(name, ""))
         {
             Default = isSecret ? null : key?.DefaultValue,

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Platform.Api.Queues;
+using Platform.Client.Configuration;
 using Platform.Connect.Rest;
 using Platform.Hosting;
 
@@ -107,7 +108,7 @@ internal static partial class ProfilesCommand
         var properties = parsed.GetValue(Import) is { } file ? ClientProperties.Load(file.FullName).ToList() : [];
         foreach (var property in KeyValues.ParseAll(parsed.GetValue(Set)))
         {
-            if (SecretName().IsMatch(property.Key) && !HasVariable(property.Value))
+            if (SecretNames.Contains(property.Key) && !HasVariable(property.Value))
                 throw new CommandException($"{property.Key} is a secret, and other users can read the arguments of a process. "
                     + $"Use {User.Name}, {RegistryUser.Name} or {Import.Name}");
             properties.Add(property);
@@ -170,10 +171,7 @@ internal static partial class ProfilesCommand
     private static bool HasVariable(string value) => value.Contains("${", StringComparison.Ordinal);
 
     private static Dictionary<string, string> Masked(SortedDictionary<string, string> properties) => properties.ToDictionary(
-        property => property.Key, property => SecretName().IsMatch(property.Key) ? Hidden : UrlCredentials().Replace(property.Value, Hidden));
-
-    [GeneratedRegex(@"password|passphrase|secret|jaas\.config|oauthbearer\.config|user\.info|\.(token|key|key\.pem)\z", RegexOptions.IgnoreCase)]
-    private static partial Regex SecretName();
+        property => property.Key, property => SecretNames.Contains(property.Key) ? Hidden : UrlCredentials().Replace(property.Value, Hidden));
 
     [GeneratedRegex("(?<=://)[^/]*(?=@)")]
     private static partial Regex UrlCredentials();
