@@ -1,5 +1,4 @@
 using Platform.Client.Network;
-using Platform.Protocol.Messages;
 
 namespace Platform.Backup.Creating;
 
@@ -7,7 +6,7 @@ namespace Platform.Backup.Creating;
 internal readonly record struct LogPosition(long Offset, int LeaderEpoch);
 
 /// <summary>Whole batches of one fetch response. They are valid until this is disposed.</summary>
-internal sealed class FetchedBatches(PooledResponse<FetchResponse> response) : IDisposable
+internal sealed class FetchedBatches(BatchResponse response) : IDisposable
 {
     public ReadOnlyMemory<byte> Bytes { get; init; }
 
@@ -26,12 +25,11 @@ internal sealed class FetchedBatches(PooledResponse<FetchResponse> response) : I
 /// <summary>Fetches the batches of one partition, including markers and uncommitted records, without decompressing them.</summary>
 internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
 {
-    // With its headers, the response still fits a pooled buffer of 4 MiB.
-    private const int FetchBytes = (4 * 1024 * 1024) - 4096;
-    private const int MaxWaitMs = 500;
     private const int EmptyResponsesUntilEnd = 3;
-    private const short FirstVersionWithLastEpoch = 12;
-    private const short LastVersionWithNames = 12;
+
+    // With its headers, the response still fits a pooled buffer of 4 MiB.
+    private static readonly BatchReader Reader = new(MaxBytes: (4 * 1024 * 1024) - 4096, MaxWaitMs: 500);
+    private static readonly BatchReader PositionCheck = new(MaxBytes: 1);
 
     private int _emptyResponses;
 
@@ -39,9 +37,10 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
     public Task<FetchedBatches> FetchAsync(LogPosition position, long endOffset, CancellationToken cancellation) =>
         leader.CallAsync(ConnectionUse.Fetch, async connection =>
         {
-            var version = connection.Versions.Pick(ApiKeys.Get(ApiKey.Fetch), leader.TopicId == Uuid.Zero ? LastVersionWithNames : short.MaxValue);
-            var request = Request(position, expectsRecords: position.Offset < endOffset, version);
-            var response = await connection.SendPooledAsync(request, new RequestSettings(MaxVersion: version), cancellation);
+            var reader = position.Offset < endOffset ? Reader : PositionCheck;
+            var start = new FetchPosition(
+                leader.Partition, position.Offset, leader.TopicId, leader.Epoch, position.LeaderEpoch);
+            var response = await reader.FetchAsync(connection, [start], cancellation);
             try
             {
                 return Read(response, position, endOffset);
@@ -53,35 +52,14 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
             }
         }, cancellation);
 
-    private FetchRequest Request(LogPosition position, bool expectsRecords, short version)
+    private FetchedBatches Read(BatchResponse response, LogPosition position, long endOffset)
     {
-        var partition = new FetchRequest.FetchPartition
-        {
-            Partition = leader.Partition.Partition,
-            CurrentLeaderEpoch = leader.Epoch,
-            FetchOffset = position.Offset,
-            LastFetchedEpoch = version >= FirstVersionWithLastEpoch ? position.LeaderEpoch : -1,
-            PartitionMaxBytes = expectsRecords ? FetchBytes : 1,
-        };
-        return new FetchRequest
-        {
-            MaxWaitMs = expectsRecords ? MaxWaitMs : 0,
-            MinBytes = expectsRecords ? 1 : 0,
-            MaxBytes = FetchBytes,
-            Topics = [new() { Topic = leader.Partition.Topic, TopicId = leader.TopicId, Partitions = [partition] }],
-        };
-    }
-
-    private FetchedBatches Read(PooledResponse<FetchResponse> pooled, LogPosition position, long endOffset)
-    {
-        var response = pooled.Response;
-        KafkaException.ThrowIfError(response.ErrorCode, $"fetch of {leader.Partition}");
-        if (response.Responses is not [{ Partitions: [var data] }])
+        if (!response.Partitions.TryGetValue(leader.Partition, out var data))
             throw Stalled(position);
         if (data.ErrorCode == ErrorCode.OffsetOutOfRange || data.DivergingEpoch is { EndOffset: >= 0 })
-            return new FetchedBatches(pooled) { IsPositionLost = true };
+            return new FetchedBatches(response) { IsPositionLost = true };
         KafkaException.ThrowIfError(data.ErrorCode, $"fetch of {leader.Partition} at offset {position.Offset}");
-        var fetched = ReadBatches(pooled, data.Records.Memory, position, endOffset);
+        var fetched = ReadBatches(response, data.Records.Memory, position, endOffset);
         if (fetched.Next.Offset > position.Offset || position.Offset >= endOffset || fetched.IsPositionLost)
         {
             _emptyResponses = 0;
@@ -91,10 +69,10 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
         var mayBeEnd = !isTiered && response.ThrottleTimeMs == 0 && data.HighWatermark >= endOffset;
         if (!mayBeEnd || ++_emptyResponses < EmptyResponsesUntilEnd)
             throw Stalled(position);
-        return new FetchedBatches(pooled) { Next = new LogPosition(endOffset, -1), IsCompacted = true };
+        return new FetchedBatches(response) { Next = new LogPosition(endOffset, -1), IsCompacted = true };
     }
 
-    private FetchedBatches ReadBatches(PooledResponse<FetchResponse> pooled, ReadOnlyMemory<byte> records, LogPosition position, long endOffset)
+    private FetchedBatches ReadBatches(BatchResponse response, ReadOnlyMemory<byte> records, LogPosition position, long endOffset)
     {
         if (records.Length > RecordBatchHeader.MagicPosition && records.Span[RecordBatchHeader.MagicPosition] < RecordBatchHeader.CurrentMagic)
             throw new BackupException($"{leader.Partition} has records in a message format from before Kafka 0.11. Leave the topic out with --exclude");
@@ -111,7 +89,7 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
                 throw KafkaException.For(ErrorCode.CorruptMessage, $"the batch of {leader.Partition} at offset {next.Offset}");
             // Only the very first batch can start before the position, because the log start offset can lie within it.
             if (header.BaseOffset < next.Offset && next.LeaderEpoch >= 0)
-                return new FetchedBatches(pooled) { IsPositionLost = true };
+                return new FetchedBatches(response) { IsPositionLost = true };
             isCompacted |= header.BaseOffset > next.Offset || header.RecordCount <= header.LastOffsetDelta;
             if (header.BaseOffset >= endOffset)
             {
@@ -121,7 +99,7 @@ internal sealed class BatchFetcher(PartitionLeader leader, bool isTiered)
             next = new LogPosition(header.NextOffset, header.PartitionLeaderEpoch);
             bytes += header.SizeInBytes;
         }
-        return new FetchedBatches(pooled) { Bytes = records[..bytes], Next = next, IsCompacted = isCompacted };
+        return new FetchedBatches(response) { Bytes = records[..bytes], Next = next, IsCompacted = isCompacted };
     }
 
     private KafkaException Stalled(LogPosition position) =>

@@ -25,7 +25,7 @@ internal sealed class OffsetHistoryTopic(AdminClient admin)
     private const int MaxDecompressedBytes = 32 << 20;
     private const short AllReplicas = -1;
 
-    // Later versions of Produce and Fetch identify topics by id.
+    // Later versions of Produce identify topics by id.
     private static readonly RequestSettings ByName = new(MaxVersion: 12);
     private static readonly TopicPartition Partition = new(Name, 0);
 
@@ -54,7 +54,15 @@ internal sealed class OffsetHistoryTopic(AdminClient admin)
             TimeoutMs = admin.Cluster.Options.RequestTimeoutMs,
             TopicData = [new() { Name = Name, PartitionData = [new() { Index = Partition.Partition, Records = new RecordsData(batch.Build()) }] }],
         };
-        await SendToLeaderAsync(request, static response => response.Responses[0].PartitionResponses[0].ErrorCode, cancellation);
+        await RetryAsync(
+            token => new LeaderRequests<ProduceResponse>(admin.Cluster).RunOneAsync(Partition, SendAsync, token),
+            cancellation);
+
+        async Task<(ErrorCode, ProduceResponse)> SendAsync(Destination leader, CancellationToken token)
+        {
+            var response = await admin.Cluster.SendAsync(request, leader, ByName, token);
+            return (response.Responses[0].PartitionResponses[0].ErrorCode, response);
+        }
     }
 
     /// <summary>The changes of a group, or of all groups if <paramref name="groupId"/> is null, the latest first.</summary>
@@ -120,29 +128,16 @@ internal sealed class OffsetHistoryTopic(AdminClient admin)
             KafkaException.ThrowIfError(created.Error, $"creating topic {Name}", created.ErrorMessage);
     }
 
-    private async Task<FetchResponse.PartitionData> FetchAsync(long offset, CancellationToken cancellation)
-    {
-        var request = new FetchRequest
-        {
-            MaxBytes = FetchBytes,
-            Topics = [new() { Topic = Name, Partitions = [new() { Partition = Partition.Partition, FetchOffset = offset, PartitionMaxBytes = FetchBytes }] }],
-        };
-        var response = await SendToLeaderAsync(request,
-            static response => response.ErrorCode != ErrorCode.None ? response.ErrorCode : response.Responses[0].Partitions[0].ErrorCode, cancellation);
-        return response.Responses[0].Partitions[0];
-    }
+    private Task<FetchResponse.PartitionData> FetchAsync(long offset, CancellationToken cancellation) => RetryAsync(
+        token => new BatchReader(FetchBytes).ReadAsync(admin.Cluster, new(Partition, offset), whyEmpty: null, token),
+        cancellation);
 
-    // The outer retry covers a topic that was just created, and that some brokers do not know yet.
-    private Task<TResponse> SendToLeaderAsync<TResponse>(IRequest<TResponse> request, Func<TResponse, ErrorCode> errorOf, CancellationToken cancellation)
-        where TResponse : IResponse, new() =>
+    // This covers a topic that was just created, and that some brokers do not know yet.
+    private Task<T> RetryAsync<T>(Func<CancellationToken, Task<(ErrorCode, T)>> send, CancellationToken cancellation) =>
         admin.Cluster.RetryAsync(async token =>
         {
-            var results = await new LeaderRequests<TResponse>(admin.Cluster).RunAsync([Partition], async (leaderId, _, attempt) =>
-            {
-                var response = await admin.Cluster.SendAsync(request, Destination.Node(leaderId), ByName, attempt);
-                return new Dictionary<TopicPartition, (ErrorCode, TResponse)> { [Partition] = (errorOf(response), response) };
-            }, token);
-            KafkaException.ThrowIfError(results[Partition].Error, $"topic {Name}");
-            return results[Partition].Value;
+            var (error, result) = await send(token);
+            KafkaException.ThrowIfError(error, $"topic {Name}");
+            return result;
         }, cancellation);
 }

@@ -1,5 +1,4 @@
 using Platform.Client.Admin;
-using Platform.Client.Metadata;
 using Platform.Client.Network;
 using Platform.Protocol.Records;
 
@@ -8,8 +7,6 @@ namespace Platform.Client.Consuming;
 /// <summary>Reads records by offset, over the connections that a client already has.</summary>
 internal static class RecordLookup
 {
-    private const short LastVersionWithNames = 12;
-
     /// <summary>The record at an offset below the high watermark. Null if it was deleted.</summary>
     /// <exception cref="KafkaException">The partition cannot be read.</exception>
     public static async Task<ConsumeResult?> FindAsync(
@@ -27,40 +24,14 @@ internal static class RecordLookup
     public static async Task<(List<ConsumeResult> Records, long NextOffset)> ReadAsync(
         KafkaCluster cluster, TopicPartition partition, long offset, int maxBytes, CancellationToken cancellation)
     {
-        // A leader always returns the first batch, whatever the limit.
-        var request = new FetchRequest
-        {
-            MaxBytes = maxBytes,
-            Topics =
-            [
-                new()
-                {
-                    Topic = partition.Topic,
-                    Partitions = [new() { Partition = partition.Partition, FetchOffset = offset, PartitionMaxBytes = maxBytes }],
-                },
-            ],
-        };
-        var (error, records) = await new LeaderRequests<ReadOnlyMemory<byte>>(cluster).RunOneAsync(
-            partition,
-            async (leader, token) =>
-            {
-                var response = await cluster.SendAsync(request, leader, new(MaxVersion: LastVersionWithNames), token);
-                KafkaException.ThrowIfError(response.ErrorCode, $"fetch from {partition}");
-                // A broker responds to a throttled fetch without data.
-                if (response.Responses.Count == 0)
-                    return (ErrorCode.OffsetNotAvailable, default);
-                var data = response.Responses[0].Partitions[0];
-                if (data.ErrorCode != ErrorCode.None || !data.Records.Memory.IsEmpty)
-                    return (data.ErrorCode, data.Records.Memory);
-                return (await WhyEmptyAsync(cluster, partition, offset, token), default);
-            },
-            cancellation);
+        var (error, data) = await new BatchReader(maxBytes).ReadAsync(
+            cluster, new(partition, offset), token => WhyEmptyAsync(cluster, partition, offset, token), cancellation);
         if (error == ErrorCode.OffsetOutOfRange)
             return ([], offset);
         KafkaException.ThrowIfError(error, $"fetch from {partition}");
         try
         {
-            return Parse(records, partition, offset, maxBytes);
+            return Parse(data.Records.Memory, partition, offset, maxBytes);
         }
         catch (CorruptRecordException corrupt)
         {

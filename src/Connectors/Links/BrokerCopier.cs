@@ -1,5 +1,5 @@
 using Platform.Client;
-using Platform.Client.Consuming;
+using Platform.Client.Admin;
 using Platform.Client.Network;
 using Platform.Operations.Copying;
 using Platform.Protocol.Messages;
@@ -12,23 +12,27 @@ namespace Platform.Connectors.Links;
 /// </summary>
 internal sealed class BrokerCopier(LinkState state, int broker)
 {
-    public const short LastVersionWithNames = 12;
-
     // With its headers, the response still fits a pooled buffer of 4 MiB.
     private const int FetchBytes = (4 << 20) - (128 << 10);
     private const int PartitionFetchBytes = 1 << 20;
     private const int MaxWaitMs = 500;
     private const int IdleMs = 100;
     private const int EmptyFetchesUntilEnd = 3;
-    private const short FirstVersionWithLastEpoch = 12;
 
     /// <summary>During a longer pause between two fetches, a topic without an id could be replaced unnoticed.</summary>
     private const int MaxPauseMs = 3000;
 
+    private readonly BatchReader _reader = new(FetchBytes, MaxWaitMs)
+    {
+        PartitionMaxBytes = PartitionFetchBytes,
+        ReadsCommitted = true,
+        Session = new BatchSession(),
+    };
+
     private readonly MirrorWriter _writer = new(state.Target.Cluster);
 
     /// <summary>
-    /// A full response ends early, so the next request starts after the partitions that it has served.
+    /// A full response ends early, so the next full fetch starts after the partitions that it has served.
     /// </summary>
     private int _rotation;
 
@@ -93,63 +97,28 @@ internal sealed class BrokerCopier(LinkState state, int broker)
     {
         var connection = await state.Source.Cluster.ConnectAsync(
             Destination.Node(broker), ConnectionUse.Fetch, cancellation);
-        var hasIds = partitions.TrueForAll(partition => SourceIdOf(partition) != Uuid.Zero);
-        var version = connection.Versions.Pick(
-            ApiKeys.Get(ApiKey.Fetch), hasIds ? short.MaxValue : LastVersionWithNames);
-        var usesIds = version > LastVersionWithNames;
-        var asked = partitions.Index().ToDictionary(
-            one => (usesIds ? SourceIdOf(one.Item) : default, usesIds ? "" : one.Item.Id.Topic, one.Item.Id.Partition));
         var sentMs = state.Settings.NowMs;
-        var settings = new RequestSettings(MaxVersion: version);
-        using var pooled = await connection.SendPooledAsync(RequestFor(partitions, version), settings, cancellation);
-        var response = pooled.Response;
-        KafkaException.ThrowIfError(response.ErrorCode, "fetch");
+        using var response = await _reader.FetchAsync(connection, partitions.ConvertAll(PositionOf), cancellation);
         var isEmpty = response.ThrottleTimeMs == 0
-            && response.Responses.TrueForAll(
-                topic => topic.Partitions.TrueForAll(data => data.Records.SizeInBytes == 0));
+            && response.Partitions.Values.All(static data => data.Records.SizeInBytes == 0);
         var lastServed = -1;
-        foreach (var topic in response.Responses)
+        foreach (var (index, partition) in partitions.Index())
         {
-            foreach (var data in topic.Partitions)
-            {
-                if (!asked.Remove(
-                    (usesIds ? topic.TopicId : default, usesIds ? "" : topic.Topic, data.PartitionIndex), out var one))
-                    continue;
-                if (IsUsable(one.Item, data, sentMs) && Read(one.Item, data, isEmpty) is { } copy)
-                    copies[one.Item] = copy;
-                if (data.Records.SizeInBytes > 0)
-                    lastServed = Math.Max(lastServed, one.Index);
-            }
+            if (!response.Partitions.TryGetValue(partition.Id, out var data))
+                continue;
+            if (IsUsable(partition, data, sentMs) && Read(partition, data, isEmpty) is { } copy)
+                copies[partition] = copy;
+            if (data.Records.SizeInBytes > 0)
+                lastServed = index;
         }
         _rotation += lastServed + 1;
     }
 
-    private static Uuid SourceIdOf(LinkedPartition partition) => partition.Topic.Source!.Metadata.Id;
-
-    private static FetchRequest RequestFor(List<LinkedPartition> partitions, short version)
+    private static FetchPosition PositionOf(LinkedPartition partition)
     {
-        var request = new FetchRequest
-        {
-            MaxWaitMs = MaxWaitMs,
-            MinBytes = 1,
-            MaxBytes = FetchBytes,
-            IsolationLevel = (sbyte)IsolationLevel.ReadCommitted,
-        };
-        foreach (var partition in partitions)
-        {
-            if (request.Topics.Count == 0 || request.Topics[^1].Topic != partition.Id.Topic)
-                request.Topics.Add(new() { Topic = partition.Id.Topic, TopicId = SourceIdOf(partition) });
-            var position = partition.Position!;
-            request.Topics[^1].Partitions.Add(new()
-            {
-                Partition = partition.Id.Partition,
-                CurrentLeaderEpoch = position.SourceLeaderEpoch,
-                FetchOffset = position.FetchOffset,
-                LastFetchedEpoch = version >= FirstVersionWithLastEpoch ? position.LastEpoch : -1,
-                PartitionMaxBytes = PartitionFetchBytes,
-            });
-        }
-        return request;
+        var position = partition.Position!;
+        var topicId = partition.Topic.Source!.Metadata.Id;
+        return new(partition.Id, position.FetchOffset, topicId, position.SourceLeaderEpoch, position.LastEpoch);
     }
 
     private static bool IsUsable(LinkedPartition partition, FetchResponse.PartitionData data, long sentMs)

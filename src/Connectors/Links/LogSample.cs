@@ -1,4 +1,5 @@
 using Platform.Client;
+using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Client.Network;
 using Platform.Operations.Copying;
@@ -32,29 +33,12 @@ internal sealed class LogSample
     {
         var id = new TopicPartition(topic.Name, partition);
         var leader = cluster.Metadata.LeaderOf(id) ?? throw KafkaException.For(ErrorCode.LeaderNotAvailable, $"{id}");
-        var asked = new FetchRequest.FetchPartition
-        {
-            Partition = partition,
-            FetchOffset = offset,
-            PartitionMaxBytes = maxBytes,
-        };
-        var request = new FetchRequest
-        {
-            MaxWaitMs = MaxWaitMs,
-            MinBytes = 1,
-            MaxBytes = maxBytes,
-            IsolationLevel = (sbyte)IsolationLevel.ReadCommitted,
-            Topics = [new() { Topic = topic.Name, TopicId = topic.Metadata.Id, Partitions = [asked] }],
-        };
         // The connection for fetches would queue this request behind a copier that waits for records.
         var connection = await cluster.ConnectAsync(Destination.Node(leader.Id), cancellation: cancellation);
-        var settings = new RequestSettings(MaxVersion: topic.HasId ? null : BrokerCopier.LastVersionWithNames);
-        using var pooled = await connection.SendPooledAsync(request, settings, cancellation);
-        var response = pooled.Response;
-        var data = response.Responses.SelectMany(one => one.Partitions).FirstOrDefault();
-        var subject = $"{id} on {connection.Endpoint}";
-        KafkaException.ThrowIfError(response.ErrorCode, subject);
-        KafkaException.ThrowIfError(data?.ErrorCode ?? ErrorCode.None, subject);
+        using var response = await new BatchReader(maxBytes, MaxWaitMs) { ReadsCommitted = true }
+            .FetchAsync(connection, [new(id, offset, topic.Metadata.Id)], cancellation);
+        var data = response.Partitions.GetValueOrDefault(id);
+        KafkaException.ThrowIfError(data?.ErrorCode ?? ErrorCode.None, $"{id} on {connection.Endpoint}");
         if (data is null || data.Records.SizeInBytes < RecordBatchHeader.Size)
             return new() { IsThrottled = response.ThrottleTimeMs > 0 };
         var sample = new LogSample { First = RecordBatchHeader.Read(data.Records.Memory.Span) };

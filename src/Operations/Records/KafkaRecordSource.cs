@@ -1,5 +1,4 @@
 using Platform.Client.Network;
-using Platform.Protocol.Messages;
 
 namespace Platform.Operations.Records;
 
@@ -7,8 +6,9 @@ namespace Platform.Operations.Records;
 internal sealed class KafkaRecordSource(KafkaCluster cluster, AdminClient admin) : IRecordSource
 {
     private const int MaxAnswerBytes = 16 * 1024 * 1024;
+
+    // Only a read from remote storage waits, because no fetch starts at the log end offset.
     private const int FetchWaitMs = 500;
-    private const short LastVersionWithNames = 12;
 
     public async Task<IReadOnlyDictionary<int, LogRange?>> RangesAsync(
         string topic, IReadOnlyCollection<int>? partitions, CancellationToken cancellation)
@@ -40,7 +40,7 @@ internal sealed class KafkaRecordSource(KafkaCluster cluster, AdminClient admin)
         var metadata = await cluster.GetMetadataAsync([topic], cancellation);
         var requests = from.GroupBy(one => (Leader: metadata.LeaderOf(new TopicPartition(topic, one.Partition))?.Id, one.IsStable)).ToList();
         var answers = await Task.WhenAll(requests.Where(request => request.Key.Leader is not null)
-            .Select(request => AskAsync(request.Key.Leader!.Value, Request(topic, request, request.Key.IsStable, maxBytes), cancellation)));
+            .Select(request => AskAsync(request.Key.Leader!.Value, topic, [.. request], maxBytes, cancellation)));
         var unled = requests.Where(request => request.Key.Leader is null).SelectMany(request => request)
             .Select(one => new PartitionData(one.Partition, ErrorCode.LeaderNotAvailable, default, one.IsStable, null, -1, -1));
         PartitionData[] partitions = [.. answers.SelectMany(static answer => answer.Partitions), .. unled];
@@ -61,36 +61,21 @@ internal sealed class KafkaRecordSource(KafkaCluster cluster, AdminClient admin)
             .ToDictionary(static entry => entry.Key.Partition, static entry => entry.Value.Offset);
     }
 
-    private static FetchRequest Request(string topic, IEnumerable<FetchFrom> from, bool isStable, int maxBytes) => new()
+    private async Task<(IEnumerable<PartitionData> Partitions, IDisposable Frame)> AskAsync(
+        int leader, string topic, List<FetchFrom> from, int maxBytes, CancellationToken cancellation)
     {
-        // Only what comes from remote storage takes that long: nobody asks behind the end.
-        MaxWaitMs = FetchWaitMs,
-        MinBytes = 1,
-        MaxBytes = MaxAnswerBytes,
-        IsolationLevel = isStable ? (sbyte)1 : (sbyte)0,
-        Topics = [new FetchRequest.FetchTopic
+        var isStable = from[0].IsStable;
+        var reader = new BatchReader(MaxAnswerBytes, FetchWaitMs)
         {
-            Topic = topic,
-            Partitions = [.. from.Select(one => new FetchRequest.FetchPartition
-            {
-                Partition = one.Partition,
-                FetchOffset = one.Offset,
-                PartitionMaxBytes = maxBytes,
-            })],
-        }],
-    };
-
-    private async Task<(IEnumerable<PartitionData> Partitions, IDisposable Frame)> AskAsync(int leader, FetchRequest request, CancellationToken cancellation)
-    {
+            PartitionMaxBytes = maxBytes,
+            ReadsCommitted = isStable,
+        };
         var connection = await cluster.ConnectAsync(Destination.Node(leader), ConnectionUse.Fetch, cancellation);
-        var answer = await connection.SendPooledAsync(request, new RequestSettings(MaxVersion: LastVersionWithNames), cancellation);
-        KafkaException.ThrowIfError(answer.Response.ErrorCode, $"reading {request.Topics[0].Topic}");
-        return (DataOf(answer.Response, request.IsolationLevel > 0), answer);
+        var positions = from.ConvertAll(one => new FetchPosition(new(topic, one.Partition), one.Offset));
+        var response = await reader.FetchAsync(connection, positions, cancellation);
+        var partitions = response.Partitions.Values.Select(data => new PartitionData(
+            data.PartitionIndex, data.ErrorCode, data.Records.Memory, isStable, data.AbortedTransactions,
+            data.LogStartOffset, data.HighWatermark));
+        return (partitions, response);
     }
-
-    private static IEnumerable<PartitionData> DataOf(FetchResponse response, bool isStable) =>
-        from topic in response.Responses
-        from partition in topic.Partitions
-        select new PartitionData(partition.PartitionIndex, partition.ErrorCode, partition.Records.Memory, isStable,
-            partition.AbortedTransactions, partition.LogStartOffset, partition.HighWatermark);
 }

@@ -72,8 +72,6 @@ internal sealed class BatchFetcher : IAsyncDisposable
     public const int MaxBytes = 1_000_000;
 
     private const int MaxWaitMs = 500;
-    private const short LastVersionWithNames = 12;
-    private const short FirstVersionWithLastEpoch = 12;
 
     private readonly KafkaCluster _cluster;
 
@@ -135,22 +133,23 @@ internal sealed class BatchFetcher : IAsyncDisposable
         OrderedDictionary<TopicPartition, long> offsets, int partitionBytes, FetchedBatches fetched,
         CancellationToken cancellation)
     {
+        var reader = new BatchReader(MaxBytes, MaxWaitMs)
+        {
+            PartitionMaxBytes = partitionBytes,
+            ReadsCommitted = Isolation == IsolationLevel.ReadCommitted,
+        };
         var requests = new LeaderRequests<FetchResponse.PartitionData>(_cluster);
         return requests.RunAsync([.. offsets.Keys], async (node, partitions, token) =>
         {
             var connection = await _cluster.ConnectAsync(Destination.Node(node), ConnectionUse.Fetch, token);
-            var sendsEpochs = connection.Versions.SupportsFrom(ApiKey.Fetch, FirstVersionWithLastEpoch);
-            var request = RequestFor(partitions, offsets, partitionBytes, sendsEpochs);
-            var hasIds = request.Topics.TrueForAll(static topic => topic.TopicId != Uuid.Zero);
-            var settings = new RequestSettings(MaxVersion: hasIds ? null : LastVersionWithNames);
-            var pooled = await connection.SendPooledAsync(request, settings, token);
-            fetched.Buffers.Enqueue(pooled);
-            KafkaException.ThrowIfError(pooled.Response.ErrorCode, $"fetch from broker {node}");
-            var found = FetchExchange.ByPartition(pooled.Response, _cluster.Metadata);
+            var positions = partitions.OrderBy(offsets.IndexOf).Select(one => PositionOf(one, offsets[one]));
+            var response = await reader.FetchAsync(connection, [.. positions], token);
+            fetched.Buffers.Enqueue(response);
+            var found = response.Partitions;
             // Throttling is not an error, because it can last longer than the timeout of the retries.
-            var isThrottled = found.Count == 0 && pooled.Response.ThrottleTimeMs > 0;
+            var isThrottled = found.Count == 0 && response.ThrottleTimeMs > 0;
             if (isThrottled)
-                fetched.Throttle = TimeSpan.FromMilliseconds(pooled.Response.ThrottleTimeMs);
+                fetched.Throttle = TimeSpan.FromMilliseconds(response.ThrottleTimeMs);
             var missing = isThrottled ? ErrorCode.None : ErrorCode.OffsetNotAvailable;
             foreach (var partition in partitions)
                 found.TryAdd(partition, new() { ErrorCode = missing });
@@ -189,31 +188,10 @@ internal sealed class BatchFetcher : IAsyncDisposable
         return id;
     }
 
-    private int LastEpochOf(TopicPartition partition, long offset) =>
-        _lastBatches.TryGetValue(partition, out var last) && offset <= last.NextOffset ? last.PartitionLeaderEpoch : -1;
-
-    private FetchRequest RequestFor(
-        IEnumerable<TopicPartition> partitions, OrderedDictionary<TopicPartition, long> offsets, int partitionBytes,
-        bool sendsEpochs)
+    private FetchPosition PositionOf(TopicPartition partition, long offset)
     {
-        var topics = partitions.OrderBy(offsets.IndexOf).GroupBy(
-            static partition => partition.Topic,
-            partition => new FetchRequest.FetchPartition
-            {
-                Partition = partition.Partition,
-                CurrentLeaderEpoch = _cluster.Metadata.Partition(partition)?.LeaderEpoch ?? -1,
-                FetchOffset = offsets[partition],
-                LastFetchedEpoch = sendsEpochs ? LastEpochOf(partition, offsets[partition]) : -1,
-                PartitionMaxBytes = partitionBytes,
-            },
-            (name, all) => new FetchRequest.FetchTopic { Topic = name, TopicId = IdOf(name), Partitions = [.. all] });
-        return new FetchRequest
-        {
-            MaxWaitMs = MaxWaitMs,
-            MinBytes = 1,
-            MaxBytes = MaxBytes,
-            IsolationLevel = (sbyte)Isolation,
-            Topics = [.. topics],
-        };
+        var continues = _lastBatches.TryGetValue(partition, out var last) && offset <= last.NextOffset;
+        var leaderEpoch = _cluster.Metadata.Partition(partition)?.LeaderEpoch ?? -1;
+        return new(partition, offset, IdOf(partition.Topic), leaderEpoch, continues ? last.PartitionLeaderEpoch : -1);
     }
 }

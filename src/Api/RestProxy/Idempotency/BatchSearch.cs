@@ -1,9 +1,6 @@
 using Platform.Client;
 using Platform.Client.Admin;
-using Platform.Client.Metadata;
-using Platform.Client.Network;
 using Platform.Client.Producing;
-using Platform.Protocol.Messages;
 using Platform.Protocol.Records;
 
 namespace Platform.Api.RestProxy.Idempotency;
@@ -11,9 +8,7 @@ namespace Platform.Api.RestProxy.Idempotency;
 /// <summary>Looks for batches in a partition's log, since its leader may have dropped their producer state.</summary>
 internal sealed class BatchSearch(AdminClient admin, TopicPartition partition, TimeProvider time)
 {
-    private const short LastVersionWithNames = 12;
-    private const int FetchBytes = 1024 * 1024;
-
+    private static readonly BatchReader Reader = new(MaxBytes: 1024 * 1024, MaxWaitMs: 100);
     private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(20);
 
     private readonly Dictionary<SequenceSlot, StoredBatch> _found = [];
@@ -40,7 +35,8 @@ internal sealed class BatchSearch(AdminClient admin, TopicPartition partition, T
                 IncompleteReason = $"searching the log exceeded the limit of {MaxDuration.TotalSeconds} s";
                 return;
             }
-            var (error, batches) = await FetchAsync(offset);
+            var (error, data) = await Reader.ReadAsync(
+                admin.Cluster, new(partition, offset), whyEmpty: null, CancellationToken.None);
             if (error is ErrorCode.TopicAuthorizationFailed or ErrorCode.OffsetOutOfRange)
             {
                 IncompleteReason = error == ErrorCode.OffsetOutOfRange
@@ -49,7 +45,7 @@ internal sealed class BatchSearch(AdminClient admin, TopicPartition partition, T
                 return;
             }
             KafkaException.ThrowIfError(error, $"fetch from {partition}");
-            offset = Scan(batches, slots, offset);
+            offset = Scan(data.Records.Memory, slots, offset);
         }
     }
 
@@ -68,35 +64,5 @@ internal sealed class BatchSearch(AdminClient admin, TopicPartition partition, T
             offset = header.NextOffset;
         }
         return offset;
-    }
-
-    private Task<(ErrorCode Error, ReadOnlyMemory<byte> Batches)> FetchAsync(long offset)
-    {
-        var wanted = new FetchRequest.FetchPartition
-        {
-            Partition = partition.Partition,
-            FetchOffset = offset,
-            PartitionMaxBytes = FetchBytes,
-        };
-        var request = new FetchRequest
-        {
-            MinBytes = 1,
-            MaxWaitMs = 100,
-            MaxBytes = FetchBytes,
-            Topics = [new() { Topic = partition.Topic, Partitions = [wanted] }],
-        };
-        var settings = new RequestSettings(MaxVersion: LastVersionWithNames);
-        return new LeaderRequests<ReadOnlyMemory<byte>>(admin.Cluster).RunOneAsync(
-            partition,
-            async (leader, cancellation) =>
-            {
-                var response = await admin.Cluster.SendAsync(request, leader, settings, cancellation);
-                KafkaException.ThrowIfError(response.ErrorCode, $"fetch from {partition}");
-                // A throttled fetch has no partitions.
-                if (response.Responses is not [{ Partitions: [var data] }])
-                    return (ErrorCode.OffsetNotAvailable, default);
-                return (data.ErrorCode, data.Records.Memory);
-            },
-            CancellationToken.None);
     }
 }
