@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Platform.Client;
 using Platform.Client.Observability;
+using Platform.Operations.Services;
 
 namespace Platform.Api;
 
@@ -55,7 +56,7 @@ public sealed record ApiOptions
     public int RestPort { get; init; } = 8082;
 
     /// <summary>Compacted topic that holds encrypted data keys and what they are encrypted by.</summary>
-    public string KeysTopic { get; init; } = "_dek_registry_keys";
+    public string KeysTopic { get; init; } = TopicKinds.Keys.DefaultName;
 
     /// <summary>How key management services are called for keys that clients share with the registry.</summary>
     public KmsOptions Kms { get; init; } = new();
@@ -65,28 +66,28 @@ public sealed record ApiOptions
     public bool PreserveProtoFieldNames { get; init; }
 
     /// <summary>Compacted topic that holds the exporters of schemas and how far they are.</summary>
-    public string ExportersTopic { get; init; } = "_schema_exporters";
+    public string ExportersTopic { get; init; } = TopicKinds.Exporters.DefaultName;
 
     /// <summary>How schemas are copied to other registries.</summary>
     public ExporterOptions Exporters { get; init; } = new();
 
     /// <summary>Compacted topic that holds the schemas.</summary>
-    public string SchemasTopic { get; init; } = "_schemas";
+    public string SchemasTopic { get; init; } = TopicKinds.Schemas.DefaultName;
 
     /// <summary>
     /// Compacted topic that tells the replicas of the v2 proxy how consumer instances stand, so that they survive a
     /// restart; null keeps them in memory only.
     /// </summary>
-    public string? ConsumerInstancesTopic { get; init; } = "_rest_consumer_instances";
+    public string? ConsumerInstancesTopic { get; init; } = TopicKinds.Instances.DefaultName;
 
     /// <summary>Topic in which all REST proxies of the cluster store idempotency keys.</summary>
-    public string IdempotencyKeysTopic { get; init; } = "_rest_idempotency_keys";
+    public string IdempotencyKeysTopic { get; init; } = TopicKinds.IdempotencyKeys.DefaultName;
 
     /// <summary>How long an Idempotency-Key holds after its first request.</summary>
     public TimeSpan IdempotencyKeyLifetime { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>Topic in which all REST proxies of the cluster store queues and their unfinished messages.</summary>
-    public string QueuesTopic { get; init; } = "_rest_queues";
+    public string QueuesTopic { get; init; } = TopicKinds.Queues.DefaultName;
 
     /// <summary>Where webhooks may connect to.</summary>
     internal WebhookTargets WebhookTargets { get; init; } = WebhookTargets.None;
@@ -113,7 +114,7 @@ public sealed record ApiOptions
     /// <summary>
     /// Group in which registries of one cluster elect their leader (schema.registry.group.id).
     /// </summary>
-    public string RegistryGroupId { get; init; } = "schema-registry";
+    public string RegistryGroupId { get; init; } = GroupKind.Registry.DefaultName;
 
     /// <summary>
     /// Code of the answer to an incompatible schema: 409, as most clients expect, or 40901 as Confluent's newest say.

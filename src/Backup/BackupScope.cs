@@ -29,7 +29,7 @@ internal sealed record BackupScope(IReadOnlyList<string> Topics, IReadOnlyList<s
             return Includes(ClusterPart.Schemas);
         // The charts can take a gigabyte, and no recovery needs them.
         if (!HasChosenTopics)
-            return topic != ServiceTopics.DashboardHistory;
+            return topic != TopicKinds.DashboardHistory.DefaultName;
         return Topics.Any(pattern => Matches(pattern, topic));
     }
 

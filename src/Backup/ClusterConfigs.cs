@@ -31,7 +31,8 @@ internal sealed class ClusterConfigs(AdminClient admin, IBackupProgress progress
             return [];
         // A default such as log.retention.ms would also delete the records of topics that are not being restored.
         var topics = await admin.ListTopicsAsync(includeInternal: false, cancellation);
-        var isInUse = !topics.Select(topic => topic.Name).Except(restoredTopics).All(ServiceTopics.Contains);
+        var catalog = await ServiceCatalog.ReadAsync(admin, topics, cancellation);
+        var isInUse = !topics.Select(topic => topic.Name).Except(restoredTopics).All(catalog.IsOfServer);
         var planned = new Dictionary<string, string>();
         foreach (var (name, value) in saved.Except(existing))
         {

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Hosting;
 using Platform.Client;
-using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Operations.Services;
 
@@ -10,8 +9,8 @@ namespace Platform.Api.Kafka;
 /// A topic of one partition that holds state: its records are applied in order, from the first one on, for as long as
 /// the process runs. Creates the topic when it is missing.
 /// </summary>
-internal abstract class TopicReader(string topic, ApiOptions options, ClusterGateway gateway, ILogger logger)
-    : BackgroundService
+internal abstract class TopicReader(
+    TopicKind kind, string topic, ApiOptions options, ClusterGateway gateway, ILogger logger) : BackgroundService
 {
     private const int SourceCheckIntervalMs = 1_000;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
@@ -46,8 +45,14 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
     /// <summary>Why the topic cannot be read at present, or null.</summary>
     protected string? LastFailure => _lastFailure;
 
-    /// <summary>Configs of the topic. It is compacted unless they have another cleanup.policy.</summary>
-    protected virtual IReadOnlyDictionary<string, string?> TopicSettings { get; } = new Dictionary<string, string?>();
+    /// <summary>The configs of a new topic that depend on the options.</summary>
+    protected virtual Dictionary<string, string> TopicConfigs => [];
+
+    protected StateTopic Topic => field ??= new StateTopic(kind, gateway.Admin, topic, logger)
+    {
+        Configs = TopicConfigs,
+        Group = kind == TopicKinds.Schemas ? (GroupKind.Registry, options.RegistryGroupId) : null,
+    };
 
     /// <summary>Completes when the record at <paramref name="offset"/> was applied.</summary>
     public Task WhenAppliedAsync(long offset) => _applied.WhenAsync(offset);
@@ -102,12 +107,7 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
     }
 
     /// <summary>Offset behind the last record of the topic.</summary>
-    protected async Task<long> EndAsync(CancellationToken cancellation)
-    {
-        var offsets = await gateway.Admin.ListOffsetsAsync([Partition], OffsetSpec.Latest, cancellation);
-        KafkaException.ThrowIfError(offsets[Partition].Error, $"end of {Partition}");
-        return offsets[Partition].Offset;
-    }
+    protected Task<long> EndAsync(CancellationToken cancellation) => Topic.EndOffsetAsync(cancellation);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -129,7 +129,7 @@ internal abstract class TopicReader(string topic, ApiOptions options, ClusterGat
     // Returns when the topic must be read again from its start.
     private async Task ReadAsync(StateTopicReader reader, CancellationToken stopping)
     {
-        await StateTopic.EnsureAsync(gateway.Admin, topic, TopicSettings, stopping);
+        await Topic.OpenAsync(stopping);
         var (reading, next) = Position();
         var end = await EndAsync(stopping);
         OnOpened(end);

@@ -1,13 +1,11 @@
 using Platform.Backup.Format;
+using Platform.Client.Metadata;
 
 namespace Platform.Backup.Creating;
 
 /// <summary>Reads one cut of a cluster: everything except its records.</summary>
 internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, IBackupProgress progress)
 {
-    // These describe the remote segments, the live consumers, and the producer and topic ids of one cluster, so they would be wrong in another one.
-    private static readonly string[] ClusterBoundTopics =
-        ["__remote_log_metadata", "_rest_consumer_instances", "_rest_idempotency_keys", OffsetHistoryTopic.Name];
     private static readonly TimeSpan CommitWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CommitPollInterval = TimeSpan.FromMilliseconds(20);
 
@@ -21,7 +19,9 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
 
     public async Task<List<SourceTopic>> ReadTopicsAsync(CancellationToken cancellation)
     {
-        var all = (await admin.ListTopicsAsync(includeInternal: false, cancellation)).Where(topic => !ClusterBoundTopics.Contains(topic.Name)).ToList();
+        var listed = await admin.ListTopicsAsync(includeInternal: false, cancellation);
+        var catalog = await ReadCatalogAsync(listed, cancellation);
+        var all = listed.Where(topic => !IsLocal(topic.Name)).ToList();
         _listedPartitions = all.ToDictionary(topic => topic.Name, topic => topic.Partitions.Count);
         if (options.Scope.FindUnmatched(all.Select(topic => topic.Name)) is { } pattern)
             throw new BackupException($"no topic matches '{pattern}'; 'platform topics list' shows the existing topics");
@@ -31,6 +31,8 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
         if (options.RequiresSchemasTopic && !all.Exists(topic => topic.Name == options.SchemasTopic))
             throw new BackupException($"the topic {options.SchemasTopic} of --schemas-topic does not exist; 'platform topics list' shows the existing topics");
         var chosen = all.Where(topic => options.Scope.IncludesTopic(topic.Name, options.SchemasTopic)).ToList();
+        if (!options.Scope.HasChosenTopics)
+            LeaveOutDeclared(chosen, catalog);
         var configs = await admin.TopicConfigsAsync(chosen.Select(topic => topic.Name), cancellation);
         var topics = new List<SourceTopic>();
         foreach (var topic in chosen)
@@ -49,7 +51,10 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
             Selected.Add((topic.Name, topic.Id));
             // A partition has additional replicas during a reassignment.
             var replicationFactor = topic.Partitions.Min(partition => partition.Replicas.Count);
-            topics.Add(new SourceTopic(topic.Name, topic.Id, topic.Partitions.Count, replicationFactor, own));
+            topics.Add(new SourceTopic(topic.Name, topic.Id, topic.Partitions.Count, replicationFactor, own)
+            {
+                DeclaredKind = catalog.DeclaredKindOf(topic.Name),
+            });
         }
         return topics;
     }
@@ -82,8 +87,37 @@ internal sealed class ClusterSnapshot(AdminClient admin, BackupOptions options, 
             return [];
         var current = await admin.ListTopicsAsync(includeInternal: false, cancellation);
         var added = current.Where(topic => topic.Partitions.Count > _listedPartitions.GetValueOrDefault(topic.Name))
-            .Select(topic => topic.Name).Except(ClusterBoundTopics);
+            .Select(topic => topic.Name).Where(name => !IsLocal(name));
         return [.. added.Where(name => options.Scope.IncludesTopic(name, options.SchemasTopic))];
+    }
+
+    private static bool IsLocal(string topic) => ServiceCatalog.Defaults.KindOf(topic)?.Role == TopicRole.Local;
+
+    private async Task<ServiceCatalog> ReadCatalogAsync(
+        IReadOnlyList<TopicMetadata> topics, CancellationToken cancellation)
+    {
+        var reader = new CatalogReader(admin);
+        var catalog = await reader.ReadAsync(topics, cancellation);
+        if (reader.Failure is { } failure)
+        {
+            progress.Warn($"cannot read the topic {TopicKinds.Catalog.DefaultName}, so service topics with configured "
+                + $"names are copied like any other: {failure}");
+        }
+        return catalog;
+    }
+
+    // Any principal that may write the catalog can declare a topic, so each omission is reported, and --topic overrides it.
+    private void LeaveOutDeclared(List<TopicMetadata> chosen, ServiceCatalog catalog)
+    {
+        foreach (var topic in chosen.ToList())
+        {
+            var kind = catalog.DeclaredKindOf(topic.Name);
+            if (kind is null || (kind.Role != TopicRole.Local && kind != TopicKinds.DashboardHistory))
+                continue;
+            chosen.Remove(topic);
+            progress.Warn($"topic {topic.Name} is left out, because {kind.Owner} has declared it as its {kind.Id} "
+                + "topic, which no recovery needs. To back it up, select it with --topic");
+        }
     }
 
     private async Task<Manifest> ReadManifestAsync(

@@ -120,6 +120,7 @@ internal sealed class CopyRound(CopyContext context, BackupOptions options, Earl
             topics.Add(new TopicEntry(topic.Name, $"{topic.Id}", topic.ReplicationFactor, topic.OwnConfigs(), entries)
             {
                 Inherited = InheritedConfigs.Of(topic.Configs),
+                Kind = topic.DeclaredKind?.Id,
             });
         }
         var lastTruncation = _copies.Exists(copy => copy.IsTruncated) ? context.Number : earlier.LastTruncation;

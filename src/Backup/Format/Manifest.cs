@@ -40,6 +40,10 @@ internal sealed record TopicEntry(
     /// <summary>The <see cref="InheritedConfigs"/> that the topic got from the configs of its brokers.</summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; init; }
 
+    /// <summary>The <see cref="TopicKind.Id"/> of a service topic that does not have a default name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Kind { get; init; }
+
     public bool IsCompacted() =>
         (Configs.GetValueOrDefault("cleanup.policy") ?? Inherited?.GetValueOrDefault("cleanup.policy") ?? "")
         .Contains("compact", StringComparison.Ordinal);

@@ -54,7 +54,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
                 await topics.ClaimAsync(plan, cancellation);
             await topics.CreateAsync(missing, cancellation);
             // A running server must find the whole state of a query or a connector when it reads its definition.
-            var definitions = plans.FindAll(plan => ServiceTopics.StartsWork(plan.Name));
+            var definitions = plans.FindAll(plan => plan.Kind is { StartsWork: true });
             await topics.LoadAsync([.. plans.Except(definitions)], committed, cancellation);
             await WriteGroupsAsync(groups, cancellation);
             await topics.LoadAsync(definitions, committed, cancellation);
@@ -85,7 +85,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
         }
         // A running dashboard creates its topics at once, and must not block the restore of everything else.
         // If the operator has asked for one of them by name, it is an error like any existing topic.
-        var ofDashboard = plans.FindAll(plan => plan.Name is ServiceTopics.Dashboard or ServiceTopics.DashboardHistory
+        var ofDashboard = plans.FindAll(plan => plan.Kind?.Owner == TopicKinds.Dashboard.Owner
             && !options.Scope.Topics.Contains(plan.Name)
             && restoreIds.GetValueOrDefault(plan.Name) == "");
         foreach (var plan in ofDashboard)
@@ -166,7 +166,7 @@ internal sealed class RestoreRun(AdminClient admin, IBackupStore store, RestoreO
             return;
         var topics = plans.Select(plan => plan.Name).ToHashSet();
         var running = groups.FindAll(group => group is { HadMembers: true, IsShareGroup: false }
-            && !topics.Contains(group.Id + ServiceTopics.TaskPositionsSuffix));
+            && !topics.Contains(TopicKinds.TaskPositions.NameFor(group.Id)));
         if (running.Count == 0)
             return;
         progress.Warn("these groups were consuming during the backup, and can read some records again: "

@@ -38,7 +38,7 @@ internal sealed class TargetChecks(AdminClient admin, IBackupProgress progress)
         List<TopicPlan> plans, Dictionary<string, string> restoreIds, CancellationToken cancellation)
     {
         var unused = new List<TopicPlan>();
-        foreach (var plan in plans.Where(plan => ServiceTopics.MayBeFilled(plan.Name)))
+        foreach (var plan in plans.Where(plan => plan.Kind is { MayBeFilled: true }))
         {
             if (restoreIds.GetValueOrDefault(plan.Name) == "" && await IsUnusedAsync(plan, cancellation))
                 unused.Add(plan);

@@ -8,9 +8,6 @@ internal sealed class TopicPlan
 {
     private const string UntilPrefix = "-until-";
 
-    // It has the unfinished messages that share groups have passed, and group offsets are not rewound either.
-    private const string QueuesTopic = "_rest_queues";
-
     private readonly string _idBeforeTime;
     private readonly Dictionary<string, string> _inherited;
 
@@ -20,8 +17,11 @@ internal sealed class TopicPlan
         Name = options.NewNames.GetValueOrDefault(source.Name, source.Name);
         IsSchemas = source.Name == manifest.SchemasTopic && Name == source.Name;
         ReplicationFactor = options.ReplicationFactor ?? Math.Min(source.ReplicationFactor, brokers);
-        // Schemas have no point in time: a later schema does no harm, and its id must not be assigned again.
-        var isWhole = IsSchemas || source.Name == QueuesTopic;
+        var sourceKind = TopicKinds.Find(source.Kind) ?? ServiceCatalog.Defaults.KindOf(source.Name);
+        Kind = Name == source.Name ? sourceKind : ServiceCatalog.Defaults.KindOf(Name);
+        // Schemas have no point in time: a later schema does no harm, and its id must not be assigned again. The queues
+        // topic has the unfinished messages that share groups have passed, and group offsets are not rewound either.
+        var isWhole = IsSchemas || sourceKind == TopicKinds.Queues;
         var untilMs = isWhole ? null : options.UntilMs;
         Scans = [.. source.Partitions.Select(partition => new PartitionScan(partition, untilMs))];
         var identity = $"{manifest.ClusterId} {manifest.Time.ToUnixTimeMilliseconds()} {source.Name} {(isWhole ? null : options.UntilAge)}";
@@ -46,6 +46,9 @@ internal sealed class TopicPlan
     public TopicEntry Source { get; }
 
     public string Name { get; }
+
+    /// <summary>Null unless a service uses the topic under its new name.</summary>
+    public TopicKind? Kind { get; }
 
     /// <summary>True for the schema registry's topic.</summary>
     public bool IsSchemas { get; }

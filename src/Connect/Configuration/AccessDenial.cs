@@ -1,4 +1,4 @@
-using Platform.Client.Security.Sasl;
+using Platform.Operations.Services;
 
 namespace Platform.Connect.Configuration;
 
@@ -11,14 +11,6 @@ internal static class AccessDenial
     /// <param name="error">The broker's error.</param>
     /// <param name="client">The client that got it.</param>
     /// <param name="permission">The operation and resource, such as <c>Read on the topic 'orders'</c>.</param>
-    public static ConnectException Explain(KafkaException error, ClientOptions client, string permission)
-    {
-        var principal = client.Security switch
-        {
-            null => "User:ANONYMOUS",
-            { Credential: PasswordCredential password } => $"User:{password.User}",
-            _ => $"The principal of the client '{client.ClientId}'",
-        };
-        return new ConnectException($"{principal} is not authorized. It needs {permission}.", error);
-    }
+    public static ConnectException Explain(KafkaException error, ClientOptions client, string permission) =>
+        new(MissingAcl.Describe(client, permission), error);
 }

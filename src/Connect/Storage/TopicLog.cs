@@ -42,7 +42,7 @@ internal sealed class TopicLog : StateLog
         _readerOptions = reader;
         _writerOptions = ProducerOptions.From(writer) with { LingerMs = 1, BatchSize = 256 << 10 };
         _admin = new AdminClient(admin);
-        _producer = new Lazy<KafkaProducer>(() => new KafkaProducer(_writerOptions));
+        _producer = new Lazy<KafkaProducer>(() => StateTopic.CreateProducer(_writerOptions));
         var consumer = ConsumerOptions.From(reader) with { IsolationLevel = IsolationLevel.ReadCommitted, FetchMaxBytes = FetchMaxBytes };
         _reader = new StateTopicReader(topic.Name, () => consumer, Time);
     }
@@ -59,7 +59,7 @@ internal sealed class TopicLog : StateLog
 
     public override async Task StartAsync(IStateMachine state, CancellationToken cancellation)
     {
-        _positions = new long[await _topic.PrepareAsync(_admin, cancellation)];
+        _positions = new long[await _topic.PrepareAsync(_admin, _logger, cancellation)];
         for (var partition = 0; partition < _positions.Length; partition++)
             _reader.Follow(partition);
         _reading = Background.Run(Time, () => _reader.RunAsync(token => ReadAsync(state, token), OnReadFailure, RetryBackoff, _closing.Token));

@@ -5,6 +5,7 @@ using Platform.Client.Metadata;
 using Platform.Connectors.Mirror;
 using Platform.Connectors.Registry;
 using Platform.Operations.Copying;
+using Platform.Operations.Services;
 using Platform.Serialization.Registry;
 
 namespace Platform.Connectors.Links;
@@ -14,14 +15,6 @@ internal sealed class LinkSettings
 {
     /// <summary>Short, so that an outage soon appears in the link's reports.</summary>
     private const int ApiTimeoutMs = 10_000;
-
-    /// <summary>The usual names of Kafka Connect's own topics. The first one has all connectors' passwords.</summary>
-    private static readonly HashSet<string> WorkerTopics =
-    [
-        .. from prefix in (string[])["connect-", "connect-cluster-", "docker-connect-"]
-           from suffix in (string[])["configs", "offsets", "status"]
-           select prefix + suffix,
-    ];
 
     private readonly IReadOnlyList<string> _topics;
     private readonly IReadOnlyList<string> _excludedTopics;
@@ -76,20 +69,13 @@ internal sealed class LinkSettings
     public static bool Matches(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
-    /// <summary>
-    /// Topics that start with _, and those of Connect, hold the state of the source's own servers, so * does not match
-    /// them.
-    /// </summary>
-    public static bool Selects(IEnumerable<string> patterns, IEnumerable<string> excluded, string topic)
-    {
-        if (topic == LinkReports.Topic || excluded.Any(pattern => Matches(pattern, topic)))
-            return false;
-        if (WorkerTopics.Contains(topic))
-            return patterns.Contains(topic);
-        return patterns.Any(pattern => Matches(pattern, topic) && (pattern.StartsWith('_') || !topic.StartsWith('_')));
-    }
+    /// <summary>Without the source's catalog, only the default names of service topics are known.</summary>
+    public static bool Selects(
+        IEnumerable<string> patterns, IEnumerable<string> excluded, string topic, ServiceCatalog? source = null) =>
+        !excluded.Any(pattern => Matches(pattern, topic))
+        && patterns.Any(pattern => Matches(pattern, topic) && (source ?? ServiceCatalog.Defaults).MayLink(topic, pattern));
 
-    public bool IncludesTopic(string topic) => Selects(_topics, _excludedTopics, topic);
+    public bool IncludesTopic(string topic, ServiceCatalog source) => Selects(_topics, _excludedTopics, topic, source);
 
     /// <summary>Why the link must not copy this cluster; null if it may.</summary>
     public string? ProblemOfSource(ClusterMetadata source, ClusterMetadata target)

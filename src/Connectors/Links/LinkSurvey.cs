@@ -1,6 +1,7 @@
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Operations.Copying;
+using Platform.Operations.Services;
 using Platform.Serialization.Registry;
 
 namespace Platform.Connectors.Links;
@@ -48,7 +49,8 @@ internal sealed class LinkSurvey(LinkSettings settings, AdminClient source, Admi
         var listed = await source.ListTopicsAsync(false, cancellation);
         var targets = await target.ListTopicsAsync(false, cancellation);
         var existing = (await MirrorTopic.ReadAsync(target, targets, cancellation)).ToDictionary(topic => topic.Name);
-        var chosen = listed.Where(topic => settings.IncludesTopic(topic.Name)).ToList();
+        var catalog = await ServiceCatalog.ReadAsync(source, listed, cancellation);
+        var chosen = listed.Where(topic => settings.IncludesTopic(topic.Name, catalog)).ToList();
         Add("topic", "These topics are not selected", listed.Except(chosen).Select(topic => topic.Name));
         var patterns = settings.Config.Get(ClusterLinkConnector.Topics);
         Add("topic", "These patterns match no topic that the link may describe",

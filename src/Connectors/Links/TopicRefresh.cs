@@ -2,6 +2,7 @@ using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Metadata;
 using Platform.Operations.Copying;
+using Platform.Operations.Services;
 
 namespace Platform.Connectors.Links;
 
@@ -10,6 +11,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
 {
     private readonly MirrorSetup _setup = new(state);
     private readonly PositionFinder _positions = new(state);
+    private readonly CatalogReader _catalog = new(state.Source);
     private bool _hasStopped;
 
     /// <summary>The selected topics that the last refresh has tried to create.</summary>
@@ -28,6 +30,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
             var all = await state.Source.ListTopicsAsync(false, cancellation);
             state.Problems["patterns"] = [.. UnusedPatterns(all)
                 .Select(pattern => $"No topic that the link may describe in the source matches {pattern}.")];
+            await _catalog.ReadAsync(all, cancellation);
             listed = [.. all.Where(one => IsWanted(one.Name))];
             sources = (await MirrorTopic.ReadAsync(state.Source, listed, cancellation)).ToDictionary(one => one.Name);
         }
@@ -79,7 +82,7 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
     }
 
     private bool IsWanted(string topic) =>
-        state.Topics.ContainsKey(topic) || (state.Owns(topic) && Settings.IncludesTopic(topic));
+        state.Topics.ContainsKey(topic) || (state.Owns(topic) && Settings.IncludesTopic(topic, _catalog.Current));
 
     private async Task<Dictionary<string, MirrorTopic>> ReadTargetsAsync(CancellationToken cancellation)
     {

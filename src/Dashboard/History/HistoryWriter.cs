@@ -1,5 +1,6 @@
-using System.Collections.Immutable;
+using Microsoft.Extensions.Logging;
 using Platform.Client.Producing;
+using Platform.Operations.Services;
 using Platform.Protocol.Records;
 
 namespace Platform.Dashboard.History;
@@ -8,29 +9,13 @@ namespace Platform.Dashboard.History;
 /// Writes the history topic (ADR 41). It keeps no state: the highest timestamp of each partition shows what this
 /// dashboard or another replica has already written.
 /// </summary>
-internal sealed class HistoryWriter(HistoryLog log, ClientOptions client, AdminClient admin)
+internal sealed class HistoryWriter(HistoryLog log, ClientOptions client, AdminClient admin, ILogger? logger = null)
 {
-    private const long PartitionBytes = 256 * 1024 * 1024;
-    private const long SegmentBytes = 16 * 1024 * 1024;
     private const long MaxClockSkewMs = 5 * HistoryLevel.MinuteMs;
     private const int DeliveryTimeoutMs = 45_000;
 
-    public async Task CreateAsync(CancellationToken cancellation)
-    {
-        var configs = new Dictionary<string, string?>
-        {
-            ["cleanup.policy"] = "delete",
-            ["message.timestamp.type"] = "CreateTime",
-            ["retention.ms"] = $"{HistoryLevel.RetentionMs + HistoryLevel.DayMs}",
-            ["retention.bytes"] = $"{PartitionBytes}",
-            ["segment.bytes"] = $"{SegmentBytes}",
-            ["segment.ms"] = $"{HistoryLevel.DayMs}",
-        };
-        var topic = new NewTopic(log.Topic, HistoryLevel.All.Count) { Configs = configs.ToImmutableDictionary() };
-        var created = await admin.CreateTopicsAsync([topic], cancellation: cancellation);
-        if (created[0] is { Error: not ErrorCode.TopicAlreadyExists, Exception: { } error })
-            throw error;
-    }
+    public Task CreateAsync(CancellationToken cancellation) =>
+        new StateTopic(TopicKinds.DashboardHistory, admin, log.Topic, logger).OpenAsync(cancellation);
 
     /// <summary>Appends the minutes that are later than the stored ones.</summary>
     public async Task AppendAsync(IReadOnlyList<RecordedMinute> minutes, CancellationToken cancellation)
@@ -77,7 +62,7 @@ internal sealed class HistoryWriter(HistoryLog log, ClientOptions client, AdminC
         CancellationToken cancellation)
     {
         // Readers ignore duplicates, so only the order of the records matters.
-        var producer = new KafkaProducer(ProducerOptions.From(client) with
+        var producer = StateTopic.CreateProducer(ProducerOptions.From(client) with
         {
             CompressionType = CompressionType.Zstd,
             EnableIdempotence = false,

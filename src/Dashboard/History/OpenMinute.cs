@@ -29,7 +29,7 @@ internal sealed class OpenMinute
         }
         foreach (var group in snapshot.Groups)
         {
-            var isRanked = !GroupIds.IsInternal(group.GroupId);
+            var isRanked = !group.IsInternal;
             Add(ChartSeries.GroupPrefix, group.GroupId, ChartSeries.GroupPoint(group), durationMs, isRanked);
         }
     }

@@ -4,6 +4,7 @@ using Platform.Dashboard.History;
 using Platform.Operations.Diagnosis;
 using Platform.Operations.Health;
 using Platform.Operations.Monitoring;
+using Platform.Operations.Services;
 
 namespace Platform.Dashboard.Live;
 
@@ -75,7 +76,7 @@ internal sealed class ChartFeed(ClusterMonitor monitor, HistoryReader reader)
         if (ranking != Ranking.Groups)
             return new ChartLink(name, range.AddTo(ClusterPath.Topic(".", name)));
         var owner = services.Connectors?.Items?.FirstOrDefault(connector => connector.Group == name)?.Name;
-        return new ChartLink(owner ?? GroupIds.QueryOf(name) ?? name, range.AddTo(ClusterPath.Group(".", name)));
+        return new ChartLink(owner ?? GroupKind.QueryOf(name) ?? name, range.AddTo(ClusterPath.Group(".", name)));
     }
 
     private async Task<ChartUpdate> ReadAsync(

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Platform.Dashboard.History;
 using Platform.Operations.Health;
 using Platform.Operations.Records;
@@ -10,7 +11,7 @@ namespace Platform.Dashboard.Live;
 /// <summary>Records each snapshot, and stores each minute in the history topic if one is configured.</summary>
 internal sealed class HistoryRecorder(
     DashboardOptions options, ClusterMonitor monitor, RecentMinutes recent, HistoryStatus status, AdminClient admin,
-    IRecordSource source) : BackgroundService
+    IRecordSource source, ILogger<HistoryRecorder>? logger = null) : BackgroundService
 {
     // Replicas end a minute at the same time. After a random delay, the later one finds the minute already stored.
     private const int MaxDelayMs = 4_000;
@@ -24,6 +25,7 @@ internal sealed class HistoryRecorder(
 
     private IDisposable? _rounds;
     private bool _hasSample;
+    private bool _hasOpenedTopic;
 
     /// <summary>The partition count of the history topic; null if the last snapshot does not have the topic.</summary>
     private int? Partitions => _log is null ? null : monitor.Current.Snapshot?.Topic(_log.Topic)?.Partitions.Count;
@@ -70,8 +72,9 @@ internal sealed class HistoryRecorder(
 
     private async Task StoreAsync(HistoryWriter writer, CancellationToken cancellation)
     {
-        if (Partitions is null)
+        if (Partitions is null || !_hasOpenedTopic)
             await writer.CreateAsync(cancellation);
+        _hasOpenedTopic = true;
         if (Partitions < HistoryLevel.All.Count)
             throw new InvalidDataException($"it needs {HistoryLevel.All.Count} partitions. Delete the topic");
         if (recent.Closed is not [.., var last] minutes)
@@ -91,7 +94,7 @@ internal sealed class HistoryRecorder(
         try
         {
             var client = options.Client with { ClientId = admin.Cluster.Options.ClientId };
-            await write(new HistoryWriter(log, client, admin), limited.Token);
+            await write(new HistoryWriter(log, client, admin, logger), limited.Token);
             status.WriteSucceeded();
         }
         catch (Exception error) when (!stopping.IsCancellationRequested)

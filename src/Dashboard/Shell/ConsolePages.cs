@@ -55,5 +55,5 @@ internal static class ConsolePages
     ];
 
     private static int CountGroups(ClusterSnapshot cluster) =>
-        cluster.Groups.Count(group => !GroupIds.IsInternal(group.GroupId));
+        cluster.Groups.Count(group => !group.IsInternal);
 }

@@ -49,7 +49,7 @@ internal sealed record LinkReport(long UpdatedMs)
 /// <summary>The compacted topic in which links report on their sources, which only their workers can reach.</summary>
 internal static class LinkReports
 {
-    public const string Topic = "_links";
+    public static readonly string Topic = TopicKinds.LinkReports.DefaultName;
 
     /// <summary>Starts a subject that is not a topic. No topic name contains it.</summary>
     public const char Special = '#';
@@ -59,12 +59,8 @@ internal static class LinkReports
     /// <summary>A task reports at least this often.</summary>
     public const int IntervalMs = 2000;
 
-    private const int MaxReplicas = 3;
-
     /// <summary>A write to a deleted topic must fail before readers take its task for dead.</summary>
     private const int WriteTimeoutMs = 10_000;
-
-    private static readonly TopicPartition Partition = new(Topic, 0);
 
     /// <summary>A null report deletes the earlier one.</summary>
     public static ProducerRecord RecordOf(string link, string subject, LinkReport? report)
@@ -73,33 +69,17 @@ internal static class LinkReports
         return new ProducerRecord(Topic, value, Encoding.UTF8.GetBytes($"{link}/{subject}")) { Partition = 0 };
     }
 
-    /// <summary>A producer that does not create the topic, because the brokers would not compact it.</summary>
-    public static KafkaProducer CreateProducer(ClientOptions options)
-    {
-        var producer = new KafkaProducer(ProducerOptions.From(options) with
+    public static KafkaProducer CreateProducer(ClientOptions options) =>
+        StateTopic.CreateProducer(ProducerOptions.From(options) with
         {
             MaxBlockMs = WriteTimeoutMs,
             DeliveryTimeoutMs = WriteTimeoutMs,
             RequestTimeoutMs = WriteTimeoutMs / 2,
         });
-        producer.Cluster.MetadataCache.AllowAutoTopicCreation = false;
-        return producer;
-    }
 
     /// <summary>Creates the topic if it is missing. Returns its id, or null if it was missing.</summary>
-    public static async Task<Uuid?> EnsureTopicAsync(AdminClient admin, CancellationToken cancellation)
-    {
-        if ((await admin.DescribeTopicsAsync([Topic], cancellation))[0] is { Error: ErrorCode.None } existing)
-            return existing.Id;
-        var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers.Count;
-        // Every command reads the whole topic, so its active segment must stay small.
-        var configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact", ["segment.bytes"] = "1048576" };
-        var topic = new NewTopic(Topic, 1, (short)Math.Min(brokers, MaxReplicas)) { Configs = configs };
-        var result = (await admin.CreateTopicsAsync([topic], cancellation: cancellation))[0];
-        if (result.Error != ErrorCode.TopicAlreadyExists && result.Exception is { } error)
-            throw error;
-        return null;
-    }
+    public static async Task<Uuid?> EnsureTopicAsync(AdminClient admin, CancellationToken cancellation) =>
+        (await new StateTopic(TopicKinds.LinkReports, admin).CreateIfMissingAsync(cancellation))?.Id;
 
     /// <summary>The latest reports, by link and subject.</summary>
     public static async Task<Dictionary<(string Link, string Subject), LinkReport>> ReadAsync(
@@ -108,17 +88,8 @@ internal static class LinkReports
         var reports = new Dictionary<(string Link, string Subject), LinkReport>();
         if ((await admin.DescribeTopicsAsync([Topic], cancellation))[0].Error == ErrorCode.UnknownTopicOrPartition)
             return reports;
-        var end = (await admin.OffsetsAsync([Partition], OffsetSpec.Latest, cancellation))[Partition];
-        var options = admin.Cluster.Options;
-        await using var reader = new StateTopicReader(Topic, () => ConsumerOptions.From(options), options.TimeProvider);
-        reader.Follow(Partition.Partition);
-        var deadlineMs = options.TimeProvider.SteadyMs() + options.DefaultApiTimeoutMs;
-        while (reader.Position(Partition.Partition) < end)
-        {
-            if (options.TimeProvider.SteadyMs() > deadlineMs)
-                throw KafkaException.For(ErrorCode.RequestTimedOut, $"reading the topic {Topic}");
-            await reader.PollAsync(record => Apply(reports, record), TimeSpan.FromMilliseconds(100), cancellation);
-        }
+        var topic = new StateTopic(TopicKinds.LinkReports, admin);
+        await topic.ReadToEndAsync(record => Apply(reports, record), cancellation);
         return reports;
     }
 

@@ -40,7 +40,7 @@ public sealed record Verdict(HealthLevel Level, string Sentence, string NextStep
             return new Verdict(HealthLevel.Healthy, $"No problems other than {Words.Count(muted, "muted alert")}.", "", "alerts", null);
         // Such a group is checked: it is reported if records arrive and it still does not commit.
         var fresh = snapshot.Groups.Count(static group =>
-            group.Members.Count > 0 && group.Lag is null && !GroupIds.IsInternal(group.GroupId));
+            group.Members.Count > 0 && group.Lag is null && !group.IsInternal);
         var verb = fresh == 1 ? "has" : "have";
         var note = fresh == 0 ? "" : $" {Words.Count(fresh, "group")} {verb} not committed offsets yet.";
         return new Verdict(HealthLevel.Healthy,

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using System.Threading.Channels;
@@ -25,8 +24,7 @@ public sealed class ConsoleTopic(MonitorOptions options, AdminClient admin, ILog
     private static readonly TimeSpan Poll = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
-    // The lease is renewed every few seconds, and each start reads the active segment, which is never compacted.
-    private const int SegmentBytes = 16 * 1024 * 1024;
+    private readonly StateTopic _topic = new(TopicKinds.Dashboard, admin, options.ConsoleTopic, logger);
 
     private readonly Channel<(string Key, byte[]? Value)> _waiting = Channel.CreateBounded<(string, byte[]?)>(
         new BoundedChannelOptions(MaxWaiting) { FullMode = BoundedChannelFullMode.DropOldest });
@@ -45,6 +43,9 @@ public sealed class ConsoleTopic(MonitorOptions options, AdminClient admin, ILog
 
     /// <summary>Why the topic cannot be read or written; null if the last attempt succeeded.</summary>
     public string? Failure { get; private set; }
+
+    /// <summary>What is wrong with the partitions or the cleanup policy of the topic, which is used anyway.</summary>
+    internal string? LayoutProblem => _topic.Problem;
 
     /// <summary>Keeps a value, or forgets it when it is null. Whoever keeps it has it already; others hear of it.</summary>
     /// <param name="kind">What kind of thing it is.</param>
@@ -78,7 +79,7 @@ public sealed class ConsoleTopic(MonitorOptions options, AdminClient admin, ILog
     internal async Task ReadToEndAsync(string topic, CancellationToken cancellation)
     {
         await using var reader = NewReader(topic);
-        await LoadAsync(topic, reader, cancellation);
+        await LoadAsync(reader, cancellation);
     }
 
     /// <inheritdoc/>
@@ -110,9 +111,9 @@ public sealed class ConsoleTopic(MonitorOptions options, AdminClient admin, ILog
     {
         try
         {
-            await CreateAsync(topic, stopping);
+            await _topic.OpenAsync(stopping);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-            var following = FollowAsync(topic, reader, either.Token);
+            var following = FollowAsync(reader, either.Token);
             _writing = WriteAsync(topic, either.Token);
             var ended = await Task.WhenAny(following, _writing);
             await either.CancelAsync();
@@ -128,38 +129,22 @@ public sealed class ConsoleTopic(MonitorOptions options, AdminClient admin, ILog
         }
     }
 
-    private async Task CreateAsync(string topic, CancellationToken stopping)
-    {
-        // CreateTopics needs the Create ACL even if the topic exists.
-        if (await admin.DescribeTopicsAsync([topic], stopping) is [{ Error: ErrorCode.None }])
-            return;
-        var created = await admin.CreateTopicsAsync([new NewTopic(topic, 1)
-        {
-            Configs = ImmutableDictionary<string, string?>.Empty.Add("cleanup.policy", "compact")
-                .Add("segment.bytes", $"{SegmentBytes}"),
-        }], cancellation: stopping);
-        if (created[0] is { Error: not ErrorCode.TopicAlreadyExists, Exception: { } refused })
-            throw refused;
-    }
-
-    private async Task FollowAsync(string topic, StateTopicReader reader, CancellationToken stopping)
+    private async Task FollowAsync(StateTopicReader reader, CancellationToken stopping)
     {
         while (!stopping.IsCancellationRequested)
         {
             if (!IsLoaded)
-                await LoadAsync(topic, reader, stopping);
+                await LoadAsync(reader, stopping);
             await PollAsync(reader, stopping);
             if (_unwritten is null)
                 Failure = null;
         }
     }
 
-    private async Task LoadAsync(string topic, StateTopicReader reader, CancellationToken cancellation)
+    private async Task LoadAsync(StateTopicReader reader, CancellationToken cancellation)
     {
-        var partition = new TopicPartition(topic, 0);
-        var end = (await admin.ListOffsetsAsync([partition], OffsetSpec.Latest, cancellation))[partition];
-        KafkaException.ThrowIfError(end.Error, $"offsets of {partition}");
-        while (reader.Position(partition.Partition) < end.Offset)
+        var end = await _topic.EndOffsetAsync(cancellation);
+        while (reader.Position(partition: 0) < end)
         {
             if (await PollAsync(reader, cancellation) is StatePoll.Replaced or StatePoll.Rewound)
                 throw new KafkaException(ErrorCode.OffsetOutOfRange, "the topic was replaced while it was read");
@@ -202,15 +187,13 @@ public sealed class ConsoleTopic(MonitorOptions options, AdminClient admin, ILog
 
     private async Task WriteAsync(string topic, CancellationToken stopping)
     {
-        var producer = new KafkaProducer(ProducerOptions.From(options.Client) with
+        var producer = StateTopic.CreateProducer(ProducerOptions.From(options.Client) with
         {
             LingerMs = 0,
             MaxBlockMs = WriteTimeoutMs,
             RequestTimeoutMs = WriteTimeoutMs,
             DeliveryTimeoutMs = WriteTimeoutMs,
         });
-        // An automatically created topic would not be compacted. After a failed write, the next attempt creates it.
-        producer.Cluster.MetadataCache.AllowAutoTopicCreation = false;
         try
         {
             while (_unwritten is not null || await _waiting.Reader.WaitToReadAsync(stopping))

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Platform.Client.Metadata;
+using Platform.Operations.Services;
 
 namespace Platform.Operations.Monitoring;
 
@@ -15,6 +16,8 @@ internal sealed record ClusterFacts
     public QuorumDescription? Quorum { get; init; }
 
     public required IReadOnlyList<TopicMetadata> Topics { get; init; }
+
+    public ServiceCatalog Catalog { get; init; } = ServiceCatalog.Defaults;
 
     /// <summary>Brokers that the cluster lists as alive and that do not answer.</summary>
     public IReadOnlySet<int> Silent { get; init; } = new HashSet<int>();

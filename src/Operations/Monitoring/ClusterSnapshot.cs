@@ -1,3 +1,5 @@
+using Platform.Operations.Services;
+
 namespace Platform.Operations.Monitoring;
 
 /// <summary>
@@ -24,6 +26,9 @@ public sealed record ClusterSnapshot(
 
     /// <summary>The voters of the controller quorum; empty if the cluster does not describe them.</summary>
     internal IReadOnlyList<VoterState> Voters { get; init; } = [];
+
+    /// <summary>The topics and groups that belong to services.</summary>
+    internal ServiceCatalog Catalog { get; init; } = ServiceCatalog.Defaults;
 
     /// <summary>The state of connectors, queries and queues.</summary>
     internal ServiceFacts Services { get; init; } = ServiceFacts.None;

@@ -27,7 +27,7 @@ internal static class GroupBuilder
             remembered = WithActivity(before, remembered, partitions, state, nowMs);
             if (remembered.CommittedAtMs == nowMs)
                 remembered = WithLagPoint(remembered, partitions, nowMs);
-            states.Add(State(listing, remembered, partitions));
+            states.Add(State(listing, remembered, partitions, facts));
             memory[listing.GroupId] = remembered with { Shown = (listing, states[^1]) };
         }
         return (states, memory);
@@ -47,7 +47,7 @@ internal static class GroupBuilder
             return memory;
         memory = WithOffsets(memory, committed, state, facts, nowMs);
         // SQL servers join a group only to find each other, and never commit.
-        return GroupIds.IsInternal(listing.GroupId)
+        return facts.Catalog.IsHiddenGroup(listing.GroupId)
             ? memory
             : memory with { Uncommitted = Uncommitted(memory, state, nowMs) };
     }
@@ -225,7 +225,7 @@ internal static class GroupBuilder
     }
 
     private static GroupState State(
-        GroupListing listing, GroupMemory memory, IReadOnlyList<GroupPartition> partitions)
+        GroupListing listing, GroupMemory memory, IReadOnlyList<GroupPartition> partitions, ClusterFacts facts)
     {
         var growth = GrowthWithoutCommits(memory, partitions);
         return new GroupState(
@@ -235,6 +235,7 @@ internal static class GroupBuilder
             partitions.Sum(static partition => partition.ReadPerSecond),
             memory.LagHistory, growth ?? memory.LagSlope, memory.CommittedAtMs)
         {
+            IsInternal = facts.Catalog.IsHiddenGroup(listing.GroupId),
             Story = memory.Story,
             Activity = memory.Activity,
             Cadence = memory.Cadence,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Platform.Operations.Services;
 
 namespace Platform.Operations.Monitoring;
 
@@ -21,6 +22,9 @@ public sealed record GroupState(
 {
     /// <summary>A rate from one or two commits is rough, so it must be below this share of the produce rate.</summary>
     private const double TooSlowShare = 0.8;
+
+    /// <summary>Whether servers use the group to find each other.</summary>
+    internal bool IsInternal { get; init; } = ServiceCatalog.Defaults.IsHiddenGroup(GroupId);
 
     /// <summary>The sum of the lag that is known.</summary>
     public long TotalLag => Partitions.Sum(partition => partition.Lag ?? 0);

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using Platform.Client.Metadata;
 using Platform.Client.Network;
 using Platform.Operations.Records;
+using Platform.Operations.Services;
 using Platform.Protocol.Messages;
 
 namespace Platform.Operations.Monitoring;
@@ -24,6 +26,7 @@ internal sealed class KafkaClusterSource : IClusterSource
     private readonly NextRecordReader _nextRecords;
     private readonly LastBackup _backup;
     private readonly SharePositions _shares;
+    private readonly CatalogReader _catalog;
     private readonly ClusterNews _news = new();
     private string? _lastGroup;
     private long _lastSecond = -1;
@@ -43,6 +46,7 @@ internal sealed class KafkaClusterSource : IClusterSource
         _offsets = new LeaderOffsets(admin, _questions);
         _backup = new LastBackup(admin, _questions);
         _shares = new SharePositions(admin);
+        _catalog = new CatalogReader(admin);
         _nextRecords = new NextRecordReader(new KafkaRecordSource(admin.Cluster, admin), _questions);
     }
 
@@ -83,6 +87,7 @@ internal sealed class KafkaClusterSource : IClusterSource
             ControllerId = ConfirmedController(controllerId),
             Quorum = quorum,
             Topics = topics,
+            Catalog = await CatalogAsync(topics, ends is null ? null : await ends, cancellation),
             Silent = _groups.Silent,
             Unresponsive = _groups.Unresponsive,
             Adding = _missing.Adding,
@@ -96,6 +101,16 @@ internal sealed class KafkaClusterSource : IClusterSource
             Backup = await backup,
             Counters = await counters ?? new Dictionary<int, BrokerCounters>(),
         };
+    }
+
+    // The sampled end offsets show whether the catalog has changed, so an idle cluster gets no further request.
+    private async Task<ServiceCatalog> CatalogAsync(
+        IReadOnlyList<TopicMetadata> topics, IReadOnlyDictionary<TopicPartition, long>? ends,
+        CancellationToken cancellation)
+    {
+        ends ??= ImmutableDictionary<TopicPartition, long>.Empty;
+        await _questions.TryAsync(limited => _catalog.ReadAsync(topics, limited, ends), cancellation);
+        return _catalog.Current;
     }
 
     private Task<IReadOnlyDictionary<int, BrokerCounters>?> CountersAsync(IReadOnlyList<BrokerInfo> brokers, CancellationToken cancellation) =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Platform.Client.Metadata;
+using Platform.Operations.Services;
 
 namespace Platform.Operations.Monitoring;
 
@@ -75,8 +76,9 @@ internal sealed record GroupMemory(
 internal sealed record TopicSources(
     IReadOnlyList<TopicMetadata> Topics, IReadOnlyDictionary<TopicPartition, long> StartOffsets,
     IReadOnlyDictionary<TopicPartition, long> EndOffsets, IReadOnlyDictionary<int, BrokerLogs> Logs,
-    IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>> Adding, IReadOnlyDictionary<string, int> MinInSync)
+    IReadOnlyDictionary<TopicPartition, IReadOnlyList<int>> Adding, IReadOnlyDictionary<string, int> MinInSync,
+    ServiceCatalog Catalog)
 {
     public static TopicSources Of(SampleState state, ClusterFacts facts) =>
-        new(facts.Topics, state.StartOffsets, state.EndOffsets, state.Logs, facts.Adding, facts.MinInSync);
+        new(facts.Topics, state.StartOffsets, state.EndOffsets, state.Logs, facts.Adding, facts.MinInSync, facts.Catalog);
 }

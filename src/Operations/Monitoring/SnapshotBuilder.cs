@@ -34,6 +34,7 @@ internal static class SnapshotBuilder
             BrokerBuilder.Build(facts, topics, state, previous.Snapshot), topics, groups.States,
             Totals(topics, groups.States, state, totalLag))
         {
+            Catalog = facts.Catalog,
             Warmup = warmup,
             Voters = VoterState.AllOf(facts.Quorum, previous.Snapshot, nowMs),
             Missed = MissedChecks.Next(previous.Snapshot, facts),
@@ -98,8 +99,11 @@ internal static class SnapshotBuilder
         var partitions = topic.Partitions.Select(partition => Partition(topic.Name, partition, state, facts)).ToList();
         var id = topic.Id.ToString();
         // Most topics of a large cluster have not changed, and stay the same object: a new one would live long enough to cost a full collection.
-        return state.Snapshot?.Topic(topic.Name) is { } before && before.Id == id && before.Partitions.SequenceEqual(partitions) ? before
-            : new TopicState(topic.Name, id, topic.IsInternal, partitions, partitions.Sum(partition => partition.MessagesPerSecond));
+        if (state.Snapshot?.Topic(topic.Name) is { } before && before.Id == id && before.Catalog == facts.Catalog
+            && before.Partitions.SequenceEqual(partitions))
+            return before;
+        var rate = partitions.Sum(partition => partition.MessagesPerSecond);
+        return new TopicState(topic.Name, id, topic.IsInternal, partitions, rate) { Catalog = facts.Catalog };
     }
 
     private static PartitionState Partition(string topic, PartitionMetadata partition, SampleState state, ClusterFacts facts)

@@ -1,3 +1,5 @@
+using Platform.Operations.Services;
+
 namespace Platform.Operations.Monitoring;
 
 /// <summary>A topic with its partitions. Sums over them are made once: they are read each second, and partitions change less often.</summary>
@@ -9,10 +11,13 @@ namespace Platform.Operations.Monitoring;
 public sealed record TopicState(
     string Name, string Id, bool IsInternal, IReadOnlyList<PartitionState> Partitions, double MessagesPerSecond)
 {
-    /// <summary>
-    /// True for topics that people rarely look for: the cluster's own, and by custom those that begin with _.
-    /// </summary>
-    public bool IsHidden => IsInternal || Name.StartsWith('_');
+    /// <summary>True for the topics of the cluster and its services, which lists hide by default.</summary>
+    public bool IsHidden => IsInternal || Catalog.IsHidden(Name);
+
+    /// <summary>Bulk actions must not reach the topics that hold the state of the cluster or its services.</summary>
+    internal bool AllowsBulkActions => !IsInternal && !Catalog.IsOfServer(Name);
+
+    internal ServiceCatalog Catalog { get; init; } = ServiceCatalog.Defaults;
 
     /// <summary>Offsets between start and end: about the number of messages; fewer after compaction. Null while that of a
     /// partition is not known.</summary>

@@ -5,6 +5,7 @@ using Platform.Connect;
 using Platform.Connect.Configuration;
 using Platform.Connect.Rest;
 using Platform.Connect.Server;
+using Platform.Operations.Services;
 
 namespace Platform.Hosting;
 
@@ -61,10 +62,10 @@ internal static class DevConnect
             (WorkerKeys.KeyConverter.Name, JsonConverter),
             (WorkerKeys.ValueConverter.Name, JsonConverter),
             (WorkerKeys.FlushIntervalMs.Name, "1000"),
-            (DistributedKeys.GroupId.Name, "_connect"),
-            (DistributedKeys.ConfigTopic.Name, "_connect-configs"),
-            (DistributedKeys.OffsetTopic.Name, "_connect-offsets"),
-            (DistributedKeys.StatusTopic.Name, "_connect-status"),
+            (DistributedKeys.GroupId.Name, GroupKind.ConnectWorkers.DefaultName),
+            (DistributedKeys.ConfigTopic.Name, TopicKinds.ConnectConfigs.DefaultName),
+            (DistributedKeys.OffsetTopic.Name, TopicKinds.ConnectOffsets.DefaultName),
+            (DistributedKeys.StatusTopic.Name, TopicKinds.ConnectStatus.DefaultName),
             (DistributedKeys.OffsetPartitions.Name, "1"),
             (DistributedKeys.StatusPartitions.Name, "1"));
         var security = options.Security is null ? [] : ClientProperties.Load(options.Security.ClientProperties);

@@ -66,7 +66,7 @@ internal static partial class HttpConfigs
         + "orders-* value.card.number last 4.");
 
     /// <summary>The default of <see cref="ConsoleTopic"/> in <c>platform dev</c>.</summary>
-    public const string DevConsoleTopic = Backup.ServiceTopics.Dashboard;
+    public static readonly string DevConsoleTopic = Operations.Services.TopicKinds.Dashboard.DefaultName;
 
     public static readonly ConfigKey<string?> ConsoleTopic = Group.OptionalString("console.topic",
         "Topic in which the dashboard stores alerts, events and the audit log (90 days). A second topic with the "

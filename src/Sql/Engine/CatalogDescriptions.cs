@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Platform.Operations.Services;
 using Platform.Sql.Catalog;
 using Platform.Sql.Functions;
 using Platform.Sql.Syntax;
@@ -90,8 +91,12 @@ internal sealed class CatalogDescriptions(SqlEngine engine, ServiceState state, 
     private async Task<JsonObject> ListTopicsAsync(bool includesInternal, CancellationToken cancellation)
     {
         var topics = await session.Caller.Admin.ListTopicsAsync(includesInternal, cancellation);
+        var services = includesInternal
+            ? null
+            : await ServiceCatalog.ReadAsync(session.Caller.Admin, topics, cancellation);
         return Entities.Of("kafka_topics", "topics", Entities.ArrayOf(topics
-            .Where(topic => includesInternal || !topic.Name.StartsWith('_')).OrderBy(static topic => topic.Name, StringComparer.Ordinal)
+            .Where(topic => services?.IsHidden(topic.Name) != true)
+            .OrderBy(static topic => topic.Name, StringComparer.Ordinal)
             .Select(static topic => new JsonObject
             {
                 ["name"] = topic.Name,

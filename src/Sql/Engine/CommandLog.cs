@@ -11,15 +11,19 @@ namespace Platform.Sql.Engine;
 /// <summary>Follows and appends to the command topic, from which every server of a service derives the same catalog.</summary>
 internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, ILogger logger, Action onChange) : IAsyncDisposable
 {
-    private const short Replicas = 3;
-    private const short DefaultReplicas = -1;
-    private const int MaxCreateAttempts = 60;
-    private static readonly TimeSpan CreateBackoff = TimeSpan.FromSeconds(1);
+    private const int BrokerWaitMs = 60_000;
     private static readonly TimeSpan PollTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(15);
 
     private readonly TopicPartition _partition = new(ServiceNames.CommandTopic(options.ServiceId), 0);
-    private readonly Lazy<KafkaProducer> _producer = new(() => new(ProducerOptions.From(options.Client) with { LingerMs = 0, DeliveryTimeoutMs = 60_000 }));
+    private readonly Lazy<KafkaProducer> _producer = new(() =>
+        StateTopic.CreateProducer(ProducerOptions.From(options.Client) with { LingerMs = 0, DeliveryTimeoutMs = 60_000 }));
+
+    private readonly StateTopic _topic =
+        new(TopicKinds.SqlCommands, admin, ServiceNames.CommandTopic(options.ServiceId), logger)
+        {
+            BrokerWaitMs = BrokerWaitMs,
+        };
 
     /// <summary>The keys of this server's commands in flight, and whether each took effect.</summary>
     private readonly ConcurrentDictionary<string, bool> _outcomes = new();
@@ -33,27 +37,7 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
     /// <summary>Why the topic cannot be applied any further, or null. Running queries continue, but the catalog is read-only.</summary>
     public string? Damage => _damage;
 
-    public async Task CreateTopicAsync(CancellationToken cancellation)
-    {
-        if ((await admin.DescribeTopicsAsync([_partition.Topic], cancellation))[0].Error == ErrorCode.None)
-            return;
-        for (var attempt = 1; ; attempt++)
-        {
-            // While a cluster starts, some brokers are not registered yet. Its default replication factor makes this server wait for them.
-            var brokers = (await admin.DescribeClusterAsync(cancellation)).Brokers.Count;
-            var topic = new NewTopic(_partition.Topic, 1, brokers >= Replicas ? Replicas : DefaultReplicas)
-            {
-                // Each command has a unique key, so compaction removes none. The policy also makes brokers reject DeleteRecords.
-                Configs = new Dictionary<string, string?> { ["cleanup.policy"] = "compact" },
-            };
-            var result = (await admin.CreateTopicsAsync([topic], cancellation: cancellation))[0];
-            if (result.Error is ErrorCode.None or ErrorCode.TopicAlreadyExists)
-                return;
-            if (result.Error != ErrorCode.InvalidReplicationFactor || attempt == MaxCreateAttempts)
-                KafkaException.ThrowIfError(result.Error, $"creating the command topic {_partition.Topic}", result.ErrorMessage);
-            await Task.Delay(CreateBackoff, options.Time, cancellation);
-        }
-    }
+    public Task CreateTopicAsync(CancellationToken cancellation) => _topic.OpenAsync(cancellation);
 
     public async Task FollowAsync(CancellationToken stop)
     {
@@ -75,11 +59,10 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
     /// <summary>Waits until all commands that exist now are applied.</summary>
     public async Task<ServiceState> CatchUpAsync(CancellationToken cancellation)
     {
-        var end = (await admin.ListOffsetsAsync([_partition], OffsetSpec.Latest, cancellation))[_partition];
-        KafkaException.ThrowIfError(end.Error, $"reading the command topic {_partition.Topic}");
-        if (end.Offset < Volatile.Read(ref _position) && (await admin.ListOffsetsAsync([_partition], OffsetSpec.Latest, cancellation))[_partition].Offset == 0)
+        var end = await _topic.EndOffsetAsync(cancellation);
+        if (end < Volatile.Read(ref _position) && await _topic.EndOffsetAsync(cancellation) == 0)
             MarkDamaged("was deleted");
-        await WaitUntilAsync(() => Volatile.Read(ref _position) >= end.Offset, cancellation);
+        await WaitUntilAsync(() => Volatile.Read(ref _position) >= end, cancellation);
         return _state;
     }
 
@@ -93,7 +76,12 @@ internal sealed class CommandLog(SqlEngineOptions options, AdminClient admin, IL
         _outcomes[key] = false;
         try
         {
-            var written = await _producer.Value.SendAsync(new ProducerRecord(_partition.Topic, command.ToJson(), Encoding.UTF8.GetBytes(key)), cancellation);
+            // An administrator may have created the topic with more partitions, but only the first one is read.
+            var record = new ProducerRecord(_partition.Topic, command.ToJson(), Encoding.UTF8.GetBytes(key))
+            {
+                Partition = _partition.Partition,
+            };
+            var written = await _producer.Value.SendAsync(record, cancellation);
             await WaitUntilAsync(() => Volatile.Read(ref _position) > written.Offset, cancellation);
             ThrowIfDamaged();
             return _outcomes[key];

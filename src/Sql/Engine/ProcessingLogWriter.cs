@@ -59,7 +59,7 @@ internal sealed class ProcessingLogWriter(SqlEngineOptions options, AdminClient 
         {
             try
             {
-                await admin.CreateTopicsAsync([new NewTopic(topic, 1)], cancellation: stop);
+                await new StateTopic(TopicKinds.ProcessingLog, admin, topic).CreateIfMissingAsync(stop);
                 await using var producer = new KafkaProducer(ProducerOptions.From(options.Client) with { DeliveryTimeoutMs = 35_000 });
                 await foreach (var entry in _entries.Reader.ReadAllAsync(stop))
                     await producer.PostAsync(new ProducerRecord(topic, entry), null, null, stop);

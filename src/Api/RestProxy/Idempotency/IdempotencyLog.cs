@@ -4,21 +4,20 @@ using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
 using Platform.Client.Producing;
+using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.Idempotency;
 
 /// <summary>The topic of idempotency keys (ADR 36). A proxy creates and reads it from its first request with a key on.</summary>
 internal sealed class IdempotencyLog(
     ApiOptions options, ClusterGateway gateway, [FromKeyedServices(RecordProducer.ForState)] RecordProducer producer,
-    ILogger<IdempotencyLog> logger) : TopicReader(options.IdempotencyKeysTopic, options, gateway, logger)
+    ILogger<IdempotencyLog> logger)
+    : TopicReader(TopicKinds.IdempotencyKeys, options.IdempotencyKeysTopic, options, gateway, logger)
 {
     /// <summary>Unexpired keys in the cluster. Each needs about 100 bytes of memory in every proxy.</summary>
     public const int MaxKeys = 2_000_000;
 
     private const string RetentionMs = "retention.ms";
-
-    // Room for the largest response and the largest plan.
-    private const int MaxRecordBytes = 16 * 1024 * 1024;
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(ClusterGateway.OperationTimeoutMs);
 
@@ -36,13 +35,10 @@ internal sealed class IdempotencyLog(
 
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    protected override IReadOnlyDictionary<string, string?> TopicSettings => new Dictionary<string, string?>
+    protected override Dictionary<string, string> TopicConfigs => new()
     {
-        ["cleanup.policy"] = "delete",
         [RetentionMs] = LifetimeMs.ToString(CultureInfo.InvariantCulture),
         ["segment.ms"] = LifetimeMs.ToString(CultureInfo.InvariantCulture),
-        ["max.message.bytes"] = MaxRecordBytes.ToString(CultureInfo.InvariantCulture),
-        ["message.timestamp.type"] = "CreateTime",
     };
 
     /// <summary>Returns when the keys that the topic held at the first call are known.</summary>
@@ -122,7 +118,7 @@ internal sealed class IdempotencyLog(
     {
         try
         {
-            await StateTopic.EnsureAsync(Gateway.Admin, Partition.Topic, TopicSettings, CancellationToken.None);
+            await Topic.OpenAsync(CancellationToken.None);
             await CheckRetentionAsync();
         }
         catch (KafkaException error) when (error.Code == ErrorCode.TopicAuthorizationFailed)

@@ -1,5 +1,6 @@
 using Platform.Api.Kafka;
 using Platform.Api.SchemaRegistry.Leadership;
+using Platform.Operations.Services;
 
 namespace Platform.Api.SchemaRegistry.Exporters;
 
@@ -8,8 +9,8 @@ namespace Platform.Api.SchemaRegistry.Exporters;
 internal sealed class ExporterLog(
     ApiOptions options, ClusterGateway gateway, ExporterStore exporters, RegistryLeadership leadership,
     RegistryElection election, ILogger<ExporterLog> logger)
-    : OnDemandLog(options.ExportersTopic, ExporterRecords.Codec.Write(new ExporterKey(FenceName)), options, gateway, leadership,
-        election, logger)
+    : OnDemandLog(TopicKinds.Exporters, options.ExportersTopic, ExporterRecords.Codec.Write(new ExporterKey(FenceName)),
+        options, gateway, leadership, election, logger)
 {
     /// <summary>No exporter can have this name.</summary>
     private const string FenceName = ":leader";

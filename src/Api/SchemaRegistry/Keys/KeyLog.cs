@@ -1,5 +1,6 @@
 using Platform.Api.Kafka;
 using Platform.Api.SchemaRegistry.Leadership;
+using Platform.Operations.Services;
 
 namespace Platform.Api.SchemaRegistry.Keys;
 
@@ -7,8 +8,8 @@ namespace Platform.Api.SchemaRegistry.Keys;
 internal sealed class KeyLog(
     ApiOptions options, ClusterGateway gateway, KeyStore keys, RegistryLeadership leadership,
     RegistryElection election, ILogger<KeyLog> logger)
-    : OnDemandLog(options.KeysTopic, KeyRecords.Codec.Write(KeyId.OfKek(FenceName)), options, gateway, leadership,
-        election, logger)
+    : OnDemandLog(TopicKinds.Keys, options.KeysTopic, KeyRecords.Codec.Write(KeyId.OfKek(FenceName)),
+        options, gateway, leadership, election, logger)
 {
     /// <summary>No key can have this name.</summary>
     private const string FenceName = ".leader";

@@ -1,12 +1,13 @@
 using Platform.Api.Kafka;
+using Platform.Operations.Services;
 
 namespace Platform.Api.SchemaRegistry.Leadership;
 
 /// <summary>A topic that is created and read only when the first request needs it, since most clusters never do.</summary>
 internal abstract class OnDemandLog(
-    string topic, byte[] fenceKey, ApiOptions options, ClusterGateway gateway, RegistryLeadership leadership,
-    RegistryElection election, ILogger logger)
-    : TopicLog(topic, fenceKey, options, gateway, leadership, election, logger)
+    TopicKind kind, string topic, byte[] fenceKey, ApiOptions options, ClusterGateway gateway,
+    RegistryLeadership leadership, RegistryElection election, ILogger logger)
+    : TopicLog(kind, topic, fenceKey, options, gateway, leadership, election, logger)
 {
     private readonly Lock _starting = new();
     private Task? _started;

@@ -2,6 +2,7 @@ using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Client;
 using Platform.Client.Network;
+using Platform.Operations.Services;
 
 namespace Platform.Api.SchemaRegistry.Leadership;
 
@@ -10,8 +11,9 @@ namespace Platform.Api.SchemaRegistry.Leadership;
 /// key <c>fenceKey</c> and no value. Used by one writer at a time.
 /// </summary>
 internal abstract class TopicLog(
-    string topic, byte[] fenceKey, ApiOptions options, ClusterGateway gateway, RegistryLeadership leadership,
-    RegistryElection election, ILogger logger) : TopicReader(topic, options, gateway, logger), ISchemaLog
+    TopicKind kind, string topic, byte[] fenceKey, ApiOptions options, ClusterGateway gateway,
+    RegistryLeadership leadership, RegistryElection election, ILogger logger)
+    : TopicReader(kind, topic, options, gateway, logger), ISchemaLog
 {
     /// <summary>How long a writer waits for its own record to come back.</summary>
     public static readonly TimeSpan ReadBackTimeout = TimeSpan.FromSeconds(10);

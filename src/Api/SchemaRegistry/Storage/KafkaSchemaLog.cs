@@ -1,5 +1,6 @@
 using Platform.Api.Kafka;
 using Platform.Api.SchemaRegistry.Leadership;
+using Platform.Operations.Services;
 
 namespace Platform.Api.SchemaRegistry.Storage;
 
@@ -7,8 +8,8 @@ namespace Platform.Api.SchemaRegistry.Storage;
 internal sealed class KafkaSchemaLog(
     ApiOptions options, ClusterGateway gateway, SchemaStoreReplay replay, RegistryLeadership leadership,
     RegistryElection election, ILogger<KafkaSchemaLog> logger)
-    : TopicLog(options.SchemasTopic, SchemaRecords.Codec.Write(SchemaTopicKey.OfNoop(FenceKeyContext)), options, gateway,
-        leadership, election, logger)
+    : TopicLog(TopicKinds.Schemas, options.SchemasTopic, SchemaRecords.Codec.Write(SchemaTopicKey.OfNoop(FenceKeyContext)),
+        options, gateway, leadership, election, logger)
 {
     private const string FenceKeyContext = "__leader";
 

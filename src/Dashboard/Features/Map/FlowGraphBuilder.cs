@@ -60,7 +60,7 @@ internal sealed partial class FlowGraphBuilder
 
     private void AddGroups()
     {
-        foreach (var group in _cluster.Groups.Where(group => !GroupIds.IsInternal(group.GroupId)))
+        foreach (var group in _cluster.Groups.Where(group => !group.IsInternal))
         {
             var reader = _groupOwners.GetValueOrDefault(group.GroupId) ?? new(FlowKind.Group, group.GroupId);
             foreach (var topic in group.Partitions.GroupBy(row => row.Partition.Topic))

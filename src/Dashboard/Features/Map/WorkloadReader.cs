@@ -4,6 +4,7 @@ using Platform.Dashboard.Features.Queues;
 using Platform.Dashboard.Features.Sql;
 using Platform.Dashboard.Shell;
 using Platform.Operations.Monitoring;
+using Platform.Operations.Services;
 
 namespace Platform.Dashboard.Features.Map;
 
@@ -23,7 +24,7 @@ internal sealed class WorkloadReader(
     public Task RefreshConnectorsAndQueriesAsync(ClusterSnapshot? cluster)
     {
         // A request would start the SQL engine of `platform dev`, which is not needed while no query has a group.
-        var hasQueries = cluster?.Groups.Any(group => GroupIds.QueryOf(group.GroupId) is not null) ?? false;
+        var hasQueries = cluster?.Groups.Any(group => GroupKind.QueryOf(group.GroupId) is not null) ?? false;
         return Task.WhenAll(
             options.Connect is null ? Task.CompletedTask : connectors.Connectors.LookAsync(commands),
             options.Sql is null || !hasQueries ? Task.CompletedTask : sql.Overview.LookAsync(commands));

@@ -2,6 +2,7 @@ using Platform.Api.Queues;
 using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Features.Sql;
 using Platform.Operations.Monitoring;
+using Platform.Operations.Services;
 
 namespace Platform.Dashboard.Features.Map;
 
@@ -22,7 +23,7 @@ internal sealed record Workloads(
         var owners = new Dictionary<string, FlowNode>(StringComparer.Ordinal);
         // The id names the query even while the SQL server is unavailable.
         foreach (var group in cluster.Groups)
-            if (GroupIds.QueryOf(group.GroupId) is { } query)
+            if (GroupKind.QueryOf(group.GroupId) is { } query)
                 owners[group.GroupId] = new(FlowKind.Query, query);
         foreach (var query in Queries)
             if (query.ConsumerGroupId is { } groupId)

@@ -15,7 +15,7 @@ namespace Platform.Api.RestProxy.Queues.Storage;
 internal sealed class QueueLog(
     ApiOptions options, ClusterGateway gateway, [FromKeyedServices(RecordProducer.ForState)] RecordProducer producer,
     ILogger<QueueLog> logger)
-    : TopicReader(options.QueuesTopic, options, gateway, logger)
+    : TopicReader(TopicKinds.Queues, options.QueuesTopic, options, gateway, logger)
 {
     private const int KeyBytes = 16;
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(ClusterGateway.OperationTimeoutMs);
@@ -40,16 +40,6 @@ internal sealed class QueueLog(
     public bool HasAppendFailed => _hasAppendFailed;
 
     public long BytesSinceSnapshot => Volatile.Read(ref _bytesSinceSnapshot);
-
-    // Only QueueSnapshots may delete records. The largest record is the image of a queue with many redriven ranges.
-    protected override IReadOnlyDictionary<string, string?> TopicSettings { get; } = new Dictionary<string, string?>
-    {
-        ["cleanup.policy"] = "delete",
-        ["retention.ms"] = "-1",
-        ["retention.bytes"] = "-1",
-        ["segment.bytes"] = $"{TopicBodyLimits.MaxRecordBytes}",
-        ["max.message.bytes"] = $"{TopicBodyLimits.MaxRecordBytes}",
-    };
 
     /// <summary>Creates the topic if it is missing, and reads it.</summary>
     public async Task OpenAsync(CancellationToken cancellation)

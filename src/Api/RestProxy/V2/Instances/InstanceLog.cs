@@ -1,6 +1,7 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Client.Producing;
+using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.V2.Instances;
 
@@ -11,7 +12,7 @@ namespace Platform.Api.RestProxy.V2.Instances;
 internal sealed class InstanceLog(
     ApiOptions options, ClusterGateway gateway, [FromKeyedServices(RecordProducer.ForState)] RecordProducer producer,
     OwnAddress address, ILogger<InstanceLog> logger)
-    : TopicReader(options.ConsumerInstancesTopic ?? "", options, gateway, logger)
+    : TopicReader(TopicKinds.Instances, options.ConsumerInstancesTopic ?? "", options, gateway, logger)
 {
     /// <summary>How long a call waits for the topic.</summary>
     public static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(15);
@@ -45,13 +46,6 @@ internal sealed class InstanceLog(
 
     /// <summary>The instances that this process knows of.</summary>
     public IEnumerable<InstanceState> Known => _table.All;
-
-    // A new reader reads the whole topic, so compaction must get at most of it.
-    protected override IReadOnlyDictionary<string, string?> TopicSettings { get; } = new Dictionary<string, string?>
-    {
-        ["segment.bytes"] = "16777216",
-        ["min.cleanable.dirty.ratio"] = "0.1",
-    };
 
     /// <summary>Makes the topic where it is missing, and reads it.</summary>
     public async Task OpenAsync(CancellationToken cancellation)
