@@ -1,6 +1,7 @@
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Operations.Copying;
+using Platform.Operations.Services;
 
 namespace Platform.Connectors.Links;
 
@@ -60,15 +61,18 @@ internal sealed class AccessSync(LinkState state, LinkReporter reporter)
         }
     }
 
+    private async Task<List<string>> ChosenTopicsAsync(CancellationToken cancellation)
+    {
+        var listed = await state.Source.ListTopicsAsync(false, cancellation);
+        var catalog = await ServiceCatalog.ReadAsync(state.Source, listed, cancellation);
+        return [.. listed.Select(topic => topic.Name).Where(name => state.Settings.IncludesTopic(name, catalog))];
+    }
+
     private async Task SyncAclsAsync(List<string> problems, CancellationToken cancellation)
     {
         if (await state.Source.AclsAsync(cancellation) is not { } all || await IsOtherClusterAsync(cancellation))
             return;
-        var settings = state.Settings;
-        var topics = settings.HasChosenTopics
-            ? (await state.Source.ListTopicsAsync(false, cancellation)).Select(topic => topic.Name)
-            .Where(settings.IncludesTopic).ToList()
-            : null;
+        var topics = state.Settings.HasChosenTopics ? await ChosenTopicsAsync(cancellation) : null;
         var wanted = all.Where(acl => LinkRules.IsCopied(acl, topics)).ToList();
         if (await state.Target.AclsAsync(cancellation) is not { } existing)
         {

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Platform.Api.Kafka;
 using Platform.Client;
+using Platform.Operations.Services;
 
 namespace Platform.Api.Tests.EndToEnd;
 
@@ -31,8 +32,9 @@ public sealed class RegistryTopicsTests(ClusterFixture cluster) : IClassFixture<
             {"topic_name":"{{topic}}","partitions_count":{{partitions}},"configs":[{"name":"cleanup.policy","value":"{{policy}}"}]}
             """);
 
-        var refused = await Assert.ThrowsAsync<KafkaException>(() => StateTopic.EnsureAsync(
-            cluster.Services.GetRequiredService<ClusterGateway>().Admin, topic, new Dictionary<string, string?>(), default));
+        var admin = cluster.Services.GetRequiredService<ClusterGateway>().Admin;
+        var refused = await Assert.ThrowsAsync<KafkaException>(
+            () => new StateTopic(TopicKinds.Schemas, admin, topic).OpenAsync(default));
 
         Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
     }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Platform.Api.Security;
 using Platform.Operations.Health;
 using Platform.Operations.Monitoring;
+using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.V3.Admin;
 
@@ -30,7 +31,7 @@ internal sealed class HealthChecks(Caller caller, IHostApplicationLifetime lifet
         {
             BootstrapServers = caller.Options.BootstrapServers,
             Security = caller.Options.Security,
-            ConsoleTopic = "_dashboard",
+            ConsoleTopic = TopicKinds.Dashboard.DefaultName,
             TimeProvider = caller.Options.Time,
         });
         return await doctor.ExamineAsync(duration, group: null, lifetime.ApplicationStopping);
