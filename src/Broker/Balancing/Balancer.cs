@@ -2,6 +2,7 @@ using Platform.Broker.Metadata;
 using Platform.Client.Balancing;
 using Platform.Operations.Balancing;
 using AdminClient = Platform.Client.Admin.AdminClient;
+using AlterConfigOperation = Platform.Client.Admin.AlterConfigOperation;
 
 namespace Platform.Broker.Balancing;
 
@@ -15,6 +16,7 @@ namespace Platform.Broker.Balancing;
 internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, MetadataCache metadata,
     Func<int?> activeController, Func<AdminClient> newAdmin, TimeProvider time)
 {
+    private const long RequestIntervalMs = 10_000;
     private const long CheckIntervalMs = 30_000;
     private const long AdviseIntervalMs = 300_000;
     private const long MinStallMs = 10_000;
@@ -27,6 +29,7 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
 
     /// <summary>Whether the mode allowed plans to run at the last tick. Null forces a check if there is work.</summary>
     private bool? _wasExecuting;
+    private BalancerRequests _lastRequests = BalancerRequests.None;
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -69,19 +72,24 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
             return false;
         }
         var settings = advisor.SettingsOf(image);
-        var hasModeChanged = settings.Executes != _wasExecuting;
+        var hasModeChanged = settings.Executes != _wasExecuting || settings.Requests != _lastRequests;
         _wasExecuting = settings.Executes;
+        _lastRequests = settings.Requests;
         var hasIntervalPassed = time.SteadyMs() - _lastCheckMs >= IntervalMsOf(settings);
         // Reassignments without a leader stay in the stored plan, and need no attention until they have one.
         if (OwnedReassignment.IsAnyIn(image))
             return hasModeChanged || hasIntervalPassed || !OwnedReassignment.AreAllOfflineIn(image);
-        if (image.Cluster.Brokers.Count == 1 || settings.Mode == BalancerMode.Off)
+        if (settings.IsOff || (image.Cluster.Brokers.Count == 1 && settings.Requests.IsEmpty))
             return false;
         return (hasModeChanged && settings.Executes) || hasIntervalPassed;
     }
 
-    private static long IntervalMsOf(BalancerSettings settings) =>
-        Math.Min(settings.HealAfterMs, settings.Executes ? CheckIntervalMs : AdviseIntervalMs);
+    private static long IntervalMsOf(BalancerSettings settings)
+    {
+        if (!settings.Requests.IsEmpty)
+            return Math.Min(settings.HealAfterMs, RequestIntervalMs);
+        return Math.Min(settings.HealAfterMs, settings.Executes ? CheckIntervalMs : AdviseIntervalMs);
+    }
 
     private async Task CheckAsync(CancellationToken stopping)
     {
@@ -105,6 +113,7 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
                 var supervisor = SupervisorOf(advice);
                 var end = await runner.RunAsync(advice.Plan, supervisor, stopping);
                 events.OnPlanEnded(end);
+                await RemoveEndedReassignmentsAsync(admin, start, advice, supervisor, stopping);
                 if (end.Done > 0 || supervisor.IsSuperseded)
                     continue;
             }
@@ -131,7 +140,31 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
         events.OnStalled(_stalls.Observe(watched, time.SteadyMs(), stallMs));
         var advice = BalancerPolicy.Advise(facts, settings);
         events.OnAdvice(advice);
+        await RemoveRequestsAsync(admin, advice.Fulfilled, stopping);
         return settings.Executes && advice.Goal != BalancerGoal.None ? advice : null;
+    }
+
+    // A requested reassignment that an operator has canceled, or that the controller has rejected, must not start again.
+    private async Task RemoveEndedReassignmentsAsync(AdminClient admin, MetadataImage start, BalancerAdvice advice,
+        PlanSupervisor supervisor, CancellationToken stopping)
+    {
+        if (advice.Goal != BalancerGoal.Request || supervisor.IsSuperseded)
+            return;
+        var image = await LatestImageAsync(start, stopping);
+        var ended = advice.Plan.Moves.Where(move => image.Topics.Find(move.Partition) is not { IsReassigning: true })
+            .Select(move => BalancerRequests.ReassignmentOf(move.Partition, move.To));
+        var requested = advisor.SettingsOf(image).Requests.Reassignments.Select(request => request.Entry);
+        await RemoveRequestsAsync(admin, [.. requested.Intersect(ended)], stopping);
+    }
+
+    /// <exception cref="PlanInterruptedException">Entries were removed, which outdates the plan.</exception>
+    private async Task RemoveRequestsAsync(AdminClient admin, IReadOnlyList<string> entries, CancellationToken stopping)
+    {
+        if (entries.Count == 0)
+            return;
+        await BalancerRequests.AlterAsync(admin, AlterConfigOperation.Subtract, entries, stopping);
+        events.OnRequestsEnded(entries);
+        throw new PlanInterruptedException();
     }
 
     private async Task CancelUnwantedAsync(

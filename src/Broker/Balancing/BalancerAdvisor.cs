@@ -23,7 +23,10 @@ internal sealed class BalancerAdvisor(
             Enum.Parse<BalancerMode>(effective[BrokerConfigs.BalancerMode], ignoreCase: true),
             effective[BrokerConfigs.BalancerHealAfterMs],
             effective[BrokerConfigs.BalancerMaxDiskPercent],
-            inMaintenance.Select(id => int.Parse(id, CultureInfo.InvariantCulture)).ToHashSet());
+            inMaintenance.Select(id => int.Parse(id, CultureInfo.InvariantCulture)).ToHashSet())
+        {
+            Requests = new BalancerRequests(string.Join(',', effective[BrokerConfigs.BalancerRequests])),
+        };
     }
 
     /// <summary>Returns all committed metadata. A broker that is cut off from the quorum fails here.</summary>
@@ -39,7 +42,7 @@ internal sealed class BalancerAdvisor(
 
     public async Task<BalancerFacts> FactsAsync(AdminClient admin, MetadataImage image, CancellationToken cancellation)
     {
-        if (SettingsOf(image).Mode == BalancerMode.Off)
+        if (SettingsOf(image).IsOff)
             return new BalancerFacts([], []);
         var active = image.Cluster.Brokers.Keys.Where(image.Cluster.IsActive).ToList();
         var described = await Task.WhenAll(active.Select(id => DescribeLogDirsAsync(admin, id, cancellation)));

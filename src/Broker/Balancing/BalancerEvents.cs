@@ -20,7 +20,7 @@ internal sealed partial class BalancerEvents(ClusterEventRing events, int nodeId
         foreach (var hold in advice.Holds.Where(hold => !_holds.Contains((hold.Reason, hold.Broker))))
             Report(hold.Message, hold.Broker);
         _holds = [.. advice.Holds.Select(hold => (hold.Reason, hold.Broker))];
-        var recommended = advice.Mode == BalancerMode.Advise ? advice.Goal : BalancerGoal.None;
+        var recommended = advice.IsOnlyAdvice ? advice.Goal : BalancerGoal.None;
         if (recommended != BalancerGoal.None && recommended != _recommended)
             Report($"The balancer would {advice.PlanInWords}, but platform.balancer.mode is advise.");
         _recommended = recommended;
@@ -46,6 +46,9 @@ internal sealed partial class BalancerEvents(ClusterEventRing events, int nodeId
         var unfinished = end.UnderWay.Count == 0 ? "" : $" Still in progress: {Reassignments(end.UnderWay.Count)}.";
         Report($"The balancer finished {Reassignments(end.Done)}{skipped}.{unfinished}");
     }
+
+    public void OnRequestsEnded(IEnumerable<string> entries) =>
+        Report($"The balancer has no more work for the request {string.Join(" and ", entries)}.");
 
     public void OnStalled(IReadOnlyList<PartitionFacts> stalled)
     {

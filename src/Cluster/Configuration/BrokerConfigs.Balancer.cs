@@ -47,6 +47,12 @@ public static partial class BrokerConfigs
         BalancerStatePrefix + "reassignments", "", update: ConfigUpdateMode.ClusterWide,
         doc: "Set by the balancer while it runs a plan, so that another broker can finish or cancel it.");
 
+    /// <summary>The work that operators have asked the balancer for.</summary>
+    public static readonly ConfigKey<IReadOnlyList<string>> BalancerRequests = Group.Custom(
+        BalancerStatePrefix + "requests", ConfigValueTypes.BalancerRequests, [], update: ConfigUpdateMode.ClusterWide,
+        doc: "Set by the REST proxy for a rebalance, a drain or a reassignment, which the balancer then runs in any "
+        + "mode. The balancer removes each entry when it is done.");
+
     internal static bool IsBalancerConfig(string name) => name.StartsWith(BalancerPrefix, StringComparison.Ordinal);
 
     internal static bool IsBalancerState(string name) => name.StartsWith(BalancerStatePrefix, StringComparison.Ordinal);

@@ -116,9 +116,30 @@ internal static class ConfigValueTypes
             return value.All(id => int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out _));
         }, value => string.Join(',', value), text => (text, "Expected broker ids between commas, such as 2,5"));
 
+    /// <summary>Entries such as <c>rebalance</c>, <c>drain:3</c> and <c>reassign:orders:0:1.2.3</c>.</summary>
+    internal static ConfigValueType<IReadOnlyList<string>> BalancerRequests => new(ConfigType.List, "a list of requests",
+        (string text, [MaybeNullWhen(false)] out IReadOnlyList<string> value) =>
+        {
+            value = Split(text);
+            return value.All(IsBalancerRequest);
+        }, value => string.Join(',', value), text => (text, "Expected rebalance, drain:3 or reassign:orders:0:1.2.3"));
+
     /// <summary>The parts of a list.</summary>
     public static IReadOnlyList<string> Split(string text) =>
         text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    private static bool IsBalancerRequest(string text)
+    {
+        return text.Split(':') switch
+        {
+            ["rebalance"] => true,
+            ["drain", var broker] => IsId(broker),
+            ["reassign", _, var partition, var replicas] => IsId(partition) && replicas.Split('.').All(IsId),
+            _ => false,
+        };
+
+        static bool IsId(string id) => int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out _);
+    }
 
     private static bool IsReplica(string text) => text.Split(':') is [var partition, var broker]
         && uint.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out _)

@@ -15,6 +15,7 @@ internal static class AdviceMessages
         LoadsBefore = [.. advice.Plan.Before.Select(ToMessage)],
         LoadsAfter = [.. advice.Plan.After.Select(ToMessage)],
         Holds = [.. advice.Holds.Select(ToMessage)],
+        Requests = advice.Requests?.Value,
     };
 
     public static BalancerAdvice ToAdvice(this DescribeBalancerResponse response)
@@ -27,7 +28,10 @@ internal static class AdviceMessages
             [], response.IsBounded);
         var holds = response.Holds.ConvertAll(
             hold => new BalancerHold((HoldReason)hold.Reason, hold.BrokerId, hold.Message));
-        return new BalancerAdvice((BalancerMode)response.Mode, (BalancerGoal)response.Goal, plan, holds);
+        return new BalancerAdvice((BalancerMode)response.Mode, (BalancerGoal)response.Goal, plan, holds)
+        {
+            Requests = response.Requests is { } requests ? new BalancerRequests(requests) : null,
+        };
     }
 
     private static DescribeBalancerResponse.Reassignment ToMessage(PlannedMove move) => new()

@@ -9,6 +9,7 @@ internal enum BalancerGoal : sbyte
     Heal = 1,
     FreeDisk = 2,
     Balance = 3,
+    Request = 4,
 }
 
 /// <summary>Why the balancer does not act. The numbers are part of the DescribeBalancer API.</summary>
@@ -29,6 +30,7 @@ internal enum HoldReason : short
     TargetInMaintenance = 13,
     NoDiskSpaceToBalance = 14,
     TooManyReassignments = 15,
+    RequestBlocked = 16,
 }
 
 /// <param name="Reason">The reason as a code.</param>
@@ -45,6 +47,15 @@ internal sealed record BalancerAdvice(
 {
     public static readonly RebalancePlan EmptyPlan = new([], [], [], [], IsBounded: false);
 
+    /// <summary>The pending requests of operators. Null if the broker's release has no requests.</summary>
+    public BalancerRequests? Requests { get; init; }
+
+    /// <summary>The entries of <see cref="Requests"/> that are done.</summary>
+    public IReadOnlyList<string> Fulfilled { get; init; } = [];
+
+    /// <summary>True if there is a plan, but the mode does not let it run.</summary>
+    public bool IsOnlyAdvice => Mode == BalancerMode.Advise && Goal is not (BalancerGoal.None or BalancerGoal.Request);
+
     /// <summary>For example "reassign 3 partitions (1.5 GiB) to re-create lost replicas".</summary>
     public string PlanInWords
     {
@@ -54,6 +65,7 @@ internal sealed record BalancerAdvice(
             {
                 BalancerGoal.Heal => "re-create lost replicas",
                 BalancerGoal.FreeDisk => "free a disk that is filling up",
+                BalancerGoal.Request => "fulfill an operator's request",
                 _ => "balance brokers and racks",
             };
             var partitions = Plan.Moves.Count == 1 ? "1 partition" : $"{Plan.Moves.Count} partitions";

@@ -5,7 +5,7 @@ namespace Platform.Operations.Balancing;
 
 /// <summary>
 /// Chooses the balancer's next plan, as a pure function of the cluster (ADR 39). Each plan has one goal: lost replicas
-/// come first, then full disks, and then racks and new brokers.
+/// come first, then full disks, and then the requests of operators, or else racks and new brokers.
 /// </summary>
 internal sealed class BalancerPolicy
 {
@@ -19,6 +19,7 @@ internal sealed class BalancerPolicy
     private readonly BalancerFacts _facts;
     private readonly BalancerSettings _settings;
     private readonly List<BalancerHold> _holds = [];
+    private readonly List<string> _fulfilled = [];
 
     private BalancerPolicy(BalancerFacts facts, BalancerSettings settings)
     {
@@ -28,12 +29,15 @@ internal sealed class BalancerPolicy
 
     private IEnumerable<BrokerFacts> AvailableBrokers => _facts.Brokers.Where(IsAvailable);
 
-    public static BalancerAdvice Advise(BalancerFacts facts, BalancerSettings settings) =>
-        new BalancerPolicy(facts, settings).Advise();
+    public static BalancerAdvice Advise(BalancerFacts facts, BalancerSettings settings)
+    {
+        var policy = new BalancerPolicy(facts, settings);
+        return policy.Advise() with { Requests = settings.Requests, Fulfilled = policy._fulfilled };
+    }
 
     private BalancerAdvice Advise()
     {
-        if (_settings.Mode == BalancerMode.Off)
+        if (_settings.IsOff)
             return NoPlan();
         var failures = new Failures(_facts, _settings);
         if (failures.MassFailure is { } massFailure)
@@ -42,7 +46,7 @@ internal sealed class BalancerPolicy
             return NoPlan();
         }
         _holds.AddRange(failures.Holds);
-        if ((Heal(failures.Overdue) ?? FreeDisks() ?? Balance()) is not { } advice)
+        if (NextPlan(failures.Overdue) is not { } advice)
             return NoPlan();
         if (_facts.OwnedReassignments <= MaxInProgress)
             return advice;
@@ -50,6 +54,24 @@ internal sealed class BalancerPolicy
             $"The balancer starts no plan while more than {MaxInProgress} of its reassignments are in progress. "
             + "See 'platform rebalance status', and raise the throttle if they are stalled."));
         return NoPlan();
+    }
+
+    private BalancerAdvice? NextPlan(List<LostReplica> lost)
+    {
+        if (_settings.Requests.IsEmpty)
+            return Heal(lost) ?? FreeDisks() ?? Balance();
+        // Every plan runs while a request is pending, so there must be none that the mode does not allow.
+        return _settings.IsAutomatic ? Heal(lost) ?? FreeDisks() ?? Requested() : Requested();
+    }
+
+    private BalancerAdvice? Requested()
+    {
+        var planner = new RequestPlanner(
+            _facts, _settings, StateOf(broker => FreeBytesOf(broker, _settings.HealedDiskPercent)));
+        var plan = planner.Plan();
+        _holds.AddRange(planner.Holds);
+        _fulfilled.AddRange(planner.Fulfilled);
+        return plan.Moves.Count == 0 ? null : new BalancerAdvice(_settings.Mode, BalancerGoal.Request, plan, _holds);
     }
 
     private BalancerAdvice? Heal(List<LostReplica> lost)
@@ -169,7 +191,10 @@ internal sealed class BalancerPolicy
 
     private PlacementDraft NewDraft(int maxDiskPercent) => NewDraft(broker => FreeBytesOf(broker, maxDiskPercent));
 
-    private PlacementDraft NewDraft(Func<BrokerFacts, long> freeBytesOf)
+    private PlacementDraft NewDraft(Func<BrokerFacts, long> freeBytesOf) =>
+        new(StateOf(freeBytesOf), new RebalanceSettings());
+
+    private BalanceState StateOf(Func<BrokerFacts, long> freeBytesOf)
     {
         var incoming = new Dictionary<int, long>();
         var partitions = new List<BalancedPartition>(_facts.Partitions.Count);
@@ -188,7 +213,7 @@ internal sealed class BalancerPolicy
             IsOnline = IsAvailable(broker),
             FreeBytes = freeBytesOf(broker) - incoming.GetValueOrDefault(broker.Id),
         });
-        return new PlacementDraft(new BalanceState([.. brokers], partitions), new RebalanceSettings());
+        return new BalanceState([.. brokers], partitions);
     }
 
     // The broker chooses the log directory of a new replica, so each of them must have the space.

@@ -25,5 +25,12 @@ internal sealed record BalancerSettings(
     /// <summary>How full a disk may become to fill a new broker or to repair rack placement.</summary>
     public int BalancedDiskPercent => MaxDiskPercent - 20;
 
-    public bool Executes => Mode is BalancerMode.Heal or BalancerMode.Balance;
+    public BalancerRequests Requests { get; init; } = BalancerRequests.None;
+
+    /// <summary>Whether the balancer starts plans of its own.</summary>
+    public bool IsAutomatic => Mode is BalancerMode.Heal or BalancerMode.Balance;
+
+    public bool Executes => IsAutomatic || !Requests.IsEmpty;
+
+    public bool IsOff => Mode == BalancerMode.Off && Requests.IsEmpty;
 }

@@ -175,7 +175,7 @@ public sealed class ClusterDoctor : IAsyncDisposable
             yield return hold.Message;
         if (advice.Goal == BalancerGoal.None)
             yield break;
-        if (advice.Mode != BalancerMode.Advise)
+        if (!advice.IsOnlyAdvice)
         {
             yield return $"The balancer will {advice.PlanInWords}.";
             yield break;

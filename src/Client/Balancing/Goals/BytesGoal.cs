@@ -75,5 +75,6 @@ internal sealed class BytesGoal : IBalanceGoal
 
     private static IEnumerable<TopicPartition> Movable(PlacementDraft draft, int from, int to) =>
         draft.HeldBy(from).Where(partition => draft.IsAtRest(partition)
-            && !draft.ReplicasOf(partition).Contains(to) && draft.FitsRacks(partition, from, to));
+            && !draft.ReplicasOf(partition).Contains(to) && draft.FitsRacks(partition, from, to)
+            && draft.FitsDisk(partition, to));
 }

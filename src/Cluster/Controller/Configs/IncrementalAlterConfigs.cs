@@ -85,7 +85,9 @@ public static class IncrementalAlterConfigs
         var items = ConfigValueTypes.Split(wanted.GetValueOrDefault(name, key.DefaultText ?? ""));
         var named = ConfigValueTypes.Split(value);
         var changed = operation == Operation.Append ? items.Union(named) : items.Except(named);
-        wanted = wanted.SetItem(name, string.Join(',', changed));
+        // An older release would reject every change of the defaults while they have a key that it does not know.
+        var isObsolete = BrokerConfigs.IsBalancerState(name) && !changed.Any();
+        wanted = isObsolete ? wanted.Remove(name) : wanted.SetItem(name, string.Join(',', changed));
         return null;
     }
 }
