@@ -51,6 +51,10 @@ internal sealed class ServiceCatalog
     /// <summary>The kind of a topic that only a declaration reveals, or null.</summary>
     public TopicKind? DeclaredKindOf(string topic) => Defaults.KindOf(topic) is null ? KindOf(topic) : null;
 
+    /// <summary>The declared topic of a kind if there is exactly one, and otherwise the default name.</summary>
+    public string TopicOf(TopicKind kind) =>
+        _topics.Where(topic => topic.Value == kind).ToList() is [var only] ? only.Key : kind.DefaultName;
+
     /// <summary>Whether lists hide the topic. No pattern is matched, because pages ask for every topic.</summary>
     public bool IsHidden(string topic) => IsReserved(topic) || NamedKindOf(topic) is { IsListed: false };
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using Platform.Api.Kafka;
 using Platform.Api.Security;
 using Platform.Operations.Health;
 using Platform.Operations.Monitoring;
@@ -9,7 +10,7 @@ namespace Platform.Api.RestProxy.V3.Admin;
 /// <summary>
 /// Runs the doctor with the credentials of one caller. It samples only during a request, so an idle proxy has no cost.
 /// </summary>
-internal sealed class HealthChecks(Caller caller, IHostApplicationLifetime lifetime)
+internal sealed class HealthChecks(Caller caller, ClusterGateway gateway, IHostApplicationLifetime lifetime)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<int, Task<Examination>> _latestBySeconds = [];
@@ -27,11 +28,13 @@ internal sealed class HealthChecks(Caller caller, IHostApplicationLifetime lifet
 
     private async Task<Examination> RunAsync(TimeSpan duration)
     {
+        var topics = await gateway.Admin.ListTopicsAsync(includeInternal: false, lifetime.ApplicationStopping);
+        var catalog = await ServiceCatalog.ReadAsync(gateway.Admin, topics, lifetime.ApplicationStopping);
         await using var doctor = new ClusterDoctor(new MonitorOptions
         {
             BootstrapServers = caller.Options.BootstrapServers,
             Security = caller.Options.Security,
-            ConsoleTopic = TopicKinds.Dashboard.DefaultName,
+            ConsoleTopic = catalog.TopicOf(TopicKinds.Dashboard),
             TimeProvider = caller.Options.Time,
         });
         return await doctor.ExamineAsync(duration, group: null, lifetime.ApplicationStopping);
