@@ -17,11 +17,6 @@ cd "$source"
 printf -- '---\nredirect_url: docs/README.html\n---\n' >index.md
 printf -- '- name: %s\n  href: %s\n' Manual docs/README.md Changelog CHANGELOG.md >toc.yml
 
-# A site has no directory listings, so links to the decision records get a page.
-records=$(cd docs/adr && awk 'FNR == 1 { print "- [" substr($0, 3) "](" FILENAME ")" }' ./*.md)
-printf '# Decision records\n\n%s\n' "$records" >docs/adr/index.md
-sed -i.bak -E 's|([(/]adr)\)|\1/index.md)|g' ./*.md docs/README.md
-
 # The navigation has the sections and links of the index. docfx names each entry after the title of its page.
 printf -- '- name: Contents\n  href: README.md\n' >docs/toc.yml
 grep -oE '^## .*|\]\([^)]*\.md\)' docs/README.md | awk '

@@ -26,7 +26,7 @@ public sealed partial class ManualLinkTests
         var build = JsonNode.Parse(File.ReadAllText(Path.Combine(Docs, "docfx.json")))!["build"]!;
         var globs = build["content"]![0]!["files"]!.AsArray().Concat(build["resource"]![0]!["files"]!.AsArray())
             .Select(glob => Regex.Escape((string)glob!).Replace(@"\*\*", ".*").Replace(@"\*", "[^/]*"));
-        var included = $"^(?!README.md)({string.Join('|', globs)}|docs/adr)$";
+        var included = $"^(?!README.md)({string.Join('|', globs)})$";
         bool IsInSite(string file) =>
             Regex.IsMatch(Path.GetRelativePath(SourceTree.Root, file).Replace('\\', '/'), included);
 
@@ -48,9 +48,18 @@ public sealed partial class ManualLinkTests
         Assert.Equal(["README.md"], pages.Except(LinksOf(Path.Combine(Docs, "README.md"))));
     }
 
+    [Fact]
+    public void The_index_of_the_decision_records_has_the_title_of_each()
+    {
+        var entries = Directory.GetFiles(Path.Combine(Docs, "adr"), "0*.md").Order(StringComparer.Ordinal)
+            .Select(record => $"- [{File.ReadLines(record).First()[2..]}]({Path.GetFileName(record)})\n");
+
+        Assert.Equal($"# Decision records\n\n{string.Concat(entries)}", File.ReadAllText(Path.Combine(Docs, "adr", "README.md")));
+    }
+
     // The dashboard's routes have no folder.
     [Fact]
-    public void Page_names_are_unique_across_folders() => Assert.Distinct(Pages.Select(Path.GetFileName));
+    public void Page_names_are_unique_across_folders() => Assert.Distinct(Manual.Find("*.md").Select(Path.GetFileName));
 
     [Theory]
     [InlineData("src")]
