@@ -50,6 +50,15 @@ public static class Words
         _ => $"{time.TotalDays:0} days",
     };
 
+    /// <summary>An age, in words that change once a minute.</summary>
+    internal static string Ago(long ms) => ms switch
+    {
+        < 60_000 => "just now",
+        < 3_600_000 => $"{ms / 60_000} min ago",
+        < 86_400_000 => $"{ms / 3_600_000} h ago",
+        _ => $"{ms / 86_400_000} d ago",
+    };
+
     /// <summary>"orders-1, orders-2, orders-3 and 4 more".</summary>
     public static string Names(IEnumerable<string> names)
     {

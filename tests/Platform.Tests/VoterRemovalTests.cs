@@ -26,6 +26,6 @@ public sealed class VoterRemovalTests
     private static Task RemoveAsync(bool wasVoter, ErrorCode[] responses)
     {
         var remaining = new Queue<ErrorCode>(responses);
-        return VoterRemoval.RunAsync(() => throw new KafkaException(remaining.Dequeue(), "test"), wasVoter);
+        return Voters.RemoveAsync(() => throw new KafkaException(remaining.Dequeue(), "test"), wasVoter);
     }
 }

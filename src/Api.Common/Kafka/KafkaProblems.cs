@@ -27,7 +27,13 @@ internal static class KafkaProblems
             or ErrorCode.BrokerIdNotRegistered => StatusCodes.Status404NotFound,
         ErrorCode.NonEmptyGroup or ErrorCode.GroupSubscribedToTopic => StatusCodes.Status409Conflict,
         ErrorCode.PreferredLeaderNotAvailable or ErrorCode.EligibleLeadersNotAvailable => StatusCodes.Status409Conflict,
-        ErrorCode.UnacceptableCredential => 40002,
+        ErrorCode.VoterNotFound or ErrorCode.ControllerIdNotRegistered or ErrorCode.LogDirNotFound
+            or ErrorCode.DelegationTokenNotFound => StatusCodes.Status404NotFound,
+        ErrorCode.DuplicateVoter or ErrorCode.DelegationTokenExpired => StatusCodes.Status409Conflict,
+        ErrorCode.UnacceptableCredential or ErrorCode.InvalidUpdateVersion or ErrorCode.FeatureUpdateFailed
+            or ErrorCode.DelegationTokenAuthDisabled or ErrorCode.InvalidPrincipalType => 40002,
+        ErrorCode.DelegationTokenAuthorizationFailed or ErrorCode.DelegationTokenOwnerMismatch
+            or ErrorCode.DelegationTokenRequestNotAllowed => 40301,
         ErrorCode.SaslAuthenticationFailed => 40101,
         ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
             or ErrorCode.TransactionalIdAuthorizationFailed => 40301,

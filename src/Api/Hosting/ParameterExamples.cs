@@ -71,6 +71,8 @@ internal static class ParameterExamples
         "partitionId" or "partition" or "offset" => 0,
         "groupId" or "group" => "readers",
         "userName" => "alice",
+        "nodeId" => "4",
+        "directoryId" or "tokenId" => "JEXY6aqzQY-32P5TStzaFg",
         "transactionalId" => "payments",
         "queueName" => "shipping",
         "linkName" or "link_name" => "move",

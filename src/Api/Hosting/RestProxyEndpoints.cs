@@ -81,5 +81,9 @@ internal static class RestProxyEndpoints
         admin.MapOpenTransactions();
         admin.MapRepairs();
         admin.MapNodes();
+        admin.MapRebalances();
+        admin.MapTokens();
+        admin.MapControllerAdmin();
+        admin.MapActivity();
     }
 }

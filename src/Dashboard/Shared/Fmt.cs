@@ -61,13 +61,7 @@ internal static class Fmt
     public static string Behind(long? ms) => ms switch { null => Unknown, < 1000 => "0 s", var late => Duration(late.Value) };
 
     /// <summary>How long ago something was, in words that change once a minute.</summary>
-    public static string Ago(long ms, long nowMs) => (nowMs - ms) switch
-    {
-        < 60_000 => "just now",
-        < 3_600_000 and var age => $"{age / 60_000} min ago",
-        < 86_400_000 and var age => $"{age / 3_600_000} h ago",
-        var age => $"{age / 86_400_000} d ago",
-    };
+    public static string Ago(long ms, long nowMs) => Words.Ago(nowMs - ms);
 
     /// <summary>Time of day.</summary>
     public static string Clock(long ms, TimeZoneInfo zone) => At(ms, zone, "HH:mm:ss");

@@ -60,7 +60,7 @@ internal static class NodeChecks
         await admin.UnregisterBrokerAsync(id, cancellation);
     }
 
-    private static async Task<bool> IsRunningAsync(AdminClient admin, int id, CancellationToken cancellation) =>
+    public static async Task<bool> IsRunningAsync(AdminClient admin, int id, CancellationToken cancellation) =>
         (await admin.DescribeClusterAsync(cancellation)).Brokers.Any(broker => broker.Id == id);
 
     private static async Task<Dictionary<string, int>> MinInSyncReplicasAsync(

@@ -14,6 +14,21 @@ internal static class TransactionRepair
         await admin.FenceProducerAsync(transactionalId, cancellation);
     }
 
+    /// <summary>Aborts a transaction that a user has seen. Fencing would also stop any later one of the producer.</summary>
+    /// <exception cref="OperationException">The transaction has ended. A null start matches any open one.</exception>
+    public static async Task AbortIfOpenAsync(
+        AdminClient admin, string transactionalId, long? startMs, CancellationToken cancellation)
+    {
+        var current = await admin.DescribeTransactionAsync(transactionalId, cancellation);
+        var isLater = startMs is not null && startMs != current.StartTimeMs;
+        if (isLater || current.State is not ("Ongoing" or "PrepareAbort" or "PrepareEpochFence"))
+        {
+            throw new OperationException(
+                Rejection.Conflict, "it has already been committed or aborted, so its producer was not fenced");
+        }
+        await admin.FenceProducerAsync(transactionalId, cancellation);
+    }
+
     /// <summary>Writes an abort marker for the transaction that starts at an offset. Returns its producer.</summary>
     /// <exception cref="OperationException">No open transaction starts there.</exception>
     public static async Task<ProducerState> AbortAsync(

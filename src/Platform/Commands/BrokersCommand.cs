@@ -57,19 +57,18 @@ internal static class BrokersCommand
     private static async Task DrainAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var (id, cluster) = (parsed.GetValue(Id), new AdminRebalanceCluster(admin, TimeProvider.System));
-        var isLive = await cluster.CordonAsync(id, isCordoned: true, cancellation);
+        var id = parsed.GetValue(Id);
+        var rebalancing = new Rebalancing(admin);
         if (parsed.GetValue(NoMoves))
         {
-            ThrowIfDown(id, isLive);
+            await rebalancing.CordonAsync(id, isCordoned: true, cancellation);
             output.Done($"broker {id} is cordoned and gets no new partitions", new { Broker = id, Drained = true });
             return;
         }
-        if (!isLive && !output.IsJson)
+        if (!await rebalancing.Cluster.CordonAsync(id, isCordoned: true, cancellation) && !output.IsJson)
             Console.WriteLine($"broker {id} is down, so its replicas are rebuilt from other brokers. It is not cordoned: if it restarts, drain it again");
-        var problems = await RebalanceCommand.RunPlansAsync(cluster,
-            new RebalanceSettings { DrainOnly = true, MaxMoves = int.MaxValue }, new RebalanceRunSettings(), [id],
-            isOnce: true, output, cancellation);
+        var problems = await RebalanceCommand.RunPlansAsync(rebalancing.Cluster,
+            () => rebalancing.PlanDrainAsync(id, cancellation), new RebalanceRunSettings(), isOnce: true, output, cancellation);
         await ThrowIfHoldingAsync(admin, id, problems, cancellation);
     }
 
@@ -90,17 +89,11 @@ internal static class BrokersCommand
     private static async Task<IReadOnlyCollection<TopicPartition>> HeldAsync(AdminClient admin, int id, CancellationToken cancellation) =>
         [.. (await NodeChecks.ReplicasByBrokerAsync(admin, cancellation))[id]];
 
-    private static void ThrowIfDown(int id, bool isLive)
-    {
-        if (!isLive)
-            throw new CommandException($"broker {id} is down, and cordoned.log.dirs can only be changed on a running broker. Start it first");
-    }
-
     private static async Task UndrainAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var id = parsed.GetValue(Id);
-        ThrowIfDown(id, await new AdminRebalanceCluster(admin, TimeProvider.System).CordonAsync(id, isCordoned: false, cancellation));
+        await new Rebalancing(admin).CordonAsync(id, isCordoned: false, cancellation);
         output.Done($"broker {id} is uncordoned; run `platform rebalance run` to reassign partitions to it",
             new { Broker = id, Drained = false });
     }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Platform.Cluster.Metadata;
 
 namespace Platform.Commands;
 
@@ -19,19 +18,13 @@ internal static class FeatureLevels
     };
 
     /// <summary>The levels that were given.</summary>
-    /// <exception cref="CommandException">One is no level, or metadata.version is given in both ways.</exception>
-    public static Dictionary<string, short> Of(ParseResult parsed)
+    /// <exception cref="CommandException">A version is not a number.</exception>
+    public static FeatureUpdate Of(ParseResult parsed)
     {
         var levels = new Dictionary<string, short>(StringComparer.Ordinal);
         foreach (var (name, value) in KeyValues.ParseAll(parsed.GetValue(Feature)))
             levels[name] = short.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var level) ? level
                 : throw new CommandException($"the version of {name} must be a number, not '{value}'");
-        if (parsed.GetValue(Release) is not { } release)
-            return levels;
-        var version = MetadataVersion.LevelOf(release)
-            ?? throw new CommandException(
-                $"{release} is not a release between {MetadataVersion.NameOf(MetadataVersion.Minimum)} and {MetadataVersion.NameOf(MetadataVersion.Latest)}");
-        return levels.TryAdd(MetadataVersion.FeatureName, version) ? levels
-            : throw new CommandException($"--release-version already sets {MetadataVersion.FeatureName}; specify only one of them");
+        return new FeatureUpdate(levels, parsed.GetValue(Release));
     }
 }

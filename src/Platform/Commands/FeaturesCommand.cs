@@ -1,6 +1,4 @@
-using Platform.Cluster.Controller;
 using Platform.Cluster.Metadata;
-using Platform.Cluster.Raft;
 
 namespace Platform.Commands;
 
@@ -40,30 +38,9 @@ internal static class FeaturesCommand
     private static async Task UpdateAsync(AdminClient admin, ParseResult parsed, Output output, FeatureUpgradeType type,
         CancellationToken cancellation)
     {
-        var (levels, isDryRun) = (Levels(parsed), parsed.GetValue(DryRun));
-        if (parsed.GetValue(FeatureLevels.Release) is not null)
-            AddFeaturesOfRelease(levels, await admin.DescribeFeaturesAsync(cancellation), type);
-        await admin.UpdateFeaturesAsync(levels, type, isDryRun, cancellation);
+        var isDryRun = parsed.GetValue(DryRun);
+        var levels = await FeatureLevels.Of(parsed).RunAsync(admin, type, isDryRun, cancellation);
         output.Done((isDryRun ? "would be accepted: " : "done: ")
             + string.Join(", ", levels.Select(level => $"{level.Key}={level.Value}")), new { Levels = levels, isDryRun });
     }
-
-    // A feature that is already past the release's version stays where it is, and --feature takes precedence.
-    private static void AddFeaturesOfRelease(Dictionary<string, short> levels, IEnumerable<FeatureDescription> features, FeatureUpgradeType type)
-    {
-        var metadataVersion = levels[MetadataVersion.FeatureName];
-        foreach (var feature in features.Where(feature => SupportedFeatures.All.ContainsKey(feature.Name)))
-        {
-            var target = Math.Min(InitialFeatures.DefaultAt(feature.Name, metadataVersion), feature.MaxSupported);
-            // A dynamic quorum cannot become static again.
-            var changes = type == FeatureUpgradeType.Upgrade
-                ? target > feature.FinalizedLevel
-                : target < feature.FinalizedLevel && feature.Name != KRaftVersion.FeatureName;
-            if (changes)
-                levels.TryAdd(feature.Name, target);
-        }
-    }
-
-    private static Dictionary<string, short> Levels(ParseResult parsed) => FeatureLevels.Of(parsed) is { Count: > 0 } levels ? levels
-        : throw new CommandException("specify what to change: --release-version, or --feature name=version");
 }

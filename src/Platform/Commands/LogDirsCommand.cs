@@ -73,14 +73,13 @@ internal static class LogDirsCommand
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var (broker, target) = (parsed.GetValue(Owner), parsed.GetValue(Target)!);
-        var wanted = parsed.GetValue(Partitions)!.Select(Parse).Distinct().ToDictionary(each => each, _ => target);
-        var answers = await admin.AlterReplicaLogDirsAsync(broker, wanted, cancellation);
-        answers.ThrowIfAnyFailed();
+        var wanted = parsed.GetValue(Partitions)!.Select(Parse).ToHashSet();
+        await LogDirMove.StartAsync(admin, broker, wanted, target, cancellation);
         if (parsed.GetValue(Wait))
-            await WaitAsync(admin, broker, [.. wanted.Keys], target, cancellation);
+            await WaitAsync(admin, broker, wanted, target, cancellation);
         output.Done(parsed.GetValue(Wait) ? $"moved {Output.Count(wanted.Count, "replica")} of broker {broker} to {target}"
             : $"broker {broker} is moving {Output.Count(wanted.Count, "replica")} to {target}; 'platform log-dirs describe' shows the progress",
-            new { Broker = broker, Directory = target, Partitions = wanted.Keys.Select(each => each.ToString()) });
+            new { Broker = broker, Directory = target, Partitions = wanted.Select(each => each.ToString()) });
     }
 
     private static async Task WaitAsync(

@@ -58,28 +58,26 @@ internal static class QuorumCommand
     private static async Task AddVoterAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var (id, directory, listener) = parsed.GetValue(Config) is { } path ? FromConfig(path)
-            : (VoterId(parsed), VoterDirectory(parsed), ListenerOf(parsed.GetValue(Endpoint)));
-        await admin.AddRaftVoterAsync(id, directory, [listener], cancellation);
-        output.Done($"controller {id} is now a voter", new { Id = id, DirectoryId = directory.ToString() });
+        var (id, directory, endpoint) = parsed.GetValue(Config) is { } path ? FromConfig(path)
+            : (VoterId(parsed), parsed.GetValue(DirectoryId), parsed.GetValue(Endpoint));
+        await Voters.AddAsync(admin, id, directory, endpoint, cancellation);
+        output.Done($"controller {id} is now a voter", new { Id = id, DirectoryId = directory });
     }
 
     private static async Task RemoveVoterAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var (id, directory) = (VoterId(parsed), VoterDirectory(parsed));
-        var before = await admin.DescribeQuorumAsync(cancellation);
-        var wasVoter = before.Voters.Any(voter => voter.Id == id && voter.DirectoryId == directory);
-        await VoterRemoval.RunAsync(() => admin.RemoveRaftVoterAsync(id, directory, cancellation), wasVoter);
-        output.Done($"controller {id} is no longer a voter", new { Id = id, DirectoryId = directory.ToString() });
+        var (id, directory) = (VoterId(parsed), parsed.GetValue(DirectoryId));
+        await Voters.RemoveAsync(admin, id, directory, cancellation);
+        output.Done($"controller {id} is no longer a voter", new { Id = id, DirectoryId = directory });
     }
 
-    private static (int, Uuid, (string, string, int)) FromConfig(string path)
+    private static (int, string?, string?) FromConfig(string path)
     {
         try
         {
             var voter = StorageFormatter.VoterOf(new PosixFileSystem(), ServerProperties.Read(path, []));
-            return (voter.Id, voter.Key.DirectoryId, (voter.ListenerName, voter.Host, voter.Port));
+            return (voter.Id, $"{voter.Key.DirectoryId}", $"{voter.ListenerName}://{new HostAndPort(voter.Host, voter.Port)}");
         }
         catch (Exception error) when (error is ConfigException or LogDirectoryException or IOException)
         {
@@ -97,17 +95,6 @@ internal static class QuorumCommand
 
     private static int VoterId(ParseResult parsed) =>
         parsed.GetValue(Id) ?? throw new CommandException("--id is missing: specify the node id of the controller");
-
-    private static Uuid VoterDirectory(ParseResult parsed) => Uuid.TryParse(parsed.GetValue(DirectoryId), out var id) ? id
-        : throw new CommandException("--directory-id must be an id of 22 characters, as shown by `platform quorum describe`");
-
-    private static (string, string, int) ListenerOf(string? endpoint)
-    {
-        var (name, address) = endpoint?.Split("://", 2) is [var first, var second] ? (first, second) : ("", "");
-        return name.Length > 0 && HostAndPort.TryParse(address, out var parsed) && parsed.Host.Length > 0
-            ? (name, parsed.Host, parsed.Port)
-            : throw new CommandException("--endpoint must be NAME://host:port, for example CONTROLLER://localhost:9093");
-    }
 
     private static string Role(QuorumReplica voter, QuorumDescription quorum) =>
         voter.Id == quorum.LeaderId ? "leader" : "voter";

@@ -32,6 +32,20 @@ internal static class RebalanceCommand
         DefaultValueFactory = _ => new RebalanceRunSettings().MaxConcurrentMoves,
     };
 
+    private static readonly Argument<string> Topic = new("topic") { Description = "Name of the topic." };
+    private static readonly Option<int> Partition = new("--partition") { Description = "Partition number.", Required = true };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show the plan." };
+
+    private static readonly Option<string> Replicas = new("--replicas")
+    {
+        Description = "Ids of the new replicas' brokers, with the preferred leader first: 2,3,1.",
+        Required = true,
+    };
+
+    /// <summary>`platform topics reassign`.</summary>
+    public static Command CreateReassign() => ClientCommand.ForAdmin("reassign",
+        "Reassign a partition to other brokers, with a throttle.", ReassignAsync, Topic, Partition, Replicas, Throttle, DryRun);
+
     /// <summary>The noun with its verbs.</summary>
     public static Command Create() => new("rebalance", "Balance replicas and leaders across the brokers.")
     {
@@ -43,13 +57,12 @@ internal static class RebalanceCommand
         ClientCommand.ForAdmin("stop", "Cancel all reassignments in progress and remove the throttle.", StopAsync),
     };
 
-    /// <summary>Plans and runs until nothing is left to move, or once; shared with `platform brokers drain`.</summary>
+    /// <summary>Plans and runs until nothing is left to move, or once; shared with drains and reassignments.</summary>
     /// <returns>What cannot be reached, in words.</returns>
-    public static async Task<IReadOnlyList<string>> RunPlansAsync(
-        AdminRebalanceCluster cluster, RebalanceSettings settings, RebalanceRunSettings gently,
-        IReadOnlyCollection<int> drained, bool isOnce, Output output, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<string>> RunPlansAsync(AdminRebalanceCluster cluster,
+        Func<Task<RebalancePlan>> planAsync, RebalanceRunSettings gently, bool isOnce, Output output,
+        CancellationToken cancellation)
     {
-        async Task<RebalancePlan> PlanAsync() => RebalancePlanner.Plan(await cluster.ReadAsync(drained, cancellation), settings);
         RebalanceOutput? progress = null;
         var runner = new RebalanceRunner(cluster, gently, TimeProvider.System, told => progress?.Report(told));
         Task<RebalanceProgress> RunAsync(RebalancePlan plan)
@@ -60,7 +73,7 @@ internal static class RebalanceCommand
             return runner.RunAsync(plan, cancellation);
         }
         var (done, failed, last) = await TellingWhatIsLeftAsync(
-            () => RebalanceRounds.RunAsync(PlanAsync, RunAsync, isOnce), runner, output);
+            () => RebalanceRounds.RunAsync(planAsync, RunAsync, isOnce), runner, output);
         output.Done($"done: {Output.Count(done, "partition")} changed, {failed.Count} rejected"
             + (last.IsBounded ? "; more reassignments remain, so run it again" : ""),
             new { Done = done, Failed = failed, last.Problems, last.IsBounded });
@@ -91,9 +104,8 @@ internal static class RebalanceCommand
             : throw new CommandException($"--max-moves must be at least 1, not {maxMoves}");
     }
 
-    private static RebalanceRunSettings Gently(ParseResult parsed)
+    private static RebalanceRunSettings Gently(double throttle, int concurrent)
     {
-        var (throttle, concurrent) = (parsed.GetValue(Throttle), parsed.GetValue(Concurrent));
         if (throttle <= 0 || concurrent <= 0)
             throw new CommandException("--throttle and --concurrent must be greater than 0");
         var rate = Math.Max(1, (long)(throttle * MiB));
@@ -108,36 +120,54 @@ internal static class RebalanceCommand
     private static async Task PlanAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var cluster = new AdminRebalanceCluster(admin, TimeProvider.System);
-        var state = await cluster.ReadAsync(parsed.GetValue(Exclude) ?? [], cancellation);
-        RebalanceOutput.Plan(output, RebalancePlanner.Plan(state, Settings(parsed)));
+        var plan = await new Rebalancing(admin).PlanAsync(parsed.GetValue(Exclude) ?? [], Settings(parsed), cancellation);
+        RebalanceOutput.Plan(output, plan);
     }
 
     private static async Task RunAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var problems = await RunPlansAsync(
-            new AdminRebalanceCluster(admin, TimeProvider.System), Settings(parsed), Gently(parsed),
-            parsed.GetValue(Exclude) ?? [], isOnce: parsed.GetResult(MaxMoves) is { Implicit: false }, output, cancellation);
+        var rebalancing = new Rebalancing(admin);
+        var settings = Settings(parsed);
+        var problems = await RunPlansAsync(rebalancing.Cluster,
+            () => rebalancing.PlanAsync(parsed.GetValue(Exclude) ?? [], settings, cancellation),
+            Gently(parsed.GetValue(Throttle), parsed.GetValue(Concurrent)),
+            isOnce: parsed.GetResult(MaxMoves) is { Implicit: false }, output, cancellation);
         if (problems.Count > 0)
             throw new UnfinishedException(string.Join("; ", problems));
     }
 
+    private static async Task ReassignAsync(
+        AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
+    {
+        var rebalancing = new Rebalancing(admin);
+        var partition = new TopicPartition(parsed.GetValue(Topic)!, parsed.GetValue(Partition));
+        var gently = Gently(parsed.GetValue(Throttle), concurrent: 1);
+        var plan = await rebalancing.PlanReassignmentAsync(partition, BrokerIds(parsed.GetValue(Replicas)!), cancellation);
+        if (parsed.GetValue(DryRun) || plan.Moves.Count == 0)
+            RebalanceOutput.Plan(output, plan);
+        else
+            await RunPlansAsync(rebalancing.Cluster, () => Task.FromResult(plan), gently, isOnce: true, output, cancellation);
+    }
+
+    private static int[] BrokerIds(string text) => Array.ConvertAll(text.Split(','), part => int.TryParse(part, out var id)
+        ? id : throw new CommandException($"--replicas must be broker ids between commas, such as 2,3,1, not '{text}'"));
+
     private static async Task StatusAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var cluster = new AdminRebalanceCluster(admin, TimeProvider.System);
-        var moves = await cluster.MovesAsync(cancellation);
-        var state = await cluster.ReadAsync([], cancellation);
-        RebalanceOutput.Status(output, moves, await cluster.ThrottlesAsync(cancellation), RebalancePlanner.Plan(state));
+        var rebalancing = new Rebalancing(admin);
+        var moves = await rebalancing.Cluster.MovesAsync(cancellation);
+        var plan = await rebalancing.PlanAsync([], new RebalanceSettings(), cancellation);
+        RebalanceOutput.Status(output, moves, await rebalancing.Cluster.ThrottlesAsync(cancellation), plan);
+        if (!output.IsJson && await rebalancing.PendingAsync(cancellation) is { IsEmpty: false } pending)
+            Output.Line($"the balancer is working on these requests: {pending.Value}");
     }
 
     private static async Task StopAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var cluster = new AdminRebalanceCluster(admin, TimeProvider.System);
-        var cancelled = await cluster.CancelAsync(cancellation);
-        await cluster.UnthrottleAsync(cancellation);
+        var cancelled = await new Rebalancing(admin).StopAsync(cancellation);
         output.Done($"cancelled {Output.Count(cancelled, "reassignment")}", new { Cancelled = cancelled });
     }
 }

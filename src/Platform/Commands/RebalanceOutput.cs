@@ -19,7 +19,8 @@ internal sealed class RebalanceOutput(Output output, int moves)
         foreach (var move in plan.Moves)
             Console.WriteLine($"{move.Partition}: [{string.Join(',', move.From)}] -> [{string.Join(',', move.To)}]"
                 + (move.IsLeaderOnly ? "" : $", copies {Sizes.InWords(move.BytesToCopy)}") + $"\n    {move.Reason}");
-        Loads(output, plan);
+        if (plan.Before.Count > 0)
+            Loads(output, plan);
     }
 
     /// <summary>Prints what a plan comes to.</summary>

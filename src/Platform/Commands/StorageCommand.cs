@@ -107,7 +107,7 @@ internal static class StorageCommand
     // Nothing for a cluster that begins as new as its first controller.
     private static IReadOnlyList<IMetadataRecord> FirstRecords(ParseResult parsed)
     {
-        var (levels, users) = (FeatureLevels.Of(parsed), parsed.GetValue(AddScram) ?? []);
+        var (levels, users) = (FeatureLevels.Of(parsed).Given(), parsed.GetValue(AddScram) ?? []);
         if (levels.Remove(KRaftVersion.FeatureName, out var quorum) && quorum > 0 != HasVotersInLog(parsed))
             throw new CommandException($"{KRaftVersion.FeatureName} cannot be set explicitly: "
                 + "it is 1 with --standalone, --initial-controllers or --no-initial-controllers, and 0 otherwise");

@@ -23,21 +23,14 @@ internal static class TokensCommand
         ClientCommand.ForAdmin("delete", "Expire a token immediately.", DeleteAsync, Id),
     };
 
-    private static TimeSpan? Lifetime(ParseResult parsed) => parsed.GetValue(Hours) switch
-    {
-        null => null,
-        > 0 and <= 1_000_000 and var hours => TimeSpan.FromHours(hours),
-        _ => throw new CommandException("--hours must be a positive number, such as 24 or 0.5"),
-    };
-
     private static async Task ListAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation) =>
         output.Rows(await admin.DescribeDelegationTokensAsync(cancellation), ("TOKEN", token => token.Id), ("OWNER", token => token.Owner),
             ("RENEWERS", token => string.Join(", ", token.Renewers)), ("EXPIRES", token => $"{token.ExpiresAt:u}"), ("ENDS", token => $"{token.EndsAt:u}"));
 
     private static async Task CreateAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var token = await admin.CreateDelegationTokenAsync(
-            parsed.GetValue(Owner), parsed.GetValue(Renewer), Lifetime(parsed), cancellation);
+        var token = await DelegationTokens.CreateAsync(
+            admin, parsed.GetValue(Owner), parsed.GetValue(Renewer), parsed.GetValue(Hours), cancellation);
         var password = Convert.ToBase64String(token.Hmac.Span);
         output.Done($"""
             # {token.Owner} until {token.ExpiresAt:u}; it can be renewed until {token.EndsAt:u}
@@ -48,23 +41,14 @@ internal static class TokensCommand
 
     private static async Task RenewAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var token = await FindAsync(admin, parsed, cancellation);
-        var end = await admin.RenewDelegationTokenAsync(token.Hmac, Lifetime(parsed), cancellation);
-        output.Done($"{token.Id} is valid until {end:u}", new { token.Id, ExpiresAt = end });
+        var token = await DelegationTokens.RenewAsync(admin, parsed.GetValue(Id)!, parsed.GetValue(Hours), cancellation);
+        output.Done($"{token.Id} is valid until {token.ExpiresAt:u}", new { token.Id, token.ExpiresAt });
     }
 
     private static async Task DeleteAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var token = await FindAsync(admin, parsed, cancellation);
-        await admin.ExpireDelegationTokenAsync(token.Hmac, cancellation: cancellation);
-        output.Done($"{token.Id} is deleted; its open connections are closed when they reauthenticate", new { token.Id });
-    }
-
-    // Requests need the secret, which must not stand in the list of processes.
-    private static async Task<DelegationToken> FindAsync(AdminClient admin, ParseResult parsed, CancellationToken cancellation)
-    {
         var id = parsed.GetValue(Id)!;
-        return (await admin.DescribeDelegationTokensAsync(cancellation)).FirstOrDefault(token => token.Id == id)
-            ?? throw new CommandException($"token '{id}' does not exist, or you are not authorized to describe it; `platform tokens list` shows your tokens");
+        await DelegationTokens.DeleteAsync(admin, id, cancellation);
+        output.Done($"{id} is deleted; its open connections are closed when they reauthenticate", new { Id = id });
     }
 }

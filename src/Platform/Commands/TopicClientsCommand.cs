@@ -1,5 +1,4 @@
 using Platform.Client;
-using Platform.Dashboard.Shared;
 using Platform.Operations;
 using Command = System.CommandLine.Command;
 
@@ -51,13 +50,7 @@ internal static class TopicClientsCommand
     private static async Task ListAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var topic = parsed.GetValue(Topic);
-        // The brokers omit an unknown topic, which would look like an unused one.
-        if (topic is not null)
-            await admin.DescribeTopicAsync(topic, cancellation);
-        var list = await admin.DescribeTopicClientsAsync(topic is null ? null : [topic], cancellation);
-        if (!list.IsSupported)
-            throw new UnfinishedException(TopicClientText.Unsupported);
+        var list = await TopicClientText.ListAsync(admin, parsed.GetValue(Topic), cancellation);
         if (output.IsJson)
             Output.Json(list.Clients.Select(ToJson));
         else

@@ -43,6 +43,7 @@ internal static class TopicsCommand
         TopicClientsCommand.Create(),
         ClientCommand.ForAdmin("alter", "Add partitions or change configs.", AlterAsync, Topic, Partitions, Config, DryRun),
         ClientCommand.ForAdmin("elect", "Elect the preferred replicas as leaders.", ElectAsync, Topic, PartitionNumbers.Option, Unclean),
+        RebalanceCommand.CreateReassign(),
         DeleteRecordsCommand.Create(),
         DeletedTopicsCommand.Delete(),
         DeletedTopicsCommand.Undelete(),

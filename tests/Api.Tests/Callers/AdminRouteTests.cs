@@ -8,6 +8,8 @@ namespace Platform.Api.Tests.Callers;
 /// <summary>The admin routes act as their caller. Bob has access only to the topic and the groups "his".</summary>
 public sealed class AdminRouteTests(SecuredCluster cluster) : IClassFixture<SecuredCluster>
 {
+    private const string Directory = "JEXY6aqzQY-32P5TStzaFg";
+
     public static TheoryData<string, string, string?> Changes => new()
     {
         { "PUT", "/users/mallory", """{"password":"secret"}""" },
@@ -18,6 +20,18 @@ public sealed class AdminRouteTests(SecuredCluster cluster) : IClassFixture<Secu
         { "POST", "/topics/his/leaders:elect", "{}" },
         { "DELETE", "/consumer-groups/hers/offsets/hers", null },
         { "POST", "/brokers/1:unregister", null },
+        { "POST", "/brokers/1:drain", "{}" },
+        { "POST", "/brokers/1:drain", """{"cordon_only":true}""" },
+        { "POST", "/brokers/1:undrain", null },
+        { "POST", "/brokers/1/log-dirs:move", """{"path":"/a","partitions":[{"topic_name":"his","partition_id":0}]}""" },
+        { "POST", "/rebalance:start", "{}" },
+        { "POST", "/rebalance:stop", null },
+        { "PUT", "/topics/his/partitions/0/reassignment", """{"replicas":[1],"throttled":true}""" },
+        { "POST", "/delegation-tokens", """{"owner":"alice"}""" },
+        { "POST", "/quorum/voters", $$"""{"node_id":4,"directory_id":"{{Directory}}","endpoint":"C://localhost:1"}""" },
+        { "DELETE", $"/quorum/voters/1/{Directory}", null },
+        { "POST", "/controllers/4:unregister", null },
+        { "POST", "/features:update", """{"features":{"group.version":1}}""" },
     };
 
     [Theory]
@@ -32,6 +46,10 @@ public sealed class AdminRouteTests(SecuredCluster cluster) : IClassFixture<Secu
     [InlineData("GET", "/hanging-transactions", null)]
     [InlineData("GET", "/brokers/1/stop-check", null)]
     [InlineData("GET", "/brokers/1/log-dirs", null)]
+    [InlineData("GET", "/rebalance", null)]
+    [InlineData("GET", "/features", null)]
+    [InlineData("GET", "/events", null)]
+    [InlineData("GET", "/topics/his/clients", null)]
     public async Task A_caller_without_the_ACL_gets_403(string method, string path, string? body)
     {
         using var bob = cluster.Rest(SecuredCluster.Bobs);
@@ -125,6 +143,37 @@ public sealed class AdminRouteTests(SecuredCluster cluster) : IClassFixture<Secu
         Assert.True(check.GetProperty("breaks_quorum").GetBoolean());
         Assert.Contains("\"topic_name\":\"hers\"", directories.Text(), StringComparison.Ordinal);
         Assert.Equal(1, quorum.GetProperty("leader_id").GetInt32());
+    }
+
+    [Fact]
+    public async Task Only_its_owner_can_see_renew_and_delete_a_token()
+    {
+        var created = await AdminAsync(HttpMethod.Post, "/delegation-tokens", """{"hours":2}""");
+        var id = created.GetProperty("token").GetProperty("token_id").GetString()!;
+        using var bob = cluster.Rest(SecuredCluster.Bobs);
+
+        var listed = await AdminAsync(HttpMethod.Get, "/delegation-tokens");
+        var renewed = await AdminAsync(HttpMethod.Post, $"/delegation-tokens/{id}:renew", """{"hours":1}""");
+
+        Assert.Contains(id, listed.Text(), StringComparison.Ordinal);
+        Assert.DoesNotContain("password", listed.Text(), StringComparison.Ordinal);
+        Assert.True(renewed.GetProperty("expiry_time_ms").GetInt64() < renewed.GetProperty("max_time_ms").GetInt64());
+        Assert.Equal(404, (await bob.CallAsync(HttpMethod.Delete, $"{cluster.Cluster}/delegation-tokens/{id}")).Status);
+        await AdminAsync(HttpMethod.Delete, $"/delegation-tokens/{id}");
+        Assert.DoesNotContain(id, (await AdminAsync(HttpMethod.Get, "/delegation-tokens")).Text(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_drain_that_cannot_continue_says_why_until_it_is_withdrawn()
+    {
+        var plan = await AdminAsync(HttpMethod.Post, "/brokers/1:drain", "{}");
+        var blocked = await AdminAsync(HttpMethod.Get, "/rebalance");
+        await AdminAsync(HttpMethod.Post, "/brokers/1:undrain");
+
+        Assert.Contains("must stay on broker 1", plan.GetProperty("problems").Text(), StringComparison.Ordinal);
+        Assert.Equal("BLOCKED", blocked.GetProperty("status").GetString());
+        Assert.Contains("Add a broker", blocked.GetProperty("holds").Text(), StringComparison.Ordinal);
+        Assert.Equal("IDLE", (await AdminAsync(HttpMethod.Get, "/rebalance")).GetProperty("status").GetString());
     }
 
     private static Dictionary<string, string> Login(string user, string password) => new()

@@ -53,10 +53,12 @@ public class SecuredCluster : IAsyncLifetime
         Time = Time,
     };
 
+    protected virtual int Brokers => 1;
+
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        _nodes = await TestCluster.StartBrokersAsync(1, new(Tokens.Settings)
+        _nodes = await TestCluster.StartAsync([.. Enumerable.Repeat("broker,controller", Brokers)], new(Tokens.Settings)
         {
             ["listeners"] = "CLIENT://127.0.0.1:0,INTERNAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
             ["listener.security.protocol.map"] = "CLIENT:SASL_PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT",
@@ -66,6 +68,8 @@ public class SecuredCluster : IAsyncLifetime
             ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             ["super.users"] = "User:ANONYMOUS;User:admin",
             ["delegation.token.secret.key"] = "of-this-test",
+            // The balancer must not depend on how full this machine's disk is.
+            ["platform.balancer.disk.max.percent"] = "100",
         });
         var inner = _nodes.Running[1].EndPoints[1];
         Admin = new AdminClient(new ClientOptions { BootstrapServers = $"{inner.Host}:{inner.Port}" });

@@ -16,6 +16,7 @@ public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IC
 
     [Theory]
     [InlineData("http.md")]
+    [InlineData("http-admin.md")]
     [InlineData("queues.md")]
     [InlineData("schema-registry.md")]
     public async Task The_examples_of_a_guide_work_in_order(string name)

@@ -54,6 +54,8 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
         "deleteContext", "getKafkaDeletedTopic", "purgeKafkaDeletedTopic", "undeleteKafkaTopic",
         // No example leaves a transaction open.
         "getKafkaTransaction", "abortKafkaTransaction", "abortKafkaHangingTransaction",
+        // The cluster has one node with one log directory.
+        "moveKafkaLogDirReplicas", "unregisterKafkaController",
     ];
 
     [Fact]
@@ -83,6 +85,9 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
                 "createKafkaLink" => status == 503,
                 // The only broker is running.
                 "unregisterKafkaBroker" => status == 409,
+                // The quorum is static, and a client that has not authenticated cannot have tokens.
+                "addKafkaVoter" or "removeKafkaVoter" => status == 400,
+                _ when call.Id.Contains("DelegationToken", StringComparison.Ordinal) => status is 400 or 403,
                 _ => status == 404 && (lacksLink || NotThere.Contains(call.Id)),
             };
             if (status >= 400 && !isExpected)

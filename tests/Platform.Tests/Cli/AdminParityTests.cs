@@ -41,6 +41,14 @@ public sealed class AdminParityTests(CliCluster cluster)
         RestQuota + """{"user":"NAME","set":{"producer_byte_rate":1000}}""", "quotas 1000")]
     [InlineData("quotas alter --user NAME --add producer_byte_rate=1000 --dry-run",
         RestQuota + """{"user":"NAME","set":{"producer_byte_rate":1000},"validate_only":true}""", Unchanged)]
+    [InlineData("topics reassign NAME --partition 0 --replicas 1",
+        """PUT topics/NAME/partitions/0/reassignment {"replicas":[1],"throttled":true}""", Unchanged)]
+    [InlineData("topics clients NAME", "GET topics/NAME/clients", Unchanged)]
+    [InlineData("rebalance plan", """POST rebalance:start {"validate_only":true}""", Unchanged)]
+    [InlineData("rebalance stop", "POST rebalance:stop", Unchanged)]
+    [InlineData("brokers undrain 1", "POST brokers/1:undrain", Unchanged)]
+    [InlineData("features downgrade -f group.version=0 --dry-run",
+        """POST features:update {"features":{"group.version":0},"downgrade":true,"validate_only":true}""", Unchanged)]
     public async Task A_valid_input_is_applied(string command, string request, string change)
     {
         Assert.Equal((true, change), await OutcomeAsync(name => CliAsync(command, name)));
@@ -66,6 +74,19 @@ public sealed class AdminParityTests(CliCluster cluster)
         """POST hanging-transactions:abort {"topic_name":"NAME","partition_id":0,"start_offset":0}""")]
     [InlineData("brokers unregister 1", "POST brokers/1:unregister")]
     [InlineData("brokers can-stop 7", "GET brokers/7/stop-check")]
+    [InlineData("brokers drain 7", "POST brokers/7:drain {}")]
+    [InlineData("brokers undrain 7", "POST brokers/7:undrain")]
+    [InlineData("topics reassign NAME --partition 0 --replicas 1,1",
+        """PUT topics/NAME/partitions/0/reassignment {"replicas":[1,1],"throttled":true}""")]
+    [InlineData("topics reassign NAME --partition 0 --replicas 1,7",
+        """PUT topics/NAME/partitions/0/reassignment {"replicas":[1,7],"throttled":true}""")]
+    [InlineData("topics clients missing", "GET topics/missing/clients")]
+    [InlineData("features upgrade -r 9.9", """POST features:update {"release_version":"9.9"}""")]
+    [InlineData("features upgrade -f group.version=99", """POST features:update {"features":{"group.version":99}}""")]
+    [InlineData("quorum remove-voter --id 1 --directory-id x", "DELETE quorum/voters/1/x")]
+    [InlineData("tokens create --hours 0", """POST delegation-tokens {"hours":0}""")]
+    [InlineData("log-dirs move NAME-0 --broker 1 --to /missing",
+        """POST brokers/1/log-dirs:move {"path":"/missing","partitions":[{"topic_name":"NAME","partition_id":0}]}""")]
     public async Task An_invalid_input_is_rejected_and_changes_nothing(string command, string request)
     {
         Assert.Equal((false, Unchanged), await OutcomeAsync(name => CliAsync(command, name)));

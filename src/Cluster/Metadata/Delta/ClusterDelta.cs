@@ -12,9 +12,6 @@ public sealed class ClusterDelta
     /// <summary>Brokers that changed, by id; null for one that is gone.</summary>
     public IReadOnlyDictionary<int, BrokerRegistration?> ChangedBrokers => _brokers;
 
-    /// <summary>Controllers that changed, by id; null for one that is gone.</summary>
-    public IReadOnlyDictionary<int, ControllerRegistration?> ChangedControllers => _controllers;
-
     /// <summary>True when something changed.</summary>
     public bool HasChanges => _brokers.Count > 0 || _controllers.Count > 0;
 

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Platform.Dashboard.Features.Connectors;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Admin;
 using Platform.Operations.Monitoring;
 
 namespace Platform.Dashboard.Features.Map;

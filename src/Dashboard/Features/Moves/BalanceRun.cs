@@ -1,4 +1,5 @@
 using Platform.Client.Balancing;
+using Platform.Operations.Admin;
 
 namespace Platform.Dashboard.Features.Moves;
 
@@ -56,9 +57,7 @@ internal sealed class BalanceRun(AdminClient admin, DashboardOptions options) : 
     {
         await _stop.CancelAsync();
         await _running.WaitAsync(cancellation);
-        var cancelled = await _cluster.CancelAsync(cancellation);
-        await _cluster.UnthrottleAsync(cancellation);
-        return cancelled;
+        return await new Rebalancing(admin).StopAsync(cancellation);
     }
 
     /// <summary>Begins no more moves. Those that have begun go on, and so does the throttle: the page tells of both after the next start.</summary>

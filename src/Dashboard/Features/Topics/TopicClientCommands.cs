@@ -1,5 +1,6 @@
 using Platform.Dashboard.Actions;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Admin;
 
 namespace Platform.Dashboard.Features.Topics;
 

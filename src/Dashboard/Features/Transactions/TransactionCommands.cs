@@ -1,5 +1,6 @@
 using Platform.Dashboard.Actions;
 using Platform.Dashboard.Shared;
+using Platform.Operations.Admin;
 
 namespace Platform.Dashboard.Features.Transactions;
 
@@ -10,8 +11,10 @@ internal static class TransactionCommands
     public static Task<string?> AbortAsync(this ClusterCommands commands, OpenTransaction transaction) =>
         commands.ChangeAsync(Change.Records, transaction.Name, "abort the transaction", async (admin, cancellation) =>
         {
+            // Only the coordinator's description, which includes the timeout, has the exact start.
+            var startMs = transaction.TimeoutMs is null ? null : transaction.StartMs;
             if (transaction.TransactionalId is { } id)
-                await FenceAsync(admin, id, transaction, cancellation);
+                await TransactionRepair.AbortIfOpenAsync(admin, id, startMs, cancellation);
             else
                 foreach (var part in transaction.Parts.Where(part => part.Producer is not null))
                     await admin.AbortTransactionAsync(part.Partition, part.Producer!, cancellation);
@@ -31,21 +34,6 @@ internal static class TransactionCommands
         return [.. from entry in known.OrderBy(entry => entry.Key)
                    from producer in entry.Value.Producers ?? []
                    select new TopicProducer(entry.Key, producer, producer.TransactionStartOffset is null ? null : ids.GetValueOrDefault(producer.ProducerId))];
-    }
-
-    // Fencing stops the producer, whichever transaction it has by now.
-    private static async Task FenceAsync(
-        AdminClient admin, string id, OpenTransaction shown, CancellationToken cancellation)
-    {
-        var current = await admin.DescribeTransactionAsync(id, cancellation);
-        // Only the coordinator's description, which includes the timeout, has the exact start.
-        var isLater = shown is { TimeoutMs: not null, StartMs: { } startMs } && startMs != current.StartTimeMs;
-        if (isLater || current.State is not ("Ongoing" or "PrepareAbort" or "PrepareEpochFence"))
-        {
-            throw new KafkaException(ErrorCode.InvalidTxnState,
-                "it has already been committed or aborted, so its producer was not fenced");
-        }
-        await admin.FenceProducerAsync(id, cancellation);
     }
 }
 

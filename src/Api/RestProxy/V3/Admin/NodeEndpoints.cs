@@ -22,6 +22,9 @@ internal sealed record KafkaLogDir(
     string Path, bool IsOnline, bool IsCordoned, long? TotalBytes, long? UsableBytes,
     IReadOnlyList<KafkaLogDirReplica> Replicas);
 
+/// <summary>Replicas of a broker, and the path of their new log directory, as listed in its log.dirs.</summary>
+internal sealed record MoveReplicasRequest(string Path, IReadOnlyList<KafkaPartitionName> Partitions);
+
 /// <summary>A voter or observer of the controller quorum. A value is null until the node has fetched.</summary>
 internal sealed record KafkaQuorumReplica(
     int NodeId, string DirectoryId, long? LogEndOffset, long? LastFetchMs, long? LastCaughtUpMs);
@@ -40,6 +43,8 @@ internal static class NodeEndpoints
             .WithSummary("Check whether a broker or controller can be stopped, or removed");
         broker.MapGet("/{brokerId:int}/log-dirs", ListLogDirsAsync).WithName("listKafkaLogDirs")
             .WithSummary("List the log directories of a broker with their replicas");
+        broker.MapPost("/{brokerId:int}/log-dirs:move", MoveReplicasAsync).WithName("moveKafkaLogDirReplicas")
+            .Takes<MoveReplicasRequest>().WithSummary("Start to move replicas to another log directory of the broker");
         broker.MapPost("/{brokerId:int}:unregister", UnregisterAsync).WithName("unregisterKafkaBroker")
             .WithSummary("Unregister a stopped broker that was removed permanently");
         admin.MapGet("/{clusterId}/quorum", GetQuorumAsync).WithTags("Cluster (v3)").WithName("getKafkaQuorum")
@@ -69,6 +74,16 @@ internal static class NodeEndpoints
         var directories = await gateway.Admin.DescribeLogDirsAsync(brokerId, context.RequestAborted);
         var self = links.Url("brokers", brokerId, "log-dirs");
         return new(links.List("KafkaLogDirList", self, directories.Select(Describe), one => new(one.Path)));
+    }
+
+    private static async Task<NoContentAnswer> MoveReplicasAsync(
+        HttpContext context, ClusterGateway gateway, string clusterId, int brokerId)
+    {
+        await ResourceLinks.ForAsync(context, gateway, clusterId);
+        var request = await JsonBody.ReadAsync<MoveReplicasRequest>(context);
+        var partitions = request.Partitions.Select(static one => new TopicPartition(one.TopicName, one.PartitionId));
+        await LogDirMove.StartAsync(gateway.Admin, brokerId, [.. partitions], request.Path, context.RequestAborted);
+        return NoContentAnswer.Instance;
     }
 
     private static async Task<NoContentAnswer> UnregisterAsync(

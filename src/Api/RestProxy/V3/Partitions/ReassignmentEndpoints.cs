@@ -2,6 +2,8 @@ using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.V3.Topics;
 using Platform.Client.Admin;
+using Platform.Operations.Admin;
+using Platform.Operations.Balancing;
 
 namespace Platform.Api.RestProxy.V3.Partitions;
 
@@ -10,8 +12,10 @@ internal sealed record KafkaReassignmentResource(
     string Kind, ResourceMetadata Metadata, string ClusterId, string TopicName, int PartitionId,
     IReadOnlyList<int> AddingReplicas, IReadOnlyList<int> RemovingReplicas, Relationship Replicas);
 
-/// <summary>The target replicas of a partition, with the preferred leader first.</summary>
-internal sealed record ReassignPartitionRequest(IReadOnlyList<int> Replicas);
+/// <summary>The reassignment of a partition.</summary>
+/// <param name="Replicas">The target replicas, with the preferred leader first.</param>
+/// <param name="Throttled">Have the balancer start it, with its adaptive throttle.</param>
+internal sealed record ReassignPartitionRequest(IReadOnlyList<int> Replicas, bool Throttled = false);
 
 /// <summary>Moves of partitions that are under way.</summary>
 internal static class ReassignmentEndpoints
@@ -63,7 +67,17 @@ internal static class ReassignmentEndpoints
         HttpContext context, ClusterGateway gateway, string clusterId, string topicName, int partitionId)
     {
         var request = await JsonBody.ReadAsync<ReassignPartitionRequest>(context);
-        return await AlterAsync(context, gateway, clusterId, (topicName, partitionId), request.Replicas);
+        if (!request.Throttled)
+            return await AlterAsync(context, gateway, clusterId, (topicName, partitionId), request.Replicas);
+        await ResourceLinks.ForAsync(context, gateway, clusterId);
+        AdminAccess.RejectAnonymous(context);
+        await AdminAccess.RequireAsync(context, AclOperation.Alter);
+        var rebalancing = new Rebalancing(gateway.Admin);
+        var partition = new TopicPartition(PathSegment.Decode(topicName), partitionId);
+        await rebalancing.PlanReassignmentAsync(partition, request.Replicas, context.RequestAborted);
+        var entry = BalancerRequests.ReassignmentOf(partition, request.Replicas);
+        await rebalancing.RequestAsync(entry, isDryRun: false, context.RequestAborted);
+        return NoContentAnswer.Instance;
     }
 
     private static Task<NoContentAnswer> CancelAsync(

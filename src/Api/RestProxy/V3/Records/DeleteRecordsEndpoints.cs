@@ -1,6 +1,7 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.V3.Topics;
+using Platform.Operations.Admin;
 
 namespace Platform.Api.RestProxy.V3.Records;
 
@@ -34,7 +35,7 @@ internal static class DeleteRecordsEndpoints
         foreach (var item in request.Data)
         {
             if (topic.Partition(item.PartitionId) is null)
-                throw V3Problems.NotFound();
+                throw new OperationException(Rejection.NotFound, $"topic {topic.Name} has no partition {item.PartitionId}");
             if (item.Offset < -1 || !before.TryAdd(new TopicPartition(topic.Name, item.PartitionId), item.Offset))
                 throw ProblemException.Invalid($"partition {item.PartitionId}: one offset of 0 or more, or -1, is expected.");
         }

@@ -1,10 +1,21 @@
-namespace Platform.Dashboard.Shared;
+namespace Platform.Operations.Admin;
 
-/// <summary>Describes the clients of topics, in the same words for the dashboard and the CLI.</summary>
+/// <summary>Describes the clients of topics, in the same words for all front ends.</summary>
 internal static class TopicClientText
 {
     public const string Unsupported = "The brokers do not track clients. Apache Kafka does not have this feature, "
         + "and platform.topic.clients.max=0 turns it off.";
+
+    /// <summary>The recent clients of a topic, or of all topics for null.</summary>
+    /// <exception cref="KafkaException">The topic does not exist, or the brokers do not track clients.</exception>
+    public static async Task<TopicClientList> ListAsync(AdminClient admin, string? topic, CancellationToken cancellation)
+    {
+        // The brokers omit an unknown topic, which would look like an unused one.
+        if (topic is not null)
+            await admin.DescribeTopicAsync(topic, cancellation);
+        var list = await admin.DescribeTopicClientsAsync(topic is null ? null : [topic], cancellation);
+        return list.IsSupported ? list : throw new KafkaException(ErrorCode.UnsupportedVersion, Unsupported);
+    }
 
     public static string Name(this TopicClient client) =>
         client.ClientId.Length == 0 ? "(no client id)" : client.ClientId;
@@ -49,7 +60,7 @@ internal static class TopicClientText
         ? $"The brokers have seen no client in the last {Words.Time(list.Period)}."
         : "The brokers do not track clients, so it is unknown whether an application uses the topic.";
 
-    public static string Ago(TimeSpan age) => Fmt.Ago(0, (long)age.TotalMilliseconds);
+    public static string Ago(TimeSpan age) => Words.Ago((long)age.TotalMilliseconds);
 
     // The dashboard and `platform doctor` read records to measure the time lag. They do not depend on a topic.
     private static bool IsMonitoring(TopicClient client) =>
