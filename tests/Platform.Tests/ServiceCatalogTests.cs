@@ -29,6 +29,8 @@ public sealed class ServiceCatalogTests
             ["lemon-history"] = TopicKinds.DashboardHistory,
         };
 
+        string[] own = ["dlq.work", "orders"];
+
         await services.UseAllAsync();
 
         await Eventually.AssertAsync(async () =>
@@ -37,8 +39,8 @@ public sealed class ServiceCatalogTests
             var catalog = await ServiceCatalog.ReadAsync(admin, topics, default);
             Assert.All(expected, topic => Assert.Equal(topic.Value.Id, catalog.KindOf(topic.Key)?.Id));
             Assert.True(catalog.IsHiddenGroup("orchard"));
-            Assert.Equal(["orders"], topics.Select(topic => topic.Name).Where(name => catalog.MayLink(name, "*")));
-            Assert.Equal(["orders"], services.Snapshot?.Topics.Where(one => one.AllowsBulkActions).Select(one => one.Name));
+            Assert.Equal(own, topics.Select(topic => topic.Name).Where(name => catalog.MayLink(name, "*")));
+            Assert.Equal(own, services.Snapshot?.Topics.Where(one => one.AllowsBulkActions).Select(one => one.Name));
         });
         foreach (var topic in new[] { "cherry", "fig", "grape" })
         {
