@@ -67,6 +67,9 @@ internal sealed record HandlerParts(
     /// <summary>Tracks the clients of each topic; null if platform.topic.clients.max is 0.</summary>
     public required TopicClientTracker? Clients { get; init; }
 
+    /// <summary>Records the admin requests.</summary>
+    public required AuditPart Audit { get; init; }
+
     /// <summary>Waits for the newest metadata.</summary>
     public required MetadataBarrier Barrier { get; init; }
 
@@ -85,7 +88,8 @@ internal static class BrokerHandlers
     {
         var guards = new ApiGuards(parts.Access, parts.Metadata, isController: false, () => parts.TopicCreation.IsEnabled);
         var table = new ApiHandlerTable(
-            parts.Logging.CreateLogger<ApiHandlerTable>(), guards, parts.Config[BrokerConfigs.UnstableApiVersionsEnable]);
+            parts.Logging.CreateLogger<ApiHandlerTable>(), parts.Audit.Around(guards),
+            parts.Config[BrokerConfigs.UnstableApiVersionsEnable]);
         table.Add(new ApiVersionsHandler(table, parts.Metadata));
         AddData(table, parts);
         AddMetadata(table, parts);
@@ -96,6 +100,7 @@ internal static class BrokerHandlers
         parts.Telemetry.AddTo(table);
         parts.Undelete.AddTo(table);
         parts.Balancer.AddTo(table);
+        parts.Audit.AddTo(table);
         new ForwardedApis(table, parts.Controller).Add(static api => api.OnBroker);
         return table;
     }

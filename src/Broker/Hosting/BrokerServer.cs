@@ -64,6 +64,7 @@ internal sealed class BrokerServer : IAsyncDisposable
             Undelete = undelete,
             Balancer = balancer,
             Clients = StartClientTracker(),
+            Audit = new AuditPart(node, _controller),
             Barrier = barrier,
             RemoteLookup = tier?.Lookup,
             Moves = _roles.Moves,
@@ -171,12 +172,20 @@ internal sealed class BrokerServer : IAsyncDisposable
     }
 
     private AutoTopicCreation NewTopicCreation() => new(
-        (request, client) => _controller.SendAsync(request, client),
+        AutoCreateAsync,
         () => _node.EffectiveConfig()[BrokerConfigs.AutoCreateTopicsEnable])
     {
         ConfigsOf = topic =>
             Sharing.DeadLetterTopics.ConfigsOf(topic, _node.Metadata.Image.Configurations, _node.EffectiveConfig()),
     };
+
+    private async ValueTask<CreateTopicsResponse> AutoCreateAsync(CreateTopicsRequest request, RequestContext? client)
+    {
+        var response = await _controller.SendAsync(request, client);
+        if (client is not null)
+            Auditing.AuditRules.RecordAutoCreation(_node.Audit, response, client);
+        return response;
+    }
 
     private TopicClientTracker? StartClientTracker()
     {

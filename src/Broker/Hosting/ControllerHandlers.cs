@@ -23,7 +23,11 @@ internal static class ControllerHandlers
         // What comes in an envelope is what clients may ask of any broker, and what Kafka's brokers forward for themselves.
         var forwarded = AddForwarded(new ApiHandlerTable(logger, guards), controller, node,
             static api => api.OnBroker || api.Key == ApiKey.AllocateProducerIds);
-        var table = AddForwarded(new ApiHandlerTable(logger, guards), controller, node, static _ => true);
+        // A forwarded request is recorded by the broker that received it, which also sees the denials.
+        var audit = new AuditPart(node, controller: null);
+        var table = AddForwarded(new ApiHandlerTable(logger, audit.Around(guards)), controller, node, static _ => true);
+        audit.AddTo(forwarded);
+        audit.AddTo(table);
         return table
             .Add(new ApiVersionsHandler(table, node.Metadata))
             .Add(new EnvelopeHandler(new RequestDispatcher(forwarded, node.Options.Time), node.Quorum))

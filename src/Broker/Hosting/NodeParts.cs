@@ -1,3 +1,4 @@
+using Platform.Broker.Auditing;
 using Platform.Broker.Metadata;
 using Platform.Broker.Quorum;
 using Platform.Broker.Security;
@@ -26,6 +27,10 @@ internal sealed record NodeParts(
 
     /// <summary>What became of logins at this node.</summary>
     public LoginCounts Logins { get; } = new();
+
+    /// <summary>The admin requests that the broker and the controller of this node have received.</summary>
+    public NodeAuditLog Audit { get; } =
+        new(Config.Node.Id, Options.Time, Options.LoggerFactory.CreateLogger<NodeAuditLog>());
 
     /// <summary>Name of the listener by which brokers reach each other.</summary>
     public string InterBrokerListener => Config.Node.Listeners.InterBrokerName;

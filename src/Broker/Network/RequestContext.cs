@@ -118,6 +118,12 @@ internal sealed class ConnectionContext
     /// <summary>True once it has sent records that a disconnect could duplicate or drop.</summary>
     public bool ProducesOutsideTransactions { get; set; }
 
+    /// <summary>True once it has described a group, which admin tools do and consumers do not.</summary>
+    public bool HasDescribedGroups { get; set; }
+
+    /// <summary>The group of its latest offset commit without a member id or leader epochs.</summary>
+    public string? LastCommittedGroup { get; set; }
+
     /// <summary>True once further requests get no response.</summary>
     public bool IsClosing
     {

@@ -60,6 +60,7 @@ internal static class ApiAccess
         [ApiKey.DescribeLogDirs] = [static _ => Describe],
         [ApiKey.DescribeBalancer] = [static _ => Describe],
         [ApiKey.DescribeTopicClients] = [static _ => Describe],
+        [ApiKey.DescribeAuditLog] = [static _ => Describe],
         [ApiKey.DescribeClientQuotas] = [static _ => DescribeConfigs],
         [ApiKey.DescribeUserScramCredentials] = [static _ => Describe],
         [ApiKey.ListConfigResources] = [static _ => DescribeConfigs],

@@ -37,6 +37,26 @@ public sealed class NodeLoginTests : IAsyncLifetime
         await alice.RenewDelegationTokenAsync(token.Hmac);
     }
 
+    [Fact]
+    public async Task The_audit_log_names_the_user_behind_forwarded_requests_and_a_token_only_by_its_id()
+    {
+        await using var alice =
+            Admin("PLAIN", $"{Modules}.plain.PlainLoginModule required username=alice password=wonder;");
+        var token = await alice.CreateDelegationTokenAsync();
+        await alice.RenewDelegationTokenAsync(token.Hmac);
+        await alice.ExpireDelegationTokenAsync(token.Hmac);
+
+        var log = await alice.Cluster.SendAsync(
+            new DescribeAuditLogRequest(), Client.Network.Destination.Node(2), default, default);
+
+        Assert.Equal(
+        [
+            $"User:alice: create a delegation token: renewers []; token id {token.Id}",
+            $"User:alice: renew the delegation token: token id {token.Id}, period -1 ms",
+            $"User:alice: expire the delegation token: token id {token.Id}, period -1 ms",
+        ], log.Entries.Select(entry => $"{entry.Principal}: {entry.Operation}: {entry.Details}"));
+    }
+
     [Fact, Against(Attempt.NodeWithAWrongPassword)]
     public async Task A_new_node_with_a_wrong_password_says_so_once_however_often_it_tries()
     {
