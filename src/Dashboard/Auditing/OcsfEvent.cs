@@ -65,7 +65,21 @@ internal sealed record OcsfEvent
     /// <summary>How often it happened, where many are told as one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Count { get; init; }
+
+    /// <summary>The fields of a node's entry that OCSF lacks. Null for the dashboard's entries.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public OcsfNodeFields? Unmapped { get; init; }
 }
+
+/// <param name="NodeId">The node that recorded the entry.</param>
+/// <param name="ClientId">The client id; null for an entry that marks a gap.</param>
+/// <param name="Details">The requested values.</param>
+/// <param name="IsDashboard">True if the request had the dashboard's principal and client id.</param>
+internal sealed record OcsfNodeFields(
+    [property: JsonPropertyName("node_id")] int NodeId,
+    [property: JsonPropertyName("client_id")] string? ClientId,
+    string? Details,
+    [property: JsonPropertyName("is_dashboard")] bool IsDashboard);
 
 internal sealed record OcsfNamed(string Name);
 

@@ -8,6 +8,7 @@ internal static class OcsfWords
 {
     public const int Logon = 1;
     public const int Logoff = 2;
+    public const int Other = 99;
 
     private const int Create = 1;
     private const int Update = 3;
@@ -30,7 +31,20 @@ internal static class OcsfWords
 
     /// <summary>The entry as the page shows it. Whatever others have written, it gets no further than that.</summary>
     public static AuditEntry Read(OcsfEvent entry) => new(entry.Time, entry.User?.Name ?? entry.Actor?.User?.Name ?? "",
-        entry.Api?.Operation ?? SignInOf(entry), entry.Resources is [{ Name: { } name }, ..] ? name : "", entry.StatusDetail);
+        entry.Api?.Operation ?? SignInOf(entry), entry.Resources is [{ Name: { } name }, ..] ? name : "", entry.StatusDetail)
+    {
+        Details = entry.Unmapped?.Details ?? "",
+        Client = ClientOf(entry),
+        ClientId = entry.Unmapped?.ClientId,
+        IsOwnRequest = entry.Unmapped?.IsDashboard ?? false,
+        IsChange = entry.Api is not null,
+    };
+
+    private static string ClientOf(OcsfEvent entry)
+    {
+        var client = entry.Unmapped is { } node ? node.ClientId ?? "" : "dashboard";
+        return entry.Source?.Ip is { } address ? $"{client} from {address}".TrimStart() : client;
+    }
 
     private static string SignInOf(OcsfEvent entry) => entry switch
     {

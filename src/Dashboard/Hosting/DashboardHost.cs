@@ -182,6 +182,8 @@ public static class DashboardHost
         services.AddSingleton<LagThresholds>();
         services.AddSingleton<AuditLog>();
         services.AddSingleton<AuditTrail>();
+        services.AddSingleton<AuditCollector>();
+        services.AddHostedService(provider => provider.GetRequiredService<AuditCollector>());
         services.AddSingleton<ClusterMonitor>();
         services.AddSingleton<GroupMetrics>().AddSingleton<HealthMetrics>();
         services.AddHostedService(provider => provider.GetRequiredService<ClusterMonitor>());

@@ -9,7 +9,26 @@ namespace Platform.Dashboard.Live;
 /// <param name="Action">What was done, such as "delete the topic".</param>
 /// <param name="Name">What it was done to; empty for the cluster.</param>
 /// <param name="Failure">Why it did not happen; null when it did.</param>
-public sealed record AuditEntry(long TimeMs, string Who, string Action, string Name, string? Failure);
+public sealed record AuditEntry(long TimeMs, string Who, string Action, string Name, string? Failure)
+{
+    /// <summary>The requested values, as the brokers recorded them.</summary>
+    public string Details { get; init; } = "";
+
+    /// <summary>The client id or "dashboard", and the client's address.</summary>
+    public string Client { get; init; } = "dashboard";
+
+    /// <summary>Tells apart the entries of nodes, which can be equal in everything else.</summary>
+    internal string? Id { get; init; }
+
+    /// <summary>The client id, for an entry of a node.</summary>
+    internal string? ClientId { get; init; }
+
+    /// <summary>True if a node recorded it with the dashboard's principal and client id.</summary>
+    internal bool IsOwnRequest { get; init; }
+
+    /// <summary>False for a sign-in or sign-out.</summary>
+    internal bool IsChange { get; init; } = true;
+}
 
 /// <summary>What people changed by way of consoles.</summary>
 public sealed class AuditLog

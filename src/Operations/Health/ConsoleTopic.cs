@@ -44,6 +44,9 @@ public sealed class ConsoleTopic(MonitorOptions options, AdminClient admin, ILog
     /// <summary>Why the topic cannot be read or written; null if the last attempt succeeded.</summary>
     public string? Failure { get; private set; }
 
+    /// <summary>The number of records that wait to be written.</summary>
+    internal int QueuedRecords => _waiting.Reader.Count;
+
     /// <summary>What is wrong with the partitions or the cleanup policy of the topic, which is used anyway.</summary>
     internal string? LayoutProblem => _topic.Problem;
 

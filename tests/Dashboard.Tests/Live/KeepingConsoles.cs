@@ -33,6 +33,8 @@ public abstract class KeepingConsoles : IAsyncLifetime
 
     protected Task StopBrokerAsync() => _broker.StopAsync(1);
 
+    protected Task StartBrokerAsync() => _broker.StartAsync(1);
+
     /// <summary>Starts another console.</summary>
     /// <param name="prepare">Says what is to be read.</param>
     private protected async Task<ConsoleTopic> OpenTopicAsync(Action<ConsoleTopic>? prepare = null)
