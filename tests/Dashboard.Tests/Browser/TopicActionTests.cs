@@ -116,8 +116,12 @@ public sealed class TopicActionTests(Chromium chromium) : PlatformPage(chromium)
         Assert.Equal("86400000", entries["retention.ms"]);
         Assert.Equal("60000", entries["segment.ms"]);
         await Page.OpenAsync("/c/local/audit");
-        await Expect(Page.Locator("tbody tr", new() { HasText = "orders" })).ToContainTextAsync(["change retention.ms from 604800000 to 86400000"]);
-        await Expect(Page.Locator("tbody tr", new() { HasText = "orders" })).ToHaveCountAsync(1);
+        var changes = Page.Locator("tbody tr", new() { HasText = "retention.ms" });
+        await Expect(changes).ToContainTextAsync(["change retention.ms from 604800000 to 86400000"]);
+        await Expect(changes).ToContainTextAsync("retention.ms=86400000", Patient);
+        await Expect(changes).ToHaveCountAsync(1);
+        var ofOthers = Page.Locator("tbody tr", new() { HasText = "segment.ms=60000" });
+        await Expect(ofOthers).ToContainTextAsync("User:ANONYMOUS");
     }
 
     [Fact]
