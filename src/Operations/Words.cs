@@ -50,7 +50,7 @@ public static class Words
         _ => $"{time.TotalDays:0} days",
     };
 
-    /// <summary>An age, in words that change once a minute.</summary>
+    /// <summary>An age, rounded so that the text changes only once a minute.</summary>
     internal static string Ago(long ms) => ms switch
     {
         < 60_000 => "just now",

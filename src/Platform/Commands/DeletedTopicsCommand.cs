@@ -68,7 +68,8 @@ internal static class DeletedTopicsCommand
         var advice = $"{ListCommand} shows whether it can be undeleted";
         if (latest is not null)
             advice = $"to undo this before {latest.ExpiresAt}, run: "
-                + CommandFor(parsed, "undelete", name, deleted!.Topics.Count > 1 ? $"--id {latest.Id}" : null);
+                + CommandFor(parsed, "undelete", name, deleted!.Topics.Count > 1 ? $"--id {latest.Id}" : null)
+                + "\nif a broker is short of disk space, the topic is purged earlier, even at once";
         else if (deleted?.DisabledReason is { } reason)
             advice = $"this cannot be undone: {reason}";
         output.Done($"deleted topic {name}\n{advice}",
