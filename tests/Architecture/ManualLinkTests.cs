@@ -54,12 +54,12 @@ public sealed partial class ManualLinkTests
         var entries = Directory.GetFiles(Path.Combine(Docs, "adr"), "0*.md").Order(StringComparer.Ordinal)
             .Select(record => $"- [{File.ReadLines(record).First()[2..]}]({Path.GetFileName(record)})\n");
 
-        Assert.Equal($"# Decision records\n\n{string.Concat(entries)}", File.ReadAllText(Path.Combine(Docs, "adr", "README.md")));
+        Assert.Equal($"# Decision records\n\n{string.Concat(entries)}", File.ReadAllText(Path.Combine(Docs, "adr", "index.md")));
     }
 
     // The dashboard's routes have no folder.
     [Fact]
-    public void Page_names_are_unique_across_folders() => Assert.Distinct(Manual.Find("*.md").Select(Path.GetFileName));
+    public void Page_names_are_unique_across_folders() => Assert.Distinct(Pages.Select(Path.GetFileName));
 
     [Theory]
     [InlineData("src")]

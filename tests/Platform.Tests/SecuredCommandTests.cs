@@ -47,6 +47,7 @@ public sealed class SecuredCommandTests : IAsyncLifetime
         ("backup create {folder}/backup", 0), ("backup restore {folder}/backup --topic orders --rename orders=restored", 0),
         ("links list", 0), ("links describe none", 2), ("links pause none", 2), ("links resume none", 2),
         ("links promote none", 2), ("links failover none", 2),
+        ("topics reassign orders --partition 0 --replicas 7", 0), ("topics delete-records orders --all", 0),
         ("topics delete orders", 0), ("topics undelete orders", 0), ("topics delete orders", 0), ("topics purge orders", 0),
     ];
 
