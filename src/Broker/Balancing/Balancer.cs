@@ -72,8 +72,8 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
             return false;
         }
         var settings = advisor.SettingsOf(image);
-        var hasModeChanged = settings.Executes != _wasExecuting || settings.Requests != _lastRequests;
-        _wasExecuting = settings.Executes;
+        var hasModeChanged = settings.IsAutomatic != _wasExecuting || settings.Requests != _lastRequests;
+        _wasExecuting = settings.IsAutomatic;
         _lastRequests = settings.Requests;
         var hasIntervalPassed = time.SteadyMs() - _lastCheckMs >= IntervalMsOf(settings);
         // Reassignments without a leader stay in the stored plan, and need no attention until they have one.
@@ -110,10 +110,10 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
             if (await NextPlanAsync(admin, start, stopping) is { } advice)
             {
                 events.OnPlanStarted(advice);
+                cluster.Requests = advice.Goal == BalancerGoal.Request ? advice.Requests : null;
                 var supervisor = SupervisorOf(advice);
                 var end = await runner.RunAsync(advice.Plan, supervisor, stopping);
                 events.OnPlanEnded(end);
-                await RemoveEndedReassignmentsAsync(admin, start, advice, supervisor, stopping);
                 if (end.Done > 0 || supervisor.IsSuperseded)
                     continue;
             }
@@ -144,19 +144,6 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
         return settings.Executes && advice.Goal != BalancerGoal.None ? advice : null;
     }
 
-    // A requested reassignment that an operator has canceled, or that the controller has rejected, must not start again.
-    private async Task RemoveEndedReassignmentsAsync(AdminClient admin, MetadataImage start, BalancerAdvice advice,
-        PlanSupervisor supervisor, CancellationToken stopping)
-    {
-        if (advice.Goal != BalancerGoal.Request || supervisor.IsSuperseded)
-            return;
-        var image = await LatestImageAsync(start, stopping);
-        var ended = advice.Plan.Moves.Where(move => image.Topics.Find(move.Partition) is not { IsReassigning: true })
-            .Select(move => BalancerRequests.ReassignmentOf(move.Partition, move.To));
-        var requested = advisor.SettingsOf(image).Requests.Reassignments.Select(request => request.Entry);
-        await RemoveRequestsAsync(admin, [.. requested.Intersect(ended)], stopping);
-    }
-
     /// <exception cref="PlanInterruptedException">Entries were removed, which outdates the plan.</exception>
     private async Task RemoveRequestsAsync(AdminClient admin, IReadOnlyList<string> entries, CancellationToken stopping)
     {
@@ -170,14 +157,18 @@ internal sealed class Balancer(BalancerAdvisor advisor, BalancerEvents events, M
     private async Task CancelUnwantedAsync(
         BalancerCluster cluster, MetadataImage image, BalancerSettings settings, CancellationToken stopping)
     {
-        if (!settings.Executes)
+        if (!settings.IsAutomatic)
         {
             var mode = advisor.ConfigOf(image)[BrokerConfigs.BalancerMode];
-            events.OnCanceled(await cluster.CancelAsync(_ => true, stopping), $"platform.balancer.mode is {mode}");
-            return;
+            var canceled = await cluster.CancelAsync(owned => !owned.IsRequested, stopping);
+            events.OnCanceled(canceled, $"platform.balancer.mode is {mode}");
+            if (!OwnedReassignment.InProgressIn(image).Any(owned => owned.IsRequested))
+                return;
         }
         events.OnCanceled(await cluster.CancelAsync(HasLostTarget, stopping), "a new replica is offline");
-        if (OwnedReassignment.IsAnyOnlineIn(await LatestImageAsync(image, stopping)))
+        // A requested plan interrupts itself when it removes a request, which is not worth an event.
+        var remaining = OwnedReassignment.InProgressIn(await LatestImageAsync(image, stopping));
+        if (remaining.Any(owned => owned is { State.HasLeader: true, IsRequested: false }))
             events.OnResumed();
 
         bool HasLostTarget(OwnedReassignment owned) =>

@@ -1,5 +1,6 @@
 using Platform.Client.Admin;
 using Platform.Client.Balancing;
+using Platform.Operations.Balancing;
 using ConfigResource = Platform.Client.Admin.ConfigResource;
 
 namespace Platform.Broker.Balancing;
@@ -20,6 +21,9 @@ internal sealed class BalancerCluster(
     private readonly AdminRebalanceCluster _cluster = new(admin, time);
     private long _planStartedMs;
 
+    /// <summary>The requests that the running plan fulfills; null for a plan of the balancer's own.</summary>
+    public BalancerRequests? Requests { get; set; }
+
     public async Task<IReadOnlyList<ItemResult<TopicPartition>>> BeginAsync(
         IReadOnlyList<PlannedMove> moves, CancellationToken cancellation)
     {
@@ -27,6 +31,10 @@ internal sealed class BalancerCluster(
         var isFresh = time.SteadyMs() - _planStartedMs < MaxPlanAgeMs;
         var valid = moves.Where(move => isFresh && IsUnchanged(image, move)).ToList();
         var results = valid.Count > 0 ? await _cluster.BeginAsync(valid, cancellation) : [];
+        // A reassignment is requested once. It must not start again after a rejection, or after an operator cancels it.
+        var begun = valid.Select(move => BalancerRequests.ReassignmentOf(move.Partition, move.To));
+        if (Requests?.Reassignments.Select(request => request.Entry).Intersect(begun).ToList() is [_, ..] entries)
+            await BalancerRequests.AlterAsync(admin, AlterConfigOperation.Subtract, entries, cancellation);
         var outdated = moves.Except(valid).Select(move =>
             new ItemResult<TopicPartition>(move.Partition, ErrorCode.InvalidReplicaAssignment, "the plan is outdated"));
         return [.. results, .. outdated];
@@ -52,7 +60,7 @@ internal sealed class BalancerCluster(
         if (moves.Count > 0)
         {
             _planStartedMs = time.SteadyMs();
-            var plan = OwnedReassignment.ConfigValueOf(moves, image);
+            var plan = OwnedReassignment.ConfigValueOf(moves, isRequested: Requests is not null, image);
             state.Add(AlterConfig.Set(BrokerConfigs.BalancerCurrentReassignments.Name, plan));
         }
         var changes = new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
@@ -72,7 +80,7 @@ internal sealed class BalancerCluster(
     {
         var image = await latestImage(cancellation);
         var planName = BrokerConfigs.BalancerCurrentReassignments.Name;
-        var remaining = OwnedReassignment.ConfigValueOf([], image);
+        var remaining = OwnedReassignment.ConfigValueOf([], isRequested: false, image);
         var changes = new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
         {
             [ConfigResource.BrokerDefaults] = remaining.Length > 0

@@ -10,8 +10,7 @@ internal static class LogDirMove
     {
         if (partitions.Count == 0)
             throw OperationException.Invalid("specify the partitions to move");
-        if (!await NodeChecks.IsRunningAsync(admin, broker, cancellation))
-            throw new OperationException(Rejection.NotFound, $"broker {broker} is not running");
+        await NodeChecks.RequireRunningAsync(admin, broker, cancellation);
         var wanted = partitions.Distinct().ToDictionary(static partition => partition, _ => path);
         var results = await admin.AlterReplicaLogDirsAsync(broker, wanted, cancellation);
         if (results.FirstOrDefault(static result => result.Error != ErrorCode.None)?.Exception is not { } error)

@@ -60,6 +60,13 @@ internal static class NodeChecks
         await admin.UnregisterBrokerAsync(id, cancellation);
     }
 
+    /// <exception cref="OperationException">The broker is not running.</exception>
+    public static async Task RequireRunningAsync(AdminClient admin, int id, CancellationToken cancellation)
+    {
+        if (!await IsRunningAsync(admin, id, cancellation))
+            throw new OperationException(Rejection.NotFound, $"broker {id} is not running");
+    }
+
     public static async Task<bool> IsRunningAsync(AdminClient admin, int id, CancellationToken cancellation) =>
         (await admin.DescribeClusterAsync(cancellation)).Brokers.Any(broker => broker.Id == id);
 

@@ -21,10 +21,12 @@ internal sealed class Rebalancing(AdminClient admin)
     public async Task<RebalancePlan> PlanDrainAsync(int broker, CancellationToken cancellation)
     {
         var plan = await PlanAsync([broker], new() { DrainOnly = true, MaxMoves = int.MaxValue }, cancellation);
-        var isEmpty = plan.Before.Single(load => load.Broker == broker).Replicas == 0;
-        if (isEmpty && !await NodeChecks.IsRunningAsync(admin, broker, cancellation))
+        if (await NodeChecks.IsRunningAsync(admin, broker, cancellation))
+            return plan;
+        if (plan.Before.Single(load => load.Broker == broker).Replicas == 0)
             throw new OperationException(Rejection.NotFound, $"broker {broker} is not running and hosts no replicas");
-        return plan;
+        var warning = $"broker {broker} is down, so it cannot be cordoned: if it restarts, drain it again";
+        return plan with { Problems = [.. plan.Problems, warning] };
     }
 
     /// <summary>The plan is empty if the partition already has these replicas.</summary>
@@ -74,6 +76,19 @@ internal sealed class Rebalancing(AdminClient admin)
         foreach (var (_, broker) in new BalancerRequests(entry).Drains)
             await Cluster.CordonAsync(broker, isCordoned: true, cancellation);
         await BalancerRequests.AlterAsync(admin, AlterConfigOperation.Append, [entry], cancellation);
+    }
+
+    /// <summary>Cancels the reassignment of a partition, also one that the balancer has not started yet.</summary>
+    public async Task CancelAsync(TopicPartition partition, CancellationToken cancellation)
+    {
+        var pending = (await PendingAsync(cancellation)).Reassignments.Where(one => one.Partition == partition)
+            .Select(static one => one.Entry).ToList();
+        if (pending.Count > 0)
+            await BalancerRequests.AlterAsync(admin, AlterConfigOperation.Subtract, pending, cancellation);
+        var results = await admin.AlterPartitionReassignmentsAsync(
+            new Dictionary<TopicPartition, IReadOnlyList<int>?> { [partition] = null }, cancellation);
+        if (pending.Count == 0 || results[0].Error != ErrorCode.NoReassignmentInProgress)
+            results.ThrowIfAnyFailed();
     }
 
     /// <summary>Cancels all requests and reassignments, and removes the throttle. Returns the reassignments.</summary>

@@ -5,7 +5,7 @@ namespace Platform.Operations.Balancing;
 
 /// <summary>
 /// Chooses the balancer's next plan, as a pure function of the cluster (ADR 39). Each plan has one goal: lost replicas
-/// come first, then full disks, and then the requests of operators, or else racks and new brokers.
+/// come first, then full disks, then the requests of operators, and then racks and new brokers.
 /// </summary>
 internal sealed class BalancerPolicy
 {
@@ -58,14 +58,16 @@ internal sealed class BalancerPolicy
 
     private BalancerAdvice? NextPlan(List<LostReplica> lost)
     {
-        if (_settings.Requests.IsEmpty)
-            return Heal(lost) ?? FreeDisks() ?? Balance();
         // Every plan runs while a request is pending, so there must be none that the mode does not allow.
-        return _settings.IsAutomatic ? Heal(lost) ?? FreeDisks() ?? Requested() : Requested();
+        if (!_settings.IsAutomatic && !_settings.Requests.IsEmpty)
+            return Requested();
+        return Heal(lost) ?? FreeDisks() ?? Requested() ?? Balance();
     }
 
     private BalancerAdvice? Requested()
     {
+        if (_settings.Requests.IsEmpty)
+            return null;
         var planner = new RequestPlanner(
             _facts, _settings, StateOf(broker => FreeBytesOf(broker, _settings.HealedDiskPercent)));
         var plan = planner.Plan();

@@ -19,7 +19,9 @@ internal sealed class RequestPlanner(BalancerFacts facts, BalancerSettings setti
     /// <summary>Explicit replicas come first, because the planner would otherwise choose others.</summary>
     public RebalancePlan Plan()
     {
-        List<PlannedMove> chosen = [.. settings.Requests.Reassignments.Select(MoveOf).OfType<PlannedMove>()];
+        // Concurrent callers can request one partition twice. The later request then waits for the earlier one.
+        var requests = settings.Requests.Reassignments.DistinctBy(static request => request.Partition);
+        List<PlannedMove> chosen = [.. requests.Select(MoveOf).OfType<PlannedMove>()];
         var planned = PlanDrainsAndRebalance();
         if (chosen.Count == 0)
             return planned;
@@ -30,13 +32,13 @@ internal sealed class RequestPlanner(BalancerFacts facts, BalancerSettings setti
     {
         var (entry, id, target) = request;
         var partition = facts.Partitions.FirstOrDefault(one => one.Partition == id);
-        if (partition is { IsReassigning: true })
-            return null;
-        if (partition is null || partition.Replicas.SequenceEqual(target))
+        if (partition is null || partition.Replicas.Except(partition.Removing).SequenceEqual(target))
         {
             Fulfilled.Add(entry);
             return null;
         }
+        if (partition.IsReassigning)
+            return null;
         var adding = target.Except(partition.Replicas).ToList();
         var missing = adding.Where(broker => !state.Brokers.Any(one => one.Id == broker && one.IsOnline)).ToList();
         if (partition.IsMovable && missing.Count == 0)

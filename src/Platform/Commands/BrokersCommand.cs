@@ -66,7 +66,7 @@ internal static class BrokersCommand
             return;
         }
         if (!await rebalancing.Cluster.CordonAsync(id, isCordoned: true, cancellation) && !output.IsJson)
-            Console.WriteLine($"broker {id} is down, so its replicas are rebuilt from other brokers. It is not cordoned: if it restarts, drain it again");
+            Console.WriteLine($"broker {id} is down, so its replicas are rebuilt from other brokers");
         var problems = await RebalanceCommand.RunPlansAsync(rebalancing.Cluster,
             () => rebalancing.PlanDrainAsync(id, cancellation), new RebalanceRunSettings(), isOnce: true, output, cancellation);
         await ThrowIfHoldingAsync(admin, id, problems, cancellation);

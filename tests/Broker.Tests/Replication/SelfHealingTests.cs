@@ -1,14 +1,13 @@
 using Platform.Client.Balancing;
 using Platform.Client.Producing;
 using Platform.Cluster.Diagnosis;
-using Platform.Operations.Admin;
 using Platform.Operations.Balancing;
 
 namespace Platform.Broker.Tests.Replication;
 
 /// <summary>The balancer on real brokers, whose disks are in memory and have a known size.</summary>
 [Trait("Suite", "Slow")]
-public sealed class SelfHealingTests
+public sealed partial class SelfHealingTests
 {
     private const long DiskBytes = 1 << 30;
     private const string Combined = "broker,controller";
@@ -195,47 +194,6 @@ public sealed class SelfHealingTests
         await WhenReportedAsync(cluster, "to free a disk that is filling up");
         await Eventually.TrueAsync(
             async () => await ReplicasOnAsync(admin, 3) > 0 && await ReplicasOnAsync(admin, 2) < 2);
-    }
-
-    [Fact]
-    public async Task A_requested_drain_runs_with_the_mode_off_and_survives_a_controller_change()
-    {
-        await using var cluster = await StartAsync([Combined, Combined, Combined, "broker"]);
-        await using var admin = cluster.Admin();
-        var topic = await CreateAsync(cluster, [1, 4], [4, 2]);
-        await using var producer = cluster.Producer();
-        await FillAsync(topic, producer, partitions: 2);
-        await SetAsync(admin, (Mode, "off"), (Throttle, "1"));
-
-        await new Rebalancing(admin).RequestAsync(BalancerRequests.DrainOf(4), isDryRun: false, default);
-        await Eventually.TrueAsync(async () => (await admin.ListPartitionReassignmentsAsync()).Count > 0);
-        var controller = cluster.Running.Single(node => node.Value.IsActiveController).Key;
-        await cluster.StopAsync(controller);
-        await cluster.StartAsync(controller);
-        await using var after = cluster.Admin();
-        await SetAsync(after, (Throttle, "50000000"));
-
-        await Eventually.EqualAsync(0, () => ReplicasOnAsync(after, 4));
-        await WhenCleanedUpAsync(after);
-    }
-
-    [Fact]
-    public async Task A_requested_reassignment_that_an_operator_cancels_does_not_start_again()
-    {
-        await using var cluster = await StartAsync([Combined, "broker"]);
-        await using var admin = cluster.Admin();
-        var topic = await CreateAsync(cluster, [1]);
-        await using var producer = cluster.Producer();
-        await FillAsync(topic, producer, partitions: 1);
-        await SetAsync(admin, (Throttle, "1"));
-        var partition = new TopicPartition("orders", 0);
-        await new Rebalancing(admin).RequestAsync(BalancerRequests.ReassignmentOf(partition, [2]), isDryRun: false, default);
-        await Eventually.TrueAsync(async () => (await admin.ListPartitionReassignmentsAsync()).Count > 0);
-
-        await admin.AlterPartitionReassignmentsAsync(new Dictionary<TopicPartition, IReadOnlyList<int>?> { [partition] = null });
-
-        await WhenCleanedUpAsync(admin);
-        Assert.Equal(0, await ReplicasOnAsync(admin, 2));
     }
 
     private Task<TestCluster> StartAsync(string[] nodes) => TestCluster.StartAsync(nodes, new()

@@ -65,6 +65,6 @@ internal static class MoveCommands
 
     /// <summary>Leaves a partition where it was.</summary>
     public static Task<string?> CancelMoveAsync(this ClusterCommands commands, TopicPartition partition) =>
-        commands.ChangeAsync(Change.Cluster, $"{partition}", "cancel the reassignment", (admin, cancellation) => admin.AlterPartitionReassignmentsAsync(
-            new Dictionary<TopicPartition, IReadOnlyList<int>?> { [partition] = null }, cancellation).ThrowIfAnyFailed());
+        commands.ChangeAsync(Change.Cluster, $"{partition}", "cancel the reassignment", (admin, cancellation) =>
+            new Rebalancing(admin).CancelAsync(partition, cancellation));
 }

@@ -47,7 +47,7 @@ internal static class RebalanceEndpoints
             return "RUNNING";
         if (advice.Requests!.IsEmpty)
             return "IDLE";
-        var isBlocked = advice.Goal == BalancerGoal.None
+        var isBlocked = advice.Goal != BalancerGoal.Request
             && advice.Holds.Any(static hold => hold.Reason is HoldReason.RequestBlocked or HoldReason.MassFailure);
         return isBlocked ? "BLOCKED" : "RUNNING";
     }
@@ -80,10 +80,13 @@ internal static class RebalanceEndpoints
         var request = await JsonBody.ReadAsync<DrainBrokerRequest>(context);
         await AdminAccess.RequireAsync(context, request.CordonOnly ? AclOperation.AlterConfigs : AclOperation.Alter);
         var rebalancing = new Rebalancing(gateway.Admin);
-        if (request is { CordonOnly: true, ValidateOnly: false })
-            await rebalancing.CordonAsync(brokerId, isCordoned: true, context.RequestAborted);
         if (request.CordonOnly)
+        {
+            await (request.ValidateOnly
+                ? NodeChecks.RequireRunningAsync(gateway.Admin, brokerId, context.RequestAborted)
+                : rebalancing.CordonAsync(brokerId, isCordoned: true, context.RequestAborted));
             return new(KafkaRebalancePlan.Of(BalancerAdvice.EmptyPlan));
+        }
         var plan = await rebalancing.PlanDrainAsync(brokerId, context.RequestAborted);
         await rebalancing.RequestAsync(BalancerRequests.DrainOf(brokerId), request.ValidateOnly, context.RequestAborted);
         return new(KafkaRebalancePlan.Of(plan));

@@ -90,10 +90,12 @@ internal static class ReassignmentEndpoints
         await ResourceLinks.ForAsync(context, gateway, clusterId);
         var (topic, partition) = await PartitionEndpoints.RequireAsync(
             gateway, place.Topic, place.Partition, context.RequestAborted);
-        await gateway.Admin.AlterPartitionReassignmentsAsync(new Dictionary<TopicPartition, IReadOnlyList<int>?>
-        {
-            [new TopicPartition(topic.Name, partition.Index)] = replicas,
-        }, context.RequestAborted).ThrowIfAnyFailed();
+        var id = new TopicPartition(topic.Name, partition.Index);
+        if (replicas is null)
+            await new Rebalancing(gateway.Admin).CancelAsync(id, context.RequestAborted);
+        else
+            await gateway.Admin.AlterPartitionReassignmentsAsync(
+                new Dictionary<TopicPartition, IReadOnlyList<int>?> { [id] = replicas }, context.RequestAborted).ThrowIfAnyFailed();
         return NoContentAnswer.Instance;
     }
 
