@@ -1,6 +1,8 @@
 using Platform.Client;
 using Platform.Client.Admin;
+using Platform.Client.Metadata;
 using Platform.Operations.Services;
+using Platform.Protocol;
 
 namespace Platform.Tests;
 
@@ -65,6 +67,19 @@ public sealed class ServiceCatalogTests
 
         async Task<TopicKind?> KindAsync() =>
             (await ServiceCatalog.ReadAsync(admin, await admin.ListTopicsAsync(), default)).KindOf("jobs");
+    }
+
+    [Fact]
+    public async Task A_catalog_without_a_leader_is_unknown_at_once()
+    {
+        await using var admin = new AdminClient(new ClientOptions { BootstrapServers = $"127.0.0.1:{Ports.Free()}" });
+        var reader = new CatalogReader(admin);
+        var offline = new TopicMetadata(TopicKinds.Catalog.DefaultName, Uuid.Random(), ErrorCode.None, false, []);
+
+        await reader.ReadAsync([offline], default);
+
+        Assert.True(reader.IsUnknown);
+        Assert.Contains("LEADER_NOT_AVAILABLE", reader.Failure, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -31,7 +31,10 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
             state.Problems["patterns"] = [.. UnusedPatterns(all)
                 .Select(pattern => $"No topic that the link may describe in the source matches {pattern}.")];
             await _catalog.ReadAsync(all, cancellation);
-            listed = [.. all.Where(one => IsWanted(one.Name))];
+            state.Problems["catalog"] = _catalog.IsUnknown
+                ? [$"The link adds no topics until it can read {TopicKinds.Catalog.DefaultName}: {_catalog.Failure}"]
+                : [];
+            listed = [.. all.Where(one => IsWanted(one.Name, targets.ContainsKey(one.Name)))];
             sources = (await MirrorTopic.ReadAsync(state.Source, listed, cancellation)).ToDictionary(one => one.Name);
         }
         catch (KafkaException error)
@@ -81,8 +84,9 @@ internal sealed class TopicRefresh(LinkState state, Promotion promotion)
             pattern => !names.Contains(pattern) && !names.Any(name => LinkSettings.Matches(pattern, name)));
     }
 
-    private bool IsWanted(string topic) =>
-        state.Topics.ContainsKey(topic) || (state.Owns(topic) && Settings.IncludesTopic(topic, _catalog.Current));
+    // Without the catalog, * could select a service's topic with passwords, and its mirror would stay.
+    private bool IsWanted(string topic, bool hasMirror) => state.Topics.ContainsKey(topic)
+        || (state.Owns(topic) && Settings.IncludesTopic(topic, _catalog.Current) && (hasMirror || !_catalog.IsUnknown));
 
     private async Task<Dictionary<string, MirrorTopic>> ReadTargetsAsync(CancellationToken cancellation)
     {

@@ -24,6 +24,9 @@ internal sealed class CatalogReader(AdminClient admin)
     /// <summary>Why the last read failed, or null. The earlier declarations then still apply.</summary>
     public string? Failure { get; private set; }
 
+    /// <summary>True while the declarations have never been read, for a reason that can pass.</summary>
+    public bool IsUnknown { get; private set; }
+
     /// <param name="topics">The topics of the cluster.</param>
     /// <param name="cancellation">Cancels the read.</param>
     /// <param name="ends">End offsets that the caller samples anyway, which saves a request.</param>
@@ -32,15 +35,19 @@ internal sealed class CatalogReader(AdminClient admin)
         IReadOnlyDictionary<TopicPartition, long>? ends = null)
     {
         var time = admin.Cluster.Options.TimeProvider;
+        var own = topics.FirstOrDefault(topic => topic.Name == Partition.Topic);
+        IsUnknown &= own is not null;
         try
         {
-            if (topics.FirstOrDefault(topic => topic.Name == Partition.Topic) is { } own && time.SteadyMs() >= _retryAtMs)
-                await RefreshAsync(own.Id, ends, cancellation);
+            if (own is not null && time.SteadyMs() >= _retryAtMs)
+                await RefreshAsync(own, ends, cancellation);
         }
         catch (KafkaException error)
         {
             Failure = error.Message;
-            _retryAtMs = time.SteadyMs() + RetryBackoffMs;
+            IsUnknown = error.IsRetriable && _version == default;
+            if (error.Code != ErrorCode.LeaderNotAvailable)
+                _retryAtMs = time.SteadyMs() + RetryBackoffMs;
         }
         if (ReferenceEquals(topics, _topics))
             return Current;
@@ -53,15 +60,19 @@ internal sealed class CatalogReader(AdminClient admin)
     }
 
     private async Task RefreshAsync(
-        Uuid id, IReadOnlyDictionary<TopicPartition, long>? ends, CancellationToken cancellation)
+        TopicMetadata topic, IReadOnlyDictionary<TopicPartition, long>? ends, CancellationToken cancellation)
     {
+        // A request would wait for a leader, and callers such as the health check must respond in a broken cluster.
+        if (topic.Partitions is not [{ LeaderId: >= 0 }, ..])
+            throw KafkaException.For(ErrorCode.LeaderNotAvailable, $"{Partition}");
         var end = ends?.GetValueOrDefault(Partition, -1)
             ?? await new StateTopic(TopicKinds.Catalog, admin).EndOffsetAsync(cancellation);
-        if (end < 0 || _version == (id, end))
+        if (end < 0 || _version == (topic.Id, end))
             return;
         _declarations = await Declaration.ReadAsync(admin, cancellation);
-        _version = (id, end);
+        _version = (topic.Id, end);
         _topics = null;
         Failure = null;
+        IsUnknown = false;
     }
 }

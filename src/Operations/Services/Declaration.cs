@@ -37,8 +37,8 @@ internal sealed record Declaration(string Kind, string TopicId)
         AdminClient admin, Dictionary<string, Declaration> declarations, CancellationToken cancellation)
     {
         var topic = new StateTopic(TopicKinds.Catalog, admin);
-        var isNew = await topic.CreateIfMissingAsync(cancellation) is null;
-        var changes = declarations.Except(isNew ? [] : await ReadAsync(admin, cancellation)).ToList();
+        await topic.OpenAsync(cancellation);
+        var changes = declarations.Except(await ReadAsync(admin, cancellation)).ToList();
         if (changes.Count == 0)
             return;
         // A duplicate does no harm, and older Kafka brokers require another ACL for idempotence.

@@ -136,7 +136,11 @@ internal sealed partial class StateTopic(TopicKind kind, AdminClient admin, stri
         var text = await ConfigAsync(ConfigResource.Broker(brokers[0].Id), "default.replication.factor", cancellation);
         if (int.TryParse(text, CultureInfo.InvariantCulture, out var byDefault))
             return (short)Math.Max(replicas, byDefault);
-        return replicas == 1 ? BrokerDefault : (short)replicas;
+        if (replicas == MaxReplicas)
+            return MaxReplicas;
+        // Without the ACL to read the default, the controller's validation shows whether it needs more brokers.
+        var check = await admin.CreateTopicsAsync([Define(BrokerDefault)], validateOnly: true, cancellation);
+        return check[0].Error == ErrorCode.InvalidReplicationFactor ? BrokerDefault : (short)replicas;
     }
 
     /// <summary>Null if an ACL denies the request, so that a check never needs more than the work itself.</summary>

@@ -143,7 +143,7 @@ internal static class TopicKinds
             IsListed = true,
         };
 
-    public static readonly TopicKind Catalog = new("services", "a service with other names", Local, "_services")
+    public static readonly TopicKind Catalog = new("services", "a service with other names", Local, "_platform_services")
     {
         Configs = ["segment.bytes=1048576"],
         Operations = [AclOperation.Create, AclOperation.Read, AclOperation.Write],
