@@ -32,6 +32,7 @@ internal sealed class Connection
     private readonly ClientProperties _file;
     private readonly ClientProperties _profile = ClientProperties.None;
     private readonly string? _profileName;
+    private readonly Dictionary<ClientProperties, bool> _isSameCluster = [];
 
     /// <summary>Why the current profile is not used with the file; null if they agree.</summary>
     private readonly string? _conflict;
@@ -50,7 +51,12 @@ internal sealed class Connection
         if ((parsed.GetValue(Profile) ?? (usesCurrent ? store.Current : null)) is not { } name)
             return;
         var profile = new ClientProperties(store.PathOf(name), store.Load(name));
-        if (_file.FindConflict(profile) is not { } property)
+        var property = _file.FindConflict(profile);
+        // Two brokers of one cluster have different addresses too.
+        if (property == BootstrapServersProperty && parsed.Has(Profile)
+            && _file.HasClusterIdOf(profile.Address(property)!, _file.Security))
+            property = null;
+        if (property is null)
         {
             (_profileName, _profile) = (name, profile);
             return;
@@ -95,6 +101,8 @@ internal sealed class Connection
     /// <summary>Null if the file belongs to a cluster whose brokers no source names.</summary>
     private string? Servers => GivenServers ?? _file.Text(BootstrapServersProperty)
         ?? _profile.Text(BootstrapServersProperty) ?? (_conflict is null ? DefaultServers : null);
+
+    private bool IsLocal => Servers is not null && !ClientProperties.AreDisjoint(Servers, DefaultServers);
 
     private ClientProperties Credentials => _file == ClientProperties.None ? _profile : _file;
 
@@ -152,7 +160,7 @@ internal sealed class Connection
         Option<string?> option, string urlProperty, string defaultUrl, CancellationToken cancellation)
     {
         var isConfigured = (_parsed.GetValue(option) ?? SavedUrl(urlProperty)) is not null;
-        if (!isConfigured && (Servers != DefaultServers || !await IsListeningAsync(new Uri(defaultUrl), cancellation)))
+        if (!isConfigured && (!IsLocal || !await IsListeningAsync(new Uri(defaultUrl), cancellation)))
             return null;
         return ServiceProperties(option.Name, _parsed.GetValue(option), urlProperty, defaultUrl);
     }
@@ -178,10 +186,17 @@ internal sealed class Connection
         }
     }
 
-    private bool IsSelected(ClientProperties source) => GivenServers is not { } servers || source.MayDescribe(servers);
+    private bool IsSelected(ClientProperties source)
+    {
+        if (GivenServers is not { } servers || source.MayDescribe(servers))
+            return true;
+        if (!_isSameCluster.TryGetValue(source, out var isSame))
+            _isSameCluster[source] = isSame = source.HasClusterIdOf(servers, Credentials.Security);
+        return isSame;
+    }
 
-    private string? SavedUrl(string urlProperty) => ((ClientProperties[])[_file, _profile]).Where(IsSelected)
-        .Select(source => source.Address(urlProperty)).FirstOrDefault(static url => url is not null);
+    private string? SavedUrl(string urlProperty) => ((ClientProperties[])[_file, _profile])
+        .FirstOrDefault(source => source.Address(urlProperty) is not null && IsSelected(source))?.Address(urlProperty);
 
     private Dictionary<string, string> ServiceProperties(
         string option, string? givenUrl, string urlProperty, string defaultUrl)
@@ -189,7 +204,7 @@ internal sealed class Connection
         var savedUrl = SavedUrl(urlProperty);
         var url = givenUrl ?? savedUrl;
         // The local services belong to the local cluster. Its registry, for example, assigns other schema ids.
-        if (url is null && (Servers != DefaultServers || !IsSelected(Credentials)))
+        if (url is null && (!IsLocal || !IsSelected(Credentials)))
         {
             throw new CommandException($"the {urlProperty} of this cluster is unknown. Specify {option} URL, "
                 + $"or set that property in the profile or the {CommandConfig.Name} file");

@@ -19,6 +19,7 @@ internal sealed class ClientProperties(string source, IReadOnlyDictionary<string
     public static readonly ClientProperties None = new("", new Dictionary<string, string>());
 
     private const string UserInfo = "basic.auth.user.info";
+    private const int ClusterIdTimeoutMs = 3_000;
 
     private static readonly string[] UrlProperties =
         [RegistryPrefix + "url", ConnectHttp.UrlProperty, SqlHttpClient.Prefix + "url", QueueClient.UrlProperty];
@@ -72,6 +73,32 @@ internal sealed class ClientProperties(string source, IReadOnlyDictionary<string
 
     /// <summary>Whether these properties name no brokers, or at least one of <paramref name="servers"/>.</summary>
     public bool MayDescribe(string servers) => !AreDisjoint(Address(BootstrapServers), servers);
+
+    /// <summary>Asks the brokers whether other addresses belong to this cluster too. False if one does not respond.</summary>
+    public bool HasClusterIdOf(string servers, ClientSecurity? security)
+    {
+        var ids = Task.Run(
+            () => Task.WhenAll(ClusterIdAsync(Address(BootstrapServers)!, Security), ClusterIdAsync(servers, security)));
+        return ids.GetAwaiter().GetResult() is [{ } own, var other] && own == other;
+
+        static async Task<string?> ClusterIdAsync(string servers, ClientSecurity? security)
+        {
+            await using var admin = new AdminClient(new ClientOptions
+            {
+                BootstrapServers = servers,
+                Security = security,
+                DefaultApiTimeoutMs = ClusterIdTimeoutMs,
+            });
+            try
+            {
+                return (await admin.DescribeClusterAsync()).ClusterId;
+            }
+            catch (KafkaException)
+            {
+                return null;
+            }
+        }
+    }
 
     /// <summary>Warns if explicit bootstrap servers take the place of different ones in these properties.</summary>
     public void WarnIfOverridden(string servers)
@@ -128,7 +155,9 @@ internal sealed class ClientProperties(string source, IReadOnlyDictionary<string
         }
         var protectsPassword = urls.TrueForAll(
             static one => one is { UserInfo: "" } and ({ Scheme: "https" } or { IsLoopback: true }));
-        if (protectsPassword && !Has("basic.auth.") && !Has("bearer.auth.") && FindPassword() is { } credential)
+        // A service prefers a password to a client certificate, so it would see another principal.
+        var hasOwnCredential = Has("basic.auth.") || Has("bearer.auth.") || Has("ssl.key");
+        if (protectsPassword && !hasOwnCredential && FindPassword() is { } credential)
             service[prefix + UserInfo] = $"{credential.User}:{credential.Password}";
         return service;
 
@@ -144,7 +173,8 @@ internal sealed class ClientProperties(string source, IReadOnlyDictionary<string
         return ConfigProviders.Resolve(needed).Where(one => IsWanted(one.Key)).ToDictionary();
     }
 
-    private static bool AreDisjoint(string? first, string? second)
+    /// <summary>Whether both lists of addresses exist, and have none in common.</summary>
+    public static bool AreDisjoint(string? first, string? second)
     {
         static IEnumerable<string> Split(string addresses) => addresses.Split(',', StringSplitOptions.TrimEntries)
             .Select(static one => one.TrimEnd('/').ToLowerInvariant().Replace("localhost:", "127.0.0.1:"));

@@ -75,6 +75,16 @@ public sealed class ConnectionTests(CliCluster cluster)
     }
 
     [Fact]
+    public async Task Another_address_of_the_same_cluster_is_no_conflict()
+    {
+        var alias = $"[::ffff:127.0.0.1]:{cluster.Servers.Split(':')[^1]}";
+        var file = cluster.Write($"bootstrap.servers={alias}\nschema.registry.url={cluster.Registry}");
+
+        await SucceedAsync("topics list --profile test --command-config", file);
+        await SucceedAsync($"consume {await cluster.TopicAsync()} --decode --to-end -b {cluster.Servers} --command-config", file);
+    }
+
+    [Fact]
     public void The_file_is_read_once_because_it_can_be_a_pipe()
     {
         var file = cluster.Write($"bootstrap.servers={_other}\nconnect.url=http://{_other}");
@@ -97,6 +107,7 @@ public sealed class ConnectionTests(CliCluster cluster)
     [InlineData("https://bob:own@a", "https://bob:own@a", "", null)]
     [InlineData("https://a", "https://a", "basic.auth.user.info=bob:own", null)]
     [InlineData("https://a", "https://a", "bearer.auth.token=own", null)]
+    [InlineData("https://a", "https://a", "schema.registry.ssl.keystore.location=own.pem", null)]
     [InlineData("https://a", "https://a", "schema.registry.basic.auth.user.info=", "")]
     [InlineData("https://a", "https://a", "sasl.password=${env:UNDECLARED}", null)]
     public void The_sasl_password_goes_only_to_a_protected_url_of_the_same_file(
