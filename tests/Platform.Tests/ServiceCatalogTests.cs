@@ -74,7 +74,7 @@ public sealed class ServiceCatalogTests
     {
         await using var admin = new AdminClient(new ClientOptions { BootstrapServers = $"127.0.0.1:{Ports.Free()}" });
         var reader = new CatalogReader(admin);
-        var offline = new TopicMetadata(TopicKinds.Catalog.DefaultName, Uuid.Random(), ErrorCode.None, false, []);
+        var offline = new TopicMetadata(TopicKinds.Catalog.DefaultName, Uuid.Random(), false, ErrorCode.None, []);
 
         await reader.ReadAsync([offline], default);
 

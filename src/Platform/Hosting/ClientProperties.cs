@@ -157,7 +157,7 @@ internal sealed class ClientProperties(string source, IReadOnlyDictionary<string
             static one => one is { UserInfo: "" } and ({ Scheme: "https" } or { IsLoopback: true }));
         // A service prefers a password to a client certificate, so it would see another principal.
         var hasOwnCredential = Has("basic.auth.") || Has("bearer.auth.") || Has("ssl.key");
-        if (protectsPassword && !hasOwnCredential && FindPassword() is { } credential)
+        if (protectsPassword && !hasOwnCredential && FindPassword() is { IsToken: false } credential)
             service[prefix + UserInfo] = $"{credential.User}:{credential.Password}";
         return service;
 
