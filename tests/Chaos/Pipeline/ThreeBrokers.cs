@@ -2,7 +2,7 @@ using Platform.Client.Admin;
 
 namespace Platform.Chaos.Pipeline;
 
-/// <summary>Three combined nodes on loopback that compact their logs every 15 seconds.</summary>
+/// <summary>Three combined nodes on loopback that compact their logs every 5 seconds.</summary>
 internal sealed class ThreeBrokers(string folder) : IAsyncDisposable
 {
     public const int Count = 3;
@@ -56,7 +56,7 @@ internal sealed class ThreeBrokers(string folder) : IAsyncDisposable
             "controller.listener.names=CONTROLLER", $"controller.quorum.voters={string.Join(',', voters)}",
             "default.replication.factor=3", "min.insync.replicas=2", "group.initial.rebalance.delay.ms=0",
             "offsets.topic.num.partitions=3", "transaction.state.log.num.partitions=3",
-            "log.roll.ms=15000", "log.cleaner.backoff.ms=1000", "log.cleaner.min.cleanable.ratio=0.01",
+            "log.roll.ms=5000", "log.cleaner.backoff.ms=1000", "log.cleaner.min.cleanable.ratio=0.01",
         ];
         var command = TestCommand.Platform(["broker", .. configs.SelectMany(config => new[] { "--override", config })]);
         _processes[node] = (command with { Variables = [$"CLUSTER_ID={NodeProperties.ClusterId}"] }).Start();
