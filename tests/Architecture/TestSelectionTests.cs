@@ -5,7 +5,7 @@ public sealed class TestSelectionTests
     [Theory]
     [InlineData(null, RequirementKind.System, true, TestAction.Run)]
     [InlineData(null, RequirementKind.System, false, TestAction.Skip)]
-    [InlineData(null, RequirementKind.Program, true, TestAction.Skip)]
+    [InlineData(null, RequirementKind.Program, true, TestAction.Defer)]
     [InlineData("sdk", RequirementKind.Program, true, TestAction.Omit)]
     [InlineData("programs", RequirementKind.Program, true, TestAction.Run)]
     [InlineData("programs", RequirementKind.Program, false, TestAction.Skip)]

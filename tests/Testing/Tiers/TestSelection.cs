@@ -30,7 +30,7 @@ public sealed record TestSelection(Tier? Named, bool IsStrict)
             if (Named is not null)
                 return new TestDecision(TestAction.Omit);
             var reasons = requirements.Select(requirement => requirement.Reason).Distinct();
-            return new TestDecision(TestAction.Skip, string.Join(' ', [.. reasons, $"Run it with {command}."]));
+            return new TestDecision(TestAction.Defer, string.Join(' ', [.. reasons, $"Run it with {command}."]));
         }
 
         var missing = requirements.Where(requirement => !requirement.IsMet).ToList();
@@ -53,6 +53,15 @@ public sealed record TestSelection(Tier? Named, bool IsStrict)
     }
 }
 
-public enum TestAction { Run, Omit, Skip, Fail }
+public enum TestAction
+{
+    Run,
+    Omit,
+
+    /// <summary>A plain run leaves the test to a script. Thousands of skips would hide the result.</summary>
+    Defer,
+    Skip,
+    Fail,
+}
 
 public sealed record TestDecision(TestAction Action, string Reason = "");

@@ -31,6 +31,16 @@ public sealed class TieredTestFramework(IMessageSink diagnostics) : XunitTestFra
     {
         private readonly TestSelection _selection = TestSelection.Current;
 
+        /// <summary>If all tests are in other tiers, the one that is reported as skipped to explain why.</summary>
+        private IXunitTestCase? _example;
+
+        protected override Task AfterTestAssemblyStartingAsync()
+        {
+            if (TestCases.All(test => Decide(test).Action == TestAction.Defer))
+                _example = TestCases.FirstOrDefault();
+            return base.AfterTestAssemblyStartingAsync();
+        }
+
         protected override async Task<RunSummary> RunTestCollectionAsync(
             IMessageBus bus, ITestCollection collection, IEnumerable<IXunitTestCase> tests, CancellationTokenSource stop)
         {
@@ -41,7 +51,7 @@ public sealed class TieredTestFramework(IMessageSink diagnostics) : XunitTestFra
                 var decision = Decide(test);
                 if (decision.Action == TestAction.Run)
                     selected.Add(test);
-                else if (decision.Action != TestAction.Omit)
+                else if (decision.Action is TestAction.Skip or TestAction.Fail || test == _example)
                     summary.Aggregate(Report(bus, test, decision));
             }
             if (selected.Count == 0)
