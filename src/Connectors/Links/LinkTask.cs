@@ -31,6 +31,12 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
     private long _lastPollMs;
     private bool _hasSyncs;
 
+    /// <summary>The wait between two refreshes of the topics. Tests shorten it.</summary>
+    public int RefreshIntervalMs { get; init; } = RefreshMs;
+
+    /// <summary>The wait between two reports. Tests shorten it.</summary>
+    public int ReportIntervalMs { get; init; } = LinkReports.IntervalMs;
+
     public override async ValueTask StartAsync(CancellationToken cancellation)
     {
         _state.EarlierReports = await MirrorClusters.RetryOutageAsync(async () =>
@@ -48,13 +54,13 @@ internal sealed class LinkTask(PluginContext context) : SourceTask
         var groups = new GroupSync(_state, _reporter);
         var access = context.TaskId == 0 ? new AccessSync(_state, _reporter) : null;
         var refresh = new TopicRefresh(_state, new Promotion(_state, groups, _schemas, access));
-        Start("topics", RefreshMs, async token =>
+        Start("topics", RefreshIntervalMs, async token =>
         {
             await refresh.RunAsync(token);
             StartCopiers();
             StartSyncs(groups, access, schemaLoop);
         });
-        Start("reports", LinkReports.IntervalMs, _reporter.ReportAsync);
+        Start("reports", ReportIntervalMs, _reporter.ReportAsync);
     }
 
     public override async ValueTask<IReadOnlyList<SourceRecord>> PollAsync(CancellationToken cancellation)

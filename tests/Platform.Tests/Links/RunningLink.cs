@@ -7,6 +7,9 @@ namespace Platform.Tests.Links;
 /// <summary>The task of a link without a worker, so that a test can stop it at any time.</summary>
 internal sealed class RunningLink : IAsyncDisposable
 {
+    /// <summary>Most steps of a test wait for a refresh and a report. Links on workers keep the defaults.</summary>
+    private const int IntervalMs = 200;
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly LinkTask _task;
     private readonly Task _running;
@@ -27,7 +30,11 @@ internal sealed class RunningLink : IAsyncDisposable
             [$"source.cluster.bootstrap.servers={source}", "consumer.offset.sync.ms=100", "metadata.sync.ms=100",
                 .. configs];
         var config = new Config([.. all.Select(text => text.Split('=', 2)).Select(parts => (parts[0], parts[1]))]);
-        _task = new LinkTask(new PluginContext(config) { ConnectorName = name, Kafka = target, TaskId = taskId });
+        _task = new LinkTask(new PluginContext(config) { ConnectorName = name, Kafka = target, TaskId = taskId })
+        {
+            RefreshIntervalMs = IntervalMs,
+            ReportIntervalMs = IntervalMs,
+        };
         _running = RunAsync();
     }
 
