@@ -66,10 +66,11 @@ internal static class CommandLine
     };
 
     /// <summary>Parses the arguments of the process.</summary>
-    public static ParseResult Parse(RootCommand root, string[] words)
+    public static ParseResult Parse(RootCommand root, string[] words, string? configHome = null)
     {
         // An argument such as @acme/orders is a name, and no file with further arguments.
-        return root.Parse(VerbFirst(root, [.. words.SelectMany(SplitKeySeparator)]), new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var configuration = new CommandConfiguration { ResponseFileTokenReplacer = null, ConfigHome = configHome };
+        return root.Parse(VerbFirst(root, [.. words.SelectMany(SplitKeySeparator)]), configuration);
     }
 
     /// <summary>The words with the verb in front of its options, where people put these first as for Kafka's tools:

@@ -42,7 +42,7 @@ internal sealed class Connection
     {
         _parsed = parsed;
         _file = Files.GetValue(parsed, static one => ClientProperties.Open(one.GetValue(CommandConfig)));
-        var store = ProfileStore.OfUser;
+        var store = ProfileStore.Of(parsed);
         // An address on the command line may be another cluster, which must not receive the credentials of the current profile.
         var options = parsed.CommandResult.Command.Options;
         var hasAddress = parsed.Has(ConnectUrl) || parsed.Has(RestProxy) || parsed.Has(SqlUrl)

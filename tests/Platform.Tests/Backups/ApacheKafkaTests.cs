@@ -8,9 +8,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Backups;
 
 /// <summary>Apache Kafka as the source of a backup, and its consumer on a restored log.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class ApacheKafkaTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+public sealed class ApacheKafkaTests(CliFolder cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
 {
     [Fact, Requires(Need.ApacheKafka)]
     public async Task A_java_group_continues_in_platform_where_it_was_in_kafka()

@@ -3,9 +3,10 @@ using Platform.Tests.Cli;
 namespace Platform.Tests.Backups;
 
 /// <summary>Gives each test a topic name and a backup directory of its own.</summary>
-public abstract class BackupTestBase(CliCluster cli, ClusterPair clusters) : IClassFixture<ClusterPair>
+public abstract class BackupTestBase(CliFolder cli, ClusterPair clusters)
+    : IClassFixture<CliFolder>, IClassFixture<ClusterPair>
 {
-    protected CliCluster Cli { get; } = cli;
+    protected CliFolder Cli { get; } = cli;
 
     protected BackupCluster Source => clusters.Source;
 

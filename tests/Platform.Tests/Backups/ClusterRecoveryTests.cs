@@ -8,9 +8,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Backups;
 
 /// <summary>A cluster under transactional load is backed up twice, destroyed, and restored onto clusters of other sizes.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class ClusterRecoveryTests(CliCluster cli)
+public sealed class ClusterRecoveryTests(CliFolder cli) : IClassFixture<CliFolder>
 {
     private const string Topic = "orders";
     private const int Partitions = 3;

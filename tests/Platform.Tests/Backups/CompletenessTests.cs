@@ -11,9 +11,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Backups;
 
 /// <summary>A backup is one cut of the cluster, whatever the brokers remove meanwhile, or it fails.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class CompletenessTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+public sealed class CompletenessTests(CliFolder cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
 {
     private static readonly string[] Compacted =
         ["cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0"];

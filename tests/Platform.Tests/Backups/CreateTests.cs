@@ -7,9 +7,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Backups;
 
 /// <summary>Incremental runs, and the files at the destination.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class CreateTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+public sealed class CreateTests(CliFolder cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
 {
     [Fact]
     public async Task A_later_run_copies_only_new_records_and_partitions()

@@ -13,9 +13,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Backups;
 
 /// <summary>Corrupt backups, full destinations, interrupted runs, and S3.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class FailureTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+public sealed class FailureTests(CliFolder cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
 {
     [Theory]
     [InlineData("records", "truncate", "is truncated")]

@@ -6,9 +6,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Backups;
 
 /// <summary>The backups of a destination that are pruned, and the one that a restore selects.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class HistoryTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+public sealed class HistoryTests(CliFolder cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
 {
     [Theory]
     [InlineData("restore {0}")]

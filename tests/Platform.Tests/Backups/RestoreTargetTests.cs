@@ -8,9 +8,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Backups;
 
 /// <summary>Restores into clusters with other defaults, running servers and running consumers.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class RestoreTargetTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+public sealed class RestoreTargetTests(CliFolder cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
 {
     [Theory]
     [InlineData(false, "1048576")]

@@ -11,9 +11,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Backups;
 
 /// <summary>The records, offsets and metadata that a restore writes.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class RestoreTests(CliCluster cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
+public sealed class RestoreTests(CliFolder cli, ClusterPair clusters) : BackupTestBase(cli, clusters)
 {
     [Fact]
     public async Task Records_keep_their_timestamps_and_headers_whatever_the_topic_allows_now()

@@ -1,12 +1,10 @@
 using Platform.Client.Admin;
 using Platform.Protocol;
-using Platform.Tests.Cli;
 using static Platform.Tests.Cli.CliCluster;
 
 namespace Platform.Tests.Backups;
 
 /// <summary>Every release must restore the backups of earlier ones. Never change or regenerate the files in Format1.</summary>
-[Collection(nameof(CliCluster))]
 public sealed class StoredFormatTests
 {
     [Fact]

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Consuming;
@@ -10,21 +9,22 @@ using Platform.Hosting;
 
 namespace Platform.Tests.Cli;
 
-/// <summary>Commands run in this process and change its environment, so no other test may run beside them.</summary>
-[CollectionDefinition(nameof(CliCluster), DisableParallelization = true)]
+/// <summary>Short tests share one cluster. A class of slow tests takes its own as a class fixture.</summary>
+[CollectionDefinition(nameof(CliCluster))]
 public sealed class CliCollection : ICollectionFixture<CliCluster>;
 
+/// <summary>The doctor reads broker metrics, which are process-wide, so its tests run alone.</summary>
+[CollectionDefinition(nameof(DoctorCollection), DisableParallelization = true)]
+public sealed class DoctorCollection : ICollectionFixture<CliCluster>;
+
 /// <summary>`platform dev` in this process, and a current profile that points to it.</summary>
-public sealed class CliCluster : IAsyncLifetime
+public sealed class CliCluster : CliFolder, IAsyncLifetime
 {
     public const string ConfigHome = "XDG_CONFIG_HOME";
 
     private static readonly RootCommand Root = CommandLine.Create();
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("platform-cli-");
-    private readonly string? _formerConfigHome = Environment.GetEnvironmentVariable(ConfigHome);
     private DevHost _host = null!;
-    private int _names;
 
     public AdminClient Admin { get; private set; } = null!;
 
@@ -36,13 +36,10 @@ public sealed class CliCluster : IAsyncLifetime
 
     public Uri Connect => _host.Connect;
 
-    public string Folder => _folder.FullName;
-
     private ClientOptions Client => new() { BootstrapServers = Servers };
 
     public async Task InitializeAsync()
     {
-        Environment.SetEnvironmentVariable(ConfigHome, Folder);
         var ports = new Dictionary<string, string> { ["registry.port"] = "0", ["rest.port"] = "0", ["dashboard.port"] = "0" };
         var options = new DevOptions(Path.Combine(Folder, "data"), 1, 0, ProcessConfig.Parse(HttpConfigs.Group, "", ports)) { ConnectPort = 0, SqlPort = 0 };
         _host = await DevHost.StartAsync(options, default);
@@ -54,36 +51,23 @@ public sealed class CliCluster : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        Environment.SetEnvironmentVariable(ConfigHome, _formerConfigHome);
         await Admin.DisposeAsync();
         await _host.DisposeAsync();
-        _folder.Delete(recursive: true);
     }
 
     /// <summary>Runs the words of <paramref name="command"/>, followed by arguments that may contain spaces.</summary>
-    public static Task<CommandResult> RunAsync(string command, params string[] more)
-    {
-        string[] words = [.. command.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. more];
-        return CapturedConsole.RunAsync(
-            () => CommandLine.Parse(Root, words).InvokeAsync().WaitAsync(TimeSpan.FromSeconds(60)));
-    }
+    public static Task<CommandResult> RunAsync(string command, params string[] more) =>
+        RunInAsync(CollectionFolder.Path, command, more);
 
-    public static async Task<string> SucceedAsync(string command, params string[] more)
+    public static Task<string> SucceedAsync(string command, params string[] more) =>
+        SucceedInAsync(CollectionFolder.Path, command, more);
+
+    /// <summary>Runs a command with the profiles of another configuration directory.</summary>
+    public static async Task<string> SucceedInAsync(string configHome, string command, params string[] more)
     {
-        var result = await RunAsync(command, more);
+        var result = await RunInAsync(configHome, command, more);
         Assert.True(result.ExitCode == 0, $"{command}: {result.Errors}");
         return result.Output;
-    }
-
-    public string NewName() => $"name-{++_names}";
-
-    public string Write(string text, string extension = "") => Write(Encoding.UTF8.GetBytes(text), extension);
-
-    public string Write(byte[] bytes, string extension = "")
-    {
-        var path = Path.Combine(Folder, NewName() + extension);
-        File.WriteAllBytes(path, bytes);
-        return path;
     }
 
     /// <summary>Creates a topic whose records never expire.</summary>
@@ -99,17 +83,6 @@ public sealed class CliCluster : IAsyncLifetime
         var name = NewName();
         await SucceedAsync($"schemas register {name}", Write(schema, extension));
         return name;
-    }
-
-    public Task<CommandResult> ProduceAsync(string arguments, string input) => RunAsync($"produce {arguments}", "--file", Write(input));
-
-    /// <summary>Runs `consume --to-end` and returns what it printed.</summary>
-    public async Task<CommandResult> ConsumeAsync(string arguments, params string[] more)
-    {
-        var path = Path.Combine(Folder, NewName());
-        var result = await RunAsync($"consume {arguments} --to-end", ["--output", path, .. more]);
-        Assert.True(result.ExitCode == 0, result.Errors);
-        return result with { Output = await File.ReadAllTextAsync(path) };
     }
 
     public KafkaProducer Producer(string? transactionalId = null) => new(ProducerOptions.From(Client) with { TransactionalId = transactionalId, LingerMs = 0 });
@@ -131,6 +104,13 @@ public sealed class CliCluster : IAsyncLifetime
         while (records.Count < count)
             records.AddRange(await consumer.PollAsync(TimeSpan.FromSeconds(1), timeout.Token));
         return [.. records.Select(Describe).Order(StringComparer.Ordinal)];
+    }
+
+    private static Task<CommandResult> RunInAsync(string configHome, string command, string[] more)
+    {
+        string[] words = [.. command.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. more];
+        return CapturedConsole.RunAsync(
+            () => CommandLine.Parse(Root, words, configHome).InvokeAsync().WaitAsync(TimeSpan.FromSeconds(60)));
     }
 
     private static string Describe(ConsumeResult record) =>

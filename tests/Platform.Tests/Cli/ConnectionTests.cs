@@ -88,7 +88,7 @@ public sealed class ConnectionTests(CliCluster cluster)
     public void The_file_is_read_once_because_it_can_be_a_pipe()
     {
         var file = cluster.Write($"bootstrap.servers={_other}\nconnect.url=http://{_other}");
-        var parsed = CommandLine.Create().Parse(["doctor", "--command-config", file]);
+        var parsed = CommandLine.Parse(CommandLine.Create(), ["doctor", "--command-config", file], cluster.Folder);
         Assert.Equal(_other, new Connection(parsed).ClientOptions().BootstrapServers);
 
         File.Delete(file);

@@ -4,7 +4,7 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Cli;
 
 /// <summary>`platform connectors`, with the worker of `platform dev`.</summary>
-[Collection(nameof(CliCluster))]
+[Collection(nameof(DoctorCollection))]
 public sealed class ConnectorTests(CliCluster cluster)
 {
     [Fact]

@@ -8,9 +8,8 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Cli;
 
 /// <summary>The checks of a rolling restart, in the CLI and over HTTP, on three nodes that are broker and controller.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class RollingRestartTests(CliCluster cli) : IAsyncLifetime
+public sealed class RollingRestartTests(CliFolder cli) : IClassFixture<CliFolder>, IAsyncLifetime
 {
     private static readonly HttpClient Http = new();
 

@@ -6,9 +6,8 @@ using Platform.Tests.Cli;
 namespace Platform.Tests.Links;
 
 /// <summary>The ACLs of the target during and after a move.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class AccessTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+public sealed class AccessTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {
     [Fact]
     public async Task A_promotion_copies_the_latest_acls()

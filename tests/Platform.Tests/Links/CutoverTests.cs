@@ -6,9 +6,8 @@ using static Platform.Tests.Backups.BackupCluster;
 namespace Platform.Tests.Links;
 
 /// <summary>`platform links promote`, `failover` and `pause`, and the way back.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class CutoverTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+public sealed class CutoverTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {
     [Fact]
     public async Task A_promotion_names_a_running_producer_and_later_copies_the_last_commit()

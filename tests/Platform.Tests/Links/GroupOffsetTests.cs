@@ -7,9 +7,8 @@ using Platform.Tests.Cli;
 namespace Platform.Tests.Links;
 
 /// <summary>The offsets of groups in the target stay those of the source, also while the groups are idle.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class GroupOffsetTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+public sealed class GroupOffsetTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {
     [Fact]
     public async Task An_offset_that_the_target_has_lost_is_copied_again()

@@ -9,9 +9,8 @@ using Platform.Tests.Cli;
 namespace Platform.Tests.Links;
 
 /// <summary>A promotion waits for each group that would not continue at exactly its next record.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class GroupPromotionTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+public sealed class GroupPromotionTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {
     [Fact]
     public async Task A_share_group_that_would_repeat_an_acknowledged_record_blocks_a_promotion_until_it_has_no_lag()

@@ -19,9 +19,8 @@ namespace Platform.Tests.Links;
 /// <summary>
 /// Links on real workers: the commands of docs/operations/cluster-link.md, and Apache Kafka as the source.
 /// </summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class GuideTests(CliCluster cli)
+public sealed class GuideTests(CliCluster cli) : IClassFixture<CliCluster>
 {
     [Fact]
     public async Task The_commands_of_the_guide_move_a_topic_and_take_it_back()

@@ -7,9 +7,10 @@ using Platform.Tests.Cli;
 namespace Platform.Tests.Links;
 
 /// <summary>Gives each test a link of its own, which copies the topics that start with the link's name.</summary>
-public abstract class LinkTestBase(CliCluster cli, ClusterPair clusters) : IClassFixture<ClusterPair>
+public abstract class LinkTestBase(CliFolder cli, ClusterPair clusters)
+    : IClassFixture<CliFolder>, IClassFixture<ClusterPair>
 {
-    protected CliCluster Cli { get; } = cli;
+    protected CliFolder Cli { get; } = cli;
 
     protected BackupCluster Source => clusters.Source;
 

@@ -9,9 +9,8 @@ using static Platform.Tests.Backups.BackupCluster;
 namespace Platform.Tests.Links;
 
 /// <summary>What a link copies.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class MirrorTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+public sealed class MirrorTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {
     [Fact]
     public async Task Committed_records_keep_their_offsets_across_aborts_and_a_restart()

@@ -8,9 +8,9 @@ using static Platform.Tests.Backups.BackupCluster;
 namespace Platform.Tests.Links;
 
 /// <summary>A source that offers only the API versions of Kafka 2.8.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class OldSourceTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+public sealed class OldSourceTests(CliCluster cli, ClusterPair clusters)
+    : LinkTestBase(cli, clusters), IClassFixture<CliCluster>
 {
     private static readonly string[] EagerCompaction =
         ["cleanup.policy=compact", "segment.ms=1", "min.cleanable.dirty.ratio=0"];

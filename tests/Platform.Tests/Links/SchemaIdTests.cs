@@ -12,7 +12,6 @@ using Platform.Tests.Runbook;
 namespace Platform.Tests.Links;
 
 /// <summary>The schema id in a copied record never refers to another schema in the target.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
 public sealed class SchemaIdTests : IAsyncLifetime
 {

@@ -12,10 +12,9 @@ using Platform.Tests.Cli;
 namespace Platform.Tests.Links;
 
 /// <summary>Links over TLS and SASL, with no other permissions than those that the manual lists.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
 public sealed class SecuredLinkTests(CliCluster cli, ClusterPair clusters, SecuredBroker secured)
-    : LinkTestBase(cli, clusters), IClassFixture<SecuredBroker>
+    : LinkTestBase(cli, clusters), IClassFixture<CliCluster>, IClassFixture<SecuredBroker>
 {
     private const string Password = "a long password";
 

@@ -9,9 +9,8 @@ using static Platform.Tests.Backups.BackupCluster;
 namespace Platform.Tests.Links;
 
 /// <summary>A source that no longer continues its mirror stops that topic, and no other.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class SourceChangeTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+public sealed class SourceChangeTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {
     [Fact]
     public async Task A_deleted_source_keeps_its_mirror_and_a_new_one_is_copied_only_after_the_mirror_is_deleted()

@@ -9,9 +9,8 @@ using Platform.Tests.Cli;
 namespace Platform.Tests.Links;
 
 /// <summary>Mirror topics together with the other features of their cluster.</summary>
-[Collection(nameof(CliCluster))]
 [Trait("Suite", "Slow")]
-public sealed class TargetTests(CliCluster cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
+public sealed class TargetTests(CliFolder cli, ClusterPair clusters) : LinkTestBase(cli, clusters)
 {
     [Fact]
     public async Task Records_that_an_unclean_election_takes_from_an_idle_mirror_are_copied_again()

@@ -1,10 +1,8 @@
 using Platform.Broker;
-using Platform.Tests.Cli;
 
 namespace Platform.Tests.Recovery;
 
 /// <summary>platform.config.change.check.enable on a single node.</summary>
-[Collection(nameof(CliCluster))]
 public sealed class ConfigChangeCheckTests
 {
     private const string Check = "platform.config.change.check.enable";

@@ -2,13 +2,11 @@ using System.Text.Json.Nodes;
 using Platform.Client.Network;
 using Platform.Protocol;
 using Platform.Protocol.Messages;
-using Platform.Tests.Cli;
 using static Platform.Tests.Cli.CliCluster;
 
 namespace Platform.Tests.Recovery;
 
 /// <summary>`platform quorum recover` where the operator does not follow the runbook.</summary>
-[Collection(nameof(CliCluster))]
 public sealed class QuorumRecoveryTests
 {
     [Theory]

@@ -12,9 +12,12 @@ public sealed class SectionAttribute(string heading) : Attribute
     public string Heading => heading;
 }
 
+[CollectionDefinition(nameof(RunbookCollection))]
+public sealed class RunbookCollection : ICollectionFixture<CliCluster>;
+
 /// <summary>Causes the symptom of one runbook section, and runs the section's commands unchanged in bash. To cover a new section, derive a
 /// class with a <see cref="SectionAttribute"/>. It fails unless it runs every code block of the section.</summary>
-[Collection(nameof(CliCluster))]
+[Collection(nameof(RunbookCollection))]
 [Trait("Suite", "Slow")]
 public abstract class RunbookScenario(CliCluster dev)
 {
@@ -44,17 +47,9 @@ public abstract class RunbookScenario(CliCluster dev)
     /// <summary>Points the commands' current profile at a cluster. At first it is <see cref="Dev"/>.</summary>
     protected async Task UseClusterAsync(string servers)
     {
-        var shared = Environment.GetEnvironmentVariable(CliCluster.ConfigHome);
-        Environment.SetEnvironmentVariable(CliCluster.ConfigHome, _home);
-        try
-        {
-            await CliCluster.SucceedAsync($"profiles set runbook -b {servers} --schema-registry {dev.Registry} --connect {dev.Connect}");
-            await CliCluster.SucceedAsync("profiles use runbook");
-        }
-        finally
-        {
-            Environment.SetEnvironmentVariable(CliCluster.ConfigHome, shared);
-        }
+        await CliCluster.SucceedInAsync(
+            _home, $"profiles set runbook -b {servers} --schema-registry {dev.Registry} --connect {dev.Connect}");
+        await CliCluster.SucceedInAsync(_home, "profiles use runbook");
     }
 
     /// <summary>Runs a code block, and returns its standard output. Every command in it must succeed.</summary>

@@ -56,7 +56,8 @@ public sealed class TieredTestFramework(IMessageSink diagnostics) : XunitTestFra
             }
             if (selected.Count == 0)
                 return summary;
-            summary.Aggregate(await base.RunTestCollectionAsync(bus, collection, selected, stop));
+            summary.Aggregate(await CollectionFolder.ProvideAsync(
+                () => base.RunTestCollectionAsync(bus, collection, selected, stop)));
             if (InvariantViolations.Take() is { } violation)
                 summary.Aggregate(Report(bus, selected[^1], new TestDecision(TestAction.Fail, violation)));
             return summary;

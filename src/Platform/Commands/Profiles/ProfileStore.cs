@@ -10,16 +10,15 @@ internal sealed partial class ProfileStore(string directory)
     private const string Extension = ".properties";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>The profiles in the user's configuration directory.</summary>
-    public static ProfileStore OfUser
+    /// <summary>The user's configuration directory.</summary>
+    private static string UserConfigHome
     {
         get
         {
             var configured = Environment.GetEnvironmentVariable("XDG_CONFIG_HOME");
-            var home = string.IsNullOrEmpty(configured)
+            return string.IsNullOrEmpty(configured)
                 ? Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify)
                 : configured;
-            return new ProfileStore(Path.Combine(home, "platform", "profiles"));
         }
     }
 
@@ -43,8 +42,16 @@ internal sealed partial class ProfileStore(string directory)
 
     private string CurrentFile => Path.Combine(directory, "current");
 
+    /// <summary>The profiles in the configuration directory of a command.</summary>
+    public static ProfileStore Of(ParseResult parsed)
+    {
+        var home = (parsed.Configuration as CommandConfiguration)?.ConfigHome ?? UserConfigHome;
+        return new ProfileStore(Path.Combine(home, "platform", "profiles"));
+    }
+
     /// <summary>Offers the user's profiles to shell completion.</summary>
-    public static IEnumerable<CompletionItem> Complete(CompletionContext context) => OfUser.Names.Select(name => new CompletionItem(name));
+    public static IEnumerable<CompletionItem> Complete(CompletionContext context) =>
+        Of(context.ParseResult).Names.Select(name => new CompletionItem(name));
 
     /// <exception cref="CommandException">The name is invalid.</exception>
     public string PathOf(string name) => ValidName().IsMatch(name)

@@ -56,7 +56,7 @@ internal static partial class ProfilesCommand
 
     private static Task List(ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var store = ProfileStore.OfUser;
+        var store = ProfileStore.Of(parsed);
         var rows = from name in store.Names
                    let properties = Masked(store.Load(name))
                    select new
@@ -73,7 +73,7 @@ internal static partial class ProfilesCommand
 
     private static Task Show(ParseResult parsed, Output output, CancellationToken cancellation)
     {
-        var properties = Masked(ProfileStore.OfUser.Load(parsed.GetValue(Name)!));
+        var properties = Masked(ProfileStore.Of(parsed).Load(parsed.GetValue(Name)!));
         output.Done(string.Join('\n', properties.Select(property => $"{property.Key}={property.Value}")), properties);
         return Task.CompletedTask;
     }
@@ -82,7 +82,7 @@ internal static partial class ProfilesCommand
     {
         parsed.Require(parsed.Has(User), User.Name, PasswordFile);
         parsed.Require(parsed.Has(RegistryUser), RegistryUser.Name, RegistryPasswordFile);
-        var store = ProfileStore.OfUser;
+        var store = ProfileStore.Of(parsed);
         var name = parsed.GetValue(Name)!;
         var properties = File.Exists(store.PathOf(name)) ? store.Load(name) : new(StringComparer.Ordinal);
         foreach (var key in parsed.GetValue(Delete) ?? [])
@@ -148,7 +148,7 @@ internal static partial class ProfilesCommand
         var name = parsed.GetValue(OptionalName);
         if (name is null != parsed.GetValue(None))
             throw new CommandException($"specify either the name of a profile or {None.Name}");
-        var store = ProfileStore.OfUser;
+        var store = ProfileStore.Of(parsed);
         if (name is not null)
             store.Load(name);
         store.Current = name;
@@ -159,7 +159,7 @@ internal static partial class ProfilesCommand
     private static Task Remove(ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var name = parsed.GetValue(Name)!;
-        ProfileStore.OfUser.Delete(name);
+        ProfileStore.Of(parsed).Delete(name);
         output.Done($"deleted profile {name}", new { Profile = name, Deleted = true });
         return Task.CompletedTask;
     }
