@@ -27,8 +27,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       # The packaging tests fetch from the checkout, which belongs to the runner's user and not to root.
       - run: git config --global safe.directory '*'
+      - name: Download Apache Kafka
+        run: |
+          tests/download-kafka.sh "$RUNNER_TEMP/kafka"
+          echo "KAFKA_HOME=$RUNNER_TEMP/kafka" >>"$GITHUB_ENV"
       - run: tests/setup.sh --yes --long
       - run: ./test.sh --long
         env:
           TEST_STRICT: 1
-          TEST_WITHOUT_KAFKA: 1

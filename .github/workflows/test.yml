@@ -40,9 +40,11 @@ jobs:
         with:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
+      - name: Download Apache Kafka
+        run: |
+          tests/download-kafka.sh "$RUNNER_TEMP/kafka"
+          echo "KAFKA_HOME=$RUNNER_TEMP/kafka" >>"$GITHUB_ENV"
       - run: .ci/run
-        env:
-          TEST_WITHOUT_KAFKA: 1
   manual:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
