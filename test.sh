@@ -18,6 +18,7 @@ esac
 tests/setup.sh "$@" || echo "warning: tests that need the missing programs are skipped" >&2
 build || fail "the build failed"
 [ $# = 0 ] || publish
+start_simulator "${simulation_tiers:-$tiers}"
 run_projects "$tiers"
 [ $# = 0 ] || run_portable
 report

@@ -30,10 +30,13 @@ run() {
   flock "$results" cat "$output"
 }
 
+# start_simulator TIERS: the simulator has no real timeouts, so it can use the CPU time that the others leave idle.
+start_simulator() {
+  hang_timeout=40m run Simulation "$1" nice -n 12 dotnet test tests/Simulation &
+}
+
 # run_projects TIERS: two projects at a time, beside the simulator. More only slow each other down. The longest start first.
 run_projects() {
-  # The simulator has no real timeouts, so it can use the CPU time that the others leave idle.
-  hang_timeout=40m run Simulation "${simulation_tiers:-$1}" nice -n 12 dotnet test tests/Simulation &
   local longest=(Compatibility Dashboard.Tests Platform.Tests Broker.Tests Connectors.Tests Connect.Tests Sql.Tests)
   export -f run
   export results hang_timeout
