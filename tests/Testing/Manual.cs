@@ -5,7 +5,7 @@ public static class Manual
 {
     private static readonly Lock Sections = new();
 
-    private static bool IsRewriting => Environment.GetEnvironmentVariable("REWRITE") == "1";
+    public static bool IsRewriting => Environment.GetEnvironmentVariable("REWRITE") == "1";
 
     /// <summary>The paths of the pages whose names match a pattern, without the decision records.</summary>
     public static string[] Find(string pattern) =>

@@ -2,21 +2,29 @@ namespace Platform.Compatibility.Differential;
 
 /// <summary>Users with few ACLs make every Admin API call, produce, consume and run transactions, against Apache Kafka and
 /// against Platform. The program is in <c>clients/java/authorization</c>.</summary>
-[Trait("Suite", "Slow")]
 public sealed class AuthorizationDifferentialTests
 {
     private const string MainClass = "AuthorizationMatrix";
+    private const string Calls = "authorization";
 
-    [Fact, Requires(Need.ApacheKafka)]
-    public async Task Every_call_of_every_user_has_the_same_outcome_as_in_Apache_Kafka()
+    [Fact, Requires(Need.ApacheKafka), Trait("Suite", "Long")]
+    public async Task The_recorded_outcomes_are_those_of_Apache_Kafka()
     {
-        using var program = await JavaProgram.CompileAsync("authorization");
+        using var program = await JavaProgram.CompileAsync(Calls);
         var users = await program.RunAsync(MainClass, "users");
 
-        var outcomes = await Task.WhenAll(
-            RunAsync(Implementation.ApacheKafka, program, users), RunAsync(Implementation.Platform, program, users));
+        RecordedOutcomes.AssertCurrent(Calls, await RunAsync(Implementation.ApacheKafka, program, users));
+    }
 
-        var (kafka, platform) = (outcomes[0], outcomes[1]);
+    [Fact, Requires(Need.ApacheKafka), Trait("Suite", "Slow")]
+    public async Task Every_call_of_every_user_has_the_same_outcome_as_in_Apache_Kafka()
+    {
+        using var program = await JavaProgram.CompileAsync(Calls);
+        var users = await program.RunAsync(MainClass, "users");
+
+        var platform = await RunAsync(Implementation.Platform, program, users);
+
+        var kafka = RecordedOutcomes.Read(Calls);
         var differences = kafka.Keys.Union(platform.Keys)
             .Where(call => kafka.GetValueOrDefault(call) != platform.GetValueOrDefault(call))
             .Select(call => $"{call}: Apache Kafka {kafka.GetValueOrDefault(call)}, Platform {platform.GetValueOrDefault(call)}")

@@ -3,11 +3,12 @@ using Xunit.Abstractions;
 namespace Platform.Compatibility.Differential;
 
 /// <summary>Runs the seeded scenarios of <c>clients/java/groups</c> against Apache Kafka and Platform, and compares the outcomes.</summary>
-[Trait("Suite", "Slow")]
 public sealed class GroupDifferentialTests(ITestOutputHelper output)
 {
     private const string CrashRequest = "CRASH";
     private const string Failed = "FAILED";
+    private const string Scenarios = "groups";
+    private const string RecordedSeed = "1";
 
     // docs/reference/compatibility.md explains each of these.
     private static readonly Dictionary<string, (string Kafka, string Platform)> IntendedDifferences = new()
@@ -45,31 +46,61 @@ public sealed class GroupDifferentialTests(ITestOutputHelper output)
         "log.cleaner.dedupe.buffer.size=8388608",
     ];
 
-    [Fact, Requires(Need.ApacheKafka)]
+    [Fact, Requires(Need.ApacheKafka), Trait("Suite", "Slow")]
+    public async Task Share_consumer_and_streams_groups_have_the_recorded_outcomes_of_Apache_Kafka()
+    {
+        using var program = await JavaProgram.CompileAsync(Scenarios);
+        await using var platform = new KafkaProcess(Implementation.Platform);
+        await StartPlatformAsync(platform);
+
+        var outcomes = await RunAsync(program, RecordedSeed, ".*", platform);
+
+        foreach (var (scenario, outcome) in RecordedOutcomes.Read(Scenarios))
+            outcomes.Add((Implementation.ApacheKafka, scenario), outcome);
+        AssertSameOutcomes(outcomes, RecordedSeed);
+    }
+
+    [Fact, Requires(Need.ApacheKafka), Trait("Suite", "Long")]
     public async Task Share_consumer_and_streams_groups_have_the_outcomes_that_they_have_on_Apache_Kafka()
     {
-        var seed = Environment.GetEnvironmentVariable("SEED") ?? "1";
-        using var program = await JavaProgram.CompileAsync("groups");
+        var seed = Environment.GetEnvironmentVariable("SEED") ?? RecordedSeed;
+        using var program = await JavaProgram.CompileAsync(Scenarios);
         await using var kafka = new KafkaProcess(Implementation.ApacheKafka) { JavaOptions = program.ClassPathOption };
         await using var platform = new KafkaProcess(Implementation.Platform);
-        await Task.WhenAll(
-            StartKafkaAsync(kafka),
-            platform.StartAsync(
-                [.. Configs, "remote.log.storage.manager.class.name=directory", $"rsm.config.directory.path={platform.Folder.Path}/remote"]));
+        await Task.WhenAll(StartKafkaAsync(kafka), StartPlatformAsync(platform));
 
         var outcomes = await RunAsync(program, seed, ".*", kafka, platform);
         await RepeatKafkasFailuresAsync(program, seed, outcomes);
 
+        AssertSameOutcomes(outcomes, seed);
+        if (seed != RecordedSeed)
+            return;
+        RecordedOutcomes.AssertCurrent(Scenarios, outcomes
+            .Where(outcome => outcome.Key.Implementation == Implementation.ApacheKafka)
+            .ToDictionary(outcome => outcome.Key.Scenario, outcome => outcome.Value));
+    }
+
+    private static void AssertSameOutcomes(
+        Dictionary<(Implementation Implementation, string Scenario), string> outcomes, string seed)
+    {
         var scenarios = outcomes.Keys.Select(static key => key.Scenario).Distinct().Order().ToList();
         Assert.Subset(scenarios.ToHashSet(), IntendedDifferences.Keys.ToHashSet());
         Assert.All(scenarios, scenario =>
         {
+            Assert.True(outcomes.ContainsKey((Implementation.ApacheKafka, scenario)),
+                $"{scenario} has no outcome of Apache Kafka. {RecordedOutcomes.HowToRecord}");
             var actual = (Kafka: outcomes[(Implementation.ApacheKafka, scenario)], Platform: outcomes[(Implementation.Platform, scenario)]);
             var expected = IntendedDifferences.GetValueOrDefault(scenario, (actual.Kafka, actual.Kafka));
             Assert.True(actual == expected && !actual.Kafka.StartsWith(Failed, StringComparison.Ordinal),
                 $"{scenario} with SEED={seed}\n  Apache Kafka: {actual.Kafka}\n  Platform:     {actual.Platform}");
         });
     }
+
+    private static Task StartPlatformAsync(KafkaProcess platform) => platform.StartAsync(
+    [
+        .. Configs, "remote.log.storage.manager.class.name=directory",
+        $"rsm.config.directory.path={platform.Folder.Path}/remote",
+    ]);
 
     private static Task StartKafkaAsync(KafkaProcess kafka) =>
         kafka.StartAsync([.. Configs, .. KafkaConfigs, $"rsm.config.directory.path={kafka.Folder.Path}/remote"]);
