@@ -1,7 +1,7 @@
 namespace Platform.ConfluentClient;
 
 /// <summary>Consumers of Confluent.Kafka that share partitions.</summary>
-[Collection(PlatformCollection.Name)]
+[Collection(nameof(CoordinatorCollection))]
 public sealed class GroupTests(PlatformFixture platform) : ConsumingTests(platform)
 {
     [Theory]

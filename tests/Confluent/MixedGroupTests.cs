@@ -4,7 +4,7 @@ using Verdict = Platform.ConfluentClient.ShareConsumer.Verdict;
 namespace Platform.ConfluentClient;
 
 /// <summary>One group with members of both protocols, by clients of five libraries: it moves from one protocol to the other and back while it reads.</summary>
-[Collection(PlatformCollection.Name)]
+[Collection(nameof(CoordinatorCollection))]
 [Trait("Suite", "Slow")]
 public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(platform)
 {

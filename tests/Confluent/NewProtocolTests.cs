@@ -1,7 +1,7 @@
 namespace Platform.ConfluentClient;
 
 /// <summary>Consumers of Confluent.Kafka that leave it to the broker who reads what (KIP-848, <c>group.protocol=consumer</c>).</summary>
-[Collection(PlatformCollection.Name)]
+[Collection(nameof(CoordinatorCollection))]
 public sealed class NewProtocolTests(PlatformFixture platform) : ConsumingTests(platform)
 {
     [Fact]

@@ -11,6 +11,10 @@ public sealed class PlatformCollection : ICollectionFixture<PlatformFixture>
     public const string Name = "one platform";
 }
 
+/// <summary>Tests of groups and transactions mostly wait for librdkafka, so they run beside the others.</summary>
+[CollectionDefinition(nameof(CoordinatorCollection))]
+public sealed class CoordinatorCollection : ICollectionFixture<PlatformFixture>;
+
 /// <summary>`platform dev` with three brokers, and clients of it.</summary>
 public sealed class PlatformFixture : DevFixture
 {

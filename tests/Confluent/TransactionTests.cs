@@ -1,7 +1,7 @@
 namespace Platform.ConfluentClient;
 
 /// <summary>Transactions of Confluent.Kafka.</summary>
-[Collection(PlatformCollection.Name)]
+[Collection(nameof(CoordinatorCollection))]
 public sealed class TransactionTests(PlatformFixture platform) : ConsumingTests(platform)
 {
     [Fact]
