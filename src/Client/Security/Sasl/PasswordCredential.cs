@@ -20,6 +20,9 @@ internal sealed class PasswordCredential(string mechanism, string user, string p
 
     public string Password => password;
 
+    /// <summary>Whether the user and password are those of a delegation token.</summary>
+    public bool IsToken => isToken;
+
     /// <inheritdoc/>
     public ValueTask<ISaslClient> BeginAsync(CancellationToken cancellation) => new(mechanism == Plain
         ? new PlainClient(user, password)
