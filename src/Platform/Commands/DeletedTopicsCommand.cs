@@ -67,9 +67,8 @@ internal static class DeletedTopicsCommand
         var latest = deleted is { DisabledReason: null, Topics: [var first, ..] } ? Row.Of(first) : null;
         var advice = $"{ListCommand} shows whether it can be undeleted";
         if (latest is not null)
-            advice = $"to undo this before {latest.ExpiresAt}, run: "
-                + CommandFor(parsed, "undelete", name, deleted!.Topics.Count > 1 ? $"--id {latest.Id}" : null)
-                + "\nif a broker is short of disk space, the topic is purged earlier, even at once";
+            advice = $"to undo this before {latest.ExpiresAt}, unless a full disk purges it earlier, run: "
+                + CommandFor(parsed, "undelete", name, deleted!.Topics.Count > 1 ? $"--id {latest.Id}" : null);
         else if (deleted?.DisabledReason is { } reason)
             advice = $"this cannot be undone: {reason}";
         output.Done($"deleted topic {name}\n{advice}",

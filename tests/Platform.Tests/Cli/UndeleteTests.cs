@@ -19,7 +19,7 @@ public sealed class UndeleteTests(CliCluster cluster)
         var undeleted = await SucceedAsync(lines[1].Split("run: platform ")[1]);
 
         Assert.Equal($"deleted topic {topic}", lines[0]);
-        Assert.Matches($@"^to undo this before \S+Z, run: platform topics undelete {topic}$", lines[1]);
+        Assert.Matches($@"^to undo this before \S+Z, unless a full disk purges it earlier, run: platform topics undelete {topic}$", lines[1]);
         Assert.Matches($@"{topic} +\S{{22}} +\S+Z +\S+Z +User:ANONYMOUS +1 +2 +\d+ B", listed);
         Assert.Equal($"undeleted topic {topic}\n", undeleted);
         Assert.Equal("a\nb\n", (await cluster.ConsumeAsync(topic)).Output);
