@@ -47,7 +47,7 @@ public sealed class ServiceCatalogTests
         foreach (var topic in new[] { "cherry", "fig", "grape" })
         {
             var shown = await services.ReadAsync(topic);
-            Assert.Contains("hidden: this record can contain credentials", shown, StringComparison.Ordinal);
+            Assert.True(shown.Contains("hidden: this record can contain credentials", StringComparison.Ordinal), shown);
             Assert.DoesNotContain("hunter2", shown, StringComparison.Ordinal);
         }
     }

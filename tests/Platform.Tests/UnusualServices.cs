@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -71,8 +72,13 @@ internal sealed class UnusualServices(WebApplication api, ConnectServer connect,
             """);
     }
 
-    public Task<string> ReadAsync(string topic) =>
-        SendAsync(HttpMethod.Get, new(api.Addresses().Rest, $"/v3/topics/{topic}/records"));
+    /// <summary>The values of a topic as the REST proxy shows them. Without a schema, they are in Base64.</summary>
+    public async Task<string> ReadAsync(string topic)
+    {
+        var page = JsonNode.Parse(await SendAsync(HttpMethod.Get, new(api.Addresses().Rest, $"/v3/topics/{topic}/records")))!;
+        var values = page["data"]!.AsArray().Select(record => (string?)record!["value"]?["raw"]).OfType<string>();
+        return string.Join('\n', values.Select(value => Encoding.UTF8.GetString(Convert.FromBase64String(value))));
+    }
 
     public async ValueTask DisposeAsync()
     {
