@@ -38,7 +38,8 @@ public sealed class FrontEndTests
     [Fact]
     public void The_table_has_every_class_of_the_operations_layer()
     {
-        string[] helpers = ["LedPartitions", "MistakenOffsets", "OperationException", "PartitionNames", "ResetPlan", "Selection"];
+        string[] helpers =
+            ["LedPartitions", "MistakenOffsets", "OperationException", "PartitionNames", "ResetPlan", "Selection", "Visibility"];
         var calls = string.Join(' ', Rows.Select(row => row[1]));
 
         var classes = SourceTree.Below("src/Operations/Admin").Select(file => Path.GetFileNameWithoutExtension(file.Path));

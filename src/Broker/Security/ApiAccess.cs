@@ -132,6 +132,17 @@ internal static class ApiAccess
         _ => Needed.Cluster(AclOperation.ClusterAction),
     };
 
+    /// <summary>A request for the balancer reassigns partitions, so it needs the same ACL as a reassignment.</summary>
+    public static Needed ToAlter(sbyte resourceType, string name, IEnumerable<string> configs)
+    {
+        var needed = Settings(AclOperation.AlterConfigs, resourceType, name);
+        var isRequest = configs.ToLookup(static config => config == BrokerConfigs.BalancerRequests.Name);
+        if (needed != Needed.Cluster(AclOperation.AlterConfigs) || !isRequest.Contains(true))
+            return needed;
+        // Only All covers both Alter and AlterConfigs.
+        return Needed.Cluster(isRequest.Contains(false) ? AclOperation.All : AclOperation.Alter);
+    }
+
     /// <summary>What it takes to look at settings, or to change them.</summary>
     public static Needed Settings(AclOperation operation, sbyte resourceType, string name) =>
         (Cluster.Metadata.ConfigResourceType)resourceType switch

@@ -237,11 +237,11 @@ internal sealed class ApiGuards : IHandlerGuards
             static (response, refused) => response.Results.AddRange(refused.Results));
         Items<AlterConfigsRequest, AlterConfigsResponse, AlterConfigsRequest.AlterConfigsResource>(
             static request => request.Resources,
-            static (_, item) => ApiAccess.Settings(AclOperation.AlterConfigs, item.ResourceType, item.ResourceName),
+            static (_, item) => ApiAccess.ToAlter(item.ResourceType, item.ResourceName, item.Configs.Select(config => config.Name)),
             static (response, refused) => response.Responses.AddRange(refused.Responses));
         Items<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, IncrementalAlterConfigsRequest.AlterConfigsResource>(
             static request => request.Resources,
-            static (_, item) => ApiAccess.Settings(AclOperation.AlterConfigs, item.ResourceType, item.ResourceName),
+            static (_, item) => ApiAccess.ToAlter(item.ResourceType, item.ResourceName, item.Configs.Select(config => config.Name)),
             static (response, refused) => response.Responses.AddRange(refused.Responses));
     }
 

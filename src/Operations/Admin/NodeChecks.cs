@@ -12,7 +12,7 @@ internal static class NodeChecks
     public static async Task<StopCheck> CanStopAsync(
         AdminClient admin, int id, bool ignoresLowReplication, CancellationToken cancellation)
     {
-        var topics = await admin.ListTopicsAsync(includeInternal: true, cancellation);
+        var topics = await TopicsAsync(admin, id, cancellation);
         var quorum = await admin.DescribeQuorumAsync(cancellation);
         var hosted = topics.Where(topic => topic.Partitions.Any(partition => partition.Replicas.Contains(id))).ToList();
         var isController = quorum.Voters.Concat(quorum.Observers).Any(node => node.Id == id);
@@ -36,12 +36,12 @@ internal static class NodeChecks
     public static bool HasLowReplication(PartitionIsr partition) =>
         partition.Replicas.Count <= partition.MinInSyncReplicas;
 
-    /// <summary>The partitions that each broker hosts a replica of.</summary>
+    /// <summary>The partitions that each broker hosts a replica of. The result is complete for the given one.</summary>
     public static async Task<ILookup<int, TopicPartition>> ReplicasByBrokerAsync(
-        AdminClient admin, CancellationToken cancellation)
+        AdminClient admin, int id, CancellationToken cancellation)
     {
         var replicas =
-            from topic in await admin.ListTopicsAsync(includeInternal: true, cancellation)
+            from topic in await TopicsAsync(admin, id, cancellation)
             from partition in topic.Partitions
             from broker in partition.Replicas
             select (Broker: broker, Partition: new TopicPartition(topic.Name, partition.Index));
@@ -69,6 +69,15 @@ internal static class NodeChecks
 
     public static async Task<bool> IsRunningAsync(AdminClient admin, int id, CancellationToken cancellation) =>
         (await admin.DescribeClusterAsync(cancellation)).Brokers.Any(broker => broker.Id == id);
+
+    /// <summary>All topics, for a check of this node, which may be down.</summary>
+    public static async Task<IReadOnlyList<TopicMetadata>> TopicsAsync(
+        AdminClient admin, int id, CancellationToken cancellation)
+    {
+        if (!await IsRunningAsync(admin, id, cancellation))
+            await Visibility.RequireAnyTopicAsync(admin, cancellation);
+        return await Visibility.AllTopicsAsync(admin, cancellation);
+    }
 
     private static async Task<Dictionary<string, int>> MinInSyncReplicasAsync(
         AdminClient admin, IEnumerable<TopicMetadata> topics, CancellationToken cancellation)

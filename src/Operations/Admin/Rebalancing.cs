@@ -14,8 +14,11 @@ internal sealed class Rebalancing(AdminClient admin)
 
     /// <summary>Also removes all replicas from the cordoned and the excluded brokers.</summary>
     public async Task<RebalancePlan> PlanAsync(
-        IReadOnlyCollection<int> excluded, RebalanceSettings settings, CancellationToken cancellation) =>
-        RebalancePlanner.Plan(await Cluster.ReadAsync(excluded, cancellation), settings);
+        IReadOnlyCollection<int> excluded, RebalanceSettings settings, CancellationToken cancellation)
+    {
+        await Visibility.AllTopicsAsync(admin, cancellation);
+        return RebalancePlanner.Plan(await Cluster.ReadAsync(excluded, cancellation), settings);
+    }
 
     /// <exception cref="OperationException">The broker is not running, and hosts no replica.</exception>
     public async Task<RebalancePlan> PlanDrainAsync(int broker, CancellationToken cancellation)
@@ -23,6 +26,7 @@ internal sealed class Rebalancing(AdminClient admin)
         var plan = await PlanAsync([broker], new() { DrainOnly = true, MaxMoves = int.MaxValue }, cancellation);
         if (await NodeChecks.IsRunningAsync(admin, broker, cancellation))
             return plan;
+        await Visibility.RequireAnyTopicAsync(admin, cancellation);
         if (plan.Before.Single(load => load.Broker == broker).Replicas == 0)
             throw new OperationException(Rejection.NotFound, $"broker {broker} is not running and hosts no replicas");
         var warning = $"broker {broker} is down, so it cannot be cordoned: if it restarts, drain it again";

@@ -51,11 +51,14 @@ internal static class TransactionRepair
         if (topic is null && partition is not null)
             throw OperationException.Invalid("a partition number needs a topic");
         var partitions = topic is null
-            ? [.. (await admin.ListTopicsAsync(cancellation: cancellation)).SelectMany(
+            ? [.. (await Visibility.AllTopicsAsync(admin, cancellation)).Where(static one => !one.IsInternal).SelectMany(
                 static one => one.Partitions, static (one, part) => new TopicPartition(one.Name, part.Index))]
             : await Selection.PartitionsAsync(admin, topic, partition is { } only ? [only] : null, cancellation);
         var now = admin.Cluster.Options.TimeProvider.GetUtcNow();
-        return await HangingTransactions.FindAsync(
+        var (found, unknown) = await HangingTransactions.FindAsync(
             admin, partitions, TimeSpan.FromMinutes(maxTimeoutMinutes), now, cancellation);
+        if (found.Count > 0)
+            await Visibility.RequireAnyTransactionAsync(admin, cancellation);
+        return (found, unknown);
     }
 }

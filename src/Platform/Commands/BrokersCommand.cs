@@ -65,6 +65,7 @@ internal static class BrokersCommand
             output.Done($"broker {id} is cordoned and gets no new partitions", new { Broker = id, Drained = true });
             return;
         }
+        await NodeChecks.TopicsAsync(admin, id, cancellation);
         if (!await rebalancing.Cluster.CordonAsync(id, isCordoned: true, cancellation) && !output.IsJson)
             Console.WriteLine($"broker {id} is down, so its replicas are rebuilt from other brokers");
         var problems = await RebalanceCommand.RunPlansAsync(rebalancing.Cluster,
@@ -87,7 +88,7 @@ internal static class BrokersCommand
     }
 
     private static async Task<IReadOnlyCollection<TopicPartition>> HeldAsync(AdminClient admin, int id, CancellationToken cancellation) =>
-        [.. (await NodeChecks.ReplicasByBrokerAsync(admin, cancellation))[id]];
+        [.. (await NodeChecks.ReplicasByBrokerAsync(admin, id, cancellation))[id]];
 
     private static async Task UndrainAsync(
         AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)

@@ -20,7 +20,7 @@ internal static class CanRemoveCommand
         var first = parsed.GetValue(Id);
         var last = parsed.GetValue(AndAbove) ? int.MaxValue : first;
         var reasons = (
-            from hosted in await NodeChecks.ReplicasByBrokerAsync(admin, cancellation)
+            from hosted in await NodeChecks.ReplicasByBrokerAsync(admin, first, cancellation)
             where hosted.Key >= first && hosted.Key <= last
             orderby hosted.Key
             select $"broker {hosted.Key} cannot be removed, because it hosts "

@@ -158,7 +158,7 @@ internal static class RebalanceCommand
     {
         var rebalancing = new Rebalancing(admin);
         var moves = await rebalancing.Cluster.MovesAsync(cancellation);
-        var plan = await rebalancing.PlanAsync([], new RebalanceSettings(), cancellation);
+        var plan = RebalancePlanner.Plan(await rebalancing.Cluster.ReadAsync([], cancellation));
         RebalanceOutput.Status(output, moves, await rebalancing.Cluster.ThrottlesAsync(cancellation), plan);
         if (!output.IsJson && await rebalancing.PendingAsync(cancellation) is { IsEmpty: false } pending)
             Output.Line($"the balancer is working on these requests: {pending.Value}");

@@ -2,6 +2,7 @@ using Platform.Api.Hosting;
 using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Producing;
+using Platform.Protocol;
 
 namespace Platform.Api.Tests.Callers;
 
@@ -123,7 +124,7 @@ public sealed class AdminRouteTests(SecuredCluster cluster) : IClassFixture<Secu
     [Fact]
     public async Task The_health_names_a_group_whose_offset_is_out_of_range()
     {
-        var offsets = new Dictionary<Protocol.TopicPartition, OffsetAndMetadata> { [new("his", 0)] = new(500) };
+        var offsets = new Dictionary<TopicPartition, OffsetAndMetadata> { [new("his", 0)] = new(500) };
         await cluster.Admin.AlterGroupOffsetsAsync("lost", offsets).ThrowIfAnyFailed();
 
         var health = await AdminAsync(HttpMethod.Get, "/health?seconds=2");
@@ -174,6 +175,44 @@ public sealed class AdminRouteTests(SecuredCluster cluster) : IClassFixture<Secu
         Assert.Equal("BLOCKED", blocked.GetProperty("status").GetString());
         Assert.Contains("Add a broker", blocked.GetProperty("holds").Text(), StringComparison.Ordinal);
         Assert.Equal("IDLE", (await AdminAsync(HttpMethod.Get, "/rebalance")).GetProperty("status").GetString());
+    }
+
+    [Theory]
+    [InlineData("GET", "/brokers/1/stop-check")]
+    [InlineData("GET", "/health?seconds=0")]
+    [InlineData("GET", "/hanging-transactions")]
+    [InlineData("POST", "/brokers/1:drain")]
+    [InlineData("POST", "/brokers/7:drain")]
+    [InlineData("POST", "/rebalance:start")]
+    public async Task A_caller_that_sees_only_some_topics_gets_no_answer_about_all(string method, string path)
+    {
+        using var partial = await CallerAsync("partial", AclOperation.Alter, AclOperation.AlterConfigs);
+
+        var response = await partial.CallAsync(new HttpMethod(method), cluster.Cluster + path);
+
+        Assert.Equal(403, response.Status);
+        Assert.Contains("Grant Describe on the topic", response.Body.Text(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(AclOperation.AlterConfigs, "")]
+    [InlineData(AclOperation.Alter, """,{"name":"log.retention.ms","value":"1"}""")]
+    public async Task A_request_for_the_balancer_needs_Alter_and_allows_no_other_config(AclOperation allowed, string more)
+    {
+        using var caller = await CallerAsync($"only{allowed}", allowed);
+
+        var response = await caller.CallAsync(HttpMethod.Post, cluster.Cluster + "/broker-configs:alter",
+            $$"""{"data":[{"name":"platform.balancer.current.requests","value":"rebalance"}{{more}}]}""", "application/json");
+
+        Assert.Equal(403, response.Status);
+    }
+
+    private async Task<HttpClient> CallerAsync(string user, params AclOperation[] onCluster)
+    {
+        await cluster.Admin.SetScramPasswordAsync(user, "secret");
+        await cluster.Admin.CreateAclsAsync([.. onCluster.Select(operation => new AclBinding(AclResourceType.Cluster,
+            AclBinding.ClusterName, AclPatternType.Literal, $"User:{user}", "*", operation, AclPermission.Allow))]);
+        return cluster.Rest($"{user}:secret");
     }
 
     private static Dictionary<string, string> Login(string user, string password) => new()

@@ -38,6 +38,8 @@ internal static class ActivityEndpoints
     {
         await ResourceLinks.ForAsync(context, gateway, clusterId);
         await AdminAccess.RequireDescribeAsync(context);
+        // The brokers' HTTP ports are read from their configs.
+        await AdminAccess.RequireAsync(context, AclOperation.DescribeConfigs);
         if (last < 1)
             throw ProblemException.Invalid("last must be at least 1.");
         var reader = new ClusterEventReader(gateway.Admin) { BrokerTimeout = TimeSpan.FromSeconds(10) };

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Platform.Api.Kafka;
 using Platform.Api.Security;
+using Platform.Operations.Admin;
 using Platform.Operations.Health;
 using Platform.Operations.Monitoring;
 using Platform.Operations.Services;
@@ -28,7 +29,7 @@ internal sealed class HealthChecks(Caller caller, ClusterGateway gateway, IHostA
 
     private async Task<Examination> RunAsync(TimeSpan duration)
     {
-        var topics = await gateway.Admin.ListTopicsAsync(includeInternal: false, lifetime.ApplicationStopping);
+        var topics = await Visibility.AllTopicsAsync(gateway.Admin, lifetime.ApplicationStopping);
         var catalog = await ServiceCatalog.ReadAsync(gateway.Admin, topics, lifetime.ApplicationStopping);
         await using var doctor = new ClusterDoctor(new MonitorOptions
         {

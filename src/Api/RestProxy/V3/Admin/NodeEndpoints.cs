@@ -57,7 +57,7 @@ internal static class NodeEndpoints
         await ResourceLinks.ForAsync(context, gateway, clusterId);
         var check = await NodeChecks.CanStopAsync(
             gateway.Admin, brokerId, ignore_low_replication == true, context.RequestAborted);
-        var replicas = await NodeChecks.ReplicasByBrokerAsync(gateway.Admin, context.RequestAborted);
+        var replicas = await NodeChecks.ReplicasByBrokerAsync(gateway.Admin, brokerId, context.RequestAborted);
         var partitions = check.Partitions.Select(static one => new KafkaPartitionName(one.Topic, one.Partition));
         return new(new KafkaStopCheck(
             check.CanStop, [.. partitions], check.Quorum is not null, replicas[brokerId].Count()));
@@ -68,9 +68,7 @@ internal static class NodeEndpoints
     {
         var links = await ResourceLinks.ForAsync(context, gateway, clusterId);
         await AdminAccess.RequireDescribeAsync(context);
-        var cluster = await gateway.Admin.DescribeClusterAsync(context.RequestAborted);
-        if (!cluster.Brokers.Any(broker => broker.Id == brokerId))
-            throw V3Problems.NotFound();
+        await NodeChecks.RequireRunningAsync(gateway.Admin, brokerId, context.RequestAborted);
         var directories = await gateway.Admin.DescribeLogDirsAsync(brokerId, context.RequestAborted);
         var self = links.Url("brokers", brokerId, "log-dirs");
         return new(links.List("KafkaLogDirList", self, directories.Select(Describe), one => new(one.Path)));

@@ -15,12 +15,14 @@ internal static class RebalanceEndpoints
         var routes = admin.MapGroup("/{clusterId}").WithTags("Rebalance (v3)");
         routes.MapGet("/rebalance", GetAsync).WithName("getKafkaRebalance")
             .WithSummary("Get the status of rebalances and drains, and the balancer's next plan");
-        routes.MapPost("/rebalance:start", StartAsync).WithName("startKafkaRebalance").Takes<StartRebalanceRequest>()
+        routes.MapPost("/rebalance:start", StartAsync).WithName("startKafkaRebalance")
+            .Accepts<StartRebalanceRequest>(isOptional: true, MediaTypes.Json)
             .WithSummary("Balance replicas, bytes and leaders across the brokers, with a throttle");
         routes.MapPost("/rebalance:stop", StopAsync).WithName("stopKafkaRebalance")
             .WithSummary("Cancel all rebalances, drains and reassignments, and remove the throttle");
         routes.MapPost("/brokers/{brokerId:int}:drain", DrainAsync).WithName("drainKafkaBroker")
-            .Takes<DrainBrokerRequest>().WithSummary("Cordon a broker and reassign its replicas, with a throttle");
+            .Accepts<DrainBrokerRequest>(isOptional: true, MediaTypes.Json)
+            .WithSummary("Cordon a broker and reassign its replicas, with a throttle");
         routes.MapPost("/brokers/{brokerId:int}:undrain", UndrainAsync).WithName("undrainKafkaBroker")
             .WithSummary("End the drain of a broker, and let it get new partitions again");
     }
@@ -56,7 +58,7 @@ internal static class RebalanceEndpoints
         HttpContext context, ClusterGateway gateway, string clusterId)
     {
         await ResourceLinks.ForAsync(context, gateway, clusterId);
-        var request = await JsonBody.ReadAsync<StartRebalanceRequest>(context);
+        var request = await JsonBody.ReadOptionalAsync<StartRebalanceRequest>(context) ?? new();
         await AdminAccess.RequireAsync(context, AclOperation.Alter);
         var rebalancing = new Rebalancing(gateway.Admin);
         var plan = await rebalancing.PlanAsync([], new RebalanceSettings(), context.RequestAborted);
@@ -77,7 +79,7 @@ internal static class RebalanceEndpoints
         HttpContext context, ClusterGateway gateway, string clusterId, int brokerId)
     {
         await ResourceLinks.ForAsync(context, gateway, clusterId);
-        var request = await JsonBody.ReadAsync<DrainBrokerRequest>(context);
+        var request = await JsonBody.ReadOptionalAsync<DrainBrokerRequest>(context) ?? new();
         await AdminAccess.RequireAsync(context, request.CordonOnly ? AclOperation.AlterConfigs : AclOperation.Alter);
         var rebalancing = new Rebalancing(gateway.Admin);
         if (request.CordonOnly)
