@@ -8,7 +8,8 @@ internal static class DelegationTokens
     /// <summary>A null owner is the caller, and null hours are the maximum that the cluster allows.</summary>
     public static Task<DelegationToken> CreateAsync(AdminClient admin, string? owner, IReadOnlyList<string>? renewers,
         double? hours, CancellationToken cancellation) =>
-        admin.CreateDelegationTokenAsync(owner, renewers, LifetimeOf(hours), cancellation);
+        admin.CreateDelegationTokenAsync(
+            owner is null ? null : UserOf(owner), renewers?.Select(UserOf), LifetimeOf(hours), cancellation);
 
     /// <summary>Returns the token with its new expiry.</summary>
     public static async Task<DelegationToken> RenewAsync(
@@ -25,11 +26,14 @@ internal static class DelegationTokens
         await admin.ExpireDelegationTokenAsync(token.Hmac, cancellation: cancellation);
     }
 
+    // Lists show principals, which users then paste.
+    private static string UserOf(string name) => name.StartsWith("User:", StringComparison.Ordinal) ? name["User:".Length..] : name;
+
     private static TimeSpan? LifetimeOf(double? hours) => hours switch
     {
         null => null,
         > 0 and <= MaxHours => TimeSpan.FromHours(hours.Value),
-        _ => throw OperationException.Invalid("hours must be a positive number, such as 24 or 0.5"),
+        _ => throw OperationException.Invalid($"hours must be a positive number up to {MaxHours}, such as 24 or 0.5"),
     };
 
     private static async Task<DelegationToken> FindAsync(AdminClient admin, string id, CancellationToken cancellation) =>

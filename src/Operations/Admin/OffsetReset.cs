@@ -20,6 +20,8 @@ internal sealed record OffsetReset(string GroupId, ResetWish Target)
     {
         if (Topic is null && Partitions is not null)
             throw OperationException.Invalid("a partition number needs a topic");
+        if (Target is { To: ResetTo.Offset, Number: < 0 })
+            throw OperationException.Invalid("an offset cannot be negative. Reset to earliest or latest, or shift the offsets");
         var group = await admin.DescribeGroupAsync(GroupId, cancellation);
         if (Topic is null || !group.IsMissing())
             group.ThrowIfMissing();

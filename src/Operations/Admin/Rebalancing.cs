@@ -53,6 +53,21 @@ internal sealed class Rebalancing(AdminClient admin)
         return new RebalancePlan(replicas.SequenceEqual(current.Replicas) ? [] : [move], [], [], [], IsBounded: false);
     }
 
+    /// <summary>A reassignment or throttle that a <see cref="RebalanceRunner"/> would overwrite and remove, or null.</summary>
+    /// <param name="includesDefaults">Also counts a default rate, which the runner overrides but leaves in place.</param>
+    /// <param name="cancellation">Cancels the requests.</param>
+    public async Task<string?> FindConflictAsync(bool includesDefaults, CancellationToken cancellation)
+    {
+        if (await Cluster.UnderWayAsync(cancellation) is [var reassignment, ..])
+            return $"A reassignment of {reassignment.Partition} is in progress";
+        var throttles = await Cluster.ThrottlesAsync(cancellation);
+        if (throttles.FirstOrDefault(one => includesDefaults || !one.IsInherited) is { } throttle)
+            return $"Broker {throttle.Broker} has a replication throttle rate";
+        if (await Cluster.ThrottledTopicsAsync(cancellation) is [var topic, ..])
+            return $"The topic {topic} has a list of throttled replicas";
+        return null;
+    }
+
     /// <summary>Changes whether a broker gets new partitions. Uncordoning also ends a requested drain.</summary>
     /// <exception cref="OperationException">The broker is down.</exception>
     public async Task CordonAsync(int broker, bool isCordoned, CancellationToken cancellation)

@@ -145,9 +145,16 @@ internal static class RebalanceCommand
         var gently = Gently(parsed.GetValue(Throttle), concurrent: 1);
         var plan = await rebalancing.PlanReassignmentAsync(partition, BrokerIds(parsed.GetValue(Replicas)!), cancellation);
         if (parsed.GetValue(DryRun) || plan.Moves.Count == 0)
+        {
             RebalanceOutput.Plan(output, plan);
-        else
-            await RunPlansAsync(rebalancing.Cluster, () => Task.FromResult(plan), gently, isOnce: true, output, cancellation);
+            return;
+        }
+        if (await rebalancing.FindConflictAsync(includesDefaults: false, cancellation) is { } conflict)
+        {
+            throw new UnfinishedException($"{conflict}, and this command would replace and then remove all replication "
+                + "throttles. Wait, or remove them with 'platform rebalance stop'");
+        }
+        await RunPlansAsync(rebalancing.Cluster, () => Task.FromResult(plan), gently, isOnce: true, output, cancellation);
     }
 
     private static int[] BrokerIds(string text) => Array.ConvertAll(text.Split(','), part => int.TryParse(part, out var id)

@@ -74,6 +74,9 @@ public sealed class AdminParityTests(CliCluster cluster)
         """POST hanging-transactions:abort {"topic_name":"NAME","partition_id":0,"start_offset":0}""")]
     [InlineData("brokers unregister 1", "POST brokers/1:unregister")]
     [InlineData("brokers can-stop 7", "GET brokers/7/stop-check")]
+    [InlineData(Reset + "--to -5", RestReset + """ "to":"OFFSET","offset":-5}""")]
+    [InlineData("quotas alter --user NAME --add producer_byte_rate=1e30",
+        RestQuota + """{"user":"NAME","set":{"producer_byte_rate":1e30}}""")]
     [InlineData("brokers drain 7", "POST brokers/7:drain {}")]
     [InlineData("brokers undrain 7", "POST brokers/7:undrain")]
     [InlineData("topics reassign NAME --partition 0 --replicas 1,1",

@@ -17,7 +17,7 @@ internal sealed class DrainGoal : IBalanceGoal
             }
             if (stuck > 0)
                 draft.Problems.Add($"{stuck} partitions must stay on broker {broker.Id}, because every other eligible broker already hosts them. "
-                    + "Add a broker, or lower their replication factor with kafka-reassign-partitions");
+                    + "Add a broker, or lower their replication factor with 'platform topics reassign'");
             // Such a move would wait for ever.
             if (atRest[false].Any())
                 draft.Problems.Add($"{atRest[false].Count()} partitions must stay on broker {broker.Id}, because none of their replicas is online. "

@@ -72,6 +72,8 @@ public static class AlterClientQuotas
             return null;
         if (!double.IsFinite(op.Value) || op.Value <= 0)
             return Invalid($"{op.Key} must be greater than 0");
+        if (ClientQuotaKeys.IsWhole(op.Key) && op.Value > long.MaxValue)
+            return Invalid($"{op.Key} must be at most {long.MaxValue}");
         return ClientQuotaKeys.IsWhole(op.Key) && Math.Floor(op.Value) != op.Value
             ? Invalid($"{op.Key} must be a whole number of bytes") : null;
     }

@@ -42,7 +42,7 @@ internal sealed class BalanceRun(AdminClient admin, DashboardOptions options) : 
     /// <exception cref="KafkaException">A reassignment is in progress, or a throttle is set.</exception>
     public async Task StartBalancerPlanAsync(RebalancePlan plan, CancellationToken cancellation)
     {
-        if (await ConflictAsync(cancellation) is { } conflict)
+        if (await new Rebalancing(admin).FindConflictAsync(includesDefaults: true, cancellation) is { } conflict)
         {
             throw new KafkaException(ErrorCode.ReassignmentInProgress,
                 $"{conflict}, and this run would replace and then remove all replication throttles. Retry without it, "
@@ -65,17 +65,6 @@ internal sealed class BalanceRun(AdminClient admin, DashboardOptions options) : 
     {
         _stop.Cancel();
         _stop.Dispose();
-    }
-
-    private async Task<string?> ConflictAsync(CancellationToken cancellation)
-    {
-        if (await _cluster.UnderWayAsync(cancellation) is [var reassignment, ..])
-            return $"A reassignment of {reassignment.Partition} is in progress";
-        if (await _cluster.ThrottlesAsync(cancellation) is [var throttle, ..])
-            return $"Broker {throttle.Broker} has a replication throttle rate";
-        if (await _cluster.ThrottledTopicsAsync(cancellation) is [var topic, ..])
-            return $"The topic {topic} has a list of throttled replicas";
-        return null;
     }
 
     private async Task RunAsync(RebalanceRunner runner, RebalancePlan plan, CancellationToken cancellation)

@@ -1,6 +1,7 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Client.Admin;
+using Platform.Operations.Admin;
 
 namespace Platform.Api.RestProxy.V3.Admin;
 
@@ -39,7 +40,8 @@ internal static class UserEndpoints
         await ResourceLinks.ForAsync(context, gateway, clusterId);
         var name = PathSegment.Decode(userName);
         var users = await gateway.Admin.DescribeScramUsersAsync(context.RequestAborted);
-        return new(Describe(users.FirstOrDefault(user => user.Name == name) ?? throw V3Problems.NotFound()));
+        return new(Describe(users.FirstOrDefault(user => user.Name == name)
+            ?? throw new OperationException(Rejection.NotFound, $"The user '{name}' has no SCRAM credentials.")));
     }
 
     private static async Task<NoContentAnswer> PutAsync(
