@@ -125,6 +125,24 @@ internal sealed partial class AuditRules
             from one in topic.Partitions
             select new ChangeOutcome((marker.ProducerId, Key(topic.Name, one.PartitionIndex)), one.ErrorCode));
 
+    // A tool aborts a transaction with the request that starts a producer, but only a tool describes it first.
+    private void AddFencing()
+    {
+        Add<DescribeTransactionsRequest, DescribeTransactionsResponse>(MarkTool, static _ => []);
+        Add<InitProducerIdRequest, InitProducerIdResponse>(
+            static (request, context) => context.Connection.HasDescribedTransactions && request.TransactionalId is { } id
+                ? [new(ChangeOutcome.Whole, "fence the producer", id, "", new(AclOperation.Describe, AclResourceType.TransactionalId, id))]
+                : null,
+            // This error means that the abort has begun.
+            static response => Whole(response.ErrorCode == ErrorCode.ConcurrentTransactions ? ErrorCode.None : response.ErrorCode));
+
+        static AuditedChange[]? MarkTool(IRequest request, RequestContext context)
+        {
+            context.Connection.HasDescribedTransactions = true;
+            return null;
+        }
+    }
+
     // The client id alone would let any client leave its aborts out of the log.
     private bool IsFromCoordinator(RequestContext context) =>
         context.ClientId.StartsWith("broker-", StringComparison.Ordinal)

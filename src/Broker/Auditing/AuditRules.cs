@@ -35,6 +35,7 @@ internal sealed partial class AuditRules : IHandlerGuards
         AddDeletedTopics();
         AddPartitions();
         AddTransactions();
+        AddFencing();
         AddConfigs();
         AddQuotas();
         AddGroups();

@@ -121,6 +121,9 @@ internal sealed class ConnectionContext
     /// <summary>True once it has described a group, which admin tools do and consumers do not.</summary>
     public bool HasDescribedGroups { get; set; }
 
+    /// <summary>True once it has described a transaction, which admin tools do and producers do not.</summary>
+    public bool HasDescribedTransactions { get; set; }
+
     /// <summary>The group of its latest offset commit without a member id or leader epochs.</summary>
     public string? LastCommittedGroup { get; set; }
 

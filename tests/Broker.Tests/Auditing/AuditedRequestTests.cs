@@ -134,6 +134,18 @@ public sealed class AuditedRequestTests : AuditedCluster
     }
 
     [Fact]
+    public async Task The_start_of_a_producer_is_not_recorded_but_its_fencing_by_a_tool_is()
+    {
+        await using var producer = new Client.Producing.KafkaProducer(
+            new() { BootstrapServers = Nodes.BootstrapServers, TransactionalId = "payments" });
+        await producer.InitTransactionsAsync();
+
+        await Operations.Admin.TransactionRepair.AbortAsync(Admin, "payments", default);
+
+        Assert.Single(await EntriesAsync(), "fence the producer | payments |  | None");
+    }
+
+    [Fact]
     public async Task Acls_and_quotas_are_recorded_with_their_values()
     {
         await Admin.CreateAclsAsync([Allow("User:bob", AclOperation.Read, AclResourceType.Topic, "logs")]);
