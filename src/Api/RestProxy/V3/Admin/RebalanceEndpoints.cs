@@ -23,6 +23,8 @@ internal static class RebalanceEndpoints
         routes.MapPost("/brokers/{brokerId:int}:drain", DrainAsync).WithName("drainKafkaBroker")
             .Accepts<DrainBrokerRequest>(isOptional: true, MediaTypes.Json)
             .WithSummary("Cordon a broker and reassign its replicas, with a throttle");
+        // Next to a broker's actions without a body, the router hides that route from a request without a Content-Type.
+        routes.MapPost("/brokers/{brokerId:int}:drain", DrainAsync).WithOrder(1).ExcludeFromDescription();
         routes.MapPost("/brokers/{brokerId:int}:undrain", UndrainAsync).WithName("undrainKafkaBroker")
             .WithSummary("End the drain of a broker, and let it get new partitions again");
     }
