@@ -75,7 +75,7 @@ public sealed class ConnectionTests(CliCluster cluster)
     }
 
     [Fact]
-    public async Task Another_address_of_the_same_cluster_is_no_conflict()
+    public async Task Another_address_of_the_same_cluster_is_accepted()
     {
         var alias = $"[::ffff:127.0.0.1]:{cluster.Servers.Split(':')[^1]}";
         var file = cluster.Write($"bootstrap.servers={alias}\nschema.registry.url={cluster.Registry}");
