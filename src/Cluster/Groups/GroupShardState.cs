@@ -25,6 +25,9 @@ internal sealed class GroupShardState(GroupCoordinatorOptions options, Func<Uuid
 
     public OffsetStore Offsets { get; } = new();
 
+    /// <summary>The topics as they were when the offsets last followed a deletion or an undelete; null before.</summary>
+    public LocateTopic? LastLocations { get; set; }
+
     /// <summary>Where to note why a group is rebalanced, and how.</summary>
     public RebalanceLog RebalancesOf(string groupId) =>
         _rebalances.TryGetValue(groupId, out var known) ? known : _rebalances[groupId] = new RebalanceLog();

@@ -64,6 +64,19 @@ public sealed class DeletedTopicOffsetTests
     }
 
     [Fact]
+    public void A_commit_that_the_deletion_has_overtaken_is_rejected_until_the_undelete()
+    {
+        var late = Commit(6);
+        late.Topics[0].TopicId = OldId;
+
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, _tester.CommitError(late));
+
+        _topics[OldId] = new("t", OldId);
+        ApplyMetadata();
+        CommitFor(OldId, 6);
+    }
+
+    [Fact]
     public void A_purge_removes_them()
     {
         _topics.Clear();

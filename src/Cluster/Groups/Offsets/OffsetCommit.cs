@@ -77,6 +77,8 @@ internal static class OffsetCommit
     {
         if ((partition.CommittedMetadata?.Length ?? 0) > shard.Options.OffsetMetadataMaxSize)
             return ErrorCode.OffsetMetadataTooLarge;
+        if (TopicDeletion.HasMoved(shard, topic.Name, topic.TopicId))
+            return ErrorCode.UnknownTopicOrPartition;
         var where = new TopicPartition(topic.Name, partition.PartitionIndex);
         if (!shard.MayCommit(request.GroupId, request.MemberId, request.GenerationIdOrMemberEpoch, where, topic.TopicId))
             return ErrorCode.StaleMemberEpoch;

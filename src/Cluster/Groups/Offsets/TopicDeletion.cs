@@ -13,8 +13,16 @@ internal static class TopicDeletion
     /// <summary>True for the name under which the offsets of a deleted topic are parked. Clients do not see them, and they do not expire.</summary>
     public static bool IsParked(string topic) => topic.StartsWith(ParkedPrefix, StringComparison.Ordinal);
 
+    /// <summary>
+    /// True if the topic's offsets have already left this id. A deletion can overtake a commit that the handler has
+    /// validated. The commit would then be stored under the old key, and dropped in favor of the older, moved offset.
+    /// </summary>
+    public static bool HasMoved(GroupShardState shard, string name, Uuid id) =>
+        id != Uuid.Zero && shard.LastLocations?.Invoke(name, id) is { } topic && (topic.IsDeleted || topic.Id != id);
+
     public static void Handle(GroupShardState shard, LocateTopic locate, CoordinatorCall call)
     {
+        shard.LastLocations = locate;
         call.IsAtomic = false;
         foreach (var groupId in shard.GroupIds)
             MoveOffsets(groupId, shard.Offsets.OffsetsOf(groupId), locate, call);
