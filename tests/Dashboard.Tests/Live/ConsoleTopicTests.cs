@@ -114,7 +114,7 @@ public sealed class ConsoleTopicTests : KeepingConsoles
         await Eventually.TrueAsync(() => ids.Contains("old"));
 
         await Admin.DeleteTopicsAsync([Options.ConsoleTopic!]).ThrowIfAnyFailed();
-        await Eventually.TrueAsync(async () => (await Admin.ListTopicsAsync()).Count == 0);
+        await Eventually.TrueAsync(async () => (await Admin.ListTopicsAsync()).All(one => one.Name != Options.ConsoleTopic));
         topic.Keep("mute", "new", Disk);
 
         await Eventually.TrueAsync(() => ids.Contains("new"));
