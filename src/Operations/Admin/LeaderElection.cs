@@ -3,6 +3,18 @@ namespace Platform.Operations.Admin;
 /// <summary>Preferred and unclean leader elections.</summary>
 internal static class LeaderElection
 {
+    /// <summary>The partitions with these numbers; null selects all.</summary>
+    /// <exception cref="KafkaException">One does not exist. It is the controller's error, but nothing was elected.</exception>
+    public static async Task<IReadOnlyList<TopicPartition>> SelectAsync(
+        AdminClient admin, string topic, IReadOnlyCollection<int>? numbers, CancellationToken cancellation)
+    {
+        var all = await Selection.PartitionsAsync(admin, topic, numbers: null, cancellation);
+        var selected = numbers?.Distinct().Select(number => new TopicPartition(topic, number)).ToList() ?? all;
+        if (selected.Except(all).ToList() is [var unknown, ..])
+            throw KafkaException.For(ErrorCode.UnknownTopicOrPartition, $"{unknown}");
+        return selected;
+    }
+
     /// <summary>Returns the partitions that got another leader. The others already had the requested one.</summary>
     /// <exception cref="KafkaException">An election has failed. The message names those that succeeded.</exception>
     public static async Task<IReadOnlyList<TopicPartition>> RunAsync(

@@ -143,7 +143,7 @@ internal static class TopicsCommand
     {
         var name = parsed.GetValue(Topic)!;
         var type = parsed.GetValue(Unclean) ? ElectionType.Unclean : ElectionType.Preferred;
-        var partitions = await Selection.PartitionsAsync(admin, name, PartitionNumbers.Of(parsed), cancellation);
+        var partitions = await LeaderElection.SelectAsync(admin, name, PartitionNumbers.Of(parsed), cancellation);
         var results = await LeaderElection.RunAsync(admin, type, partitions, cancellation);
         var elected = results.Select(partition => partition.Partition).ToList();
         output.Done(elected.Count == 0 ? $"topic {name} needs no election" : $"elected leaders of {name}: partitions {string.Join(", ", elected)}",

@@ -32,7 +32,7 @@ internal static class RepairEndpoints
     {
         await ResourceLinks.ForAsync(context, gateway, clusterId);
         var request = await JsonBody.ReadAsync<ElectLeaderRequest>(context);
-        var partitions = await Selection.PartitionsAsync(
+        var partitions = await LeaderElection.SelectAsync(
             gateway.Admin, PathSegment.Decode(topicName), request.PartitionIds, context.RequestAborted);
         var type = request.Unclean ? ElectionType.Unclean : ElectionType.Preferred;
         var elected = await LeaderElection.RunAsync(gateway.Admin, type, partitions, context.RequestAborted);
