@@ -1,3 +1,4 @@
+using Platform.Storage.Checkpoints;
 using Platform.Storage.FileSystem;
 
 namespace Platform.Storage.Directories;
@@ -16,12 +17,19 @@ internal sealed class DiskReserve
 
     private const long LongestUnchecked = 1024 * 1024;
 
+    /// <summary>Occupies a part of the reserve, because other programs can use all of the rest.</summary>
+    private const string SpareFileName = ".spare";
+
+    /// <summary>Enough for the snapshot of 5,000 producers.</summary>
+    private const int MaxSpareBytes = 256 * 1024;
+
     private readonly IFileSystem _files;
     private readonly string _directory;
     private readonly long _bytes;
     private readonly long _checkEvery;
     private long _unchecked;
     private volatile bool _isScarce;
+    private volatile bool _hasSpareFile;
 
     // The free space that ends the full state; 0 while the disk is not full.
     private long _resumeBytes;
@@ -57,6 +65,25 @@ internal sealed class DiskReserve
     {
         var available = Measure(count: 0);
         return IsFull ? Error(available) : null;
+    }
+
+    /// <summary>Writes the spare file if it is missing. One thread calls it at a time.</summary>
+    /// <exception cref="IOException">The file could not be written.</exception>
+    internal void KeepSpareFile()
+    {
+        if (_hasSpareFile)
+            return;
+        var path = Path.Combine(_directory, SpareFileName);
+        if (!_files.FileExists(path))
+            AtomicFile.Write(_files, path, new byte[Math.Min(MaxSpareBytes, _bytes / 4)]);
+        _hasSpareFile = true;
+    }
+
+    /// <summary>Deletes the spare file, for a small write that retention needs before it can free more.</summary>
+    internal void ReleaseSpareFile()
+    {
+        _files.DeleteFile(Path.Combine(_directory, SpareFileName));
+        _hasSpareFile = false;
     }
 
     private long Measure(int count)

@@ -85,7 +85,7 @@ public sealed class LogDirectory(string path)
     internal bool FailsWhenFull { get; init; }
 
     /// <summary>Updates <see cref="IsFull"/> without a write. Call it every second; it waits for the disk.</summary>
-    /// <exception cref="IOException">The free space could not be read.</exception>
+    /// <exception cref="IOException">The free space could not be read, or the spare file not written.</exception>
     public void CheckSpace(long nowMs)
     {
         // Such a directory fails only at a write, so that retention can free it after a restart.
@@ -99,6 +99,10 @@ public sealed class LogDirectory(string path)
         else if (Volatile.Read(ref _checksUntilWritable) > 0)
         {
             Interlocked.Decrement(ref _checksUntilWritable);
+        }
+        else
+        {
+            Reserve?.KeepSpareFile();
         }
     }
 

@@ -14,9 +14,6 @@ namespace Platform.Storage.Logs;
 internal sealed class LogRetention(
     LocalLog log, LogOffsets offsets, LogProducers producers, LogRoller roller, LogLocks locks, Func<bool>? keepLogStart)
 {
-    // True while the producer state of deleted segments exists only in memory. Changed under the state lock.
-    private volatile bool _isSnapshotMissing;
-
     /// <summary>Called when the log begins later than before, without its locks.</summary>
     internal Action? StartRaised { private get; set; }
 
@@ -34,8 +31,6 @@ internal sealed class LogRetention(
                 log.Optional("deleting segments", log.SyncDeletion);
         }
         LogSegments.Release(deleted);
-        if (_isSnapshotMissing)
-            log.Optional("writing a producer snapshot", TakeMissingSnapshot);
         if (deleted.Length > 0)
             StartRaised?.Invoke();
         return deleted.Length;
@@ -67,18 +62,14 @@ internal sealed class LogRetention(
         }
     }
 
-    // A full disk may have no room for a longer name, and retention is what frees it. A missing snapshot needs the
-    // space at once.
+    // A full disk may have no room for a longer name, and retention is what frees it.
     private void Delete(LogSegment[] segments, long dueMs)
     {
         foreach (var segment in segments)
         {
             try
             {
-                if (_isSnapshotMissing)
-                    segment.DeleteUnrenamedFiles();
-                else
-                    log.MarkDeleted([segment], dueMs);
+                log.MarkDeleted([segment], dueMs);
             }
             catch (DiskFullException)
             {
@@ -118,21 +109,7 @@ internal sealed class LogRetention(
         if (roller.TryRoll(nowMs))
             return true;
         // The deletion of older segments frees the space for a regular roll in the next round.
-        if (segmentCount > 1 || !log.Directory.IsFull || !roller.TryRollWithoutWrites(nowMs))
-            return false;
-        _isSnapshotMissing = true;
-        return true;
-    }
-
-    private void TakeMissingSnapshot()
-    {
-        lock (locks.State)
-        {
-            if (log.IsGone)
-                return;
-            producers.State.TakeSnapshot(flush: true);
-            _isSnapshotMissing = false;
-        }
+        return segmentCount == 1 && log.Directory.IsFull && roller.TryRollInSpareSpace(nowMs);
     }
 
     private LogSegment[] TakeCopied(long nowMs)

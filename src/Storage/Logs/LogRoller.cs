@@ -26,10 +26,19 @@ internal sealed class LogRoller(LocalLog log, LogOffsets offsets, LogProducers p
     internal bool TryRoll(long nowMs) => Try(Roll, nowMs);
 
     /// <summary>
-    /// Only creates an empty file, for a disk without a free byte. The caller must delete all earlier segments, whose
-    /// indexes are incomplete, and then take the producer snapshot.
+    /// For a disk without a free byte: writes only the producer snapshot and an empty file. The caller must delete all
+    /// earlier segments, whose indexes are incomplete.
     /// </summary>
-    internal bool TryRollWithoutWrites(long nowMs) => Try(AddSegment, nowMs);
+    internal bool TryRollInSpareSpace(long nowMs) => Try(RollInSpareSpace, nowMs);
+
+    private void RollInSpareSpace(long offset, long nowMs)
+    {
+        log.Directory.Reserve?.ReleaseSpareFile();
+        // After the deletion, only this snapshot can tell a producer's retry from a new batch.
+        if (producers.State.Count > 0)
+            producers.State.TakeSnapshot(flush: true);
+        AddSegment(offset, nowMs);
+    }
 
     private void AddSegment(long offset, long nowMs)
     {
