@@ -154,12 +154,14 @@ public sealed class DiskReserveTests
     {
         var manager = Start();
         var topic = Log(manager, "t", LogConfig.Default with { RetentionMs = 1 });
+        topic.LogDirectory.CheckSpace(nowMs: 0);
         var batch = TestBatches.Idempotent(producerId: 7, epoch: 0, sequence: 0, bytes: 500_000);
         topic.AppendAsLeader(batch, 0, AppendOrigin.Client, nowMs: 1);
         topic.UpdateHighWatermark(topic.LogEndOffset);
         LeaveFree(0);
 
         Assert.Equal(1, manager.CleanupLogs(nowMs: 1_000_000));
+        manager.DeleteScheduled(nowMs: 1_000_000);
 
         _files.Kill();
         using var restarted = Start();
@@ -170,10 +172,40 @@ public sealed class DiskReserveTests
     }
 
     [Fact]
+    public void Retention_keeps_the_only_segment_until_there_is_space_for_its_producers()
+    {
+        using var manager = Start();
+        var topic = Log(manager, "t", LogConfig.Default with { RetentionMs = 1 });
+        topic.AppendAsLeader(IdempotentBatch(), 0, AppendOrigin.Client, nowMs: 1);
+        topic.UpdateHighWatermark(1);
+        // Another program takes each byte that is freed.
+        _files.Fault = static (operation, path) => operation == DiskOperation.Write ? new DiskFullException(path) : null;
+
+        Assert.Equal(0, manager.CleanupLogs(nowMs: 1_000_000));
+
+        _files.Fault = null;
+        Assert.Equal(1, manager.CleanupLogs(nowMs: 1_000_000));
+    }
+
+    [Fact]
+    public void A_retry_is_recognized_after_a_crash_at_any_point_of_retention_without_a_free_byte()
+    {
+        for (var seed = 0; seed < 600; seed++)
+        {
+            var topic = new DiskReserveTests().LosePowerDuringRetention(IdempotentBatch(), seed % 60, new Random(seed));
+            var retry = topic.AppendAsLeader(IdempotentBatch(), 0, AppendOrigin.Client, nowMs: 1);
+            Assert.Equal((ErrorCode.None, 1L), (retry.Error, topic.LogEndOffset));
+        }
+    }
+
+    [Fact]
     public void A_log_keeps_its_end_offset_if_power_fails_while_retention_deletes_its_only_segment()
     {
         for (var seed = 0; seed < 400; seed++)
-            new DiskReserveTests().LosePowerDuringRetention(diskCalls: seed % 40, new Random(seed));
+        {
+            var batch = TestBatches.OfSize(20_000);
+            Assert.Equal(1, new DiskReserveTests().LosePowerDuringRetention(batch, seed % 40, new Random(seed)).LogEndOffset);
+        }
     }
 
     [Fact]
@@ -207,11 +239,15 @@ public sealed class DiskReserveTests
         Assert.Equal(1, manager.DeleteScheduled(nowMs: 2));
     }
 
-    private void LosePowerDuringRetention(int diskCalls, Random random)
+    private static byte[] IdempotentBatch() => TestBatches.Idempotent(producerId: 7, epoch: 0, sequence: 0, bytes: 20_000);
+
+    // Returns the log after the restart, on a disk that has space again.
+    private UnifiedLog LosePowerDuringRetention(byte[] batch, int diskCalls, Random random)
     {
         var manager = Start();
         var topic = Log(manager, "t", LogConfig.Default with { RetentionMs = 1 });
-        Append(topic, 20_000);
+        topic.LogDirectory.CheckSpace(nowMs: 0);
+        topic.AppendAsLeader(batch, 0, AppendOrigin.Client, nowMs: 1);
         topic.UpdateHighWatermark(1);
         topic.Flush();
         manager.CheckpointRecoveryPoints();
@@ -222,8 +258,9 @@ public sealed class DiskReserveTests
         _files.Fault = null;
         _files.Crash(random);
 
-        using var restarted = Start();
-        Assert.Equal(1, restarted.Get(topic.TopicPartition)?.LogEndOffset);
+        var restarted = Start().Get(topic.TopicPartition)!;
+        LeaveFree(Capacity);
+        return restarted;
     }
 
     private void LeaveFree(long bytes) => _files.Capacity += bytes - _files.AvailableBytes("/data");
