@@ -31,8 +31,10 @@ public static class HangingTransactions
             .ToList();
         if (candidates.Count == 0)
             return ([], unknown);
-        var coordinated = await CoordinatedAsync(
+        var transactions = await CoordinatedAsync(
             admin, [.. candidates.Select(candidate => candidate.Producer.ProducerId).Distinct()], cancellation);
+        var coordinated = transactions
+            .SelectMany(static one => one.Partitions, static (one, partition) => (one.ProducerId, partition)).ToHashSet();
         return ([.. candidates
             .Where(candidate => !coordinated.Contains((candidate.Producer.ProducerId, candidate.Partition)))
             .Select(candidate => new HangingTransaction(
@@ -44,17 +46,16 @@ public static class HangingTransactions
                     : DateTimeOffset.FromUnixTimeMilliseconds(candidate.Producer.LastTimestampMs)))], unknown);
     }
 
-    private static async Task<HashSet<(long ProducerId, TopicPartition Partition)>> CoordinatedAsync(
+    /// <summary>The latest transactions of these producers, as far as the caller may describe them.</summary>
+    internal static async Task<List<TransactionDescription>> CoordinatedAsync(
         AdminClient admin, IReadOnlyList<long> producerIds, CancellationToken cancellation)
     {
-        var coordinated = new HashSet<(long, TopicPartition)>();
+        var coordinated = new List<TransactionDescription>();
         foreach (var listed in await admin.ListTransactionsAsync(new TransactionFilter(ProducerIds: producerIds), cancellation))
         {
             try
             {
-                var described = await admin.DescribeTransactionAsync(listed.TransactionalId, cancellation);
-                foreach (var partition in described.Partitions)
-                    coordinated.Add((described.ProducerId, partition));
+                coordinated.Add(await admin.DescribeTransactionAsync(listed.TransactionalId, cancellation));
             }
             catch (KafkaException error) when (error.Code == ErrorCode.TransactionalIdNotFound)
             {

@@ -29,8 +29,11 @@ internal static class TransactionRepair
         await admin.FenceProducerAsync(transactionalId, cancellation);
     }
 
-    /// <summary>Writes an abort marker for the transaction that starts at an offset. Returns its producer.</summary>
-    /// <exception cref="OperationException">No open transaction starts there.</exception>
+    /// <summary>
+    /// Aborts the transaction that starts at an offset, and returns its producer. Only a hanging transaction gets a
+    /// marker: after one, a live transaction would still commit in its other partitions.
+    /// </summary>
+    /// <exception cref="OperationException">No open transaction starts there, or it has been committed.</exception>
     public static async Task<ProducerState> AbortAsync(
         AdminClient admin, TopicPartition partition, long startOffset, CancellationToken cancellation)
     {
@@ -39,7 +42,11 @@ internal static class TransactionRepair
         var producer = producers.FirstOrDefault(producer => producer.TransactionStartOffset == startOffset)
             ?? throw new OperationException(
                 Rejection.NotFound, $"no open transaction of {partition} starts at offset {startOffset}");
-        await admin.AbortTransactionAsync(partition, producer, cancellation);
+        var known = await HangingTransactions.CoordinatedAsync(admin, [producer.ProducerId], cancellation);
+        if (known.Find(transaction => transaction.Partitions.Contains(partition)) is { } live)
+            await AbortIfOpenAsync(admin, live.TransactionalId, live.StartTimeMs, cancellation);
+        else
+            await admin.AbortTransactionAsync(partition, producer, cancellation);
         return producer;
     }
 

@@ -32,7 +32,8 @@ internal static class TransactionsCommand
     {
         ClientCommand.ForAdmin("list", "List the transactional ids.", ListAsync, State, ProducerId, OpenFor, Pattern),
         ClientCommand.ForAdmin("describe", "Show the state and partitions of a transactional id.", DescribeAsync, Id),
-        ClientCommand.ForAdmin("abort", "Abort a transaction by --transactional-id, or write an abort marker with --topic, --partition and --start-offset.",
+        ClientCommand.ForAdmin("abort", "Abort a transaction by --transactional-id, or by --topic, --partition and --start-offset. "
+            + "A hanging one gets an abort marker. A live one is aborted in all its partitions, and its producer is fenced.",
             AbortAsync, IdOption, Topic, Partition, StartOffset),
         ClientCommand.ForAdmin("find-hanging", "Find open transactions that are unknown to their coordinator. "
             + "They block read_committed consumers indefinitely.",

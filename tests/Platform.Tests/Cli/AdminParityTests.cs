@@ -1,4 +1,5 @@
 using System.Text;
+using Platform.Client;
 using Platform.Client.Admin;
 using Platform.Client.Producing;
 using Platform.Protocol;
@@ -110,6 +111,24 @@ public sealed class AdminParityTests(CliCluster cluster)
     [InlineData("--before-time 1d", Unchanged)]
     public async Task Records_are_deleted_up_to_the_end_or_a_time(string options, string change) =>
         Assert.Equal((true, change), await OutcomeAsync(name => CliAsync($"topics delete-records NAME {options}", name)));
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Aborting_a_live_transaction_in_one_partition_keeps_it_from_committing_in_others(bool overRest)
+    {
+        var name = await cluster.TopicAsync(partitions: 2);
+        await using var producer = cluster.Producer(transactionalId: name);
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        await producer.SendAsync(new ProducerRecord(name, "debit"u8.ToArray()) { Partition = 0 });
+        await producer.SendAsync(new ProducerRecord(name, "credit"u8.ToArray()) { Partition = 1 });
+
+        Assert.True(await (overRest
+            ? RestAsync("""POST hanging-transactions:abort {"topic_name":"NAME","partition_id":0,"start_offset":0}""", name)
+            : CliAsync("transactions abort -t NAME -p 0 --start-offset 0", name)));
+
+        await Assert.ThrowsAnyAsync<KafkaException>(() => producer.CommitTransactionAsync());
+        Assert.Equal("", (await cluster.ConsumeAsync(name)).Output);
+    }
 
     private static async Task<bool> CliAsync(string command, string name) =>
         (await RunAsync(command.Replace("NAME", name, StringComparison.Ordinal))).ExitCode == 0;

@@ -44,7 +44,8 @@ internal static class OpenTransactionEndpoints
         routes.MapGet("/hanging-transactions", FindHangingAsync).WithName("listKafkaHangingTransactions")
             .WithSummary("Find open transactions that are unknown to their coordinator");
         routes.MapPost("/hanging-transactions:abort", AbortHangingAsync).WithName("abortKafkaHangingTransaction")
-            .Takes<AbortHangingTransactionRequest>().WithSummary("Write an abort marker for a hanging transaction");
+            .Takes<AbortHangingTransactionRequest>()
+            .WithSummary("Write an abort marker for a hanging transaction, or fence the producer of a live one");
     }
 
     private static async Task<V3Answer<ResourceList<KafkaTransactionListing>>> ListAsync(
