@@ -7,9 +7,9 @@ namespace Platform.Operations.Admin;
 /// <summary>The checks before a node is stopped, removed or unregistered.</summary>
 internal static class NodeChecks
 {
-    /// <summary>Finds the partitions and the quorum that would become unavailable without a node.</summary>
+    /// <summary>Finds the partitions and the quorum that would become unavailable without a node, and counts its replicas.</summary>
     /// <exception cref="OperationException">The cluster has no such node.</exception>
-    public static async Task<StopCheck> CanStopAsync(
+    public static async Task<(StopCheck Check, int Replicas)> CanStopAsync(
         AdminClient admin, int id, bool ignoresLowReplication, CancellationToken cancellation)
     {
         var topics = await TopicsAsync(admin, id, cancellation);
@@ -29,7 +29,8 @@ internal static class NodeChecks
         if (ignoresLowReplication)
             partitions = partitions.Where(static partition => !HasLowReplication(partition));
         var voters = quorum.Voters.Select(static voter => (voter.Id, voter.LastCaughtUpMs));
-        return StopCheck.Of(id, partitions, QuorumHealth.Of([.. voters]));
+        var replicas = hosted.Sum(topic => topic.Partitions.Count(partition => partition.Replicas.Contains(id)));
+        return (StopCheck.Of(id, partitions, QuorumHealth.Of([.. voters])), replicas);
     }
 
     /// <summary>Such a partition is unavailable during the restart of any of its replicas.</summary>

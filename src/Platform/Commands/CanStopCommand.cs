@@ -20,7 +20,7 @@ internal static class CanStopCommand
     private static async Task RunAsync(AdminClient admin, ParseResult parsed, Output output, CancellationToken cancellation)
     {
         var id = parsed.GetValue(Id);
-        var check = await NodeChecks.CanStopAsync(admin, id, parsed.GetValue(IgnoreLowReplication), cancellation);
+        var (check, _) = await NodeChecks.CanStopAsync(admin, id, parsed.GetValue(IgnoreLowReplication), cancellation);
         if (check.CanStop)
         {
             output.Done($"node {id} can stop", check);

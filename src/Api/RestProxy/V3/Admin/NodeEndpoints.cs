@@ -55,12 +55,10 @@ internal static class NodeEndpoints
         HttpContext context, ClusterGateway gateway, string clusterId, int brokerId, bool? ignore_low_replication)
     {
         await ResourceLinks.ForAsync(context, gateway, clusterId);
-        var check = await NodeChecks.CanStopAsync(
+        var (check, replicas) = await NodeChecks.CanStopAsync(
             gateway.Admin, brokerId, ignore_low_replication == true, context.RequestAborted);
-        var replicas = await NodeChecks.ReplicasByBrokerAsync(gateway.Admin, brokerId, context.RequestAborted);
         var partitions = check.Partitions.Select(static one => new KafkaPartitionName(one.Topic, one.Partition));
-        return new(new KafkaStopCheck(
-            check.CanStop, [.. partitions], check.Quorum is not null, replicas[brokerId].Count()));
+        return new(new KafkaStopCheck(check.CanStop, [.. partitions], check.Quorum is not null, replicas));
     }
 
     private static async Task<V3Answer<ResourceList<KafkaLogDir>>> ListLogDirsAsync(
