@@ -194,6 +194,27 @@ public sealed class AdminRouteTests(SecuredCluster cluster) : IClassFixture<Secu
         Assert.Contains("Grant Describe on the topic", response.Body.Text(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_live_transaction_is_not_reported_as_hanging_to_a_caller_that_cannot_see_its_id()
+    {
+        using var caller = await CallerAsync("reader", AclOperation.Describe);
+        await cluster.Admin.CreateTopicsAsync([new NewTopic("ledger", 1, 1)]).ThrowIfAnyFailed();
+        await cluster.Admin.CreateAclsAsync([new AclBinding(
+            AclResourceType.Topic, "ledger", AclPatternType.Literal, "User:reader", "*", AclOperation.Read, AclPermission.Allow)]);
+        await using var producer = new KafkaProducer(
+            ProducerOptions.From(cluster.Admin.Cluster.Options) with { TransactionalId = "ledger-writer" });
+        await producer.InitTransactionsAsync();
+        producer.BeginTransaction();
+        await producer.SendAsync(new ProducerRecord("ledger", new byte[1]));
+
+        var response = await caller.CallAsync(
+            HttpMethod.Get, $"{cluster.Cluster}/hanging-transactions?topic_name=ledger&max_transaction_timeout_minutes=0");
+
+        await producer.AbortTransactionAsync();
+        Assert.Equal(403, response.Status);
+        Assert.Contains("Grant Describe on the transactional id", response.Body.Text(), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(AclOperation.AlterConfigs, "")]
     [InlineData(AclOperation.Alter, """,{"name":"log.retention.ms","value":"1"}""")]
