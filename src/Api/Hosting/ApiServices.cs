@@ -5,6 +5,7 @@ using Platform.Api.RestProxy.Queues.Delivery;
 using Platform.Api.RestProxy.Queues.Endpoints;
 using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.RestProxy.Queues.Webhooks;
+using Platform.Api.RestProxy.Reading;
 using Platform.Api.RestProxy.V2.Consumers;
 using Platform.Api.RestProxy.V2.Instances;
 using Platform.Api.RestProxy.V3.Admin;
@@ -35,6 +36,9 @@ internal static class ApiServices
         .AddScoped(scope => new RecordProducer(scope.GetRequiredService<Caller>().Options))
         .AddScoped(scope => new TransactionalProducers(scope.GetRequiredService<Caller>().Options))
         .AddScoped<SequenceSlots>()
+        .AddScoped<FetchConnections>()
+        .AddScoped<PageReaders>()
+        .AddSingleton<RangeCache>()
         .AddScoped<CallerLinks>()
         .AddScoped<HealthChecks>()
         .AddKeyedSingleton(RecordProducer.ForState, (_, _) => RecordProducer.CreateForState(options))

@@ -7,6 +7,11 @@ namespace Platform.Api.RestProxy.Reading;
 /// <summary>The offsets of a consumer group whose readers keep their state in a position. Commits only move forward.</summary>
 internal sealed class GroupOffsets(ClusterGateway gateway, string group, TopicOffsets offsets)
 {
+    /// <summary>The commit metadata of the partition whose turn is next, for a worker that polls without a position.</summary>
+    private const string NextInTurn = "next";
+
+    private int _committedTurn;
+
     /// <summary>Where a member begins: at the committed offsets, or at the request's position where that is further.</summary>
     /// <remarks>A partition without either gets a commit now. Otherwise "latest" would mean a later offset next time.</remarks>
     public async Task<PositionVector> StartAsync(GroupMemberId? member, CancellationToken cancellation)
@@ -19,6 +24,7 @@ internal sealed class GroupOffsets(ClusterGateway gateway, string group, TopicOf
         if (committed.Count > 0)
             initial = await offsets.LogStartsAsync(cancellation);
         var start = PositionVector.Of(offsets.Topic.Id, group, member);
+        start.Turn = _committedTurn;
         var fresh = new Dictionary<int, long>();
         foreach (var partition in offsets.Partitions)
         {
@@ -43,27 +49,41 @@ internal sealed class GroupOffsets(ClusterGateway gateway, string group, TopicOf
     public async Task<Dictionary<int, long>> CommittedAsync(CancellationToken cancellation)
     {
         var committed = await gateway.Admin.ListGroupOffsetsAsync(group, requireStable: true, cancellation);
-        return committed.Where(one => one.Key.Topic == offsets.Topic.Name)
-            .ToDictionary(one => one.Key.Partition, one => one.Value.Offset);
+        var own = committed.Where(one => one.Key.Topic == offsets.Topic.Name)
+            .ToDictionary(one => one.Key.Partition, one => one.Value);
+        _committedTurn = offsets.Partitions.FirstOrDefault(one => own.GetValueOrDefault(one).Metadata == NextInTurn);
+        return own.ToDictionary(one => one.Key, one => one.Value.Offset);
     }
 
     /// <summary>Returns false if the group has rebalanced, and has members of which <paramref name="member"/> is none.</summary>
+    /// <param name="next">The offsets. One behind the committed offset is ignored.</param>
+    /// <param name="member">The member that has read up to them.</param>
+    /// <param name="renews">
+    /// Also commits the offsets that have not moved, which would otherwise expire. Only for the partitions' owner,
+    /// because it would undo the concurrent commit of another member.
+    /// </param>
+    /// <param name="cancellation">Cancels the requests.</param>
     public async Task<bool> TryCommitAsync(
-        IReadOnlyDictionary<int, long> next, GroupMemberId? member, CancellationToken cancellation)
+        IReadOnlyDictionary<int, long> next, GroupMemberId? member, bool renews, CancellationToken cancellation)
     {
         if (next.Count == 0)
             return true;
         var committed = await CommittedAsync(cancellation);
         var ahead = next.Where(one => one.Value > committed.GetValueOrDefault(one.Key, -1)).ToDictionary();
+        var sent = renews ? next.Where(one => one.Value >= committed.GetValueOrDefault(one.Key, -1)).ToDictionary() : ahead;
         // A member that has left, or was too slow, can still commit while the group is empty.
-        return await SendAsync(ahead, member, cancellation) || (member is not null && await SendAsync(ahead, null, cancellation));
+        return await SendAsync(sent, member, cancellation)
+            || (member is not null && await SendAsync(sent, null, cancellation))
+            || ahead.Count == 0;
     }
 
     private async Task<bool> SendAsync(Dictionary<int, long> next, GroupMemberId? member, CancellationToken cancellation)
     {
         if (next.Count == 0)
             return true;
-        var commit = next.ToDictionary(one => offsets.At(one.Key), one => new OffsetAndMetadata(one.Value));
+        var turn = offsets.From.Position is { } position && position.Turn > position.Next.Keys.FirstOrDefault() ? position.Turn : -1;
+        var commit = next.ToDictionary(
+            one => offsets.At(one.Key), one => new OffsetAndMetadata(one.Value, Metadata: one.Key == turn ? NextInTurn : ""));
         var results = await gateway.Admin.CommitOffsetsAsync(group, member is null ? null : (member.Id, member.Epoch), commit, cancellation);
         var error = results.Select(result => result.Error).FirstOrDefault(code => code != ErrorCode.None);
         if (IsRebalance(error))

@@ -15,6 +15,7 @@ internal sealed record PolledAssignment(GroupMemberId Member, IReadOnlyList<int>
 /// </summary>
 internal sealed class PollingMember(ClusterGateway gateway, string group, TopicMetadata topic, string memberId)
 {
+    private const string IdPrefix = "rest.";
     private const int JoinEpoch = 0;
     private const int LeaveEpoch = -1;
 
@@ -24,7 +25,10 @@ internal sealed class PollingMember(ClusterGateway gateway, string group, TopicM
     private readonly ConsumerProtocol _protocol = new(gateway.Consumer with { GroupId = group }, gateway.Admin.Cluster);
 
     /// <summary>A member has one subscription, so a name that polls two topics is two members.</summary>
-    public static string IdOf(string name, string topic) => $"rest.{name}@{topic}";
+    public static string IdOf(string name, string topic) => $"{IdPrefix}{name}@{topic}";
+
+    /// <summary>The position of such a member has only its own partitions. That of a stream has all.</summary>
+    public static bool IsPolling(GroupMemberId member) => member.Id.StartsWith(IdPrefix, StringComparison.Ordinal);
 
     /// <summary>Sends a heartbeat. The partitions that the coordinator revokes are given up at once.</summary>
     public async Task<PolledAssignment> HeartbeatAsync(PolledAssignment? last, CancellationToken cancellation)

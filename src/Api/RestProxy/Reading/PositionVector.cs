@@ -26,6 +26,9 @@ internal sealed class PositionVector
     /// <summary>The next offset of each partition.</summary>
     public IReadOnlyDictionary<int, long> Next => _next;
 
+    /// <summary>The next page starts with the first partition from this number on. The text lists that one first.</summary>
+    public int Turn { get; set; }
+
     /// <summary>Zero if it is unknown.</summary>
     public Uuid TopicId
     {
@@ -41,6 +44,8 @@ internal sealed class PositionVector
     }
 
     public void Advance(int partition, long next) => _next[partition] = next;
+
+    public IEnumerable<int> InTurn() => _next.Keys.Where(one => one >= Turn).Concat(_next.Keys.Where(one => one < Turn));
 
     /// <summary>An empty position of a group.</summary>
     public static PositionVector Of(Uuid topicId, string group, GroupMemberId? member) =>
@@ -71,7 +76,7 @@ internal sealed class PositionVector
     }
 
     public override string ToString() =>
-        string.Join(',', _next.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Key}:{one.Value}")))
+        string.Join(',', InTurn().Select(one => string.Create(CultureInfo.InvariantCulture, $"{one}:{_next[one]}")))
         + (_suffix ??= FormatSuffix());
 
     // A hash, because a group's name can be long and each event of a stream repeats the position.
@@ -113,6 +118,8 @@ internal sealed class PositionVector
             || !int.TryParse(partitionText, NumberStyles.None, CultureInfo.InvariantCulture, out var partition)
             || !long.TryParse(offsetText, NumberStyles.None, CultureInfo.InvariantCulture, out var next))
             throw ProblemException.Invalid($"position '{pair}': expected partition:offset pairs, such as 0:12,1:7.");
+        if (_next.Count == 0)
+            Turn = partition;
         _next[partition] = next;
     }
 }

@@ -7,7 +7,7 @@ using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.Reading;
 
-/// <summary>Reads a topic for one request. Its state is the <see cref="Position"/>, which the client keeps.</summary>
+/// <summary>Reads a topic with a consumer, for a stream or a viewer. Its state is the <see cref="Position"/>, which the client keeps.</summary>
 internal sealed class RecordReader : IAsyncDisposable
 {
     /// <summary>Records of one answer.</summary>
@@ -44,20 +44,13 @@ internal sealed class RecordReader : IAsyncDisposable
     /// <summary>Read also partitions that are added to the topic, from their start.</summary>
     public bool IncludesAdded { get; set; }
 
-    /// <summary>Everything that was there at the start was read.</summary>
-    public bool IsAtEnd => !Unread.Any();
-
     /// <summary>Partitions that have not been read to the end that they had at the start.</summary>
     public IEnumerable<int> Unread => _ends.Where(end => Position.Next[end.Key] < end.Value).Select(end => end.Key);
 
     /// <exception cref="ProblemException">The start does not fit the topic.</exception>
-    public static async Task<RecordReader> OpenAsync(ClusterGateway gateway, TopicOffsets offsets, CancellationToken cancellation) =>
-        await OpenAsync(gateway, offsets, await offsets.StartAsync(cancellation), cancellation);
-
-    /// <summary>Opens a reader at a position that has been checked.</summary>
-    public static async Task<RecordReader> OpenAsync(
-        ClusterGateway gateway, TopicOffsets offsets, PositionVector start, CancellationToken cancellation)
+    public static async Task<RecordReader> OpenAsync(ClusterGateway gateway, TopicOffsets offsets, CancellationToken cancellation)
     {
+        var start = await offsets.StartAsync(cancellation);
         var reader = new RecordReader(gateway, offsets, start, await offsets.EndsAsync(cancellation), group: null);
         reader._consumer.Assign(start.Next.Keys.Select(offsets.At));
         foreach (var (partition, next) in start.Next)
@@ -72,7 +65,7 @@ internal sealed class RecordReader : IAsyncDisposable
         offsets.From.Position?.RequireUsableBy(group);
         var groupOffsets = new GroupOffsets(gateway, group, offsets);
         var start = await groupOffsets.StartAsync(member: null, cancellation);
-        await groupOffsets.TryCommitAsync(offsets.Resumed(), offsets.From.Position?.Member, cancellation);
+        await groupOffsets.TryCommitAsync(offsets.Resumed(), offsets.From.Position?.Member, renews: false, cancellation);
         await groupOffsets.RequireReadAsync(start, cancellation);
         var reader = new RecordReader(gateway, offsets, start, new Dictionary<int, long>(), group);
         reader.Member = new StreamMember(reader._consumer, groupOffsets, start, offsets.Topic.Name);

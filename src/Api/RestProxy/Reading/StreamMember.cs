@@ -43,7 +43,7 @@ internal sealed class StreamMember(KafkaConsumer consumer, GroupOffsets offsets,
             consumer.Seek(new TopicPartition(topic, partition), next);
         }
         var own = _confirmed.Where(one => partitions.Contains(new TopicPartition(topic, one.Key))).ToDictionary();
-        await offsets.TryCommitAsync(own, position.Member, cancellation);
+        await offsets.TryCommitAsync(own, position.Member, renews: true, cancellation);
     }
 
     // The position keeps these partitions: the client still gets everything that was sent of them.

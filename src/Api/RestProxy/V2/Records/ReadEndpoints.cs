@@ -47,32 +47,29 @@ internal static class ReadEndpoints
             one => MediaTypes.Accepts(accept, [one.MediaType(), MediaTypes.KafkaV2, MediaTypes.Json]));
         using var page = new RecordPage(embedded, serializer, ExtraFieldNames.Of(fields, accept));
         using var slot = ReaderSlot.Take();
-        await using var reader = await RecordReader.OpenAsync(
-            gateway, new TopicOffsets(gateway, metadata, [partition], from), context.RequestAborted);
+        var offsets = new TopicOffsets(gateway, metadata, [partition], from);
         var wait = TimeSpan.FromMilliseconds(ConsumeEndpoints.TimeoutOf(timeout, null, options));
-        await context.RunUntilStoppingAsync(
-            cancellation => FillAsync(page, reader, wait, ConsumeEndpoints.MaxBytesOf(max_bytes, options), options.Time, cancellation));
+        using var reader = await context.RequestServices.GetRequiredService<PageReaders>().OpenAsync(offsets,
+            await offsets.StartAsync(context.RequestAborted), wait, ConsumeEndpoints.MaxBytesOf(max_bytes, options), context.RequestAborted);
+        await context.RunUntilStoppingAsync(cancellation => FillAsync(page, reader, cancellation));
         await page.WriteAsync(context);
     }
 
-    private static async Task FillAsync(
-        RecordPage page, RecordReader reader, TimeSpan wait, long maxBytes, TimeProvider time, CancellationToken cancellation)
+    private static async Task FillAsync(RecordPage page, PageReader reader, CancellationToken cancellation)
     {
-        var started = time.GetTimestamp();
-        while (page.Count < RecordReader.MostRecords)
+        const int maxRecords = RecordReader.MostRecords;
+        while (page.Count < maxRecords && await reader.ReadAsync(maxRecords - page.Count, page.Count > 0, cancellation) is { } records)
         {
-            var left = page.Count > 0 ? TimeSpan.Zero : wait - time.GetElapsedTime(started);
-            var polled = await reader.PollAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellation);
-            foreach (var record in polled)
+            foreach (var record in records)
             {
                 // One record larger than the limit is returned alone, or it could never be read.
-                if (page.Count > 0 && page.Bytes + RecordPage.SizeOf(record) > maxBytes)
+                if (page.Count == maxRecords || (page.Count > 0 && page.Bytes + RecordPage.SizeOf(record) > reader.MaxBytes))
                     return;
                 await page.AuthorizeAsync(record, cancellation);
                 page.Add(record);
+                reader.Advance(record);
             }
-            if (polled.Count == 0 && (page.Count > 0 || left <= TimeSpan.Zero))
-                return;
+            reader.SkipRest();
         }
     }
 }

@@ -64,21 +64,21 @@ internal static class ConsumeEndpoints
             ? new TopicOffsets(gateway, topic, [only], query.From)
             : TopicOffsets.ForAllPartitions(gateway, topic, query.From);
         using var slot = ReaderSlot.Take();
+        if (!isStream)
+        {
+            var self = partitionId is { } id
+                ? links.Url("topics", topic.Name, "partitions", id, "records")
+                : links.Url("topics", topic.Name, "records");
+            await PageAsync(context, offsets, query,
+                typedKeys is null ? self : $"{links.VersionUrl}/topics/{Uri.EscapeDataString(topic.Name)}/records");
+            return;
+        }
         await using var reader = query.Group is { } group
             ? await RecordReader.JoinAsync(gateway, offsets, group, context.RequestAborted)
             : await RecordReader.OpenAsync(gateway, offsets, context.RequestAborted);
-        if (isStream)
-        {
-            await RequireReadAsync(context, topic.Name);
-            reader.IncludesAdded = partitionId is null && query.Group is null;
-            await new RecordStreaming(context, reader, query).RunAsync(stream);
-        }
-        else if (typedKeys is not null)
-            await PageAsync(context, reader, query, $"{links.VersionUrl}/topics/{Uri.EscapeDataString(topic.Name)}/records");
-        else
-            await PageAsync(context, reader, query, partitionId is { } id
-                ? links.Url("topics", topic.Name, "partitions", id, "records")
-                : links.Url("topics", topic.Name, "records"));
+        await RequireReadAsync(context, topic.Name);
+        reader.IncludesAdded = partitionId is null && query.Group is null;
+        await new RecordStreaming(context, reader, query).RunAsync(stream);
     }
 
     // Offsets need only Describe. The first fetch would fail after the status of the stream was sent.
@@ -95,14 +95,15 @@ internal static class ConsumeEndpoints
             : MediaTypes.Accepts(accept, [EventStream]) ? EventStream
             : MediaTypes.Accepts(accept, [NdJson]) ? NdJson : null;
 
-    private static async Task PageAsync(HttpContext context, RecordReader reader, ConsumeQuery query, string self)
+    private static async Task PageAsync(HttpContext context, TopicOffsets offsets, ConsumeQuery query, string self)
     {
         var page = new RecordPages(context, query);
-        await page.FillAsync(reader, TimeSpan.FromMilliseconds(query.WaitMs));
+        var position = await offsets.StartAsync(context.RequestAborted);
+        await page.FillAsync(offsets, position, TimeSpan.FromMilliseconds(query.WaitMs));
         var kept = from name in KeptParameters
                    from value in context.Request.Query[name]
                    select $"&{name}={Uri.EscapeDataString(value ?? "")}";
-        var next = $"{self}?position={Uri.EscapeDataString(reader.Position.ToString())}{string.Concat(kept)}";
-        await page.WriteAsync(reader.Position, self, next);
+        var next = $"{self}?position={Uri.EscapeDataString(position.ToString())}{string.Concat(kept)}";
+        await page.WriteAsync(position, self, next);
     }
 }

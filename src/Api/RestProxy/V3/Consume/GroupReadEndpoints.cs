@@ -71,8 +71,7 @@ internal static class GroupReadEndpoints
         {
             var offsets = new TopicOffsets(gateway, topic, assignment.Partitions, query.From);
             position = await new GroupOffsets(gateway, request.Group, offsets).StartAsync(assignment.Member, context.RequestAborted);
-            await using var reader = await RecordReader.OpenAsync(gateway, offsets, position, context.RequestAborted);
-            await page.FillAsync(reader, wait);
+            await page.FillAsync(offsets, position, wait);
         }
         await page.WriteAsync(position, self, next: null);
     }
@@ -89,7 +88,8 @@ internal static class GroupReadEndpoints
         var from = new ReadStart(position, Place: null, Offset: null) { IsolationLevel = IsolationLevel.ReadUncommitted };
         var offsets = new TopicOffsets(gateway, topic, [.. position.Next.Keys], from);
         await offsets.RequireNotBeyondEndAsync(cancellation);
-        if (!await new GroupOffsets(gateway, group, offsets).TryCommitAsync(offsets.Resumed(), position.Member, cancellation))
+        var renews = position.Member is null || PollingMember.IsPolling(position.Member);
+        if (!await new GroupOffsets(gateway, group, offsets).TryCommitAsync(offsets.Resumed(), position.Member, renews, cancellation))
         {
             throw new ProblemException(40903,
                 $"Group {group} has rebalanced since this position was read. Continue reading, and commit a later position.");

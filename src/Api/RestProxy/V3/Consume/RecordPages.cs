@@ -10,20 +10,18 @@ namespace Platform.Api.RestProxy.V3.Consume;
 /// <summary>Fills and sends one page of records.</summary>
 internal sealed class RecordPages(HttpContext context, ConsumeQuery query)
 {
-    /// <summary>How long records that exist are waited for, whatever wait_ms says. A first read would be empty otherwise.</summary>
-    private static readonly TimeSpan FirstFetch = TimeSpan.FromSeconds(5);
-
-    /// <summary>How soon a page notices that only aborted records and markers lay before the end.</summary>
-    private static readonly TimeSpan HoleCheck = TimeSpan.FromMilliseconds(100);
-
     private readonly ArrayBufferWriter<byte> _records = new();
     private readonly SchemaSerializer _serializer = context.RequestServices.GetRequiredService<SchemaSerializer>();
-    private readonly TimeProvider _time = context.RequestServices.GetRequiredService<TimeProvider>();
     private int _count;
+    private int _filteredOut;
 
     /// <summary>Returns with the first records that match, when the time is up, or when the proxy shuts down.</summary>
-    public Task FillAsync(RecordReader reader, TimeSpan wait) =>
-        context.RunUntilStoppingAsync(cancellation => FillAsync(reader, wait, cancellation));
+    public async Task FillAsync(TopicOffsets offsets, PositionVector position, TimeSpan wait)
+    {
+        var readers = context.RequestServices.GetRequiredService<PageReaders>();
+        using var reader = await readers.OpenAsync(offsets, position, wait, query.MaxBytes, context.RequestAborted);
+        await context.RunUntilStoppingAsync(cancellation => FillAsync(reader, cancellation));
+    }
 
     /// <param name="position">The position after the page.</param>
     /// <param name="self">The URL of the route.</param>
@@ -39,42 +37,39 @@ internal sealed class RecordPages(HttpContext context, ConsumeQuery query)
 
     private static long SizeOf(in ConsumeResult record) => (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
 
-    private async Task FillAsync(RecordReader reader, TimeSpan wait, CancellationToken cancellation)
+    private async Task FillAsync(PageReader reader, CancellationToken cancellation)
     {
         using var writer = new RecordWriter(_records, _serializer, query.Keys, query.Values);
-        var started = _time.GetTimestamp();
-        while (_count < query.MaxRecords)
+        // A filter gets larger fetches the more it rejects. Its first matches do not wait for a long scan.
+        while (_count < query.MaxRecords && (_count == 0 || _filteredOut < RecordReader.MostRecords))
         {
-            var isAtEnd = reader.IsAtEnd;
-            var left = (isAtEnd || wait > FirstFetch ? wait : FirstFetch) - _time.GetElapsedTime(started);
-            if (left < TimeSpan.Zero)
+            var wanted = query.MaxRecords - _count + _filteredOut;
+            var records = await reader.ReadAsync(wanted, hasRecords: _count > 0, cancellation);
+            if (records is null || !await AddAsync(records, reader, writer))
                 return;
-            var timeout = isAtEnd || left < HoleCheck ? left : HoleCheck;
-            var polled = await reader.PollAsync(_count > 0 ? TimeSpan.Zero : timeout, cancellation);
-            if (!await AddAsync(polled, reader.Position, writer))
-                return;
-            reader.SkipHoles();
-            if (polled.Count == 0 && _count > 0)
-                return;
+            reader.SkipRest();
         }
     }
 
     // Returns false if the page is full before the last record.
-    private async ValueTask<bool> AddAsync(IReadOnlyList<ConsumeResult> polled, PositionVector position, RecordWriter writer)
+    private async ValueTask<bool> AddAsync(IReadOnlyList<ConsumeResult> records, PageReader reader, RecordWriter writer)
     {
-        foreach (var record in polled)
+        foreach (var record in records)
         {
             await _serializer.AuthorizeAsync(record, context.RequestAborted);
-            if (query.Filter.Matches(record, _serializer))
+            if (!query.Filter.Matches(record, _serializer))
             {
-                // One record larger than the limit is returned alone, or it could never be read.
-                if (_count == query.MaxRecords || (_count > 0 && _records.WrittenCount + SizeOf(record) > query.MaxBytes))
-                    return false;
-                if (_count++ > 0)
-                    _records.Write(","u8);
-                writer.Write(record);
+                _filteredOut++;
+                reader.Advance(record);
+                continue;
             }
-            position.Advance(record.TopicPartition.Partition, record.Offset + 1);
+            // One record larger than the limit is returned alone, or it could never be read.
+            if (_count == query.MaxRecords || (_count > 0 && _records.WrittenCount + SizeOf(record) > query.MaxBytes))
+                return false;
+            if (_count++ > 0)
+                _records.Write(","u8);
+            writer.Write(record);
+            reader.Advance(record);
         }
         return true;
     }
