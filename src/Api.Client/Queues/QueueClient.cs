@@ -61,6 +61,9 @@ internal sealed class QueueClient(ServiceConnection proxy)
         string queue, PutWebhookRequest request, CancellationToken cancellation) =>
         _http.SendAsync<WebhookDescription>(HttpMethod.Put, $"{PathOf(queue)}/webhook", request, cancellation);
 
+    public Task<WebhookTestResult> TestWebhookAsync(string queue, CancellationToken cancellation) =>
+        _http.SendAsync<WebhookTestResult>(HttpMethod.Post, $"{PathOf(queue)}/webhook:test", null, cancellation);
+
     public Task DeleteWebhookAsync(string queue, CancellationToken cancellation) =>
         _http.SendAsync(HttpMethod.Delete, $"{PathOf(queue)}/webhook", null, cancellation);
 

@@ -9,7 +9,11 @@ namespace Platform.Api.Queues;
 /// <param name="RetryBackoffMaxMs">The longest delay between two attempts.</param>
 public sealed record PutQueueRequest(
     string TopicName, string? Offset = null, int? MaxAttempts = null, int? VisibilityTimeoutMs = null,
-    int? RetryBackoffMs = null, int? RetryBackoffMaxMs = null);
+    int? RetryBackoffMs = null, int? RetryBackoffMaxMs = null)
+{
+    /// <summary>For values without a schema: STRING (the default) returns JSON as text, and AUTO returns it as JSON.</summary>
+    public string? ValueFormat { get; init; }
+}
 
 /// <summary>The queues that the caller may read, by name.</summary>
 public sealed record QueueList(IReadOnlyList<QueueDescription> Data);
@@ -17,7 +21,11 @@ public sealed record QueueList(IReadOnlyList<QueueDescription> Data);
 /// <summary>The configuration and the state of a queue. Its share group has the same name.</summary>
 public sealed record QueueDescription(
     string QueueName, string TopicName, string DeadLetterTopicName, int MaxAttempts, int VisibilityTimeoutMs,
-    int RetryBackoffMs, int RetryBackoffMaxMs, QueueStatus Status, WebhookDescription? Webhook = null);
+    int RetryBackoffMs, int RetryBackoffMaxMs, QueueStatus Status, WebhookDescription? Webhook = null)
+{
+    /// <summary>AUTO if values without a schema are returned as JSON, and otherwise null.</summary>
+    public string? ValueFormat { get; init; }
+}
 
 /// <summary>The messages of a queue. A value that the brokers did not provide is null, and error says why.</summary>
 /// <param name="Backlog">Messages that can be received now.</param>

@@ -4,6 +4,9 @@ namespace Platform.Api.Http;
 internal static class MediaTypes
 {
     public const string Json = "application/json";
+    public const string Text = "text/plain";
+    public const string NdJson = "application/x-ndjson";
+    public const string Form = "application/x-www-form-urlencoded";
     public const string OctetStream = "application/octet-stream";
     public const string Registry = "application/vnd.schemaregistry.v1+json";
     public const string RegistryUnversioned = "application/vnd.schemaregistry+json";

@@ -1,5 +1,6 @@
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy;
 using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.Queues.Delivery;
 using Platform.Api.RestProxy.Queues.Endpoints;
@@ -39,6 +40,7 @@ internal static class ApiServices
         .AddScoped<FetchConnections>()
         .AddScoped<PageReaders>()
         .AddSingleton<RangeCache>()
+        .AddSingleton<ProxyCipher>()
         .AddScoped<CallerLinks>()
         .AddScoped<HealthChecks>()
         .AddKeyedSingleton(RecordProducer.ForState, (_, _) => RecordProducer.CreateForState(options))

@@ -89,6 +89,7 @@ namespace Platform.Api.Hosting;
 [JsonSerializable(typeof(PutQueueRequest))]
 [JsonSerializable(typeof(QueueList))]
 [JsonSerializable(typeof(PutWebhookRequest))]
+[JsonSerializable(typeof(WebhookTestResult))]
 [JsonSerializable(typeof(ReceiveRequest))]
 [JsonSerializable(typeof(ReceivedMessages))]
 [JsonSerializable(typeof(AcknowledgeRequest))]

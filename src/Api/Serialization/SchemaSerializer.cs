@@ -59,6 +59,33 @@ internal sealed class SchemaSerializer(
             $"Invalid schema: the registry has no {(version is { } one ? $"version {one}" : "version")} of '{subject}'");
     }
 
+    /// <exception cref="ProblemException">503 until the registry is loaded.</exception>
+    public bool HasSubject(string subject)
+    {
+        CheckLoaded();
+        return Latest(subject) is not null;
+    }
+
+    public bool IsVersionOf(string subject, int id) =>
+        registry.Store.Newest(registry.Resolve(subject), Visibility.LiveAndDeleted, one => one.Id == id) is not null;
+
+    /// <summary>Why data in the typed form does not fit the latest schema of a subject, or null if it does.</summary>
+    public string? WhyNotOf(string subject, JsonElement data)
+    {
+        if (Latest(subject) is not { } latest)
+            return null;
+        try
+        {
+            CodecOf(latest).FromJson(data, TypedStyle(options));
+            return null;
+        }
+        catch (Exception error) when (error is DataMismatchException or ProblemException)
+        {
+            // The mismatch would name fields of a schema that the caller may not be allowed to read.
+            return $"the data has the schema of another subject, and does not fit the schema of '{subject}'";
+        }
+    }
+
     /// <summary>Reads a schema without registering it. Throws 42205 when it is none.</summary>
     public ParsedSchema Parse(string schemaType, string text)
     {
@@ -128,6 +155,9 @@ internal sealed class SchemaSerializer(
     /// <summary>The name of the Protobuf message in data that <see cref="Deserialize"/> accepted, unless it is the schema's first.</summary>
     public string? MessageOf(WrittenData written) =>
         written.Schema.SchemaType == SchemaTypes.Protobuf ? CodecOf(written.Schema).MessageOf(written.Data.Span) : null;
+
+    private StoredSchema? Latest(string subject) =>
+        registry.Store.Newest(registry.Resolve(subject), Visibility.Live, static _ => true);
 
     private JsonStyle StyleOf(SchemaCodec codec, bool isTyped)
     {

@@ -45,6 +45,44 @@ public sealed class CircuitBreakerTests
         Assert.True(_breaker.IsPaused);
     }
 
+    [Fact]
+    public void A_message_that_crashes_the_endpoint_uses_attempts_although_an_outage_follows()
+    {
+        Respond(502, "a");
+        Respond(200, "b");
+
+        var crash = new PushRequest("a", Attempt: 1, _breaker.Successes);
+        _breaker.Record(crash, new PushResult(PushOutcome.NoResponse), nowMs: 0);
+        _breaker.Record(crash with { MessageId = "c" }, new PushResult(PushOutcome.Unreachable), nowMs: 0);
+
+        Assert.True(_breaker.IsPaused);
+        Assert.True(_breaker.CountsAsAttempt(crash, PushOutcome.NoResponse));
+        Assert.Equal((2, 0), (_breaker.SilencesOf("a"), _breaker.SilencesOf("c")));
+    }
+
+    [Fact]
+    public void A_message_that_is_always_too_much_uses_attempts_in_the_end()
+    {
+        var counted = Enumerable.Range(0, CircuitBreaker.FreeBusyResponses + 1).Select(round =>
+        {
+            Respond(200, $"good-{round}");
+            return Respond(503, "a")[0];
+        });
+
+        Assert.Equal(CircuitBreaker.FreeBusyResponses, counted.ToList().IndexOf(true));
+    }
+
+    [Fact]
+    public void The_concurrency_grows_gradually_after_a_Retry_After()
+    {
+        _breaker.Record(new("a", 1, 0), new PushResult(PushOutcome.Busy, "busy", RetryAfterMs: 0), nowMs: 0);
+        Assert.Equal(1, _breaker.Window);
+
+        Respond(200, [.. Enumerable.Repeat("b", 10)]);
+
+        Assert.Equal(4, (int)_breaker.Window);
+    }
+
     // Returns whether each response uses up an attempt.
     private bool[] Respond(int status, params string[] messages) => Array.ConvertAll(messages, message =>
     {

@@ -30,6 +30,9 @@ internal sealed class TestEndpoint : IAsyncDisposable
 
     public ConcurrentQueue<Request> Requests { get; } = [];
 
+    /// <summary>Also has the requests whose body is only a value. They get the status 200.</summary>
+    public ConcurrentQueue<(string Body, Dictionary<string, string> Headers)> RawRequests { get; } = [];
+
     public static async Task<TestEndpoint> StartAsync()
     {
         var endpoint = new TestEndpoint();
@@ -44,7 +47,12 @@ internal sealed class TestEndpoint : IAsyncDisposable
 
     private async Task ServeAsync(HttpContext context)
     {
-        var body = await context.Request.ReadFromJsonAsync<JsonElement>();
+        using var reader = new StreamReader(context.Request.Body);
+        var text = await reader.ReadToEndAsync();
+        RawRequests.Enqueue((text, context.Request.Headers.ToDictionary(one => one.Key, one => one.Value.ToString())));
+        if (context.Request.Headers.ContainsKey("Kafka-Topic"))
+            return;
+        var body = JsonElement.Parse(text);
         var number = int.Parse(body.GetProperty("value").GetProperty("data").GetString()!);
         context.Response.StatusCode = StatusOf(number);
         Requests.Enqueue(new(number, body.GetProperty("attempt").GetInt32(), context.Response.StatusCode,

@@ -179,6 +179,69 @@ public sealed class WebhookTests(TwoProxiesFixture cluster) : IClassFixture<TwoP
         Assert.Contains("[hidden", stored.Body.Text(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Messages_that_hang_do_not_hold_up_a_good_one()
+    {
+        var released = new TaskCompletionSource();
+        _endpoint.StatusOf = number => number < 5 ? 504 : 204;
+        _endpoint.BeforeResponse = response =>
+            response.StatusCode == 504 && _endpoint.Requests.Count > 5 ? released.Task : Task.CompletedTask;
+        await TestQueue.CreateAsync(cluster, new(_name), records: 5);
+        await _queue.PutWebhookAsync(new(_endpoint.Url, TimeoutMs: 300_000));
+        await Eventually.TrueAsync(() => _endpoint.Requests.Count > 5);
+
+        await cluster.ProduceAsync(_name, [5]);
+
+        await _endpoint.UntilAcceptedAsync([5]);
+        released.SetResult();
+    }
+
+    [Fact]
+    public async Task A_request_can_have_custom_headers_and_only_the_value()
+    {
+        const string trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+        await TestQueue.CreateAsync(cluster, new(_name), records: 0);
+        var headers = new Dictionary<string, string> { ["Authorization"] = "Bearer hidden" };
+        await _queue.PutWebhookAsync(new(_endpoint.Url) { Headers = headers, Body = "value" });
+
+        await cluster.PostAsync($"/v3/topics/{_name}/records", $$"""
+            {"key":{"data":"ü 1"},"value":{"data":{"price":4.50} },
+             "headers":[{"name":"traceparent","value":"{{Convert.ToBase64String(Encoding.ASCII.GetBytes(trace))}}"}]}
+            """);
+
+        await Eventually.TrueAsync(() => !_endpoint.RawRequests.IsEmpty);
+        var (body, sent) = _endpoint.RawRequests.First();
+        Assert.Equal("""{"price":4.50}""", body);
+        Assert.Equal(["application/json", "Bearer hidden", "%C3%BC%201", trace],
+            ((string[])["Content-Type", "Authorization", "Kafka-Key", "traceparent"]).Select(name => sent[name]));
+        Assert.DoesNotContain("hidden", (await _queue.CallAsync(HttpMethod.Get, "")).Body.Text());
+    }
+
+    [Fact]
+    public async Task Custom_headers_are_kept_only_for_the_same_host()
+    {
+        await TestQueue.CreateAsync(cluster, new(_name), records: 0);
+        await _queue.PutWebhookAsync(new(_endpoint.Url) { Headers = new Dictionary<string, string> { ["X-Key"] = "1" } });
+        await using var other = await TestEndpoint.StartAsync();
+
+        Assert.Equal(["X-Key"], (await _queue.PutWebhookAsync(new($"{_endpoint.Url}/v2"))).HeaderNames);
+        Assert.Null((await _queue.PutWebhookAsync(new(other.Url))).HeaderNames);
+        foreach (var invalid in (string[])["""{"Host":"a"}""", """{"a b":"c"}""", """{"X":"a\nY: b"}"""])
+            Assert.Equal(422, (await _queue.CallAsync(HttpMethod.Put, "/webhook", $$"""{"url":"{{other.Url}}","headers":{{invalid}} }""")).Status);
+    }
+
+    [Fact]
+    public async Task A_test_request_reports_the_result()
+    {
+        await TestQueue.CreateAsync(cluster, new(_name), records: 0);
+        await _queue.PutWebhookAsync(new(_endpoint.Url) { Body = "VALUE" });
+
+        var result = await _queue.CallAsync(HttpMethod.Post, "/webhook:test");
+
+        Assert.True(result.Body.GetProperty("is_delivered").GetBoolean());
+        Assert.Equal("""{"test":true}""", Assert.Single(_endpoint.RawRequests).Body);
+    }
+
     private async Task PushAsync(int records, int? concurrency = null)
     {
         await TestQueue.CreateAsync(cluster, new(_name, MaxAttempts: 2, RetryBackoffMs: 0), records);

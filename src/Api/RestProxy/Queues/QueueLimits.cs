@@ -10,6 +10,7 @@ internal static class QueueLimits
     public const int MaxReceipts = 1_000;
     public const int MaxErrorLength = 1_000;
     public const int MaxUrlLength = 2_048;
+    public const int MaxHeadersLength = 8_192;
 
     /// <summary>In-flight and delayed messages of one queue. Every proxy keeps them in memory.</summary>
     public const int MaxUnfinishedMessages = 2_000_000;

@@ -38,7 +38,12 @@ internal static class QueuesCommand
         Description = "Longest delay between two attempts.",
     };
 
-    private static readonly Option[] Configs = [MaxAttempts, VisibilityTimeout, Backoff, MaxBackoff];
+    private static readonly Option<string?> ValueFormat = new("--value-format")
+    {
+        Description = "For values without a schema: 'string' returns JSON as text, and 'auto' returns it as JSON.",
+    };
+
+    private static readonly Option[] Configs = [MaxAttempts, VisibilityTimeout, Backoff, MaxBackoff, ValueFormat];
 
     public static Command Create() => new("queues", "Manage HTTP queues, their webhooks and their dead letters.")
     {
@@ -52,6 +57,7 @@ internal static class QueuesCommand
             "Delete a queue with its share group and unfinished messages. The topic and the dead-letter topic stay.",
             DeleteAsync, Name),
         WebhookCommands.CreateSet(),
+        WebhookCommands.CreateTest(),
         WebhookCommands.CreateRemove(),
         DeadLetterCommands.CreateList(),
         DeadLetterCommands.CreateRedrive(),
@@ -96,6 +102,7 @@ internal static class QueuesCommand
             VisibilityTimeoutMs = parsed.GetValue(VisibilityTimeout) ?? current?.VisibilityTimeoutMs,
             RetryBackoffMs = parsed.GetValue(Backoff) ?? current?.RetryBackoffMs,
             RetryBackoffMaxMs = parsed.GetValue(MaxBackoff) ?? current?.RetryBackoffMaxMs,
+            ValueFormat = parsed.GetValue(ValueFormat) ?? current?.ValueFormat,
         };
     }
 }

@@ -49,7 +49,7 @@ internal sealed class MessageWriter : IDisposable
 
     public void Dispose() => _records.Dispose();
 
-    private static ConsumeResult WithoutSecrets(in ConsumeResult record) =>
+    public static ConsumeResult WithoutSecrets(in ConsumeResult record) =>
         record with { Value = StoredSecrets.Hide(record.Value) };
 
     private static RecordFormat FormatOf(RegistryReader registry, string subject) =>

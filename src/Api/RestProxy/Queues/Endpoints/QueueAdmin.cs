@@ -41,7 +41,7 @@ internal sealed class QueueAdmin(
         var group = await groups.FindAsync(name, cancellation);
 
         var oldDeadLetters = await PrepareDeadLettersAsync(queue, topic, cancellation);
-        var define = new DefineQueue(queue.Topic, queue.Policy, oldDeadLetters);
+        var define = new DefineQueue(queue.Topic, queue.Policy, oldDeadLetters, DetectsJson: queue.DetectsJson);
         if (existing is null || group is null)
         {
             await StartGroupAsync(queue, topic, start, cancellation);

@@ -25,7 +25,11 @@ internal sealed class QueueDescriber(QueueLog log, ClusterGateway gateway, DeadL
             ? $"No running REST proxy has {WebhookTargets.ConfigName}."
             : pusher?.Error;
         var url = new Uri(webhook.Url).GetLeftPart(UriPartial.Path);
-        return new(url, webhook.MaxConcurrency, webhook.TimeoutMs, state, error);
+        return new(url, webhook.MaxConcurrency, webhook.TimeoutMs, state, error)
+        {
+            HeaderNames = webhook.Headers is null ? null : webhook.SplitHeaders().ConvertAll(static one => one.Name),
+            Body = webhook.SendsValue == true ? QueueRequests.ValueBody : null,
+        };
     }
 
     /// <summary>Returns null if the queue has been deleted meanwhile.</summary>
@@ -40,14 +44,26 @@ internal sealed class QueueDescriber(QueueLog log, ClusterGateway gateway, DeadL
         var (image, counts) = log.Read(queue, state => (state.ToImage(), MessageCounts.Of(state, nowMs)));
         var (letters, lettersError) = await TryAsync(CountDeadLettersAsync(queue, image.Redriven, cancellation));
         var oldestMs = new[] { counts.OldestTimestampMs, unread?.OldestMs }.Min();
+        var failures = DeletedBacklogOf(image, unread?.LogStarts ?? [], nowMs).Concat(image.Failures.Reverse());
         var status = new QueueStatus(unread?.Count + counts.Due, counts.InFlight, counts.Delayed, letters,
-            oldestMs is null ? null : TimestampJson.TimeOf(oldestMs.Value), [.. image.Failures.Reverse()],
+            oldestMs is null ? null : TimestampJson.TimeOf(oldestMs.Value), [.. failures.Take(QueueState.MaxRecentFailures)],
             unreadError ?? lettersError);
         var policy = image.Definition.Policy;
         return new(queue.Name, queue.Topic, queue.DeadLetters.Topic, policy.MaxAttempts, policy.VisibilityTimeoutMs,
             policy.BackoffMs, policy.BackoffMaxMs, status,
-            image.Definition.Webhook is { } webhook ? Describe(webhook, image.Pusher, nowMs) : null);
+            image.Definition.Webhook is { } webhook ? Describe(webhook, image.Pusher, nowMs) : null)
+        {
+            ValueFormat = image.Definition.DetectsJson == true ? QueueRequests.AutoFormat : null,
+        };
     }
+
+    // The queue stores such a failure only when it receives the next record of the partition.
+    private static IEnumerable<QueueFailure> DeletedBacklogOf(QueueImage image, Dictionary<int, long> logStarts, long nowMs) =>
+        from logStart in logStarts
+        let deleted = new OffsetRange(image.NextOffsets.GetValueOrDefault(logStart.Key), logStart.Value)
+        where deleted.Start < deleted.End
+        select new QueueFailure(
+            TimestampJson.TimeOf(nowMs), logStart.Key, deleted.Start, IsRedriven: false, Attempt: 0, QueueState.DeletedError(deleted));
 
     private static async Task<(T? Value, string? Error)> TryAsync<T>(Task<T> read) where T : struct
     {
@@ -68,7 +84,8 @@ internal sealed class QueueDescriber(QueueLog log, ClusterGateway gateway, DeadL
         return redriven.In(topicId).CountOpenIn(range);
     }
 
-    private async Task<(long Count, long? OldestMs)> UnreadAsync(QueueDefinition queue, CancellationToken cancellation)
+    private async Task<(long Count, long? OldestMs, Dictionary<int, long> LogStarts)> UnreadAsync(
+        QueueDefinition queue, CancellationToken cancellation)
     {
         var admin = gateway.Admin;
         var topic = await admin.DescribeTopicAsync(queue.Topic, cancellation);
@@ -102,6 +119,6 @@ internal sealed class QueueDescriber(QueueLog log, ClusterGateway gateway, DeadL
             if (records.Count > 0)
                 oldestMs = Math.Min(oldestMs ?? long.MaxValue, records[0].Timestamp);
         }
-        return (total, oldestMs);
+        return (total, oldestMs, starts.ToDictionary(static one => one.Key.Partition, static one => one.Value.Offset));
     }
 }

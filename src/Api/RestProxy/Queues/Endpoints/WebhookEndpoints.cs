@@ -1,3 +1,4 @@
+using System.Buffers;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.Queues;
@@ -6,12 +7,16 @@ using Platform.Api.RestProxy.Queues.State;
 using Platform.Api.RestProxy.Queues.Storage;
 using Platform.Api.RestProxy.Queues.Webhooks;
 using Platform.Api.RestProxy.V3;
+using Platform.Api.RestProxy.V3.Consume;
 using Platform.Api.Security;
+using Platform.Api.Serialization;
+using Platform.Client;
+using Platform.Client.Consuming;
 using Platform.Operations.Monitoring;
 
 namespace Platform.Api.RestProxy.Queues.Endpoints;
 
-/// <summary>Sets and deletes the webhook of a queue.</summary>
+/// <summary>Sets, tests and deletes the webhook of a queue.</summary>
 internal static class WebhookEndpoints
 {
     public static void MapWebhook(this RouteGroupBuilder queue)
@@ -21,6 +26,8 @@ internal static class WebhookEndpoints
             .WithDescription("The webhook reads as the caller, and signs its requests as Standard Webhooks specifies.");
         queue.MapDelete("/webhook", DeleteAsync).WithName("deleteWebhook").WithSummary("Stop pushing")
             .WithDescription("The messages that were not delivered stay in the queue.");
+        queue.MapPost("/webhook:test", TestAsync).WithName("testWebhook").WithSummary("Send a test request to the endpoint")
+            .WithDescription("Its value is {\"test\":true}, its offset is -1, and its id starts with test-. It changes no message.");
     }
 
     private static async Task<V3Answer<WebhookDescription>> PutAsync(
@@ -34,7 +41,7 @@ internal static class WebhookEndpoints
         await WebhookClient.ResolveAsync(url, options.WebhookTargets, context.RequestAborted);
         var services = context.RequestServices;
         var creator = await services.GetRequiredService<WebhookCreators>()
-            .CaptureAsync(services.GetRequiredService<Caller>(), services.GetRequiredService<ClusterGateway>());
+            .CaptureAsync(services.GetRequiredService<Caller>(), services.GetRequiredService<ClusterGateway>(), queue.Webhook?.Creator);
         webhook = webhook with { Creator = creator };
         // Deployments repeat this request, and a new pusher would interrupt slow requests in flight.
         var pusher = log.Read(queue, static state => state.Pusher);
@@ -46,6 +53,41 @@ internal static class WebhookEndpoints
         return new(description with { Secret = isGenerated ? webhook.Secret : null });
     }
 
+    private static async Task<V3Answer<WebhookTestResult>> TestAsync(
+        HttpContext context, QueueAccess access, QueueGroups groups, ApiOptions options, string queueName)
+    {
+        var queue = await access.RequireCurrentAsync(queueName, context.RequestAborted);
+        await groups.RequireAlterAsync(queueName, context.RequestAborted);
+        var webhook = queue.Webhook ?? throw QueueProblems.Conflict($"The queue '{queueName}' has no webhook. Set one first.");
+        await WebhookClient.ResolveAsync(new Uri(webhook.Url), options.WebhookTargets, context.RequestAborted);
+        using var client = new WebhookClient(webhook, options.WebhookTargets, options.Time);
+        var startedMs = options.Time.SteadyMs();
+        var result = await client.PostAsync(TestRequestOf(queue, context.RequestServices, options.Time), context.RequestAborted);
+        return new(new WebhookTestResult(result.Outcome == PushOutcome.Delivered, options.Time.SteadyMs() - startedMs, result.Error));
+    }
+
+    private static WebhookRequest TestRequestOf(QueueDefinition queue, IServiceProvider services, TimeProvider time)
+    {
+        var id = $"test-{Guid.NewGuid():N}";
+        var record = new ConsumeResult
+        {
+            TopicPartition = new TopicPartition(queue.Topic, 0),
+            Offset = -1,
+            Timestamp = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            Value = """{"test":true}"""u8.ToArray(),
+        };
+        var body = new ArrayBufferWriter<byte>();
+        var values = queue.DetectsJson == true || services.GetRequiredService<SchemaSerializer>().HasSubject($"{queue.Topic}-value")
+            ? RecordFormat.Json
+            : RecordFormat.String;
+        using var writer = new RecordWriter(body, services.GetRequiredService<SchemaSerializer>(), RecordFormat.String, values);
+        var json = writer.Begin(record);
+        json.WriteString("id"u8, id);
+        json.WriteNumber("attempt"u8, 1);
+        writer.End();
+        return WebhookRequest.Of(id, record, body.WrittenSpan, queue.Webhook!.SendsValue == true);
+    }
+
     private static async Task<NoContentAnswer> DeleteAsync(
         QueueAccess access, QueueGroups groups, QueueLog log, string queueName, CancellationToken cancellation)
     {
@@ -55,13 +97,23 @@ internal static class WebhookEndpoints
         return NoContentAnswer.Instance;
     }
 
+    // Another host must not receive the credentials for this one.
+    private static string? KeptHeaders(string url, WebhookDefinition? old) =>
+        old is not null && new Uri(old.Url).GetLeftPart(UriPartial.Authority) == new Uri(url).GetLeftPart(UriPartial.Authority)
+            ? old.Headers
+            : null;
+
     private static WebhookDefinition DefinitionOf(PutWebhookRequest request, WebhookDefinition? old, long nowMs)
     {
         var secret = request.Secret?.Trim() ?? old?.Secret ?? WebhookSigner.NewSecret();
         WebhookSigner.KeyOf(secret);
         var webhook = new WebhookDefinition(Guid.NewGuid(), request.Url, secret,
             QueueLimits.MaxConcurrency.OrDefault(request.MaxConcurrency),
-            QueueLimits.WebhookTimeoutMs.OrDefault(request.TimeoutMs));
+            QueueLimits.WebhookTimeoutMs.OrDefault(request.TimeoutMs))
+        {
+            Headers = request.Headers is { } headers ? QueueRequests.HeadersOf(headers) : KeptHeaders(request.Url, old),
+            SendsValue = QueueRequests.Choose("body", request.Body, usual: "MESSAGE", QueueRequests.ValueBody),
+        };
         if (old is null)
             return webhook;
         return secret == old.Secret

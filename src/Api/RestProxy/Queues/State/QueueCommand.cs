@@ -31,8 +31,8 @@ internal abstract record QueueCommand
 
 /// <summary>Creates a queue, or changes the policy of the queue that has this name and topic.</summary>
 internal sealed record DefineQueue(
-    string Topic, RetryPolicy Policy, RedrivenOffsets OldDeadLetters, Dictionary<int, long>? StartOffsets = null)
-    : QueueCommand;
+    string Topic, RetryPolicy Policy, RedrivenOffsets OldDeadLetters, Dictionary<int, long>? StartOffsets = null,
+    bool? DetectsJson = null) : QueueCommand;
 
 internal sealed record MarkDeleting(bool IsDeleting) : QueueCommand;
 

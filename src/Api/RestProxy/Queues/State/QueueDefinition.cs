@@ -20,6 +20,9 @@ internal sealed record QueueDefinition(string Name, long Id, string Topic, Retry
     public bool IsDeleting { get; init; }
 
     public WebhookDefinition? Webhook { get; init; }
+
+    /// <summary>True if a value without a schema is returned as JSON where it is JSON.</summary>
+    public bool? DetectsJson { get; init; }
 }
 
 internal sealed record RetryPolicy(int MaxAttempts, int VisibilityTimeoutMs, int BackoffMs, int BackoffMaxMs)
@@ -47,6 +50,15 @@ internal sealed record WebhookDefinition(Guid Id, string Url, string Secret, int
 
     /// <summary>Null if the proxy required no authentication.</summary>
     public WebhookCreator? Creator { get; init; }
+
+    /// <summary>The custom headers, as lines of the form NAME:VALUE. They are secrets.</summary>
+    public string? Headers { get; init; }
+
+    /// <summary>True if the body of a request is the message's value alone.</summary>
+    public bool? SendsValue { get; init; }
+
+    public List<(string Name, string Value)> SplitHeaders() =>
+        [.. (Headers?.Split('\n') ?? []).Select(static line => line.Split(':', 2)).Select(static one => (one[0], one[1]))];
 
     public override string ToString() => $"webhook {Id}";
 }

@@ -28,6 +28,9 @@ internal sealed class QueueState(QueueImage image)
 
     public MessageTable Messages { get; } = new();
 
+    public static string DeletedError(OffsetRange offsets) =>
+        $"Offsets {offsets.Start} to {offsets.End - 1} were deleted before the queue received them.";
+
     public QueueImage ToImage() => new(Definition, _nextId, Redriven, [.. _failures], new(_nextOffsets), Pusher);
 
     /// <summary>The offset after the record that was last admitted from a partition.</summary>
@@ -40,7 +43,7 @@ internal sealed class QueueState(QueueImage image)
         switch (command)
         {
             case DefineQueue define when define.Topic == Definition.Topic:
-                Definition = Definition with { Policy = define.Policy, IsDeleting = false };
+                Definition = Definition with { Policy = define.Policy, DetectsJson = define.DetectsJson, IsDeleting = false };
                 _nextOffsets = new(define.StartOffsets ?? _nextOffsets);
                 return [];
             case MarkDeleting mark:
@@ -67,9 +70,9 @@ internal sealed class QueueState(QueueImage image)
                 return Settle(settle);
             case RedriveMessages redrive:
                 return Redrive(redrive);
-            case ReportDeleted { Offsets: var (start, end) } deleted:
-                RecordFailure(new QueueMessage(deleted.Partition, start, TimestampMs: 0),
-                    $"Offsets {start} to {end - 1} were deleted before the queue received them.", deleted.AtMs);
+            case ReportDeleted deleted:
+                var first = new QueueMessage(deleted.Partition, deleted.Offsets.Start, TimestampMs: 0);
+                RecordFailure(first, DeletedError(deleted.Offsets), deleted.AtMs);
                 return [];
             default:
                 return null;

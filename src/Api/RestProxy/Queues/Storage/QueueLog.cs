@@ -95,7 +95,9 @@ internal sealed class QueueLog(
     /// <exception cref="ProblemException">The topic is unavailable. The command may still take effect.</exception>
     public async Task<List<QueueMessage>?> TryExecuteAsync(QueueDefinition queue, QueueCommand command)
     {
-        command = command with { Queue = queue.Name, QueueId = queue.Id, AtMs = NowMs };
+        // Without a time, an acknowledgement is never late. It fails only after a new delivery, which has another id.
+        var atMs = command is SettleMessages { Action: SettleAction.Acknowledge } ? 0 : NowMs;
+        command = command with { Queue = queue.Name, QueueId = queue.Id, AtMs = atMs };
         var result = await AppendAsync(command);
         if (result is not null)
             Executed?.Invoke(command, result);

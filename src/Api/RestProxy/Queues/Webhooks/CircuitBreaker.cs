@@ -9,6 +9,9 @@ internal sealed class CircuitBreaker
     /// <summary>This many different messages must fail for their first time, with no success in between.</summary>
     public const int FailuresToPause = 3;
 
+    /// <summary>An endpoint that is too busy for one message this often, and takes others, has a problem with it.</summary>
+    public const int FreeBusyResponses = 20;
+
     public const int MinProbeIntervalMs = 100;
     public const int MaxProbeIntervalMs = 5_000;
 
@@ -33,6 +36,9 @@ internal sealed class CircuitBreaker
     /// <summary>The number of responses that showed the endpoint to work.</summary>
     public long Successes { get; private set; }
 
+    /// <summary>A limit on the requests in flight. It starts at one after a Retry-After, and grows with each success.</summary>
+    public double Window { get; private set; } = double.PositiveInfinity;
+
     public void PauseUntil(long untilMs, string? cause)
     {
         lock (_lock)
@@ -52,10 +58,14 @@ internal sealed class CircuitBreaker
                 RecordSuccess(request.MessageId, nowMs);
                 return;
             }
-            var suspect = RecordFailure(request);
+            var suspect = RecordFailure(request, result.Outcome);
             if (result is { Outcome: PushOutcome.Busy, RetryAfterMs: { } waitMs })
+            {
                 PauseUntil(nowMs + waitMs, result.Error);
-            else if (IsPaused || _firstFailures >= FailuresToPause || result.Outcome == PushOutcome.Unreachable)
+                Window = 1;
+                return;
+            }
+            if (IsPaused || _firstFailures >= FailuresToPause || result.Outcome == PushOutcome.Unreachable)
                 PauseUntil(0, result.Error);
             else if (suspect.Failures > 1 && request.Attempt == 1 && Successes == suspect.AtFirstRequest)
                 OutageError = result.Error;
@@ -69,12 +79,24 @@ internal sealed class CircuitBreaker
             return true;
         lock (_lock)
         {
-            if (IsPaused || !_suspects.TryGetValue(request.MessageId, out var suspect))
+            if (!_suspects.TryGetValue(request.MessageId, out var suspect))
                 return false;
-            if (outcome == PushOutcome.Failed)
-                return request.Attempt > 1 || Successes > suspect.AtFirstRequest;
-            return outcome == PushOutcome.NoResponse && Successes > suspect.AtPreviousFailure;
+            return outcome switch
+            {
+                PushOutcome.Failed => !IsPaused && (request.Attempt > 1 || Successes > suspect.AtFirstRequest),
+                // It also counts in an outage, because the message may have caused that.
+                PushOutcome.NoResponse => suspect.FollowsSuccess && suspect.Silences > 1,
+                PushOutcome.Busy => suspect.FollowsSuccess && suspect.FailuresAmongSuccesses >= FreeBusyResponses,
+                _ => false,
+            };
         }
+    }
+
+    /// <summary>How often a message got no response. A probe with such a message could hang, or crash the endpoint.</summary>
+    public int SilencesOf(string messageId)
+    {
+        lock (_lock)
+            return _suspects.GetValueOrDefault(messageId).Silences;
     }
 
     /// <summary>The delay of a message whose failure did not count.</summary>
@@ -93,18 +115,26 @@ internal sealed class CircuitBreaker
     private static long Doubled(int times) =>
         (long)Math.Min(MaxProbeIntervalMs, Math.ScaleB(MinProbeIntervalMs, times));
 
-    private Suspect RecordFailure(PushRequest request)
+    private Suspect RecordFailure(PushRequest request, PushOutcome outcome)
     {
-        if (_suspects.TryGetValue(request.MessageId, out var known))
+        if (!_suspects.TryGetValue(request.MessageId, out var suspect))
         {
-            return _suspects[request.MessageId] =
-                new Suspect(known.Failures + 1, known.AtFirstRequest, known.AtLastFailure, Successes);
+            if (_suspects.Count == MaxSuspects)
+                _suspects.Clear();
+            if (request.Attempt == 1)
+                _firstFailures++;
+            suspect = new Suspect { AtFirstRequest = request.SuccessesBefore, AtLastFailure = Successes };
         }
-        if (_suspects.Count == MaxSuspects)
-            _suspects.Clear();
-        if (request.Attempt == 1)
-            _firstFailures++;
-        return _suspects[request.MessageId] = new Suspect(1, request.SuccessesBefore, Successes, Successes);
+        suspect.Failures++;
+        // A request that was not sent says nothing about its message.
+        if (outcome != PushOutcome.Unreachable)
+        {
+            suspect.FollowsSuccess = Successes > suspect.AtLastFailure;
+            suspect.AtLastFailure = Successes;
+            suspect.FailuresAmongSuccesses += suspect.FollowsSuccess ? 1 : 0;
+            suspect.Silences += outcome == PushOutcome.NoResponse ? 1 : 0;
+        }
+        return _suspects[request.MessageId] = suspect;
     }
 
     private void RecordSuccess(string messageId, long nowMs)
@@ -113,6 +143,7 @@ internal sealed class CircuitBreaker
         _firstFailures = 0;
         _probes = 0;
         Successes++;
+        Window += 1 / Window;
         // A request that was already in flight does not revoke a Retry-After.
         if (nowMs < RetryAfterMs)
             return;
@@ -120,9 +151,15 @@ internal sealed class CircuitBreaker
         IsPaused = false;
     }
 
-    /// <summary>The failures of a message, and the value of <see cref="Successes"/> at three points in time.</summary>
-    private readonly record struct Suspect(
-        int Failures, long AtFirstRequest, long AtPreviousFailure, long AtLastFailure);
+    /// <summary>A message that has failed.</summary>
+    /// <param name="Failures">All its failures.</param>
+    /// <param name="Silences">Those without a response.</param>
+    /// <param name="FailuresAmongSuccesses">Those that followed a success.</param>
+    /// <param name="FollowsSuccess">Whether another message succeeded between its last two failures.</param>
+    /// <param name="AtFirstRequest">The value of <see cref="Successes"/> when it was first sent.</param>
+    /// <param name="AtLastFailure">That value at its last failure.</param>
+    private record struct Suspect(
+        int Failures, int Silences, int FailuresAmongSuccesses, bool FollowsSuccess, long AtFirstRequest, long AtLastFailure);
 }
 
 /// <summary>A request, with the value of <see cref="CircuitBreaker.Successes"/> when it was sent.</summary>

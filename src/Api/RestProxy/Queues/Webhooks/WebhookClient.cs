@@ -10,11 +10,14 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
 {
     public const long MaxRetryAfterMs = TimeSpan.MillisecondsPerHour;
 
+    private const long DefaultRetryAfterMs = 1_000;
+
     // A new connection resolves the host name again.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(2);
 
     private readonly Uri _url = new(webhook.Url);
     private readonly WebhookSigner _signer = new(webhook);
+    private readonly List<(string Name, string Value)> _headers = webhook.SplitHeaders();
     private readonly HttpMessageInvoker _pooled = NewInvoker(webhook, targets, ConnectionLifetime);
     private readonly HttpMessageInvoker _unpooled = NewInvoker(webhook, targets, TimeSpan.Zero);
 
@@ -34,13 +37,13 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
             + $"proxy's {WebhookTargets.ConfigName}; a private address must be listed as an address or a network.");
     }
 
-    public async Task<PushResult> PostAsync(string id, byte[] body, CancellationToken cancellation)
+    public async Task<PushResult> PostAsync(WebhookRequest message, CancellationToken cancellation)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(webhook.TimeoutMs);
         try
         {
-            return await SendAsync(_closesConnections ? _unpooled : _pooled, id, body, timeout.Token);
+            return await SendAsync(_closesConnections ? _unpooled : _pooled, message, timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -52,7 +55,7 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
             var step = isTls ? "TLS handshake" : "connection";
             return IsUnsent(error)
                 ? new(PushOutcome.Unreachable, $"The {step} failed: {error.GetBaseException().Message}")
-                : new(PushOutcome.NoResponse, $"The endpoint sent no valid response ({error.HttpRequestError}).");
+                : NoValidResponse(error);
         }
     }
 
@@ -70,6 +73,8 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
             AllowAutoRedirect = false,
             UseProxy = false,
             UseCookies = false,
+            // A request continues the trace of its record.
+            ActivityHeadersPropagator = null,
             PooledConnectionLifetime = lifetime,
             ConnectTimeout = TimeSpan.FromMilliseconds(webhook.TimeoutMs),
             ConnectCallback = (context, cancellation) =>
@@ -80,13 +85,18 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
         is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
         or HttpRequestError.SecureConnectionError;
 
-    private async Task<PushResult> SendAsync(
-        HttpMessageInvoker http, string id, byte[] body, CancellationToken cancellation)
+    private static PushResult NoValidResponse(HttpRequestException error) =>
+        new(PushOutcome.NoResponse, $"The endpoint sent no valid response ({error.HttpRequestError}).");
+
+    private async Task<PushResult> SendAsync(HttpMessageInvoker http, WebhookRequest message, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = new ByteArrayContent(body) };
-        request.Content.Headers.TryAddWithoutValidation("Content-Type", MediaTypes.Json);
-        request.Headers.TryAddWithoutValidation("User-Agent", "Platform-Webhooks");
-        _signer.Sign(request, id, body, time.GetUtcNow());
+        using var request = new HttpRequestMessage(HttpMethod.Post, _url) { Content = new ByteArrayContent(message.Body) };
+        request.Content.Headers.TryAddWithoutValidation("Content-Type", message.ContentType);
+        foreach (var (name, value) in _headers.Concat(message.Headers))
+            request.Headers.TryAddWithoutValidation(name, value);
+        if (!request.Headers.NonValidated.Contains("User-Agent"))
+            request.Headers.TryAddWithoutValidation("User-Agent", "Platform-Webhooks");
+        _signer.Sign(request, message.Id, message.Body, time.GetUtcNow());
         try
         {
             using var response = await http.SendAsync(request, cancellation);
@@ -95,8 +105,20 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
         }
         catch (HttpRequestException error) when (http == _pooled && !IsUnsent(error))
         {
-            // The endpoint may have closed an idle connection just then. That is not a failure of the message.
-            return await SendAsync(_unpooled, id, body, cancellation);
+            return await ResendAsync(message, error, cancellation);
+        }
+    }
+
+    // The endpoint may have closed an idle connection just then. If it is gone now, the message may have crashed it.
+    private async Task<PushResult> ResendAsync(WebhookRequest message, HttpRequestException first, CancellationToken cancellation)
+    {
+        try
+        {
+            return await SendAsync(_unpooled, message, cancellation);
+        }
+        catch (HttpRequestException error) when (IsUnsent(error))
+        {
+            return NoValidResponse(first);
         }
     }
 
@@ -109,6 +131,8 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
         var hint = status is >= 300 and < 400 ? " Redirects are not followed." : "";
         var wait = response.Headers.RetryAfter?.Delta ?? (response.Headers.RetryAfter?.Date - time.GetUtcNow());
         long? waitMs = wait is null ? null : Math.Clamp((long)wait.Value.TotalMilliseconds, 0, MaxRetryAfterMs);
+        if (response.StatusCode == HttpStatusCode.TooManyRequests)
+            waitMs ??= DefaultRetryAfterMs;
         return new(outcome, $"The endpoint responded with HTTP {status}.{hint}", waitMs);
     }
 

@@ -1,11 +1,8 @@
-using System.Security.Cryptography;
-using System.Text;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Api.Security;
 using Platform.Client;
-using Platform.Client.Security.Sasl;
 
 namespace Platform.Api.RestProxy.Queues.Webhooks;
 
@@ -14,23 +11,24 @@ namespace Platform.Api.RestProxy.Queues.Webhooks;
 /// password is stored encrypted. A bearer token or a certificate cannot be used later, so delegation tokens replace it.
 /// </summary>
 internal sealed class WebhookCreators(
-    ApiOptions options, IServiceProvider root, CallerClients callers, DelegatedLogins delegated)
+    ApiOptions options, IServiceProvider root, CallerClients callers, DelegatedLogins delegated, ProxyCipher cipher)
 {
-    private const int NonceBytes = 12;
-    private const int TagBytes = 16;
-    private const int KeyBytes = 32;
-    private const int KeyIterations = 210_000;
     private const string UserPrefix = "User:";
 
-    private byte[]? _key;
+    // Stored logins were encrypted without a purpose.
+    private const string Purpose = "";
 
-    /// <summary>Returns null if the proxy requires no authentication.</summary>
-    public async Task<WebhookCreator?> CaptureAsync(Caller caller, ClusterGateway gateway)
+    /// <summary>Returns a value equal to <paramref name="current"/> for the same login, and null without authentication.</summary>
+    public async Task<WebhookCreator?> CaptureAsync(Caller caller, ClusterGateway gateway, WebhookCreator? current)
     {
         if (caller.Login?.Newest.Credentials is not { } credentials)
             return null;
         if (CallerCredentials.Read(credentials.Header, AuthenticationMethods.Basic) is not null)
-            return new WebhookCreator(EncryptedLogin: await EncryptAsync(credentials.Header));
+        {
+            RequireKey();
+            var isSame = current?.EncryptedLogin is { } stored && await cipher.DecryptAsync(stored, Purpose) == credentials.Header;
+            return isSame ? current : new WebhookCreator(EncryptedLogin: await cipher.EncryptAsync(credentials.Header, Purpose));
+        }
         try
         {
             // Only a broker knows the principal of a bearer token. It names it as the owner of a delegation token.
@@ -67,42 +65,16 @@ internal sealed class WebhookCreators(
     private static ProblemException Unusable(string cause) =>
         new(40101, $"The credentials of the webhook's creator cannot be used, because {cause}. Set the webhook again.");
 
-    // The result is the nonce, the tag and the ciphertext.
-    private async Task<byte[]> EncryptAsync(string login)
+    private void RequireKey()
     {
-        using var aes = new AesGcm(await KeyAsync(), TagBytes);
-        var text = Encoding.UTF8.GetBytes(login);
-        var nonce = RandomNumberGenerator.GetBytes(NonceBytes);
-        var tag = new byte[TagBytes];
-        aes.Encrypt(nonce, text, text, tag);
-        return [.. nonce, .. tag, .. text];
+        if (!cipher.HasKey)
+            throw Unusable("this proxy has neither webhook.encryption.key nor a password");
     }
 
     private async Task<string> DecryptAsync(byte[] stored)
     {
-        using var aes = new AesGcm(await KeyAsync(), TagBytes);
-        var text = stored[(NonceBytes + TagBytes)..];
-        try
-        {
-            aes.Decrypt(stored.AsSpan(0, NonceBytes), text, stored.AsSpan(NonceBytes, TagBytes), text);
-            return Encoding.UTF8.GetString(text);
-        }
-        catch (AuthenticationTagMismatchException)
-        {
-            throw Unusable("the cluster id, webhook.encryption.key or its default, the proxy's password, has changed");
-        }
-    }
-
-    private async ValueTask<byte[]> KeyAsync()
-    {
-        if (_key is not null)
-            return _key;
-        var secret = options.WebhookEncryptionKey is { Length: > 0 } configured
-            ? configured
-            : (options.Security?.Credential as PasswordCredential)?.Password
-                ?? throw Unusable("this proxy has neither webhook.encryption.key nor a password");
-        var clusterId = await root.GetRequiredService<ClusterGateway>().ClusterIdAsync(CancellationToken.None);
-        var salt = Encoding.UTF8.GetBytes(clusterId);
-        return _key = Rfc2898DeriveBytes.Pbkdf2(secret, salt, KeyIterations, HashAlgorithmName.SHA512, KeyBytes);
+        RequireKey();
+        return await cipher.DecryptAsync(stored, Purpose)
+            ?? throw Unusable("the cluster id, webhook.encryption.key or its default, the proxy's password, has changed");
     }
 }

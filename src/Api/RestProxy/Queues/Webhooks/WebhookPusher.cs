@@ -79,7 +79,7 @@ internal sealed class WebhookPusher(
     // Returns when the webhook has changed or has another owner. A renewal that hangs must not delay that.
     private async Task WatchAsync(CancellationToken cancellation)
     {
-        while (log.Read(queue, state => state.Definition.Webhook?.Id == _webhook.Id
+        while (log.Read(queue, state => state.Definition.Webhook?.Id == _webhook.Id && state.Definition.DetectsJson == queue.DetectsJson
             && state.Pusher?.Pusher == _status.Pusher && log.NowMs < state.Pusher.OwnedUntilMs))
             await Task.Delay(CheckInterval, options.Time, cancellation);
     }

@@ -35,6 +35,10 @@ internal sealed class WebhookSender(
     private readonly Channel<(long Id, Settlement How)> _settlements = Channel.CreateUnbounded<(long, Settlement)>();
     private readonly List<Push> _received = [];
     private readonly List<Task> _posts = [];
+    private Task _probe = Task.CompletedTask;
+
+    // The slots that this sender keeps for itself, because the breaker's window is below the concurrency.
+    private int _withheldSlots;
     private int _batchSize;
     private long _receivedAtMs;
     private bool _probesWithNewest;
@@ -82,6 +86,7 @@ internal sealed class WebhookSender(
             await ReceiveAsync(_batchSize, onlyNew: false, stopping);
             return;
         }
+        await ApplyWindowAsync(stopping);
         await _slots.WaitAsync(stopping);
         if (breaker.IsPaused || _isGone)
             _slots.Release();
@@ -89,26 +94,44 @@ internal sealed class WebhookSender(
             _posts.Add(PostAsync(Take(0), isProbe: false));
     }
 
+    private async Task ApplyWindowAsync(CancellationToken stopping)
+    {
+        var wanted = _concurrency - (int)Math.Min(breaker.Window, _concurrency);
+        for (; _withheldSlots < wanted; _withheldSlots++)
+            await _slots.WaitAsync(stopping);
+        for (; _withheldSlots > wanted; _withheldSlots--)
+            _slots.Release();
+    }
+
     // A run of messages that always fail looks like an outage. Probes therefore sample the messages after it.
     private async Task ProbeAsync(CancellationToken stopping)
     {
         var delayMs = Math.Max(breaker.NextProbeDelayMs(), breaker.RetryAfterMs - NowMs);
-        await Task.Delay(TimeSpan.FromMilliseconds(delayMs), options.Time, stopping);
+        var delay = Task.Delay(TimeSpan.FromMilliseconds(delayMs), options.Time, stopping);
+        await Task.WhenAny(delay, _probe);
+        if (!breaker.IsPaused)
+            return;
+        await delay;
         if (_received.Count < MaxProbeCandidates
-            && _received.Sum(static push => (long)push.Body.Length) < QueueLimits.MaxResponseBytes)
+            && _received.Sum(static push => (long)push.Request.Body.Length) < QueueLimits.MaxResponseBytes)
             await ReceiveAsync(MaxBatch, onlyNew: true, stopping);
         if (_received.Count == 0)
             await ReceiveAsync(maxRecords: 1, onlyNew: false, stopping);
         await _slots.WaitAsync(stopping);
-        if (_received.Count == 0 || !breaker.IsPaused || NowMs < breaker.RetryAfterMs)
-        {
+        if (breaker.IsPaused && NowMs >= breaker.RetryAfterMs && ChooseProbe() is { } index)
+            _posts.Add(_probe = PostAsync(Take(index), isProbe: true));
+        else
             _slots.Release();
-            return;
-        }
+    }
+
+    // A probe that hangs holds up only the messages that have hung before.
+    private int? ChooseProbe()
+    {
+        var bySilences = Enumerable.Range(0, _received.Count).GroupBy(index => breaker.SilencesOf(_received[index].Request.Id));
+        if (bySilences.MinBy(static group => group.Key) is not { } safest || (safest.Key > 0 && !_probe.IsCompleted))
+            return null;
         _probesWithNewest = !_probesWithNewest;
-        var index = _probesWithNewest ? _received.Count - 1 : Random.Shared.Next(_received.Count);
-        _posts.Add(PostAsync(Take(index), isProbe: true));
-        await _posts[^1].WaitAsync(stopping);
+        return _probesWithNewest ? safest.Last() : safest.ElementAt(Random.Shared.Next(safest.Count()));
     }
 
     private Push Take(int index)
@@ -136,7 +159,9 @@ internal sealed class WebhookSender(
         {
             body.ResetWrittenCount();
             await writer.WriteAsync(message, stopping);
-            _received.Add(new Push(message.Message, message.IdIn(queue), body.WrittenSpan.ToArray()));
+            var record = MessageWriter.WithoutSecrets(message.Record);
+            var request = WebhookRequest.Of(message.IdIn(queue), record, body.WrittenSpan, queue.Webhook!.SendsValue == true);
+            _received.Add(new Push(message.Message, request));
         }
         _receivedAtMs = options.Time.SteadyMs();
         HasReceived = true;
@@ -145,11 +170,11 @@ internal sealed class WebhookSender(
     // The caller has taken a slot.
     private async Task PostAsync(Push push, bool isProbe)
     {
-        var request = new PushRequest(push.WebhookId, push.Message.Attempts, breaker.Successes);
+        var request = new PushRequest(push.Request.Id, push.Message.Attempts, breaker.Successes);
         PushResult result;
         try
         {
-            result = await _client.PostAsync(push.WebhookId, push.Body, _aborting.Token);
+            result = await _client.PostAsync(push.Request, _aborting.Token);
             breaker.Record(request, result, NowMs);
             if (result.Outcome == PushOutcome.Gone)
                 _isGone = true;
@@ -191,7 +216,7 @@ internal sealed class WebhookSender(
         }
     }
 
-    private sealed record Push(QueueMessage Message, string WebhookId, byte[] Body);
+    private sealed record Push(QueueMessage Message, WebhookRequest Request);
 
     private readonly record struct Settlement(SettleAction Action, long? DelayMs = null, string? Error = null);
 }
