@@ -7,8 +7,12 @@ namespace Platform.Api.Security;
 /// Finds out who sends a request, and hands it the clients of that caller: everything that endpoints do at the cluster is done as who asked. Where
 /// nobody has to log in (authentication.method), they get those of the process.
 /// </summary>
-internal sealed class AuthenticationMiddleware(RequestDelegate next, ApiOptions options, IServiceProvider services, CallerClients callers)
+internal sealed class AuthenticationMiddleware(
+    RequestDelegate next, ApiOptions options, IServiceProvider services, CallerClients callers, BrokerLogins logins)
 {
+    // A check asks the brokers only when its previous result has expired.
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
+
     private readonly string[] _challenges = [.. Challenges(options)];
 
     public Task InvokeAsync(HttpContext context)
@@ -42,9 +46,29 @@ internal sealed class AuthenticationMiddleware(RequestDelegate next, ApiOptions 
             context.RequestServices = own;
             var accepted = own.GetRequiredService<Caller>().Login!.Newest.Credentials;
             context.Features.Set(new LoggedInAs(accepted.Name, accepted.Header) { NameByClaims = accepted.NameByClaims });
-            return next(context);
+            return RunWhileValidAsync(context, credentials);
         }, context.RequestAborted);
     }
+
+    // A stream would otherwise outlive its password or token. Its client gets 401 when it reconnects.
+    private async Task RunWhileValidAsync(HttpContext context, CallerCredentials credentials)
+    {
+        var running = next(context);
+        while (!running.IsCompleted)
+        {
+            await running.WaitAsync(RecheckInterval, options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (running.IsCompleted || !context.Response.HasStarted)
+                continue;
+            Task check = CheckAsync(credentials);
+            await Task.WhenAny(check, running);
+            // An outage of the brokers says nothing about the credentials.
+            if (!running.IsCompleted && check.Exception?.InnerException is ProblemException { Status: StatusCodes.Status401Unauthorized })
+                context.Abort();
+        }
+        await running;
+    }
+
+    private async Task CheckAsync(CallerCredentials credentials) => await logins.CheckAsync(credentials, CancellationToken.None);
 
     // The port has found out that an authority of ours signed it.
     private CallerCredentials? OfCertificate(HttpContext context)
