@@ -52,12 +52,13 @@ internal static class HttpHost
     /// <param name="documentation">Adds the page for the OpenAPI documents.</param>
     /// <param name="errorFormat">Adds the conversion of errors, if the API does not use Confluent's format.</param>
     /// <param name="pathAliases">Adds the rewriting of paths before routing.</param>
+    /// <param name="credentials">Adds the conversion of other credentials into an Authorization header.</param>
     /// <param name="decodesBodies">
     /// Applies Content-Encoding and charset. Connect and SQL accept requests with wrong values, so they ignore both.
     /// </param>
     public static void UseSharedMiddleware(
         this WebApplication app, Action documentation, Action? errorFormat = null, Action? pathAliases = null,
-        bool decodesBodies = false)
+        Action? credentials = null, bool decodesBodies = false)
     {
         app.UseMiddleware<MetricsMiddleware>();
         app.UseMiddleware<ErrorMiddleware>();
@@ -72,6 +73,7 @@ internal static class HttpHost
         app.UseWebSockets();
         app.UseRouting();
         app.UseMiddleware<ForwardedMiddleware>();
+        credentials?.Invoke();
         app.UseMiddleware<AuthenticationMiddleware>();
         // A browser loads all files of the page at once, which would exceed a low rate limit.
         documentation();

@@ -24,14 +24,14 @@ internal static class BodyText
 
     /// <summary>Refuses what is not UTF-8.</summary>
     /// <exception cref="ProblemException">400, with the place.</exception>
-    public static void RequireUtf8(ReadOnlySpan<byte> text)
+    public static void RequireUtf8(ReadOnlySpan<byte> text, long firstLine = 1)
     {
         if (Utf8.IsValid(text))
             return;
         var at = 0;
         while (Rune.DecodeFromUtf8(text[at..], out _, out var length) == OperationStatus.Done)
             at += length;
-        var line = text[..at].Count((byte)'\n') + 1;
+        var line = text[..at].Count((byte)'\n') + firstLine;
         var column = at - text[..at].LastIndexOf((byte)'\n');
         throw new ProblemException(StatusCodes.Status400BadRequest, string.Create(CultureInfo.InvariantCulture,
             $"The text is not UTF-8: line {line}, byte {column} is 0x{text[at]:X2}. Send UTF-8, or name the charset, "

@@ -12,6 +12,9 @@ internal sealed record ErrorExample(ProblemException Problem)
 /// <summary>Marks an endpoint whose successful response is text in any format, whatever its media type.</summary>
 internal sealed record UnparsedBody;
 
+/// <summary>Marks an endpoint whose request body can have any media type, and need not be text.</summary>
+internal sealed record TakesAnyBody;
+
 /// <summary>What endpoints say of themselves to OpenAPI.</summary>
 internal static class EndpointMetadata
 {

@@ -33,7 +33,8 @@ internal static class JsonBody
         }
     }
 
-    public static ProblemException Empty(int code = Unprocessable) => new(code, "Payload error. The request body is empty; a JSON object is expected.");
+    public static ProblemException Empty(int code = Unprocessable) =>
+        ProblemException.WrongBody("Payload error. The request body is empty; a JSON object is expected.", code);
 
     /// <summary>Reads a body that may be missing.</summary>
     public static async ValueTask<T?> ReadOptionalAsync<T>(HttpContext context) where T : class
@@ -67,7 +68,7 @@ internal static class JsonBody
     }
 
     /// <summary>Words a JSON error; the position is where the reader stood.</summary>
-    public static ProblemException Explain(JsonException error)
+    public static ProblemException Explain(JsonException error, long firstLine = 1)
     {
         const string unmapped = "The JSON property '";
         const string repeated = "Duplicate propert";
@@ -75,20 +76,20 @@ internal static class JsonBody
         if (error.Message.StartsWith(unmapped, StringComparison.Ordinal))
         {
             var name = error.Message[unmapped.Length..error.Message.IndexOf('\'', unmapped.Length)];
-            return new ProblemException(Unprocessable, $"Unrecognized field: {name}");
+            return ProblemException.WrongBody($"Unrecognized field: {name}");
         }
         if (error.Message.StartsWith(repeated, StringComparison.Ordinal))
             return Repeated(error.Path?.TrimStart('$', '.') ?? "");
         if (Missing(error.Message) is { } missing)
-            return new ProblemException(StatusCodes.Status400BadRequest, $"Missing required field: {missing}");
-        var line = (error.LineNumber ?? 0) + 1;
+            return ProblemException.WrongBody($"Missing required field: {missing}", StatusCodes.Status400BadRequest);
+        var line = (error.LineNumber ?? 0) + firstLine;
         var column = (error.BytePositionInLine ?? 0) + 1;
         if (error.Message.StartsWith(tooDeep, StringComparison.Ordinal))
             return new ProblemException(StatusCodes.Status400BadRequest, string.Create(CultureInfo.InvariantCulture,
                 $"The JSON at line {line}, byte {column} is nested deeper than the limit of {MaxDepth} levels. Send such data as a string or as binary."));
         var where = error.Path is { Length: > 1 } path ? $" in {path}" : "";
-        return new ProblemException(StatusCodes.Status400BadRequest, string.Create(CultureInfo.InvariantCulture,
-            $"Malformed JSON at line {line}, byte {column}{where}: {Sentence(error.Message)}"));
+        return ProblemException.WrongBody(string.Create(CultureInfo.InvariantCulture,
+            $"Malformed JSON at line {line}, byte {column}{where}: {Sentence(error.Message)}"), StatusCodes.Status400BadRequest);
     }
 
     private static T? Parse<T>(ReadOnlyMemory<byte> body, JsonTypeInfo<T> type) where T : class
@@ -110,11 +111,22 @@ internal static class JsonBody
     {
         if (context.Features.Get<KeptBody>() is { } kept)
             return kept.Bytes;
+        var body = await ReadBytesAsync(context, isText: true);
+        BodyText.RequireUtf8(body.Span);
+        return body;
+    }
+
+    /// <summary>The whole body. Text is converted to UTF-8 without a byte order mark, and other bytes are unchanged.</summary>
+    /// <exception cref="ProblemException">413 when it is larger than <see cref="ApiOptions.MaxBodyBytes"/>.</exception>
+    public static async ValueTask<ReadOnlyMemory<byte>> ReadBytesAsync(HttpContext context, bool isText)
+    {
         var limit = context.RequestServices?.GetService<ApiOptions>()?.MaxBodyBytes ?? ApiOptions.DefaultMaxBodyBytes;
         if (context.Request.ContentLength > limit && context.Request.ContentLength > (limit = await LimitAsync(context, limit)))
             throw TooLarge(limit);
         using var buffer = new MemoryStream((int)(context.Request.ContentLength ?? 0));
-        var reader = await BodyText.BeginAsync(context.Request.BodyReader, context.RequestAborted);
+        var reader = context.Request.BodyReader;
+        if (isText)
+            reader = await BodyText.BeginAsync(reader, context.RequestAborted);
         while (true)
         {
             var result = await BodyText.ReadAsync(reader, context.RequestAborted);
@@ -129,9 +141,7 @@ internal static class JsonBody
             if (result.IsCompleted)
                 break;
         }
-        var body = buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
-        BodyText.RequireUtf8(body.Span);
-        return body;
+        return buffer.GetBuffer().AsMemory(0, (int)buffer.Length);
     }
 
     /// <summary>How large the body of this request may be, when it is larger than most are.</summary>

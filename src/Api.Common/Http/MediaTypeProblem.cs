@@ -15,7 +15,8 @@ internal static class MediaTypeProblem
         var sent = context.Request.ContentType is { Length: > 0 } type ? $"'{type}' is not supported here" : "the Content-Type is missing";
         var taken = Taken(context);
         return new(StatusCodes.Status415UnsupportedMediaType,
-            taken.Count == 0 ? Unsupported : $"{Unsupported}: {sent}. Send {string.Join(" or ", taken)}.");
+            taken.Count == 0 ? Unsupported : $"{Unsupported}: {sent}. Send {string.Join(" or ", taken)}, "
+                + $"as with curl -H 'Content-Type: {taken[0]}'.");
     }
 
     /// <summary>The answer to a client that accepts none of the types that there are.</summary>

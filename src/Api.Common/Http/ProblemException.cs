@@ -11,6 +11,16 @@ internal sealed class ProblemException(int errorCode, string message) : Exceptio
     /// <summary>A request of the right form with a value that cannot be served.</summary>
     public static ProblemException Invalid(string message) => new(StatusCodes.Status422UnprocessableEntity, message);
 
+    /// <summary>A body that does not have the form that its route takes.</summary>
+    public static ProblemException WrongBody(string message, int errorCode = StatusCodes.Status422UnprocessableEntity) =>
+        new(errorCode, message) { IsWrongBody = true };
+
+    /// <summary>True if an example of a valid body would help.</summary>
+    public bool IsWrongBody { get; private init; }
+
+    /// <summary>The same error, for the part of a request that <paramref name="where"/> names.</summary>
+    public ProblemException In(string where) => new(ErrorCode, $"{where}: {Message}") { IsWrongBody = IsWrongBody };
+
     /// <summary>Confluent's code.</summary>
     public int ErrorCode { get; } = errorCode;
 

@@ -2,7 +2,9 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.AspNetCore.OpenApi;
+using Microsoft.OpenApi;
 using Platform.Api.Http;
+using Platform.Api.RestProxy.TopicSchemas;
 
 namespace Platform.Api.Hosting;
 
@@ -15,9 +17,13 @@ internal static class ApiDocumentation
     /// <summary>Everything in one document.</summary>
     public const string DocumentName = "v1";
 
+    /// <summary>Only the routes that are marked as <see cref="Recommended"/>. Swagger UI opens with them.</summary>
+    public const string RecommendedName = "http";
+
     /// <summary>Names of the documents, and the surface that each shows; null shows all.</summary>
     public static readonly IReadOnlyList<(string Name, Surface? Surface, string Title)> Documents =
     [
+        (RecommendedName, Surface.RestV3, "Platform: topics and queues"),
         (DocumentName, null, "Platform: schema registry and REST proxy"),
         ("registry", Surface.Registry, "Platform: schema registry"),
         ("rest-v2", Surface.RestV2, "Platform: REST proxy v2"),
@@ -59,7 +65,11 @@ internal static class ApiDocumentation
                 // By default the page sends the document's address to a validator on the internet.
                 page.EnableValidator("none");
                 foreach (var (name, _, title) in served)
+                {
                     page.SwaggerEndpoint(OpenApiJson.SwaggerUiUrlOf(name), title);
+                    if (name == RecommendedName)
+                        page.SwaggerEndpoint(OpenApiJson.SwaggerUiUrlOf(TopicDocumentEndpoint.Name), "Platform: your topics and queues, with their types");
+                }
             }));
         }
     }
@@ -78,6 +88,9 @@ internal static class ApiDocumentation
         {
             // The registry accepts this type, but a generator that sees it makes the body a file.
             operation.RequestBody?.Content?.Remove(MediaTypes.OctetStream);
+            // Only the router needs this type. The body of such a route is a string, or else any JSON value.
+            if (operation.RequestBody?.Content?.Remove("*/*") == true)
+                operation.RequestBody.Content[MediaTypes.Json].Schema = new OpenApiSchema();
             QueryLists.Describe(operation, context.Description);
             SharedParameters.AddTo(operation, context.Description);
             OperationExamples.AddTo(operation, context.Description);

@@ -39,13 +39,12 @@ public static class ApiHost
         app.Services.GetRequiredService<QueueMetrics>();
         app.UseSharedMiddleware(
             documentation: () => app.UseApiDocumentation(), pathAliases: () => UsePathAliases(app, options),
-            decodesBodies: true);
+            credentials: () => app.Use(StreamTokens.AcceptAsync), decodesBodies: true);
         app.UseMiddleware<IdempotencyMiddleware>();
         app.MapSchemaRegistry();
         app.MapRestProxy();
         app.MapHealth();
         app.MapMetrics();
-        app.MapTopicDocument();
         app.MapOpenApiDocuments();
         return app;
     }

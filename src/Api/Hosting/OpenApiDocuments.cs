@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Api.RestProxy.TopicSchemas;
 
 namespace Platform.Api.Hosting;
 
@@ -12,7 +13,7 @@ namespace Platform.Api.Hosting;
 internal static class OpenApiDocuments
 {
     private static readonly SemaphoreSlim Generating = new(1);
-    private static readonly ConcurrentDictionary<(Surface? Surface, bool IsOlder), string> Derived = new();
+    private static readonly ConcurrentDictionary<(string Name, bool IsOlder), string> Derived = new();
     private static string? _complete;
 
     public static void MapOpenApiDocuments(this IEndpointRouteBuilder endpoints) =>
@@ -22,12 +23,20 @@ internal static class OpenApiDocuments
     {
         var isOlder = documentName.EndsWith(OpenApiJson.OlderSuffix, StringComparison.Ordinal);
         var wanted = isOlder ? documentName[..^OpenApiJson.OlderSuffix.Length] : documentName;
+        if (wanted.Equals(TopicDocumentEndpoint.Name, StringComparison.OrdinalIgnoreCase))
+        {
+            var topics = await TopicDocumentEndpoint.BuildAsync(context, gateway);
+            if (isOlder)
+                OpenApiSchemas.ConvertToVersion30(topics);
+            await OpenApiJson.WriteAsync(context, topics, Surface.RestV3);
+            return;
+        }
         var (name, surface, title) = ApiDocumentation.Documents.FirstOrDefault(one => one.Name.Equals(wanted, StringComparison.OrdinalIgnoreCase));
         if (name is null)
             throw new ProblemException(StatusCodes.Status404NotFound, $"The OpenAPI document '{documentName}' does not exist. "
                 + $"Use one of {string.Join(", ", ApiDocumentation.Documents.Select(one => one.Name))}, topics.");
         var complete = await CompleteAsync(context);
-        var text = Derived.GetOrAdd((surface, isOlder), _ => Derive(complete, surface, isOlder, endpoints));
+        var text = Derived.GetOrAdd((name, isOlder), _ => Derive(complete, name, surface, isOlder, endpoints));
         var document = JsonNode.Parse(text)!.AsObject();
         document["info"]!["title"] = title;
         await ParameterExamples.AddClusterAsync(document, gateway, context.RequestAborted);
@@ -56,16 +65,20 @@ internal static class OpenApiDocuments
         return document.ToJsonString();
     }
 
-    private static string Derive(string complete, Surface? surface, bool isOlder, EndpointDataSource endpoints)
+    private static string Derive(string complete, string name, Surface? surface, bool isOlder, EndpointDataSource endpoints)
     {
+        var isRecommended = name == ApiDocumentation.RecommendedName;
         var document = JsonNode.Parse(complete)!.AsObject();
         if (surface is not null)
         {
             var operationIds = from endpoint in endpoints.Endpoints
                                where endpoint.Metadata.GetMetadata<SurfaceMetadata>()?.Surface == surface
+                               where !isRecommended || endpoint.Metadata.GetMetadata<Recommended>() is not null
                                select endpoint.Metadata.GetMetadata<IEndpointNameMetadata>()?.EndpointName;
             KeepOperations(document, [.. operationIds]);
         }
+        if (isRecommended)
+            RecommendedDocument.Complete(document);
         RemoveUnusedSchemas(document);
         if (isOlder)
             OpenApiSchemas.ConvertToVersion30(document);

@@ -56,6 +56,13 @@ internal static class RequestExamples
 
     private static readonly FrozenDictionary<string, string> Rest = new Dictionary<string, string>
     {
+        ["postTopic"] = """{"topic_name":"invoices","partitions_count":6}""",
+        ["postTopicValues"] = """{"amount":7}""",
+        ["postTopicRecord"] = """{"key":{"data":"a"},"value":{"data":{"amount":7}}}""",
+        ["postTopicRecords"] = """{"records":[{"value":{"data":{"amount":7}}}]}""",
+        ["pollTopicRecords"] = """{"group":"billing","member":"worker-1"}""",
+        ["commitTopicRecords"] = """{"group":"archive","position":"0:0"}""",
+        ["createStreamToken"] = """{"lifetime_ms":3600000}""",
         ["createKafkaTopic"] = """{"topic_name":"orders","partitions_count":6,"configs":[{"name":"retention.ms","value":"86400000"}]}""",
         ["updatePartitionCountKafkaTopic"] = """{"partitions_count":12}""",
         ["undeleteKafkaTopic"] = """{"topic_name":"orders-restored"}""",
@@ -132,6 +139,8 @@ internal static class RequestExamples
     /// <summary>The example of an operation, or null for one without a body.</summary>
     public static JsonNode? Of(string operation, string mediaType)
     {
+        if (operation == "postTopicValues" && mediaType != MediaTypes.Json)
+            return mediaType == MediaTypes.NdJson ? "{\"amount\":7}\n{\"amount\":8}" : "hello";
         var text = operation is "produceToTopicV2" or "produceToPartitionV2"
             ? Records.GetValueOrDefault(mediaType) ?? Records[MediaTypes.KafkaV2Json]
             : Registry.GetValueOrDefault(operation) ?? Rest.GetValueOrDefault(operation);

@@ -23,6 +23,9 @@ using Platform.Api.RestProxy.V3.Transactions;
 
 namespace Platform.Api.Hosting;
 
+/// <summary>Marks the routes that a new application should use.</summary>
+internal sealed record Recommended;
+
 /// <summary>All endpoints of the REST proxy.</summary>
 internal static class RestProxyEndpoints
 {
@@ -32,7 +35,7 @@ internal static class RestProxyEndpoints
     public static void MapRestProxy(this IEndpointRouteBuilder endpoints)
     {
         var root = endpoints.MapGroup("/v3").WithMetadata(new SurfaceMetadata(Surface.RestV3, V3));
-        root.MapTypedRecords();
+        MapRecommended(root.MapGroup("").WithMetadata(new Recommended()).AddEndpointFilter(ValidBodyHint.AddAsync));
         var v3 = root.MapGroup("/clusters")
             .WithErrors(MediaTypes.Json, V3Problems.TopicNotFound(), SurfaceErrors.FromKafka(ErrorCode.NonEmptyGroup));
         v3.MapClusters();
@@ -60,9 +63,6 @@ internal static class RestProxyEndpoints
         v3.MapGroupReads();
         v3.MapViewer();
         MapAdmin(v3.MapGroup("").RejectAnonymousChanges());
-        root.MapGroup("").WithTags("Queues (v3)")
-            .WithErrors(MediaTypes.Json, QueueProblems.NotFound("shipping"), QueueProblems.HasWebhook("shipping"))
-            .MapQueues();
         var v2 = endpoints.MapGroup("").WithMetadata(new SurfaceMetadata(Surface.RestV2, V2))
             .WithErrors(MediaTypes.KafkaV2, V2Problems.TopicNotFound(), V2Problems.ConsumerExists());
         v2.MapMetadata();
@@ -71,6 +71,18 @@ internal static class RestProxyEndpoints
         v2.MapConsumers();
         v2.MapPositions();
         v2.MapConsume();
+    }
+
+    private static void MapRecommended(RouteGroupBuilder root)
+    {
+        var topics = root.MapGroup("/topics").WithTags("Topics")
+            .WithErrors(MediaTypes.Json, V3Problems.TopicNotFound(), SurfaceErrors.FromKafka(ErrorCode.NonEmptyGroup));
+        topics.MapTypedRecords();
+        topics.MapStreamTokens();
+        topics.MapTopicsWithoutCluster();
+        root.MapGroup("").WithTags("Queues (v3)")
+            .WithErrors(MediaTypes.Json, QueueProblems.NotFound("shipping"), QueueProblems.HasWebhook("shipping"))
+            .MapQueues();
     }
 
     private static void MapAdmin(RouteGroupBuilder admin)

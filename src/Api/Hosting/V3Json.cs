@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Platform.Api.Queues;
 using Platform.Api.RestProxy.Queues.Endpoints;
+using Platform.Api.RestProxy.TopicSchemas;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.RestProxy.V3.Acls;
 using Platform.Api.RestProxy.V3.Admin;
@@ -90,6 +91,12 @@ namespace Platform.Api.Hosting;
 [JsonSerializable(typeof(QueueList))]
 [JsonSerializable(typeof(PutWebhookRequest))]
 [JsonSerializable(typeof(WebhookTestResult))]
+[JsonSerializable(typeof(ProducedValues))]
+[JsonSerializable(typeof(TopicRecordBatch))]
+[JsonSerializable(typeof(TopicBatchResults))]
+[JsonSerializable(typeof(TopicPage))]
+[JsonSerializable(typeof(StreamTokenRequest))]
+[JsonSerializable(typeof(StreamToken))]
 [JsonSerializable(typeof(ReceiveRequest))]
 [JsonSerializable(typeof(ReceivedMessages))]
 [JsonSerializable(typeof(AcknowledgeRequest))]

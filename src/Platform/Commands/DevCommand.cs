@@ -97,13 +97,15 @@ internal static class DevCommand
             kafka      {{host.BootstrapServers}}{{inside}}
             registry   {{host.Api.Registry.ToString().TrimEnd('/')}}
             rest       {{rest}}
+            swagger    {{rest}}/swagger
             connect    {{host.Connect.ToString().TrimEnd('/')}}
             sql        {{host.Sql.ToString().TrimEnd('/')}}
             dashboard  {{host.Dashboard.ToString().TrimEnd('/')}}
 
             Try next:
+              {{curl}} -d '{"item":"tea"}' {{rest}}/v3/topics/orders/values
+              {{curl}} {{rest}}/v3/topics/orders/records
               echo hello | {{kcat}} -P -b {{kafka}} -t greetings && {{kcat}} -C -b {{kafka}} -t greetings -e
-              {{curl}} -X POST -H 'Content-Type: application/vnd.kafka.json.v2+json' -d '{"records":[{"value":"hello"}]}' {{rest}}/topics/greetings
               open {{host.Dashboard}}
             {{Settings(security)}}
             ready

@@ -27,6 +27,8 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
             return next(context);
         if ((options.Authentication & SentUnasked) != 0 && ChangesSomething(context.Request) && !MayLogIn(origin, context.Request))
             throw new ProblemException(40301, $"Cross-origin requests from {origin} are not allowed. Add the origin to allow.origin.");
+        if (IsPostWithoutPreflight(context.Request) && !options.AllowedOrigins.Contains(Any) && !MayLogIn(origin, context.Request))
+            throw new ProblemException(40301, $"Cross-origin requests from {origin} are not allowed. Add the origin to allow.origin.");
         // Browsers let any page open a WebSocket and read from it, regardless of CORS.
         if (IsWebSocket(context.Request) && !options.AllowedOrigins.Contains(Any) && !MayLogIn(origin, context.Request))
             throw new ProblemException(40301, $"WebSocket connections from {origin} are not allowed. Add the origin to allow.origin.");
@@ -38,6 +40,8 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
             return next(context);
         headers.AccessControlAllowOrigin = options.AllowedOrigins.Contains(Any) ? Any : origin;
         headers.AccessControlExposeHeaders = ExposedHeaders;
+        if (!options.AllowedOrigins.Contains(Any))
+            headers.AccessControlAllowCredentials = "true";
         if (!HttpMethods.IsOptions(context.Request.Method)
             || !context.Request.Headers.ContainsKey(HeaderNames.AccessControlRequestMethod))
             return next(context);
@@ -53,6 +57,13 @@ internal sealed class CrossOriginMiddleware(RequestDelegate next, ApiOptions opt
 
     // With HTTP/2, a browser opens a WebSocket with CONNECT.
     private static bool IsWebSocket(HttpRequest request) => request.Headers.Upgrade.Count > 0 || HttpMethods.IsConnect(request.Method);
+
+    // Browsers let any page send these media types without asking. They report the page's own site, even if a reverse
+    // proxy has changed the Host header.
+    private static bool IsPostWithoutPreflight(HttpRequest request) =>
+        HttpMethods.IsPost(request.Method) && request.Headers["Sec-Fetch-Site"] != "same-origin"
+        && MediaTypes.Essence(request.ContentType).ToString().ToLowerInvariant()
+            is "" or MediaTypes.Text or MediaTypes.Form or "multipart/form-data";
 
     private bool IsNamed(string origin) => options.AllowedOrigins.Contains(origin, StringComparer.OrdinalIgnoreCase);
 

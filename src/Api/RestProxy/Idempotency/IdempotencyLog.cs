@@ -139,9 +139,15 @@ internal sealed class IdempotencyLog(
     {
         var configs = await Gateway.Admin.DescribeConfigsAsync([ConfigResource.Topic(Partition.Topic)]);
         var text = configs[0].Entries.FirstOrDefault(entry => entry.Name == RetentionMs)?.Value;
-        if (long.TryParse(text, CultureInfo.InvariantCulture, out var retention) && retention >= 0 && retention < LifetimeMs)
+        if (!long.TryParse(text, CultureInfo.InvariantCulture, out var retention) || retention < 0 || retention >= LifetimeMs)
+            return;
+        var raise = new Dictionary<ConfigResource, IReadOnlyList<AlterConfig>>
         {
-            throw Unavailable($"its {RetentionMs} is below idempotency.key.lifetime.ms. "
+            [ConfigResource.Topic(Partition.Topic)] = [new(RetentionMs, AlterConfigOperation.Set, TopicConfigs[RetentionMs])],
+        };
+        if ((await Gateway.Admin.IncrementalAlterConfigsAsync(raise))[0].Error != ErrorCode.None)
+        {
+            throw Unavailable($"its {RetentionMs} is below idempotency.key.lifetime.ms, and the proxy could not raise it. "
                 + $"Run: platform configs alter --topic {Partition.Topic} --set {RetentionMs}={LifetimeMs}");
         }
     }

@@ -42,7 +42,8 @@ internal sealed class IdempotencyMiddleware(RequestDelegate next, IServiceProvid
         var own = endpoint.Metadata.GetMetadata<OwnIdempotency>();
         if (!IsTakenBy(endpoint.Metadata.GetMetadata<SurfaceMetadata>()?.Surface) || own is { HasEffect: false })
             return next(context);
-        return RunOnceAsync(context, key, hasPlan: own is not null);
+        // The IETF draft puts the key in quotes, and most clients do not.
+        return RunOnceAsync(context, key is ['"', .. var quoted, '"'] ? quoted : key, hasPlan: own is not null);
     }
 
     /// <summary>True for the surfaces whose POSTs may carry a key.</summary>
@@ -52,7 +53,8 @@ internal sealed class IdempotencyMiddleware(RequestDelegate next, IServiceProvid
     {
         if (key.Length is 0 or > MaxKeyChars)
             throw new ProblemException(StatusCodes.Status400BadRequest, $"{Header} must have 1 to {MaxKeyChars} characters.");
-        var body = (await JsonBody.ReadAllAsync(context)).ToArray();
+        var takesAnyBody = context.GetEndpoint()?.Metadata.GetMetadata<TakesAnyBody>() is not null;
+        var body = (await (takesAnyBody ? JsonBody.ReadBytesAsync(context, isText: false) : JsonBody.ReadAllAsync(context))).ToArray();
         context.Request.Body = new MemoryStream(body);
         await Log.OpenAsync();
         if (Log.IsLocal)

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
+using Platform.Api.Security;
 using Platform.Client;
 
 namespace Platform.Api.RestProxy.Idempotency;
@@ -36,8 +37,9 @@ internal sealed class KeyedRequest(IdempotencyLog log, UInt128 id, long digest)
 
     public static KeyedRequest Create(IdempotencyLog log, HttpContext context, string key, ReadOnlySpan<byte> body)
     {
-        // Without authentication, the header still separates the callers of a gateway.
-        var caller = LoggedInAs.NameOf(context) ?? context.Request.Headers.Authorization.ToString();
+        // Without authentication, the header still separates the callers of a gateway. Their tokens can be renewed.
+        var header = context.Request.Headers.Authorization.ToString();
+        var caller = LoggedInAs.NameOf(context) ?? CallerCredentials.Read(header, AuthenticationMethods.Bearer)?.Name ?? header;
         var id = SHA256.HashData(Encoding.UTF8.GetBytes($"{context.Request.Path}\n{caller}\n{key}"));
         using var request = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         request.AppendData(Encoding.UTF8.GetBytes($"{context.Request.QueryString}\n"));

@@ -24,6 +24,9 @@ internal sealed class TopicDocument(RegistryReader registry, ApiOptions options)
     // The components of each topic's key and value. Null stands for text.
     private readonly Dictionary<string, (string? Key, string? Value)> _parts = new(StringComparer.Ordinal);
 
+    // The component of a value that can be any JSON.
+    private string? _anyValue;
+
     /// <summary>The queues that the document describes besides the topics.</summary>
     public IReadOnlyList<QueueDefinition> Queues { get; init; } = [];
 
@@ -85,10 +88,27 @@ internal sealed class TopicDocument(RegistryReader registry, ApiOptions options)
             if (!_parts.ContainsKey(queue.Topic))
                 AddParts(queue.Topic);
             var name = NewName(names, queue.Name);
-            foreach (var (path, item) in QueueOperations.Write(_schemas, shared, queue.Name, name, _parts[queue.Topic]))
+            var (key, value) = _parts[queue.Topic];
+            if (value is null && (queue.DetectsJson == true || HasEventSubjects(queue.Topic)))
+                value = _anyValue ??= AddAnyValue();
+            foreach (var (path, item) in QueueOperations.Write(_schemas, shared, queue.Name, name, (key, value)))
                 _paths[path] = item;
         }
+        // These come last, so that all other types keep their names.
+        foreach (var (topic, (key, _)) in _parts.Where(one => one.Value.Value is null))
+        {
+            var operations = new TopicOperations(_schemas, topic, _names.First(one => (string?)one.Value == topic).Key);
+            foreach (var (suffix, item) in operations.Write(key, _anyValue ??= AddAnyValue()))
+                _paths[TypedRecordEndpoints.PathOf(topic) + suffix] = item;
+        }
     }
+
+    // The subjects of TopicRecordNameStrategy. The full name of a record has no hyphen.
+    private bool HasEventSubjects(string topic) => registry.Store.Subjects(Visibility.Live, subject =>
+        subject.StartsWith($"{topic}-", StringComparison.Ordinal) && subject[(topic.Length + 1)..] is var rest
+        && rest is not ("key" or "value") && !rest.Contains('-', StringComparison.Ordinal)).Count > 0;
+
+    private string AddAnyValue() => new TopicOperations(_schemas, topic: "", "Any").AddPart("Value", OpenApiJson.AnyValue());
 
     // my.topic and my-topic would both be MyTopic.
     private static string NewName(JsonObject taken, string resource)
@@ -103,9 +123,20 @@ internal sealed class TopicDocument(RegistryReader registry, ApiOptions options)
     private StoredSchema? Latest(string subject) =>
         LatestOf(registry, subject) is { } schema && IsVisible(schema) ? schema : null;
 
-    private JsonObject Describe(StoredSchema schema, string prefix)
+    // The log can have records of every version, also of a soft-deleted one.
+    private JsonObject Describe(StoredSchema latest, string prefix)
     {
-        var components = new SchemaComponents(_schemas, prefix);
+        var type = Describe(latest, new SchemaComponents(_schemas, prefix));
+        foreach (var older in registry.Store.Versions(latest.Subject, Visibility.LiveAndDeleted).Where(one => one.Id != latest.Id).Reverse())
+        {
+            var olderSchemas = new JsonObject();
+            type = new OlderVersions(_schemas, olderSchemas).Widen(type, Describe(older, new SchemaComponents(olderSchemas, prefix)));
+        }
+        return type;
+    }
+
+    private JsonObject Describe(StoredSchema schema, SchemaComponents components)
+    {
         try
         {
             var model = registry.Parser.ParseStored(schema).Model;

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Platform.Api.Http;
 using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Queues.Delivery;
@@ -10,15 +11,16 @@ namespace Platform.Api.RestProxy.TopicSchemas;
 
 internal static class TopicDocumentEndpoint
 {
-    public const string Path = "/openapi/topics.json";
+    public const string Name = "topics";
 
-    public static void MapTopicDocument(this IEndpointRouteBuilder endpoints) =>
-        endpoints.MapGet(Path, WriteAsync).ExcludeFromDescription();
-
-    private static async Task WriteAsync(
-        HttpContext context, ClusterGateway gateway, RegistryReader registry, SchemaAccess access, ISchemaLog log, ApiOptions options)
+    /// <summary>Builds the document for the request's caller and its topic parameters.</summary>
+    public static async Task<JsonObject> BuildAsync(HttpContext context, ClusterGateway gateway)
     {
-        if (!log.Loaded.IsCompletedSuccessfully)
+        var services = context.RequestServices;
+        var registry = services.GetRequiredService<RegistryReader>();
+        var access = services.GetRequiredService<SchemaAccess>();
+        var options = services.GetRequiredService<ApiOptions>();
+        if (!services.GetRequiredService<ISchemaLog>().Loaded.IsCompletedSuccessfully)
             throw new ProblemException(StatusCodes.Status503ServiceUnavailable,
                 "The schemas have not been loaded from Kafka yet. Retry shortly.");
         var topics = await gateway.Admin.ListTopicsAsync(includeInternal: false, context.RequestAborted);
@@ -31,7 +33,7 @@ internal static class TopicDocumentEndpoint
         if (selected.FirstOrDefault(name => document["paths"]![TypedRecordEndpoints.PathOf(name)] is null) is { } missing)
             throw new ProblemException(StatusCodes.Status404NotFound,
                 $"The topic '{missing}' does not exist, or its subject '{missing}-value' has no schema that the caller may read.");
-        await OpenApiJson.WriteAsync(context, document, Surface.RestV3);
+        return document;
     }
 
     private static async Task<List<QueueDefinition>> QueuesAsync(HttpContext context, HashSet<string> topics)

@@ -7,18 +7,17 @@ using Platform.Client.Producing;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
 
-/// <summary>Produces to a typed topic. Any failure is an HTTP error, because generated clients throw only for a status.</summary>
-internal sealed class TypedProduce(HttpContext context, ProduceTarget target, string clusterId, Func<bool> hasKeySchema)
+/// <summary>Produces below /v3/topics. Any failure is an HTTP error, because generated clients throw only for a status.</summary>
+internal sealed class TypedProduce(HttpContext context, TopicEncoder encoder)
 {
     public const int MaxBatchRecords = 1_000;
 
     private readonly List<ParsedRecord> _parsed = [];
-    private readonly List<ProducerRecord> _records = [];
 
-    public async Task ProduceOneAsync(JsonElement body)
+    public Task ProduceOneAsync(ParsedRecord record)
     {
-        await AddAsync(body);
-        await SendAsync(prefix: "", suffix: "");
+        _parsed.Add(record);
+        return SendAsync(prefix: "", suffix: "");
     }
 
     /// <summary>No record is sent unless all are valid.</summary>
@@ -28,11 +27,11 @@ internal sealed class TypedProduce(HttpContext context, ProduceTarget target, st
         {
             try
             {
-                await AddAsync(item);
+                _parsed.Add(await encoder.RecordAsync(item));
             }
             catch (ProblemException problem)
             {
-                throw new ProblemException(problem.ErrorCode, $"records[{index}]: {problem.Message}");
+                throw problem.In($"records[{index}]");
             }
         }
         await SendAsync(prefix: """{"data":[""", suffix: "]}");
@@ -42,29 +41,35 @@ internal sealed class TypedProduce(HttpContext context, ProduceTarget target, st
     {
         if (body.ValueKind != JsonValueKind.Object || body.GetPropertyCount() != 1
             || !body.TryGetProperty("records", out var records) || records.ValueKind != JsonValueKind.Array)
-            throw ProblemException.Invalid("The body must be an object with one field, the array \"records\".");
+            throw ProblemException.WrongBody("The body must be an object with one field, the array \"records\".");
         return records.GetArrayLength() is > 0 and <= MaxBatchRecords
             ? records.EnumerateArray()
             : throw ProblemException.Invalid($"A batch must contain 1 to {MaxBatchRecords} records.");
     }
 
-    private async Task AddAsync(JsonElement item)
+    private async Task<List<ProducerRecord>> RecordsAsync(ProduceTarget target)
     {
-        var record = ProduceRecordParser.Parse(item);
-        // A generated client omits data that the caller forgot to set, and a tombstone deletes the key.
-        if (record.Value?.Pending is { Data: null })
-            throw ProblemException.Invalid("value.data is missing. To write a tombstone, set value to null.");
-        if (record.Key?.Pending is { Type: null, Choice.IsEmpty: true, Data: { } text } && !hasKeySchema())
-            record = record with { Key = PlainData.Encode("key", "STRING", text) };
-        record = await target.ResolveAsync(record, isTyped: true);
-        _parsed.Add(record);
-        _records.Add(await target.ToRecordAsync(record));
+        var records = new List<ProducerRecord>(_parsed.Count);
+        foreach (var parsed in _parsed)
+        {
+            try
+            {
+                records.Add(await target.ToRecordAsync(parsed));
+            }
+            catch (ProblemException problem) when (_parsed.Count > 1)
+            {
+                throw problem.In($"records[{records.Count}]");
+            }
+        }
+        return records;
     }
 
     private async Task SendAsync(string prefix, string suffix)
     {
+        var clusterId = await context.RequestServices.GetRequiredService<ClusterGateway>().ClusterIdAsync(context.RequestAborted);
+        var target = await encoder.OpenAsync();
         var sent = new List<(Task<RecordMetadata> Result, PartSummary? Key, PartSummary? Value)>();
-        foreach (var (record, parsed) in _records.Zip(_parsed))
+        foreach (var (record, parsed) in (await RecordsAsync(target)).Zip(_parsed))
         {
             sent.Add(((await target.SendAsync(record)).AsTask(), PartSummary.Of(parsed.Key), PartSummary.Of(parsed.Value)));
             parsed.Release();

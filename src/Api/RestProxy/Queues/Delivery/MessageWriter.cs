@@ -1,15 +1,13 @@
 using System.Buffers;
 using Platform.Api.RestProxy.Queues.State;
 using Platform.Api.RestProxy.V3.Consume;
-using Platform.Api.SchemaRegistry.Registration;
-using Platform.Api.SchemaRegistry.Storage;
 using Platform.Api.Serialization;
 using Platform.Client.Consuming;
 using Platform.Operations.Services;
 
 namespace Platform.Api.RestProxy.Queues.Delivery;
 
-/// <summary>Writes messages as the typed topic routes write records. A part without a subject is text.</summary>
+/// <summary>Writes messages as the typed topic routes write records.</summary>
 internal sealed class MessageWriter : IDisposable
 {
     private readonly QueueDefinition _queue;
@@ -23,10 +21,9 @@ internal sealed class MessageWriter : IDisposable
     {
         _queue = queue;
         _serializer = services.GetRequiredService<SchemaSerializer>();
-        _serializer.CheckLoaded();
-        var registry = services.GetRequiredService<RegistryReader>();
-        _records = new RecordWriter(
-            output, _serializer, FormatOf(registry, $"{queue.Topic}-key"), FormatOf(registry, $"{queue.Topic}-value"));
+        var subjects = TopicSubjects.Of(_serializer, queue.Topic);
+        var withoutSubject = queue.DetectsJson == true ? RecordFormat.TypedOrAuto : RecordFormat.TypedOrString;
+        _records = new RecordWriter(output, _serializer, subjects.Keys, subjects.HasValue ? RecordFormat.Typed : withoutSubject);
     }
 
     public async ValueTask WriteAsync(ConsumeResult record, CancellationToken cancellation)
@@ -51,9 +48,4 @@ internal sealed class MessageWriter : IDisposable
 
     public static ConsumeResult WithoutSecrets(in ConsumeResult record) =>
         record with { Value = StoredSecrets.Hide(record.Value) };
-
-    private static RecordFormat FormatOf(RegistryReader registry, string subject) =>
-        registry.Store.Newest(registry.Resolve(subject), Visibility.Live, static _ => true) is null
-            ? RecordFormat.String
-            : RecordFormat.Typed;
 }

@@ -9,7 +9,7 @@ namespace Platform.Api.RestProxy.V3.Consume;
 internal static class ConsumeEndpoints
 {
     public const string EventStream = "text/event-stream";
-    public const string NdJson = "application/x-ndjson";
+    public const string NdJson = MediaTypes.NdJson;
 
     public static readonly OwnMediaTypes StreamTypes = new(EventStream, NdJson);
 
@@ -22,23 +22,24 @@ internal static class ConsumeEndpoints
         var topic = v3.MapGroup("/{clusterId}/topics/{topicName}").WithTags("Records (v3)");
         topic.MapGet("/records", (HttpContext context, ClusterGateway gateway, string clusterId, string topicName,
             [AsParameters] ConsumeParameters query) =>
-            ReadAsync(context, gateway, clusterId, (topicName, null), query)).WithName("consumeRecords").Describe()
+            ReadAsync(context, gateway, clusterId, (topicName, null), query)).WithName("consumeRecords").DescribeRead<KafkaRecordList>()
             .WithSummary("Read records from all partitions of a topic, without a consumer group");
         topic.MapGet("/partitions/{partitionId:int}/records",
             (HttpContext context, ClusterGateway gateway, string clusterId, string topicName, int partitionId,
             [AsParameters] ConsumeParameters query) =>
             ReadAsync(context, gateway, clusterId, (topicName, partitionId), query)).WithName("consumePartitionRecords")
-            .Describe().WithSummary("Read records of a partition from an offset or a timestamp, without a consumer group");
+            .DescribeRead<KafkaRecordList>().WithSummary("Read records of a partition from an offset or a timestamp, without a consumer group");
     }
 
     /// <summary>Reads all partitions of a topic for a typed client.</summary>
-    public static async Task ReadTypedAsync(HttpContext context, ClusterGateway gateway, string topic, ConsumeParameters parameters, RecordFormat keys) =>
-        await ReadAsync(context, gateway, await gateway.ClusterIdAsync(context.RequestAborted), (topic, null), parameters, keys);
+    public static async Task ReadTypedAsync(
+        HttpContext context, ClusterGateway gateway, string topic, ConsumeParameters parameters, TopicSubjects subjects) =>
+        await ReadAsync(context, gateway, await gateway.ClusterIdAsync(context.RequestAborted), (topic, null), parameters, subjects);
 
     // The streams appear only in the description. As further media types of the 200 response, they would cost generated clients the type of a page.
-    private static RouteHandlerBuilder Describe(this RouteHandlerBuilder endpoint) => endpoint
+    public static RouteHandlerBuilder DescribeRead<TPage>(this RouteHandlerBuilder endpoint) => endpoint
         .WithMetadata(StreamTypes, new RefusesHead())
-        .Produces<KafkaRecordList>(StatusCodes.Status200OK, MediaTypes.Json).Produces(StatusCodes.Status101SwitchingProtocols)
+        .Produces<TPage>(StatusCodes.Status200OK, MediaTypes.Json).Produces(StatusCodes.Status101SwitchingProtocols)
         .WithDescription("offset is a number, earliest or latest. timestamp is in milliseconds or ISO 8601. The formats are AUTO, BINARY, "
             + "STRING and JSON. metadata.next is the URL of the next page. To stream KafkaRecord objects, accept text/event-stream or "
             + "application/x-ndjson, or open a WebSocket. The id of an event is the position after it, so Last-Event-ID resumes a stream. "
@@ -47,7 +48,7 @@ internal static class ConsumeEndpoints
             + "(name=value) select records. A position whose records no longer exist fails with 410, unless skip_missing is true.");
 
     private static async Task ReadAsync(HttpContext context, ClusterGateway gateway, string clusterId,
-        (string Topic, int? Partition) place, ConsumeParameters parameters, RecordFormat? typedKeys = null)
+        (string Topic, int? Partition) place, ConsumeParameters parameters, TopicSubjects? subjects = null)
     {
         var partitionId = place.Partition;
         var links = await ResourceLinks.ForAsync(context, gateway, clusterId);
@@ -57,7 +58,7 @@ internal static class ConsumeEndpoints
         var isSocket = context.WebSockets.IsWebSocketRequest;
         var stream = isSocket ? null : StreamType(context.Request.Headers.Accept);
         var isStream = isSocket || stream is not null;
-        var query = ConsumeQuery.Read(parameters, context.Request.Headers["Last-Event-ID"].ToString(), isStream, typedKeys);
+        var query = ConsumeQuery.Read(parameters, context.Request.Headers["Last-Event-ID"].ToString(), isStream, subjects);
         if (query.Group is not null && partitionId is not null)
             throw ProblemException.Invalid("group: a group assigns its own partitions. Read the whole topic, or omit group.");
         var offsets = partitionId is { } only
@@ -70,7 +71,7 @@ internal static class ConsumeEndpoints
                 ? links.Url("topics", topic.Name, "partitions", id, "records")
                 : links.Url("topics", topic.Name, "records");
             await PageAsync(context, offsets, query,
-                typedKeys is null ? self : $"{links.VersionUrl}/topics/{Uri.EscapeDataString(topic.Name)}/records");
+                subjects is null ? self : $"{links.VersionUrl}/topics/{Uri.EscapeDataString(topic.Name)}/records");
             return;
         }
         await using var reader = query.Group is { } group

@@ -71,9 +71,9 @@ internal sealed record ConsumeQuery(
     /// <param name="query">The parameters.</param>
     /// <param name="lastEventId">The header, which replaces the position unless it is empty.</param>
     /// <param name="isStream">False for a page.</param>
-    /// <param name="typedKeys">The format of keys on a typed route.</param>
+    /// <param name="subjects">Null unless the route is below /v3/topics.</param>
     /// <exception cref="ProblemException">422, with the parameter that is wrong.</exception>
-    public static ConsumeQuery Read(ConsumeParameters query, string lastEventId, bool isStream, RecordFormat? typedKeys)
+    public static ConsumeQuery Read(ConsumeParameters query, string lastEventId, bool isStream, TopicSubjects? subjects)
     {
         var read = new ConsumeQuery(
             StartOf(query, lastEventId, isStream),
@@ -81,16 +81,19 @@ internal sealed record ConsumeQuery(
             Limit("max_bytes", query.MaxBytes, DefaultBytes, MostBytes),
             (int)Limit("wait_ms", query.WaitMs, DefaultWaitMs, MostWaitMs),
             RecordFormats.Parse(query.KeyFormat), RecordFormats.Parse(query.ValueFormat),
-            new RecordFilter(query.Key, query.Headers ?? [], isTyped: typedKeys is not null))
+            new RecordFilter(query.Key, query.Headers ?? [], isTyped: subjects is not null))
         {
             Group = GroupOf(query, isStream),
             CommitsWhatIsSent = query.AutoCommit == true,
         };
-        return typedKeys is { } keys ? read with { Keys = keys, Values = RecordFormat.Typed } : read;
+        if (subjects is not { } known)
+            return read;
+        var withoutSubject = read.Values == RecordFormat.Auto ? RecordFormat.TypedOrAuto : read.Values;
+        return read with { Keys = known.Keys, Values = known.HasValue ? RecordFormat.Typed : withoutSubject };
     }
 
     /// <exception cref="ProblemException">422, with the field that is wrong.</exception>
-    public static ConsumeQuery ForPoll(PollRecordsRequest request, RecordFormat? typedKeys)
+    public static ConsumeQuery ForPoll(PollRecordsRequest request, TopicSubjects? subjects)
     {
         var parameters = new ConsumeParameters
         {
@@ -108,7 +111,7 @@ internal sealed record ConsumeQuery(
         };
         if (request.Offset is [>= '0' and <= '9', ..])
             throw ProblemException.Invalid($"offset '{request.Offset}': a new group starts at earliest or latest.");
-        return Read(parameters, lastEventId: "", isStream: false, typedKeys);
+        return Read(parameters, lastEventId: "", isStream: false, subjects);
     }
 
     private static ReadStart StartOf(ConsumeParameters query, string lastEventId, bool isStream)

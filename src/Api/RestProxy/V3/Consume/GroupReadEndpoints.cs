@@ -53,12 +53,12 @@ internal static class GroupReadEndpoints
     /// <param name="gateway">The caller's connections.</param>
     /// <param name="topicName">The topic, as the path has it.</param>
     /// <param name="self">The URL of the topic's records.</param>
-    /// <param name="typedKeys">The format of keys on a typed route.</param>
+    /// <param name="subjects">Null unless the route is below /v3/topics.</param>
     public static async Task PollAsync(
-        HttpContext context, ClusterGateway gateway, string topicName, string self, RecordFormat? typedKeys = null)
+        HttpContext context, ClusterGateway gateway, string topicName, string self, TopicSubjects? subjects = null)
     {
         var request = await JsonBody.ReadAsync<PollRecordsRequest>(context);
-        var query = ConsumeQuery.ForPoll(request, typedKeys);
+        var query = ConsumeQuery.ForPoll(request, subjects);
         var topic = await TopicEndpoints.RequireAsync(gateway, topicName, context.RequestAborted);
         var memberId = PollingMember.IdOf(NameOf("member", request.Member ?? DefaultMember), topic.Name);
         var member = new PollingMember(gateway, NameOf("group", request.Group), topic, memberId);

@@ -1,5 +1,6 @@
 using System.Text.Unicode;
 using Platform.Api.Http;
+using Platform.Api.Serialization;
 
 namespace Platform.Api.RestProxy.V3.Consume;
 
@@ -10,6 +11,22 @@ internal enum RecordFormat
 
     /// <summary>Decoded with its schema, or else an error. Only the typed routes use it; a query cannot select it.</summary>
     Typed,
+
+    /// <summary>Like <see cref="Typed"/> for data that names a schema, and otherwise like <see cref="Auto"/>.</summary>
+    TypedOrAuto,
+
+    /// <summary>Like <see cref="Typed"/> for data that names a schema, and otherwise like <see cref="String"/>.</summary>
+    TypedOrString,
+}
+
+/// <summary>Whether a topic has the subjects that make its keys and its values typed.</summary>
+internal readonly record struct TopicSubjects(bool HasKey, bool HasValue)
+{
+    public RecordFormat Keys => HasKey ? RecordFormat.Typed : RecordFormat.String;
+
+    /// <exception cref="ProblemException">503 until the registry is loaded.</exception>
+    public static TopicSubjects Of(SchemaSerializer serializer, string topic) =>
+        new(serializer.HasSubject($"{topic}-key"), serializer.HasSubject($"{topic}-value"));
 }
 
 internal static class RecordFormats
@@ -27,9 +44,9 @@ internal static class RecordFormats
     /// </summary>
     public static RecordFormat For(this RecordFormat wish, ReadOnlySpan<byte> data)
     {
-        if (wish is RecordFormat.Auto or RecordFormat.Json && IsJson(data))
+        if (wish is RecordFormat.Auto or RecordFormat.TypedOrAuto or RecordFormat.Json && IsJson(data))
             return RecordFormat.Json;
-        return wish is RecordFormat.Auto or RecordFormat.String && Utf8.IsValid(data) ? RecordFormat.String
+        return wish is not (RecordFormat.Binary or RecordFormat.Json) && Utf8.IsValid(data) ? RecordFormat.String
             : RecordFormat.Binary;
     }
 

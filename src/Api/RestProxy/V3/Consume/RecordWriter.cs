@@ -16,7 +16,11 @@ internal sealed class RecordWriter(
 {
     private const string UnknownSchema = "the data does not begin with the id of a known schema that the caller may read";
 
+    // The default depth limit of the writer that decodes.
+    private static readonly JsonDocumentOptions DeepJson = new() { MaxDepth = 1_000 };
+
     private readonly ArrayBufferWriter<byte> _decoded = new();
+    private readonly HashSet<(bool IsKey, int Id)> _ownSchemas = [];
 
     private readonly Utf8JsonWriter _json = new(output, new JsonWriterOptions
     {
@@ -44,8 +48,8 @@ internal sealed class RecordWriter(
         _json.WriteString("timestamp_type"u8,
             record.TimestampType == TimestampType.LogAppendTime ? "LOG_APPEND_TIME"u8 : "CREATE_TIME"u8);
         _json.WriteHeaders(record.Headers, "name"u8);
-        WriteData("key"u8, record.Key, keys, record.Headers, SchemaTag.KeyHeader);
-        WriteData("value"u8, record.Value, values, record.Headers, SchemaTag.ValueHeader);
+        WriteData(record, isKey: true);
+        WriteData(record, isKey: false);
         return _json;
     }
 
@@ -57,18 +61,23 @@ internal sealed class RecordWriter(
 
     public void Dispose() => _json.Dispose();
 
-    private void WriteData(
-        ReadOnlySpan<byte> name, ReadOnlyMemory<byte>? data, RecordFormat wish, RecordHeaders headers, string schemaHeader)
+    private void WriteData(in ConsumeResult record, bool isKey)
     {
-        _json.WritePropertyName(name);
-        if (data is not { } bytes)
+        _json.WritePropertyName(isKey ? "key"u8 : "value"u8);
+        if ((isKey ? record.Key : record.Value) is not { } bytes)
         {
             _json.WriteNullValue();
             return;
         }
         _json.WriteStartObject();
-        var written = wish is RecordFormat.Auto or RecordFormat.Typed ? serializer.Find(bytes, headers, schemaHeader) : null;
-        var error = written is null ? UnknownSchema : TryDecode(written.Value, isTyped: wish == RecordFormat.Typed);
+        var wish = isKey ? keys : values;
+        var isTyped = wish >= RecordFormat.Typed;
+        var written = isTyped || wish == RecordFormat.Auto
+            ? serializer.Find(bytes, record.Headers, isKey ? SchemaTag.KeyHeader : SchemaTag.ValueHeader)
+            : null;
+        var error = written is null ? UnknownSchema : TryDecode(written.Value, isTyped);
+        if (error is null && wish == RecordFormat.Typed)
+            error = WhyNotOfSubject(record.TopicPartition.Topic, isKey, written!.Value.Schema);
         if (error is null)
             WriteDecoded(written!.Value, bytes.Span);
         else if (wish == RecordFormat.Typed)
@@ -114,6 +123,18 @@ internal sealed class RecordWriter(
             // The bytes only look as if they had a schema, or do not fit it.
             return error.Message;
         }
+    }
+
+    // Any producer can use the schema of another subject, whose data need not fit the topic's type.
+    private string? WhyNotOfSubject(string topic, bool isKey, StoredSchema schema)
+    {
+        if (_ownSchemas.Contains((isKey, schema.Id)))
+            return null;
+        var subject = isKey ? $"{topic}-key" : $"{topic}-value";
+        if (!serializer.IsVersionOf(subject, schema.Id))
+            return serializer.WhyNotOf(subject, JsonElement.Parse(_decoded.WrittenSpan, DeepJson));
+        _ownSchemas.Add((isKey, schema.Id));
+        return null;
     }
 
     // A typed client would fail on the whole page if "data" had another type than its schema.

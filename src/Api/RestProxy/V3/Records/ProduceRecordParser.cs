@@ -1,4 +1,5 @@
 using Platform.Api.Http;
+using Platform.Api.Serialization;
 using Platform.Protocol.Compression;
 using Platform.Protocol.Records;
 using Platform.Serialization.Schemas;
@@ -34,6 +35,14 @@ internal readonly record struct ParsedRecord(
 {
     /// <summary>True while the schema of key or value is still to be found.</summary>
     public bool IsPending => Key?.Pending is not null || Value?.Pending is not null;
+
+    /// <summary>Encodes the key and the value that have a schema.</summary>
+    public async ValueTask<ParsedRecord> EncodeAsync(
+        SchemaSerializer serializer, string topic, bool isTyped, CancellationToken cancellation) => this with
+    {
+        Key = Key?.Pending is { } key ? await key.SerializeAsync(serializer, topic, "key", isTyped, cancellation) : Key,
+        Value = Value?.Pending is { } value ? await value.SerializeAsync(serializer, topic, "value", isTyped, cancellation) : Value,
+    };
 
     /// <summary>Gives the memory of key and value back, once, when nobody reads them any longer. Who never does leaves it to the
     /// garbage collector.</summary>
@@ -71,7 +80,7 @@ internal static class ProduceRecordParser
     public static ParsedRecord Parse(JsonElement json, string? besides = null)
     {
         if (json.ValueKind != JsonValueKind.Object)
-            throw ProblemException.Invalid($"A record must be a JSON object, not {json.ValueKind}.");
+            throw ProblemException.WrongBody($"A record must be a JSON object, not {json.ValueKind}.");
         var record = new ParsedRecord(null, [], null, null, null);
         Fields given = 0;
         foreach (var member in json.EnumerateObject())
@@ -153,7 +162,7 @@ internal static class ProduceRecordParser
     private static RecordPart Part(string field, JsonElement value)
     {
         if (value.ValueKind != JsonValueKind.Object)
-            throw ProblemException.Invalid($"{field}: an object with \"type\" and \"data\" is expected.");
+            throw ProblemException.WrongBody($"{field}: an object with \"type\" and \"data\" is expected.");
         string? type = null;
         JsonElement data = default;
         SchemaChoice? choice = null;
@@ -215,5 +224,5 @@ internal static class ProduceRecordParser
     private static bool IsSchemaField(string name) =>
         name is "subject" or "subject_name_strategy" or "schema_id" or "schema_version" or "schema" or "message";
 
-    private static ProblemException Unrecognized(string field) => ProblemException.Invalid($"Unrecognized field: {field}");
+    private static ProblemException Unrecognized(string field) => ProblemException.WrongBody($"Unrecognized field: {field}");
 }

@@ -18,16 +18,9 @@ internal sealed class ProduceTarget(
 
     public IRecordSender Sender => _sender ??= KeyedSender.For(context, producer, topic);
 
-    /// <summary>Encodes the key and the value that have a schema.</summary>
-    public async ValueTask<ParsedRecord> ResolveAsync(ParsedRecord record, bool isTyped = false)
-    {
-        var cancellation = context.RequestAborted;
-        if (record.Key?.Pending is { } key)
-            record = record with { Key = await key.SerializeAsync(serializer, Topic, "key", isTyped, cancellation) };
-        if (record.Value?.Pending is { } value)
-            record = record with { Value = await value.SerializeAsync(serializer, Topic, "value", isTyped, cancellation) };
-        return record;
-    }
+    /// <summary>Encodes the key and the value that have a schema, in the JSON form of the schema's format.</summary>
+    public ValueTask<ParsedRecord> ResolveAsync(ParsedRecord record) =>
+        record.EncodeAsync(serializer, Topic, isTyped: false, context.RequestAborted);
 
     /// <exception cref="ProblemException">40402 if the record names a partition that does not exist.</exception>
     public async ValueTask<ProducerRecord> ToRecordAsync(ParsedRecord record)

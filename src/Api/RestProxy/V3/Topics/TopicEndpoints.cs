@@ -23,6 +23,23 @@ internal static class TopicEndpoints
             .WithSummary("Delete a topic. It can be undeleted for a limited time, unless permanent is true");
     }
 
+    /// <summary>The same operations below /v3/topics, which needs no cluster id.</summary>
+    public static void MapTopicsWithoutCluster(this RouteGroupBuilder topics)
+    {
+        topics.MapGet("", async (HttpContext context, ClusterGateway gateway, [AsParameters] TopicFilter filter) =>
+                await ListAsync(context, gateway, await gateway.ClusterIdAsync(context.RequestAborted), filter))
+            .WithName("getTopics").WithSummary("List topics");
+        topics.MapPost("", async (HttpContext context, ClusterGateway gateway) =>
+                await CreateAsync(context, gateway, await gateway.ClusterIdAsync(context.RequestAborted)))
+            .WithName("postTopic").Takes<CreateTopicRequest>().WithSummary("Create a topic");
+        topics.MapGet("/{topicName}", async (HttpContext context, ClusterGateway gateway, string topicName) =>
+                await GetAsync(context, gateway, await gateway.ClusterIdAsync(context.RequestAborted), topicName, null))
+            .WithName("describeTopic").WithSummary("Describe a topic");
+        topics.MapDelete("/{topicName}", async (HttpContext context, ClusterGateway gateway, string topicName, bool? permanent) =>
+                await DeleteAsync(context, gateway, await gateway.ClusterIdAsync(context.RequestAborted), topicName, permanent))
+            .WithName("deleteTopic").WithSummary("Delete a topic. It can be undeleted for a limited time, unless permanent is true");
+    }
+
     private static async Task<V3Answer<ResourceList<KafkaTopicResource>>> ListAsync(
         HttpContext context, ClusterGateway gateway, string clusterId, [AsParameters] TopicFilter filter)
     {
