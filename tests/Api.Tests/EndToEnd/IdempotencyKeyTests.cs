@@ -257,7 +257,7 @@ public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixtu
     }
 
     [Fact]
-    public async Task A_lifetime_beyond_the_retention_of_the_topic_is_an_error()
+    public async Task A_longer_lifetime_raises_the_retention_of_the_topic()
     {
         await PostAsync(cluster.Rest, $"{cluster.Cluster}/topics", """{"topic_name":"opens-the-log"}""", "opens");
         var (app, rest) = await cluster.StartProxyAsync(options => options with { IdempotencyKeyLifetime = TimeSpan.FromHours(1) });
@@ -266,8 +266,9 @@ public sealed class IdempotencyKeyTests(TwoProxiesFixture cluster) : IClassFixtu
 
         var response = await PostAsync(rest, cluster.RecordsOf("opens-the-log"), Record, "key");
 
-        Assert.Equal(503, response.Status);
-        Assert.Contains("--set retention.ms=3600000", response.Text);
+        Assert.Equal(200, response.Status);
+        var retention = await cluster.GetAsync($"{cluster.Cluster}/topics/_rest_idempotency_keys/configs/retention.ms");
+        Assert.Equal("3600000", retention.Body.GetProperty("value").GetString());
     }
 
     private static string RecordOf(int number) => $$$"""{"value":{"type":"JSON","data":{{{number}}}}}""";
