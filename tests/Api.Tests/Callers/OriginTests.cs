@@ -47,7 +47,7 @@ public sealed class OriginTests(SecuredCluster cluster) : IClassFixture<SecuredC
 
         Assert.Equal(allowed, Assert.Single(answer.Headers.GetValues("Access-Control-Allow-Origin")));
         Assert.Equal(headers, string.Join(", ", answer.Headers.GetValues("Access-Control-Allow-Headers")));
-        Assert.False(answer.Headers.Contains("Access-Control-Allow-Credentials"));
+        Assert.Equal(allowed != "*", answer.Headers.Contains("Access-Control-Allow-Credentials"));
     }
 
     [Theory]
