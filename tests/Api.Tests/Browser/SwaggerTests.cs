@@ -13,6 +13,7 @@ public sealed class SwaggerTests(Chromium chromium, ClusterFixture cluster) : IC
     private static readonly LocatorAssertionsToHaveTextOptions Patient = new() { Timeout = 30_000 };
 
     [Theory]
+    [InlineData("http", "postTopic 201", "getTopics 200")]
     [InlineData("registry", "register 200", "list 200", "getSchemaByVersion 200", "testCompatibilityForSubject 200")]
     [InlineData("rest-v3", "createKafkaTopic 201", "produceRecord 200", "getKafkaTopic 200", "updateKafkaTopicConfig 204")]
     [InlineData("rest-v2", "produceToTopicV2 200", "listTopicsV2 200", "createConsumerV2 200", "subscribeV2 204")]
@@ -40,6 +41,7 @@ public sealed class SwaggerTests(Chromium chromium, ClusterFixture cluster) : IC
     private static string TitleOf(string document) => document switch
     {
         "registry" => "Platform: schema registry",
+        "http" => "Platform: topics and queues",
         "rest-v2" => "Platform: REST proxy v2",
         _ => "Platform: REST proxy v3",
     };
@@ -47,6 +49,13 @@ public sealed class SwaggerTests(Chromium chromium, ClusterFixture cluster) : IC
     private static async Task TryAsync(IPage page, string id, string status)
     {
         var call = page.Locator($".opblock[id$='-{id}']");
+        // In a long document, Swagger UI renders only the operations near the viewport.
+        await Eventually.TrueAsync(async () =>
+        {
+            await page.EvaluateAsync("scrollTo(0, scrollY + innerHeight < document.body.scrollHeight - 1 ? scrollY + 400 : 0)");
+            await page.EvaluateAsync("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+            return await call.CountAsync() > 0;
+        });
         await call.Locator(".opblock-summary-control").ClickAsync();
         await call.GetByRole(AriaRole.Button, new() { Name = "Try it out" }).ClickAsync();
         await call.GetByRole(AriaRole.Button, new() { Name = "Execute" }).ClickAsync();

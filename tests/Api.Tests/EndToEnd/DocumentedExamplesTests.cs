@@ -42,6 +42,8 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
         ["seekToEndV2"] = ["unsubscribeV2", "assignV2"],
         // The example's URL is not a server of this test, so the queue's topic must be empty while it has the webhook.
         ["putWebhook"] = ["deleteConsumerV2", "deleteQueue", "deleteKafkaTopic", "createKafkaTopic", "putQueue"],
+        // A topic with a schema takes no text.
+        ["postTopicValues"] = ["deleteAssociations", "deleteSubject"],
         // Schemas of one language each.
         ["produceToTopicV2"] = ["deleteAssociations", "deleteSubject"],
         ["produceToPartitionV2"] = ["deleteAssociations", "deleteSubject"],
@@ -83,6 +85,8 @@ public sealed class DocumentedExamplesTests(AuthorizedClusterFixture cluster) : 
             var isExpected = call.Id switch
             {
                 "createKafkaLink" => status == 503,
+                // The queue has no webhook, because the example's URL is not a server of this test.
+                "testWebhook" => status == 409,
                 // The only broker is running.
                 "unregisterKafkaBroker" => status == 409,
                 // The quorum is static, and a client that has not authenticated cannot have tokens.

@@ -56,7 +56,7 @@ internal sealed partial record DocumentedCall(string Id, HttpMethod Method, Uri 
     private static IEnumerable<(string? MediaType, string? Body)> Bodies(JsonElement operation) =>
         operation.TryGetProperty("requestBody", out var body)
             ? body.GetProperty("content").EnumerateObject().Select(content => (
-                (string?)content.Name, content.Value.TryGetProperty("example", out var example) ? example.GetRawText() : null))
+                (string?)content.Name, content.Value.TryGetProperty("example", out var example) ? example.ToString() : null))
             : [(null, null)];
 
     private static string? AcceptOf(JsonElement operation) => operation.GetProperty("responses").EnumerateObject()
