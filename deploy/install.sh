@@ -51,7 +51,7 @@ from_git() {
     || fail "git cannot fetch ${reference/#HEAD/the latest commit} of $address, see above. SOURCE must be a repository, or a directory that contains a package"
   git -C "$work/source" checkout -q FETCH_HEAD
   [ -f "$work/source/src/Platform/Platform.csproj" ] || fail "$address is not a Platform repository"
-  echo "building $(git -C "$work/source" log -1 --format='%h, %s'); this takes a minute or two"
+  echo "building $(git -C "$work/source" log -1 --format='%h, %s'); this takes about five minutes on two cores"
   cd "$work/source"
   machine=$(dotnet --info | sed -n 's/^ *RID: *//p')
   # The analyzers are for those who change the code.

@@ -19,9 +19,10 @@ public sealed partial class DocumentedCommandsTests(ClusterFixture cluster) : IC
     [InlineData("http-admin.md")]
     [InlineData("queues.md")]
     [InlineData("schema-registry.md")]
+    [InlineData("README.md")]
     public async Task The_examples_of_a_guide_work_in_order(string name)
     {
-        var page = Manual.Read(name);
+        var page = name == "README.md" ? File.ReadAllText(Repository.PathOf(name)) : Manual.Read(name);
         var script = string.Concat(Blocks().Matches(page).Select(block => block.Groups["commands"].Value));
         var requests = script.Split("curl ")[1..];
 
