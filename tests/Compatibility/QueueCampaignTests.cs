@@ -51,6 +51,30 @@ public sealed class QueueCampaignTests(ITestOutputHelper output) : IAsyncLifetim
     }
 
     [Fact]
+    public async Task A_backlog_on_12_partitions_is_polled_in_turn_and_in_order_while_proxies_and_brokers_crash()
+    {
+        const int partitions = 12, records = 240_000;
+        await _scenario.CreateTopicAsync(partitions);
+        // A batch stays small, so that a turn is short next to a partition's backlog.
+        foreach (var numbers in Enumerable.Range(0, records).Chunk(1_000))
+            await _scenario.ProduceAsync(numbers);
+        var received = new List<(int Partition, long Offset)>();
+
+        var polling = PollAsync(received, records);
+        for (var round = 0; round < 3; round++)
+        {
+            await Eventually.TrueAsync(() => polling.IsCompleted || received.Count > (round + 1) * records / 4);
+            await _cluster.CrashAndRestartRegistryAsync(_cluster.Registries[round % 2]);
+            await _cluster.CrashAndRestartBrokerAsync(round + 1);
+        }
+        await polling;
+
+        Assert.Equal(partitions, received.Take(records / partitions / 2).DistinctBy(record => record.Partition).Count());
+        Assert.All(received.GroupBy(record => record.Partition, record => record.Offset),
+            offsets => Assert.Equal(offsets.Select((_, index) => (long)index), offsets));
+    }
+
+    [Fact]
     public async Task Kills_duplicate_no_retried_record_and_lose_no_message_of_a_queue_or_webhook()
     {
         var secret = QueueScenario.NewSecret();
@@ -79,6 +103,27 @@ public sealed class QueueCampaignTests(ITestOutputHelper output) : IAsyncLifetim
         Assert.Equal(all, handled.Union(dead).Order());
         Assert.Equal(all, pushed.Distinct().Order());
         Assert.All(_workers, worker => Assert.Empty(worker.Errors.Text));
+    }
+
+    private async Task PollAsync(List<(int Partition, long Offset)> received, int records)
+    {
+        string? position = null;
+        while (received.Count < records)
+        {
+            await Eventually.TrueAsync(async () =>
+            {
+                var path = $"/v3/topics/{QueueScenario.Topic}/records";
+                using var polled = await _scenario.Http.PostAsJsonAsync($"{path}:poll", new { group = "g", max_records = 100, position });
+                if ((int)polled.StatusCode >= 500)
+                    return false;
+                var page = await polled.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>();
+                position = page.GetProperty("position").GetString();
+                received.AddRange(page.GetProperty("data").EnumerateArray()
+                    .Select(record => (record.GetProperty("partition_id").GetInt32(), record.GetProperty("offset").GetInt64())));
+                using var committed = await _scenario.Http.PostAsJsonAsync($"{path}:commit", new { group = "g", position });
+                return page.GetProperty("data").GetArrayLength() > 0;
+            });
+        }
     }
 
     private async Task<int> KillAsync(Random random)
