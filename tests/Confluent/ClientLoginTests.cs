@@ -115,7 +115,7 @@ public sealed class ClientLoginTests(SecuredBroker broker) : IClassFixture<Secur
             var cells = results.Values.Select(client => rows.All(way => client[way.Index].Length == 0) ? "yes" : "no");
             page.Append(CultureInfo.InvariantCulture, $"| {rows.Key ?? "a certificate"} | {string.Join(" | ", cells)} |\n");
         }
-        return page.Append("\n*Made by `ClientLoginTests`; run it with `REWRITE=1` after a change.*\n").ToString();
+        return page.Append("\n<!-- Made by ClientLoginTests; run it with REWRITE=1 after a change. -->\n").ToString();
     }
 
     /// <summary>How somebody logs in.</summary>

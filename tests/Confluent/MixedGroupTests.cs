@@ -103,7 +103,7 @@ public sealed class MixedGroupTests(PlatformFixture platform) : ConsumingTests(p
         |--|--|
         {string.Join('\n', kinds.OrderBy(static one => one.Client, StringComparer.OrdinalIgnoreCase).Select(static one => $"| {one.Client} | {one.Kind} |"))}
 
-        *Made by `MixedGroupTests`; run it with `REWRITE=1` after a change.*
+        <!-- Made by MixedGroupTests; run it with REWRITE=1 after a change. -->
 
         """;
 
