@@ -67,11 +67,11 @@ internal sealed class DiskReserve
         return IsFull ? Error(available) : null;
     }
 
-    /// <summary>Writes the spare file if it is missing. One thread calls it at a time.</summary>
+    /// <summary>Writes the spare file if it is missing, and the reserve is free. One thread calls it at a time.</summary>
     /// <exception cref="IOException">The file could not be written.</exception>
     internal void KeepSpareFile()
     {
-        if (_hasSpareFile)
+        if (_hasSpareFile || _files.AvailableBytes(_directory) < _bytes)
             return;
         var path = Path.Combine(_directory, SpareFileName);
         if (!_files.FileExists(path))

@@ -90,7 +90,10 @@ public sealed class LogDirectory(string path)
     {
         // Such a directory fails only at a write, so that retention can free it after a restart.
         if (FailsWhenFull)
+        {
+            Reserve?.KeepSpareFile();
             return;
+        }
         if (Reserve?.Check() is { } full)
         {
             Volatile.Write(ref _checksUntilWritable, 0);

@@ -150,6 +150,16 @@ public sealed class DiskReserveTests
     }
 
     [Fact]
+    public void A_directory_that_goes_offline_when_it_is_full_also_keeps_a_spare_file()
+    {
+        using var manager = Start(failsWhenFull: true);
+
+        manager.Directories[0].CheckSpace(nowMs: 0);
+
+        Assert.True(_files.FileExists("/data/.spare"));
+    }
+
+    [Fact]
     public void Retention_deletes_the_only_segment_without_a_free_byte_and_keeps_its_producers()
     {
         var manager = Start();
