@@ -44,9 +44,14 @@ internal static class TransactionRepair
                 Rejection.NotFound, $"no open transaction of {partition} starts at offset {startOffset}");
         var known = await HangingTransactions.CoordinatedAsync(admin, [producer.ProducerId], cancellation);
         if (known.Find(transaction => transaction.Partitions.Contains(partition)) is { } live)
+        {
             await AbortIfOpenAsync(admin, live.TransactionalId, live.StartTimeMs, cancellation);
-        else
-            await admin.AbortTransactionAsync(partition, producer, cancellation);
+            return producer;
+        }
+        var expiredBefore = admin.Cluster.Options.TimeProvider.GetUtcNow().AddMinutes(-DefaultMaxTimeoutMinutes);
+        if (producer.LastTimestampMs >= expiredBefore.ToUnixTimeMilliseconds())
+            await Visibility.RequireAnyTransactionAsync(admin, cancellation);
+        await admin.AbortTransactionAsync(partition, producer, cancellation);
         return producer;
     }
 
