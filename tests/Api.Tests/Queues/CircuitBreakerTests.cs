@@ -73,14 +73,21 @@ public sealed class CircuitBreakerTests
     }
 
     [Fact]
-    public void The_concurrency_grows_gradually_after_a_Retry_After()
+    public void Only_three_rate_limits_in_a_row_pause_the_webhook_and_its_concurrency_then_doubles_each_second()
     {
-        _breaker.Record(new("a", 1, 0), new PushResult(PushOutcome.Busy, "busy", RetryAfterMs: 0), nowMs: 0);
-        Assert.Equal(1, _breaker.Window);
+        var limited = new PushResult(PushOutcome.Busy, "429") { IsRateLimited = true };
+        foreach (var _ in Enumerable.Range(0, 5))
+        {
+            _breaker.Record(new("a", 1, 0), limited, nowMs: 0);
+            Respond(200, "b");
+        }
+        Assert.Equal((false, double.PositiveInfinity), (_breaker.IsPaused, _breaker.ConcurrencyAt(0)));
 
-        Respond(200, [.. Enumerable.Repeat("b", 10)]);
+        foreach (var _ in Enumerable.Range(0, 3))
+            _breaker.Record(new("a", 1, 0), limited, nowMs: 0);
 
-        Assert.Equal(4, (int)_breaker.Window);
+        Assert.Equal((true, 1_000), (_breaker.IsPaused, _breaker.RetryAfterMs));
+        Assert.Equal((1, 8), (_breaker.ConcurrencyAt(1_500), _breaker.ConcurrencyAt(4_000)));
     }
 
     // Returns whether each response uses up an attempt.

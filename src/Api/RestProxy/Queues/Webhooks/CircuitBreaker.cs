@@ -12,6 +12,9 @@ internal sealed class CircuitBreaker
     /// <summary>An endpoint that is too busy for one message this often, and takes others, has a problem with it.</summary>
     public const int FreeBusyResponses = 20;
 
+    /// <summary>Stands in for the Retry-After that a 429 lacks.</summary>
+    public const int RateLimitBackoffMs = 1_000;
+
     public const int MinProbeIntervalMs = 100;
     public const int MaxProbeIntervalMs = 5_000;
 
@@ -22,6 +25,7 @@ internal sealed class CircuitBreaker
     // The messages that have failed, by id. Their next failure is not a sign of an outage.
     private readonly Dictionary<string, Suspect> _suspects = new(StringComparer.Ordinal);
     private int _firstFailures;
+    private int _rateLimitedInARow;
     private int _probes;
 
     /// <summary>The last error while the endpoint seems to be down, even if too few messages failed to pause.</summary>
@@ -36,8 +40,9 @@ internal sealed class CircuitBreaker
     /// <summary>The number of responses that showed the endpoint to work.</summary>
     public long Successes { get; private set; }
 
-    /// <summary>A limit on the requests in flight. It starts at one after a Retry-After, and grows with each success.</summary>
-    public double Window { get; private set; } = double.PositiveInfinity;
+    /// <summary>A limit on the requests in flight. It is one after a pause with a set end, and doubles every second.</summary>
+    public double ConcurrencyAt(long nowMs) =>
+        RetryAfterMs == 0 ? double.PositiveInfinity : Math.Pow(2, Math.Max(nowMs - RetryAfterMs, 0) / TimeSpan.MillisecondsPerSecond);
 
     public void PauseUntil(long untilMs, string? cause)
     {
@@ -59,13 +64,12 @@ internal sealed class CircuitBreaker
                 return;
             }
             var suspect = RecordFailure(request, result.Outcome);
+            _rateLimitedInARow += result.IsRateLimited ? 1 : 0;
             if (result is { Outcome: PushOutcome.Busy, RetryAfterMs: { } waitMs })
-            {
                 PauseUntil(nowMs + waitMs, result.Error);
-                Window = 1;
-                return;
-            }
-            if (IsPaused || _firstFailures >= FailuresToPause || result.Outcome == PushOutcome.Unreachable)
+            else if (result.IsRateLimited && _rateLimitedInARow >= FailuresToPause)
+                PauseUntil(nowMs + RateLimitBackoffMs, result.Error);
+            else if (IsPaused || _firstFailures >= FailuresToPause || result.Outcome == PushOutcome.Unreachable)
                 PauseUntil(0, result.Error);
             else if (suspect.Failures > 1 && request.Attempt == 1 && Successes == suspect.AtFirstRequest)
                 OutageError = result.Error;
@@ -143,7 +147,7 @@ internal sealed class CircuitBreaker
         _firstFailures = 0;
         _probes = 0;
         Successes++;
-        Window += 1 / Window;
+        _rateLimitedInARow = 0;
         // A request that was already in flight does not revoke a Retry-After.
         if (nowMs < RetryAfterMs)
             return;

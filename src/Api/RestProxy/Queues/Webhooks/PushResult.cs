@@ -26,6 +26,9 @@ internal enum PushOutcome
 
 internal readonly record struct PushResult(PushOutcome Outcome, string? Error = null, long? RetryAfterMs = null)
 {
+    /// <summary>True for HTTP 429. The limit may be that of the whole endpoint, or only concern some messages.</summary>
+    public bool IsRateLimited { get; init; }
+
     public static PushOutcome OutcomeOf(int status) => status switch
     {
         >= 200 and < 300 => PushOutcome.Delivered,

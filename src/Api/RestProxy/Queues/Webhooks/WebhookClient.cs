@@ -10,8 +10,6 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
 {
     public const long MaxRetryAfterMs = TimeSpan.MillisecondsPerHour;
 
-    private const long DefaultRetryAfterMs = 1_000;
-
     // A new connection resolves the host name again.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(2);
 
@@ -131,9 +129,10 @@ internal sealed class WebhookClient(WebhookDefinition webhook, WebhookTargets ta
         var hint = status is >= 300 and < 400 ? " Redirects are not followed." : "";
         var wait = response.Headers.RetryAfter?.Delta ?? (response.Headers.RetryAfter?.Date - time.GetUtcNow());
         long? waitMs = wait is null ? null : Math.Clamp((long)wait.Value.TotalMilliseconds, 0, MaxRetryAfterMs);
-        if (response.StatusCode == HttpStatusCode.TooManyRequests)
-            waitMs ??= DefaultRetryAfterMs;
-        return new(outcome, $"The endpoint responded with HTTP {status}.{hint}", waitMs);
+        return new(outcome, $"The endpoint responded with HTTP {status}.{hint}", waitMs)
+        {
+            IsRateLimited = response.StatusCode == HttpStatusCode.TooManyRequests,
+        };
     }
 
     private static async Task<IPAddress[]> LookUpAsync(string host, CancellationToken cancellation)

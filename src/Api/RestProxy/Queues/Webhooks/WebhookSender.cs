@@ -25,6 +25,8 @@ internal sealed class WebhookSender(
     /// <summary>How long a failure waits for others that would show it to be a part of an outage.</summary>
     private static readonly TimeSpan OutageDetectionTime = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan RampCheckInterval = TimeSpan.FromMilliseconds(2);
+
     /// <summary>How long requests in flight may take when the sender stops.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(3);
 
@@ -36,9 +38,6 @@ internal sealed class WebhookSender(
     private readonly List<Push> _received = [];
     private readonly List<Task> _posts = [];
     private Task _probe = Task.CompletedTask;
-
-    // The slots that this sender keeps for itself, because the breaker's window is below the concurrency.
-    private int _withheldSlots;
     private int _batchSize;
     private long _receivedAtMs;
     private bool _probesWithNewest;
@@ -86,7 +85,8 @@ internal sealed class WebhookSender(
             await ReceiveAsync(_batchSize, onlyNew: false, stopping);
             return;
         }
-        await ApplyWindowAsync(stopping);
+        while (IsRampingUp())
+            await Task.Delay(RampCheckInterval, options.Time, stopping);
         await _slots.WaitAsync(stopping);
         if (breaker.IsPaused || _isGone)
             _slots.Release();
@@ -94,14 +94,8 @@ internal sealed class WebhookSender(
             _posts.Add(PostAsync(Take(0), isProbe: false));
     }
 
-    private async Task ApplyWindowAsync(CancellationToken stopping)
-    {
-        var wanted = _concurrency - (int)Math.Min(breaker.Window, _concurrency);
-        for (; _withheldSlots < wanted; _withheldSlots++)
-            await _slots.WaitAsync(stopping);
-        for (; _withheldSlots > wanted; _withheldSlots--)
-            _slots.Release();
-    }
+    private bool IsRampingUp() =>
+        breaker.ConcurrencyAt(NowMs) is var allowed && allowed < _concurrency && _concurrency - _slots.CurrentCount >= allowed;
 
     // A run of messages that always fail looks like an outage. Probes therefore sample the messages after it.
     private async Task ProbeAsync(CancellationToken stopping)
@@ -194,7 +188,8 @@ internal sealed class WebhookSender(
             await Task.Delay(OutageDetectionTime, options.Time);
         if (!breaker.CountsAsAttempt(request, result.Outcome))
         {
-            var delayMs = Math.Max(result.RetryAfterMs ?? 0, breaker.BackoffOf(request.MessageId));
+            var leastMs = result.RetryAfterMs ?? (result.IsRateLimited ? CircuitBreaker.RateLimitBackoffMs : 0);
+            var delayMs = Math.Max(leastMs, breaker.BackoffOf(request.MessageId));
             return new(SettleAction.Release, delayMs, result.Error);
         }
         var exceedsBackoff = result.RetryAfterMs > queue.Policy.DelayAfter(request.Attempt, seed: 0);
