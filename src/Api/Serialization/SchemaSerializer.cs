@@ -152,6 +152,22 @@ internal sealed class SchemaSerializer(
         codec.ToJson(written.Data, to, StyleOf(codec, isTyped));
     }
 
+    /// <summary>False for Avro data that is followed by other bytes, which its decoder ignores.</summary>
+    public bool IsWhole(WrittenData written)
+    {
+        if (written.Schema.SchemaType != SchemaTypes.Avro)
+            return true;
+        try
+        {
+            var codec = CodecOf(written.Schema);
+            return codec.Write(codec.Read(written.Data)).Length == written.Data.Length;
+        }
+        catch (Exception error) when (error is DataMismatchException or ProblemException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The name of the Protobuf message in data that <see cref="Deserialize"/> accepted, unless it is the schema's first.</summary>
     public string? MessageOf(WrittenData written) =>
         written.Schema.SchemaType == SchemaTypes.Protobuf ? CodecOf(written.Schema).MessageOf(written.Data.Span) : null;

@@ -75,11 +75,16 @@ internal sealed class RecordWriter(
         var written = isTyped || wish == RecordFormat.Auto
             ? serializer.Find(bytes, record.Headers, isKey ? SchemaTag.KeyHeader : SchemaTag.ValueHeader)
             : null;
+        // Bytes can start like a schema id by chance, and a queue has no other way to return them.
+        var isGuess = wish == RecordFormat.TypedOrString
+            && written?.Schema.Subject.StartsWith($"{record.TopicPartition.Topic}-", StringComparison.Ordinal) == false;
+        if (isGuess && !serializer.IsWhole(written!.Value))
+            written = null;
         var error = written is null ? UnknownSchema : TryDecode(written.Value, isTyped);
         if (error is null && wish == RecordFormat.Typed)
             error = WhyNotOfSubject(record.TopicPartition.Topic, isKey, written!.Value.Schema);
         if (error is null)
-            WriteDecoded(written!.Value, bytes.Span);
+            WriteDecoded(written!.Value, bytes.Span, withRaw: isGuess);
         else if (wish == RecordFormat.Typed)
             WriteUndecodable(error, bytes.Span);
         else
@@ -144,7 +149,7 @@ internal sealed class RecordWriter(
         _json.WriteBase64String("raw"u8, bytes);
     }
 
-    private void WriteDecoded(WrittenData written, ReadOnlySpan<byte> bytes)
+    private void WriteDecoded(WrittenData written, ReadOnlySpan<byte> bytes, bool withRaw)
     {
         var schema = written.Schema;
         _json.WriteString("type"u8, schema.SchemaType == SchemaTypes.Json ? "JSONSCHEMA" : schema.SchemaType);
@@ -152,7 +157,7 @@ internal sealed class RecordWriter(
         if (serializer.MessageOf(written) is { } message)
             _json.WriteString("message"u8, message);
         // Producing "data": null writes a tombstone, which would delete the key.
-        if (_decoded.WrittenSpan.SequenceEqual("null"u8))
+        if (withRaw || _decoded.WrittenSpan.SequenceEqual("null"u8))
             _json.WriteBase64String("raw"u8, bytes);
         _json.WritePropertyName("data"u8);
         _json.WriteRawValue(_decoded.WrittenSpan, skipInputValidation: true);
