@@ -2,6 +2,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace Platform.Api.Http;
 
+/// <summary>A request feature that is canceled when the request's password or token stops being valid.</summary>
+internal sealed class CredentialLifetime(TimeSpan left, TimeProvider time) : CancellationTokenSource(left, time);
+
 /// <summary>Answers that go on while somebody reads them.</summary>
 internal static class StreamAnswer
 {
@@ -13,10 +16,20 @@ internal static class StreamAnswer
         response.Headers["X-Accel-Buffering"] = "no";
     }
 
-    /// <summary>For streams and long polls, which must not delay a shutdown. The caller disposes the result.</summary>
+    /// <summary>
+    /// For streams, uploads and long polls, which must not delay a shutdown or outlive their credentials. The caller
+    /// disposes the result.
+    /// </summary>
     public static CancellationTokenSource UntilAbortedOrStopping(this HttpContext context) =>
         CancellationTokenSource.CreateLinkedTokenSource(
-            context.RequestAborted, context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
+            context.RequestAborted, context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping,
+            context.Features.Get<CredentialLifetime>()?.Token ?? default);
+
+    /// <summary>Why <see cref="UntilAbortedOrStopping"/> has ended a request whose client is still there.</summary>
+    public static ProblemException WhyStopped(this HttpContext context, string advice = "") =>
+        context.Features.Get<CredentialLifetime>() is { IsCancellationRequested: true }
+            ? new(40101, $"The credentials are no longer valid.{advice}")
+            : new(50301, $"The REST proxy is shutting down.{advice}");
 
     /// <summary>Runs a wait that a shutdown ends early, without an error.</summary>
     public static async Task RunUntilStoppingAsync(this HttpContext context, Func<CancellationToken, Task> wait)

@@ -12,6 +12,7 @@ internal sealed class AuthenticationMiddleware(
 {
     // A check asks the brokers only when its previous result has expired.
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string[] _challenges = [.. Challenges(options)];
 
@@ -50,22 +51,30 @@ internal sealed class AuthenticationMiddleware(
         }, context.RequestAborted);
     }
 
-    // A stream would otherwise outlive its password or token. Its client gets 401 when it reconnects.
+    // A stream or an upload would otherwise outlive its password or token.
     private async Task RunWhileValidAsync(HttpContext context, CallerCredentials credentials)
     {
+        using var lifetime = context.Features.Get<CredentialLifetime>() ?? new(Timeout.InfiniteTimeSpan, options.Time);
+        context.Features.Set(lifetime);
         var running = next(context);
-        while (!running.IsCompleted)
+        while (!await EndsWithinAsync(running, RecheckInterval) && !lifetime.IsCancellationRequested)
         {
-            await running.WaitAsync(RecheckInterval, options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (running.IsCompleted || !context.Response.HasStarted)
-                continue;
-            Task check = CheckAsync(credentials);
+            var check = CheckAsync(credentials);
             await Task.WhenAny(check, running);
             // An outage of the brokers says nothing about the credentials.
-            if (!running.IsCompleted && check.Exception?.InnerException is ProblemException { Status: StatusCodes.Status401Unauthorized })
-                context.Abort();
+            if (check.Exception?.InnerException is ProblemException { Status: StatusCodes.Status401Unauthorized })
+                await lifetime.CancelAsync();
         }
+        // Not every stream watches the lifetime.
+        if (!await EndsWithinAsync(running, EndTimeout) && context.Response.HasStarted)
+            context.Abort();
         await running;
+    }
+
+    private async ValueTask<bool> EndsWithinAsync(Task running, TimeSpan timeout)
+    {
+        await running.WaitAsync(timeout, options.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return running.IsCompleted;
     }
 
     private async Task CheckAsync(CallerCredentials credentials) => await logins.CheckAsync(credentials, CancellationToken.None);

@@ -105,6 +105,8 @@ internal static class DevCommand
             Try next:
               {{curl}} -d '{"item":"tea"}' {{rest}}/v3/topics/orders/values
               {{curl}} {{rest}}/v3/topics/orders/records
+              {{curl}} -X PUT -H 'Content-Type: application/json' -d '{"topic_name":"orders","value_format":"AUTO"}' {{rest}}/v3/queues/shipping
+              {{curl}} -X POST {{rest}}/v3/queues/shipping/messages:receive
               echo hello | {{kcat}} -P -b {{kafka}} -t greetings && {{kcat}} -C -b {{kafka}} -t greetings -e
               open {{host.Dashboard}}
             {{Settings(security)}}

@@ -1,3 +1,6 @@
+using Platform.Client.Admin;
+using Platform.Protocol;
+
 namespace Platform.Api.Tests.Callers;
 
 public sealed class StreamCredentialTests(SecuredCluster cluster) : IClassFixture<SecuredCluster>
@@ -17,6 +20,37 @@ public sealed class StreamCredentialTests(SecuredCluster cluster) : IClassFixtur
         await UntilClosedAsync(direct);
         await UntilClosedAsync(byToken);
         Assert.Equal(401, (await browser.CallAsync(HttpMethod.Get, $"/v3/topics/his/records?stream_token={token}")).Status);
+    }
+
+    [Fact]
+    public async Task An_upload_ends_when_its_password_has_changed()
+    {
+        await cluster.Admin.SetScramPasswordAsync("uploader", "first");
+        using var uploader = cluster.Rest("uploader:first");
+        using var socket = new System.Net.Sockets.TcpClient(uploader.BaseAddress!.Host, uploader.BaseAddress.Port);
+        Assert.Equal(200, (await uploader.CallAsync(HttpMethod.Get, "/v3/topics")).Status);
+        await socket.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+            $"POST /v3/topics/his/values HTTP/1.1\r\nHost: localhost\r\nAuthorization: {SecuredCluster.Header("uploader:first")}\r\n"
+            + "Content-Type: application/x-ndjson\r\nTransfer-Encoding: chunked\r\n\r\n8\r\n\n\n\n\n\n\n\n\n\r\n"));
+
+        await cluster.Admin.SetScramPasswordAsync("uploader", "second");
+        cluster.Time.Advance(TimeSpan.FromMinutes(1));
+
+        using var response = new StreamReader(socket.GetStream());
+        Assert.Equal("HTTP/1.1 401 Unauthorized", await response.ReadLineAsync().WaitAsync(Eventually.Timeout));
+    }
+
+    [Fact]
+    public async Task A_caller_without_Write_is_told_that_ACL()
+    {
+        await cluster.Admin.SetScramPasswordAsync("viewer", "secret");
+        await cluster.Admin.CreateAclsAsync([new AclBinding(
+            AclResourceType.Topic, "hers", AclPatternType.Literal, "User:viewer", "*", AclOperation.Read, AclPermission.Allow)]);
+        using var viewer = cluster.Rest("viewer:secret");
+
+        var response = await viewer.CallAsync(HttpMethod.Post, "/v3/topics/hers/values", "1", "application/json");
+
+        Assert.Contains("requires Write on the topic", response.Body.Text());
     }
 
     [Fact]
@@ -59,5 +93,5 @@ public sealed class StreamCredentialTests(SecuredCluster cluster) : IClassFixtur
     }
 
     private static Task UntilClosedAsync(HttpResponseMessage stream) =>
-        Assert.ThrowsAsync<HttpRequestException>(() => stream.Content.CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromMinutes(1)));
+        stream.Content.CopyToAsync(Stream.Null).WaitAsync(Eventually.Timeout);
 }

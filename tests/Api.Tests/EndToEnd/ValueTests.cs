@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net.Http.Json;
 
 namespace Platform.Api.Tests.EndToEnd;
@@ -32,7 +33,7 @@ public sealed class ValueTests(ClusterFixture cluster) : IClassFixture<ClusterFi
     {
         byte[] bytes = [0xFF, 0xFE, 0x00, 0xD8];
 
-        await PostAsync("/values", "image/png", bytes, ("Idempotency-Key", "first"));
+        await PostAsync("/values", "image/png; charset=binary", bytes, ("Idempotency-Key", "first"));
         await PostAsync("/values", "image/png", bytes, ("Idempotency-Key", "\"first\""));
 
         Assert.Equal(bytes, Assert.Single(await ReadAsync()).GetProperty("value").GetProperty("data").GetBytesFromBase64());
@@ -56,7 +57,8 @@ public sealed class ValueTests(ClusterFixture cluster) : IClassFixture<ClusterFi
     [InlineData("/values", "application/x-www-form-urlencoded", "hello", 415, "Add the header Content-Type: text/plain")]
     [InlineData("/values", "multipart/form-data", "--", 415, "--data-binary")]
     [InlineData("/values", Json, "{}\n{}", 400, "line 2")]
-    [InlineData("/values", Json, "", 400, "Send one JSON value")]
+    [InlineData("/values", Json, "", 400, "The request body is empty")]
+    [InlineData("/values", NdJson, "{}{}", 400, "--data-binary")]
     [InlineData("/values", NdJson, "\nnot JSON", 400, "Line 2")]
     [InlineData("/values?partition=1", Json, "1", 422, "'partition' is unknown")]
     public async Task A_rejected_body_says_what_to_send_and_creates_no_topic(
@@ -90,6 +92,28 @@ public sealed class ValueTests(ClusterFixture cluster) : IClassFixture<ClusterFi
 
         Assert.Matches("^Line 5002: .* The 5000 records before this line were stored, and none after it", response.Body.GetProperty("message").GetString());
         Assert.Equal(lines, await ValuesAsync());
+    }
+
+    [Theory]
+    [InlineData("gzip")]
+    [InlineData("deflate")]
+    [InlineData("br")]
+    public async Task A_truncated_compressed_body_is_not_stored(string coding)
+    {
+        var compressed = new MemoryStream();
+        using (Stream compressor = coding switch
+        {
+            "gzip" => new GZipStream(compressed, CompressionLevel.Fastest),
+            "deflate" => new ZLibStream(compressed, CompressionLevel.Fastest),
+            _ => new BrotliStream(compressed, CompressionLevel.Fastest),
+        })
+        {
+            compressor.Write(Encoding.ASCII.GetBytes(string.Join('\n', Enumerable.Range(0, 5_000))));
+        }
+
+        var response = await PostAsync("/values", "application/octet-stream", compressed.ToArray()[..3_000], ("Content-Encoding", coding));
+
+        Assert.Equal(400, response.Status);
     }
 
     [Fact]
@@ -200,9 +224,9 @@ public sealed class ValueTests(ClusterFixture cluster) : IClassFixture<ClusterFi
     private async Task<(int Status, JsonElement Body)> PostAsync(string path, string? contentType, byte[] body, params (string, string)[] headers)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, Topic + path) { Content = new ByteArrayContent(body) };
-        request.Content.Headers.ContentType = contentType is null ? null : new(contentType);
+        request.Content.Headers.ContentType = contentType is null ? null : System.Net.Http.Headers.MediaTypeHeaderValue.Parse(contentType);
         foreach (var (name, value) in headers)
-            request.Headers.Add(name, value);
+            Assert.True(request.Headers.TryAddWithoutValidation(name, value) || request.Content.Headers.TryAddWithoutValidation(name, value));
         using var response = await cluster.Rest.SendAsync(request);
         return ((int)response.StatusCode, await response.Content.ReadFromJsonAsync<JsonElement>());
     }

@@ -77,6 +77,10 @@ internal sealed class BodyCodingMiddleware(RequestDelegate next)
         var request = context.Request;
         if (!MediaTypeHeaderValue.TryParse(request.ContentType, out var type) || !type.Charset.HasValue)
             return;
+        var isText = type.Type.Equals("text", StringComparison.OrdinalIgnoreCase)
+            || type.SubType.ToString().Contains("json", StringComparison.OrdinalIgnoreCase);
+        if (!isText && context.GetEndpoint()?.Metadata.GetMetadata<TakesAnyBody>() is not null)
+            return;
         var name = HeaderUtilities.RemoveQuotes(type.Charset).ToString();
         var encoding = EncodingOf(name);
         if (Wide.Contains(encoding.CodePage) && request.ContentLength != 0)

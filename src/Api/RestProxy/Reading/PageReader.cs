@@ -91,6 +91,7 @@ internal sealed class PageReader(ClusterGateway gateway, PageFetcher fetcher, Ra
     public void SkipRest()
     {
         MoveTo(_ranges[_current.Partition].End);
+        _ranges.Remove(_current.Partition);
         // No partition waits, so the position can list them in their usual order.
         if (!Position.Next.Keys.Any(HasBacklog))
             Position.Turn = 0;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Platform.Api.Http;
-using Platform.Api.Kafka;
 using Platform.Api.RestProxy.Idempotency;
 using Platform.Api.RestProxy.V3;
 using Platform.Api.RestProxy.V3.Records;
@@ -25,13 +24,16 @@ internal sealed class LineUpload(HttpContext context, TopicEncoder encoder, Reco
     private int _maxLineBytes = context.RequestServices.GetRequiredService<ApiOptions>().MaxBodyBytes;
     private ProduceTarget? _target;
     private long _inFlightBytes;
-    private long _line;
+
+    // The number of the line that is being read.
+    private long _line = 1;
     private long _stored;
     private long _storedAfterFailure;
     private (long Line, ProblemException Problem)? _failure;
 
     public async Task RunAsync()
     {
+        RecordEndpoints.AllowEndlessBody(context);
         try
         {
             await SendLinesAsync();
@@ -40,9 +42,9 @@ internal sealed class LineUpload(HttpContext context, TopicEncoder encoder, Reco
         {
             throw new ProblemException(problem.ErrorCode, $"Line {_line}: {problem.Message.TrimEnd('.')}. No record was stored.");
         }
-        catch (ProblemException problem)
+        catch (Exception error) when ((error as ProblemException ?? encoder.Explain(error)) is { } problem)
         {
-            _failure = (_line, problem);
+            _failure ??= (_line, problem);
         }
         if (_target is not null)
             await _target.Sender.FlushAsync();
@@ -66,7 +68,6 @@ internal sealed class LineUpload(HttpContext context, TopicEncoder encoder, Reco
         var searched = 0L;
         while (_failure is null)
         {
-            _line++;
             var read = await ReadAsync(reader, until.Token);
             var rest = read.Buffer;
             try
@@ -85,7 +86,6 @@ internal sealed class LineUpload(HttpContext context, TopicEncoder encoder, Reco
                 }
                 searched = rest.Length;
                 await RequireLineFitsAsync(_failure is null ? searched : 0);
-                _line--;
             }
             finally
             {
@@ -98,11 +98,12 @@ internal sealed class LineUpload(HttpContext context, TopicEncoder encoder, Reco
     {
         try
         {
+            until.ThrowIfCancellationRequested();
             return await BodyText.ReadAsync(reader, until);
         }
         catch (OperationCanceledException) when (!context.RequestAborted.IsCancellationRequested)
         {
-            throw new ProblemException(50301, "The REST proxy is shutting down");
+            throw context.WhyStopped();
         }
     }
 
@@ -147,7 +148,10 @@ internal sealed class LineUpload(HttpContext context, TopicEncoder encoder, Reco
         }
         catch (JsonException error)
         {
-            throw JsonBody.Explain(error, _line);
+            var problem = JsonBody.Explain(error, _line);
+            // curl -d removes the line breaks of a file.
+            var hint = _line == 1 ? " Each value needs a line of its own; with curl, use --data-binary." : "";
+            throw new ProblemException(problem.ErrorCode, problem.Message + hint);
         }
     }
 
@@ -161,7 +165,7 @@ internal sealed class LineUpload(HttpContext context, TopicEncoder encoder, Reco
             _stored++;
             _storedAfterFailure += line > _failure?.Line ? 1 : 0;
         }
-        catch (Exception error) when (KafkaProblems.Explain(error) is { } problem)
+        catch (Exception error) when (encoder.Explain(error) is { } problem)
         {
             if (_failure is null || line < _failure.Value.Line)
                 _failure = (line, problem);

@@ -71,7 +71,8 @@ internal static class StreamTokens
         if (left <= TimeSpan.Zero)
             throw new ProblemException(40101, $"The {Parameter} has expired. Create a new one.");
         context.Request.Headers.Authorization = header;
-        await using var expiry = time.CreateTimer(_ => context.Abort(), state: null, left, Timeout.InfiniteTimeSpan);
+        using var lifetime = new CredentialLifetime(left, time);
+        context.Features.Set(lifetime);
         await next(context);
     }
 

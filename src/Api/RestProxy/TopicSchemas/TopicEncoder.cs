@@ -4,6 +4,7 @@ using Platform.Api.Kafka;
 using Platform.Api.RestProxy.V3.Consume;
 using Platform.Api.RestProxy.V3.Records;
 using Platform.Api.Serialization;
+using Platform.Client;
 
 namespace Platform.Api.RestProxy.TopicSchemas;
 
@@ -38,6 +39,13 @@ internal sealed class TopicEncoder
         var topic = await RecordEndpoints.TopicAsync(producer, Topic, partition: 0, _context.RequestAborted);
         return new ProduceTarget(_context, producer, _serializer, topic);
     }
+
+    /// <summary>The error for a record that the producer could not send, or null if it is not a Kafka error.</summary>
+    public ProblemException? Explain(Exception error) =>
+        // A caller that may write no topic gets no producer id, which the brokers report as a denial on the cluster.
+        error is KafkaException { Code: ErrorCode.ClusterAuthorizationFailed or ErrorCode.TopicAuthorizationFailed }
+            ? new ProblemException(40301, $"Not authorized. This requires Write on the topic '{Topic}'.")
+            : KafkaProblems.Explain(error);
 
     /// <summary>Encodes the JSON form of a whole record.</summary>
     public async ValueTask<ParsedRecord> RecordAsync(JsonElement json)

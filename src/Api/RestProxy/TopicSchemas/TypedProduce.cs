@@ -77,7 +77,7 @@ internal sealed class TypedProduce(HttpContext context, TopicEncoder encoder)
         await target.Sender.FlushAsync();
         Task all = Task.WhenAll(sent.Select(one => one.Result));
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        ThrowIfPartial([.. sent.Select(one => one.Result)]);
+        ThrowIfFailed([.. sent.Select(one => one.Result)]);
         var body = new ArrayBufferWriter<byte>();
         using var writer = new ProduceResultWriter(clusterId, target.Topic);
         Encoding.UTF8.GetBytes(prefix, body);
@@ -90,11 +90,13 @@ internal sealed class TypedProduce(HttpContext context, TopicEncoder encoder)
         await JsonAnswer.WriteAsync(context, body.WrittenSpan.ToArray(), MediaTypes.Json);
     }
 
-    private static void ThrowIfPartial(List<Task<RecordMetadata>> results)
+    private void ThrowIfFailed(List<Task<RecordMetadata>> results)
     {
         var failed = results.FindIndex(result => result.IsFaulted);
-        if (failed < 0 || results.Count == 1 || KafkaProblems.Explain(results[failed].Exception!.InnerException!) is not { } problem)
+        if (failed < 0 || encoder.Explain(results[failed].Exception!.InnerException!) is not { } problem)
             return;
+        if (results.Count == 1)
+            throw problem;
         var written = results.Count(result => result.IsCompletedSuccessfully);
         throw new ProblemException(problem.ErrorCode,
             $"records[{failed}]: {problem.Message.TrimEnd('.')}. {written} of the {results.Count} records were written.");

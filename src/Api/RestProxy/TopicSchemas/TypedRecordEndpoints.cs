@@ -70,8 +70,12 @@ internal static class TypedRecordEndpoints
     }
 
     private static Task ConsumeAsync(
-        HttpContext context, ClusterGateway gateway, string topicName, [AsParameters] ConsumeParameters query) =>
-        ConsumeEndpoints.ReadTypedAsync(context, gateway, topicName, query, SubjectsOf(context, topicName));
+        HttpContext context, ClusterGateway gateway, string topicName, [AsParameters] ConsumeParameters query)
+    {
+        if (context.Request.Query.ContainsKey("partition") || context.Request.Query.ContainsKey("partition_id"))
+            throw ProblemException.Invalid("This route reads all partitions. Read one at /v3/clusters/ID/topics/NAME/partitions/N/records.");
+        return ConsumeEndpoints.ReadTypedAsync(context, gateway, topicName, query, SubjectsOf(context, topicName));
+    }
 
     private static async Task PollAsync(HttpContext context, ClusterGateway gateway, string topicName)
     {

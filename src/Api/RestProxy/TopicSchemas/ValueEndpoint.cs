@@ -62,6 +62,8 @@ internal static class ValueEndpoint
         if (kind == BodyKind.Text)
             return new RecordPart("STRING", await JsonBody.ReadAllAsync(context));
         var body = await JsonBody.ReadBytesAsync(context, isText: true);
+        if (body.IsEmpty)
+            throw ProblemException.WrongBody("The request body is empty.", StatusCodes.Status400BadRequest);
         try
         {
             BodyText.RequireUtf8(body.Span);

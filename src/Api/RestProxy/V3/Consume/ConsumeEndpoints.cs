@@ -40,7 +40,8 @@ internal static class ConsumeEndpoints
     public static RouteHandlerBuilder DescribeRead<TPage>(this RouteHandlerBuilder endpoint) => endpoint
         .WithMetadata(StreamTypes, new RefusesHead())
         .Produces<TPage>(StatusCodes.Status200OK, MediaTypes.Json).Produces(StatusCodes.Status101SwitchingProtocols)
-        .WithDescription("offset is a number, earliest or latest. timestamp is in milliseconds or ISO 8601. The formats are AUTO, BINARY, "
+        .WithDescription("A page starts at the oldest record, and a stream at the end, unless offset (a number, earliest or latest) is set. "
+            + "timestamp is in milliseconds or ISO 8601. The formats are AUTO, BINARY, "
             + "STRING and JSON. metadata.next is the URL of the next page. To stream KafkaRecord objects, accept text/event-stream or "
             + "application/x-ndjson, or open a WebSocket. The id of an event is the position after it, so Last-Event-ID resumes a stream. "
             + "With group, a stream joins that consumer group, and commits the position with which it is opened. auto_commit commits "

@@ -38,11 +38,15 @@ internal readonly record struct ParsedRecord(
 
     /// <summary>Encodes the key and the value that have a schema.</summary>
     public async ValueTask<ParsedRecord> EncodeAsync(
-        SchemaSerializer serializer, string topic, bool isTyped, CancellationToken cancellation) => this with
+        SchemaSerializer serializer, string topic, bool isTyped, CancellationToken cancellation)
     {
-        Key = Key?.Pending is { } key ? await key.SerializeAsync(serializer, topic, "key", isTyped, cancellation) : Key,
-        Value = Value?.Pending is { } value ? await value.SerializeAsync(serializer, topic, "value", isTyped, cancellation) : Value,
-    };
+        var record = this;
+        if (Key?.Pending is { } key)
+            record = record with { Key = await key.SerializeAsync(serializer, topic, "key", isTyped, cancellation) };
+        if (Value?.Pending is { } value)
+            record = record with { Value = await value.SerializeAsync(serializer, topic, "value", isTyped, cancellation) };
+        return record;
+    }
 
     /// <summary>Gives the memory of key and value back, once, when nobody reads them any longer. Who never does leaves it to the
     /// garbage collector.</summary>

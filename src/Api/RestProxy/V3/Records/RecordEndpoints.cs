@@ -44,7 +44,7 @@ internal static class RecordEndpoints
     }
 
     // A stream may stay open and silent for hours; each record in it has its own limit.
-    private static void AllowEndlessBody(HttpContext context)
+    internal static void AllowEndlessBody(HttpContext context)
     {
         if (context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
             rate.MinDataRate = null;

@@ -138,7 +138,7 @@ internal sealed class RecordStream(HttpContext context, ProduceTarget target, st
         {
             if (_lifetime.Closing.IsCancellationRequested)
                 return null;
-            throw new ProblemException(50301, "The REST proxy is shutting down. Send the records without a result again.");
+            throw context.WhyStopped(" Send the records without a result again.");
         }
     }
 
