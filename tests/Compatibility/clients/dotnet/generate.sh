@@ -22,7 +22,7 @@ for name in "${!servers[@]}"; do
 done
 # Each sample gets a scope of its own, and each queue worker a record.
 queues=${manual%/*}/queues.md
-grep '/parcels/records$' "$queues" | sed "s,http://localhost:8082,$2,; s,$, >/dev/null," >produce.sh
+grep '/parcels/values$' "$queues" | sed "s,http://localhost:8082,$2,; s,$, >/dev/null," >produce.sh
 samples() { sed -n "/^\`\`\`csharp/,/^\`\`\`$/{s/^\`\`\`csharp/{ $2/; s/^\`\`\`$/}/; p}" "$1"; }
 {
   samples "$manual" ''

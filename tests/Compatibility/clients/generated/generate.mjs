@@ -47,7 +47,7 @@ try {
   buildSync({
     absWorkingDir: folder, entryPoints: ['out/scenario.js', 'out/services.js'], bundle: true, format: 'esm', outdir: 'bundled',
   });
-  run(queueGuide.match(/^curl .*\/parcels\/records$/m)[0]);
+  run(queueGuide.match(/^curl .*\/parcels\/values$/m)[0]);
   process.stdout.write(run('node out/worker.js'));
   const { useServices } = await import(join(folder, 'bundled/services.js'));
   await useServices(connect, sql);
