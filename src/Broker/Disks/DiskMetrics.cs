@@ -8,8 +8,8 @@ internal sealed class DiskMetrics : NodeMetrics
 {
     private const string Directory = "logdirectory";
 
-    public DiskMetrics(int brokerId, IReadOnlyList<DirectoryIo> directories)
-        : base(brokerId)
+    public DiskMetrics(MetricsOwner owner, IReadOnlyList<DirectoryIo> directories)
+        : base(owner)
     {
         Gauges("platform_disk_slow", "1 while reads and writes of the log directory run on its own threads.",
             [Directory], () => directories, static io => [io.Directory.Path], static io => io.IsSlow ? 1 : 0);

@@ -27,7 +27,7 @@ public sealed record BrokerHostOptions
     /// <summary>Where controllers of the same process listen; null when there is none but this.</summary>
     public BoundControllers? BoundControllers { get; init; }
 
-    /// <summary>What /metrics shows; shared by all nodes of a process.</summary>
+    /// <summary>What /metrics shows. It has the series of all nodes that get this exporter.</summary>
     public PrometheusExporter? Metrics { get; init; }
 
     /// <summary>The remote storage of a node, by its id, in place of the one that its settings name; null for that

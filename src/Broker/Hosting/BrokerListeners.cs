@@ -35,7 +35,7 @@ internal sealed class BrokerListeners(
         Advertised = [.. _listeners.Select(listener => ListenerSetup.Advertised(listener, node.Config))];
     }
 
-    public override void Start() => _metrics = new ConnectionMetrics(node.NodeId, _server, node.Options.Files.OpenFiles);
+    public override void Start() => _metrics = new ConnectionMetrics(node.MetricsOwner, _server, node.Options.Files.OpenFiles);
 
     public override void DisposeMetrics() => _metrics?.Dispose();
 

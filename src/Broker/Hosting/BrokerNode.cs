@@ -63,7 +63,7 @@ internal sealed class BrokerNode : IAsyncDisposable
         RestartChecks = new RestartChecks(parts);
         if (Access.IsOn && config.Node.IsController)
             Access.Begin(MetadataOnDisk.Read(quorum.Raft.Log).Acls);
-        _securityMetrics = new SecurityMetrics(config.Node.Id, parts.Access, () => _metadata.Image.Acls.ById.Count, parts.Logins);
+        _securityMetrics = new SecurityMetrics(parts.MetricsOwner, parts.Access, () => _metadata.Image.Acls.ById.Count, parts.Logins);
         // Before the roles: no request is served by rules that a record has taken back.
         _quorum.AddControllerPublisher(parts.Access);
         _broker = config.Node.IsBroker ? new BrokerServer(parts) : null;

@@ -75,8 +75,8 @@ internal sealed class BrokerServer : IAsyncDisposable
         Pressure = new PressurePart(node, _replication, _membership, _listeners.Server, logger);
         var changes = new TopicChanges();
         _metrics = new BrokerMetrics(
-            node.NodeId, topicMetrics, Replicas, _replication.Fetchers, _roles.Moves, dispatcher.Metrics, quotas.Throttled, () => _listeners.ConnectionCount,
-            () => changes.LastOffset);
+            node.MetricsOwner, topicMetrics, Replicas, _replication.Fetchers, _roles.Moves, dispatcher.Metrics, quotas.Throttled,
+            () => _listeners.ConnectionCount, () => changes.LastOffset);
 
         // They begin in this order, and end in the reverse one: clients of this very broker before its listeners.
         BrokerPart?[] parts = [Pressure, transactions, new LogUpkeep(node, CleanupGate, logger), groups, shares, _replication, _roles,

@@ -25,7 +25,7 @@ internal sealed class ControllerServer : IAsyncDisposable
         var handlers = ControllerHandlers.Create(node, QuorumSetup.LocalChannel(node));
         _server = ListenerSetup.Server(node, new RequestDispatcher(handlers, node.Options.Time),
             node.Options.LoggerFactory.CreateLogger<ControllerServer>());
-        _metrics = new ControllerMetrics(node.NodeId, node.Quorum, node.EffectiveConfig);
+        _metrics = new ControllerMetrics(node.MetricsOwner, node.Quorum, node.EffectiveConfig);
         _active = QuorumSetup.Channel(node);
         _registrar = new ControllerRegistrar(
             _active, node.Options.Time, node.Options.LoggerFactory.CreateLogger<ControllerRegistrar>());

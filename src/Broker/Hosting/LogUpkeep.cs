@@ -18,8 +18,8 @@ internal sealed class LogUpkeep : BrokerPart
     {
         (_node, _logger) = (node, logger);
         _gate = gate;
-        _metrics = new CleanerMetrics(node.NodeId, node.Logs, () => _cleaners, node.Options.Time);
-        _topicMetrics = new TopicLogMetrics(node.NodeId, node.Logs);
+        _metrics = new CleanerMetrics(node.MetricsOwner, node.Logs, () => _cleaners, node.Options.Time);
+        _topicMetrics = new TopicLogMetrics(node.MetricsOwner, node.Logs);
     }
 
     public override void Start()

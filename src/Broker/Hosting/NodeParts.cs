@@ -1,5 +1,6 @@
 using Platform.Broker.Auditing;
 using Platform.Broker.Metadata;
+using Platform.Broker.Observability;
 using Platform.Broker.Quorum;
 using Platform.Broker.Security;
 using Platform.Broker.Security.Authentication;
@@ -37,6 +38,8 @@ internal sealed record NodeParts(
 
     /// <summary>Id of the node.</summary>
     public int NodeId => Config.Node.Id;
+
+    public MetricsOwner MetricsOwner => new(NodeId, Options.Metrics);
 
     /// <summary>Adds an event to those that this process tells of.</summary>
     public void Tell(ClusterEvent happened) => Options.Events.Add([happened]);

@@ -37,7 +37,7 @@ internal sealed class PartitionRoles : BrokerPart
         _publisher = new ReplicaPublisher(
             node.NodeId, node.Config, replication.Replicas, replication.Fetchers, coordinators, topicMetrics,
             directories, roles, Deleted, tasks, logger);
-        _metrics = new LogDirectoryMetrics(node.NodeId, node.Logs);
+        _metrics = new LogDirectoryMetrics(node.MetricsOwner, node.Logs);
         node.Logs.LogDirectoryFailed += OnLogDirectoryFailed;
     }
 

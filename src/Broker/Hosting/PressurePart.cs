@@ -55,7 +55,7 @@ internal sealed class PressurePart : BrokerPart
         server.Memory.DiskBacklog = new DiskBacklog(replication.Replicas);
         _waits = [.. disks.SelectMany(WaitsOf), .. server.Memory.Pools.Select(WaitOf), .. ThreadWaits()];
         _exhaustedMemory = [.. server.Memory.Pools.Select(ExhaustionOf)];
-        _metrics = [new DiskMetrics(node.NodeId, disks), new WaitMetrics(node.NodeId, () => LastingWaits)];
+        _metrics = [new DiskMetrics(node.MetricsOwner, disks), new WaitMetrics(node.MetricsOwner, () => LastingWaits)];
         _loop = Background.Loop(_time, "disk watch", Check);
     }
 

@@ -24,7 +24,7 @@ internal sealed class RemoteTier : BrokerPart
         var (config, logging) = (node.Config, node.Options.LoggerFactory);
         (_barrier, _image, _time) = (barrier, node.Metadata, node.Options.Time);
         _storage = node.Options.RemoteStorage?.Invoke(node.NodeId)
-            ?? RemoteStorageFactory.Create(config, node.Options.Files, _time, logging, node.EffectiveConfig);
+            ?? RemoteStorageFactory.Create(config, node.Options.Files, _time, logging, node.EffectiveConfig, node.Options.Metrics);
         _metadata = new RemoteLogMetadataManager(new RemoteLogMetadataOptions
         {
             BrokerId = node.NodeId,
@@ -37,7 +37,7 @@ internal sealed class RemoteTier : BrokerPart
             Security = node.BrokerSecurity,
             Logger = logging.CreateLogger<RemoteLogMetadataManager>(),
         });
-        _context = new RemoteLogContext(node.NodeId, new RemoteLogSettings(config), _storage, _metadata, _time,
+        _context = new RemoteLogContext(node.MetricsOwner, new RemoteLogSettings(config), _storage, _metadata, _time,
             logging.CreateLogger<RemoteLogManager>())
         {
             MayExpireAsync = gate.MayDeleteAsync,

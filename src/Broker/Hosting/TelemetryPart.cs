@@ -16,7 +16,7 @@ internal sealed class TelemetryPart : BrokerPart
     {
         var reports = new ClientReports();
         (_maxBytes, _newId) = (node.Config[BrokerConfigs.TelemetryMaxBytes], node.Options.NewId);
-        _metrics = new ClientMetrics(node.NodeId, reports, node.Options.Time);
+        _metrics = new ClientMetrics(node.MetricsOwner, reports, node.Options.Time);
         _telemetry = new ClientTelemetry(node.Metadata, _maxBytes, reports, _metrics);
     }
 

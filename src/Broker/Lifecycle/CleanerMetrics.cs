@@ -8,8 +8,8 @@ namespace Platform.Broker.Lifecycle;
 /// two that Prometheus' rules forbid: a gauge that ends in <c>_count</c>, and milliseconds.</summary>
 internal sealed class CleanerMetrics : NodeMetrics
 {
-    public CleanerMetrics(int brokerId, LogManager logs, Func<CleanerWorkers?> workers, TimeProvider time)
-        : base(brokerId)
+    public CleanerMetrics(MetricsOwner owner, LogManager logs, Func<CleanerWorkers?> workers, TimeProvider time)
+        : base(owner)
     {
         var cleaner = logs.Cleaner;
         Gauge("kafka_log_logcleanermanager_uncleanable_partitions",

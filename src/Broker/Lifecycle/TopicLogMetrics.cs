@@ -6,8 +6,8 @@ namespace Platform.Broker.Lifecycle;
 /// <summary>What topics take on the disks of a node: enough for most questions where partitions are too many to be told one by one.</summary>
 internal sealed class TopicLogMetrics : NodeMetrics
 {
-    public TopicLogMetrics(int brokerId, LogManager logs)
-        : base(brokerId) =>
+    public TopicLogMetrics(MetricsOwner owner, LogManager logs)
+        : base(owner) =>
         Gauges("platform_topic_log_bytes", "Size of the topic's logs on this broker, in bytes.", ["topic"],
             () => Sizes(logs), static topic => [topic.Name], static topic => topic.Bytes);
 

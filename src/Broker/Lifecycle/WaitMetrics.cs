@@ -7,8 +7,8 @@ namespace Platform.Broker.Lifecycle;
 /// <summary>The waits of a broker, and the threads that all nodes of a process share.</summary>
 internal sealed class WaitMetrics : NodeMetrics
 {
-    public WaitMetrics(int brokerId, Func<IEnumerable<ResourceWait>> lastingWaits)
-        : base(brokerId)
+    public WaitMetrics(MetricsOwner owner, Func<IEnumerable<ResourceWait>> lastingWaits)
+        : base(owner)
     {
         Gauges(Waits.Metric, "Duration of each lasting wait for a disk, request memory or threads. Absent without one.",
             ["resource", "name"], lastingWaits, static wait => [wait.Resource, wait.Name], static wait => wait.Seconds);

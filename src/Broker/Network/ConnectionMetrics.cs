@@ -6,8 +6,8 @@ namespace Platform.Broker.Network;
 /// <summary>How near a broker is to what the machine allows.</summary>
 internal sealed class ConnectionMetrics : NodeMetrics
 {
-    public ConnectionMetrics(int brokerId, IRequestServer server, OpenFiles logFiles)
-        : base(brokerId)
+    public ConnectionMetrics(MetricsOwner owner, IRequestServer server, OpenFiles logFiles)
+        : base(owner)
     {
         Counters("platform_connections_refused_total", "Rejected connections, by reason.", ["reason"],
             () => server.Refused.Counts, static one => [one.Reason], static one => one.Count);

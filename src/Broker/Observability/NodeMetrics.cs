@@ -3,12 +3,16 @@ using Platform.Client.Observability;
 
 namespace Platform.Broker.Observability;
 
+/// <summary>A node, and the exporter that shows its series. Nodes of several clusters can share a process, and an id.</summary>
+internal readonly record struct MetricsOwner(int NodeId, PrometheusExporter? Exporter);
+
 /// <summary>Series of one part of a node, labelled with the node's id. They are read when /metrics is asked for, and end with the
 /// part.</summary>
-internal abstract class NodeMetrics(int nodeId) : IDisposable
+internal abstract class NodeMetrics(MetricsOwner owner) : IDisposable
 {
-    private readonly Meter _meter = new("Platform.Broker");
-    private readonly KeyValuePair<string, object?> _node = new("broker", nodeId);
+    // Without a scope, every exporter would show the series.
+    private readonly Meter _meter = new(new MeterOptions("Platform.Broker") { Scope = owner.Exporter ?? new object() });
+    private readonly KeyValuePair<string, object?> _node = new("broker", owner.NodeId);
 
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();

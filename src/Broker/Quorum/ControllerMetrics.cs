@@ -6,8 +6,8 @@ namespace Platform.Broker.Quorum;
 /// metrics. Everything is read when the page is asked for.</summary>
 internal sealed class ControllerMetrics : NodeMetrics
 {
-    public ControllerMetrics(int nodeId, ControllerLoop quorum, Func<BrokerConfig> config)
-        : base(nodeId)
+    public ControllerMetrics(MetricsOwner owner, ControllerLoop quorum, Func<BrokerConfig> config)
+        : base(owner)
     {
         Gauge("kafka_controller_kafkacontroller_activecontrollercount", "1 on the active controller.",
             () => quorum.IsActive ? 1 : 0);

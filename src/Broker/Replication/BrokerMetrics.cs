@@ -11,10 +11,10 @@ internal sealed class BrokerMetrics : NodeMetrics
     private readonly BrokerTopicMetrics _topics;
     private readonly ReplicaManager _replicas;
 
-    public BrokerMetrics(int brokerId, BrokerTopicMetrics topics, ReplicaManager replicas, ReplicaFetcherManager fetchers,
+    public BrokerMetrics(MetricsOwner owner, BrokerTopicMetrics topics, ReplicaManager replicas, ReplicaFetcherManager fetchers,
         ReplicaAlterLogDirsManager moves, RequestMetrics requests, ThrottledClients throttled, Func<int> connections,
         Func<long> topicsChangedAt)
-        : base(brokerId)
+        : base(owner)
     {
         (_topics, _replicas) = (topics, replicas);
         Add(requests.AddTo);

@@ -7,8 +7,8 @@ namespace Platform.Broker.Replication;
 /// <summary>How the log directories are, under the names that the JMX exporter gives Kafka's own metrics.</summary>
 internal sealed class LogDirectoryMetrics : NodeMetrics
 {
-    public LogDirectoryMetrics(int brokerId, LogManager logs)
-        : base(brokerId)
+    public LogDirectoryMetrics(MetricsOwner owner, LogManager logs)
+        : base(owner)
     {
         Gauge("kafka_log_logmanager_offlinelogdirectorycount",
             "Log directories that failed and are offline until the next start.",

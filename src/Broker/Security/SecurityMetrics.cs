@@ -7,8 +7,8 @@ namespace Platform.Broker.Security;
 /// <c>authorizer-metrics</c>. Of requests to each node: what a broker refuses never comes to a controller.</summary>
 internal sealed class SecurityMetrics : NodeMetrics
 {
-    public SecurityMetrics(int nodeId, Authorizer authorizer, Func<int> rules, LoginCounts logins)
-        : base(nodeId)
+    public SecurityMetrics(MetricsOwner owner, Authorizer authorizer, Func<int> rules, LoginCounts logins)
+        : base(owner)
     {
         Counter("kafka_server_authorizer_metrics_authorization_allowed_total", "Authorization checks that were allowed.",
             () => authorizer.Allowed);

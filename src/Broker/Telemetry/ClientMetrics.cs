@@ -19,7 +19,7 @@ internal sealed partial class ClientMetrics : NodeMetrics
     private readonly ClientReports _reports;
     private readonly HashSet<string> _shown = new(StringComparer.Ordinal);
 
-    public ClientMetrics(int nodeId, ClientReports reports, TimeProvider time) : base(nodeId)
+    public ClientMetrics(MetricsOwner owner, ClientReports reports, TimeProvider time) : base(owner)
     {
         _reports = reports;
         Gauge("platform_telemetry_clients", "Clients that push their metrics to this broker (KIP-714).", () =>

@@ -1,3 +1,4 @@
+using Platform.Broker.Observability;
 using Platform.Cluster.Quotas;
 using Platform.Storage.Tiering;
 
@@ -9,15 +10,14 @@ internal sealed class RemoteLogContext : IDisposable
     private int _waitingReads;
 
     public RemoteLogContext(
-        int brokerId, RemoteLogSettings settings, IRemoteStorageManager storage, RemoteLogMetadataManager metadata,
+        MetricsOwner node, RemoteLogSettings settings, IRemoteStorageManager storage, RemoteLogMetadataManager metadata,
         TimeProvider time, ILogger logger)
     {
-        (BrokerId, Settings, Storage, Metadata, Time, Logger) = (brokerId, settings, storage, metadata, time, logger);
+        (BrokerId, Settings, Storage, Metadata, Time, Logger) = (node.NodeId, settings, storage, metadata, time, logger);
         CopySlots = new Slots(settings.Copiers);
         ExpirationSlots = new Slots(settings.Expirers);
         ReadSlots = new Slots(settings.Readers);
-        Metrics = new RemoteLogMetrics(
-            brokerId, () => (_waitingReads, ReadSlots.Taken));
+        Metrics = new RemoteLogMetrics(node, () => (_waitingReads, ReadSlots.Taken));
     }
 
     /// <summary>This broker.</summary>

@@ -9,8 +9,8 @@ internal sealed class RemoteLogMetrics : NodeMetrics
 {
     private readonly ConcurrentDictionary<string, RemoteTopicCounters> _topics = new(StringComparer.Ordinal);
 
-    public RemoteLogMetrics(int brokerId, Func<(int Waiting, int Running)> reads)
-        : base(brokerId)
+    public RemoteLogMetrics(MetricsOwner owner, Func<(int Waiting, int Running)> reads)
+        : base(owner)
     {
         AddCopies();
         AddFetches();

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Platform.Broker.Tiering.Cache;
 using Platform.Broker.Tiering.S3;
+using Platform.Client.Observability;
 using Platform.Storage.FileSystem;
 using Platform.Storage.Tiering;
 
@@ -16,14 +17,15 @@ internal static class RemoteStorageFactory
     /// <param name="time">Clock of timeouts and retries.</param>
     /// <param name="logging">Where it tells of trouble.</param>
     /// <param name="effective">Settings as they are now; null when none changes.</param>
+    /// <param name="exporter">Shows the metrics of the storage.</param>
     /// <exception cref="ConfigException">No storage is named, or it lacks a setting.</exception>
     public static IRemoteStorageManager Create(BrokerConfig config, IFileSystem files, TimeProvider time,
-        ILoggerFactory logging, Func<BrokerConfig>? effective = null)
+        ILoggerFactory logging, Func<BrokerConfig>? effective = null, PrometheusExporter? exporter = null)
     {
         var counters = new RemoteStorageCounters();
         var storage = Create(config, files, time, logging, counters);
         return RemoteStorageCaches.Over(storage, config, effective ?? (() => config), files, time, counters,
-            logging.CreateLogger<CachedRemoteStorageManager>());
+            exporter, logging.CreateLogger<CachedRemoteStorageManager>());
     }
 
     private static IRemoteStorageManager Create(BrokerConfig config, IFileSystem files, TimeProvider time,

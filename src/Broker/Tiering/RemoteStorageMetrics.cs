@@ -7,8 +7,8 @@ namespace Platform.Broker.Tiering;
 internal sealed class RemoteStorageMetrics : NodeMetrics
 {
     public RemoteStorageMetrics(
-        int brokerId, RemoteStorageCounters counters, Func<long> memoryBytes, Func<long> diskBytes)
-        : base(brokerId)
+        MetricsOwner owner, RemoteStorageCounters counters, Func<long> memoryBytes, Func<long> diskBytes)
+        : base(owner)
     {
         Counter("platform_remote_storage_requests_total", "Requests to object storage, including retries.",
             () => Interlocked.Read(ref counters.Requests));

@@ -39,11 +39,13 @@ public sealed class PrometheusExporter : IDisposable
     private readonly ConcurrentDictionary<string, MetricReader> _metrics = new(StringComparer.Ordinal);
     private readonly MeterListener _meters = new();
 
-    /// <summary>Begins to listen to all present and future meters.</summary>
+    /// <summary>Begins to listen to all present and future meters, except those whose scope is another object.</summary>
     public PrometheusExporter()
     {
         _meters.InstrumentPublished = (instrument, _) =>
         {
+            if (instrument.Meter.Scope is { } owner && owner != this)
+                return;
             // The client's own metrics are for applications, and have OpenTelemetry's names.
             if (instrument.Meter.Name.StartsWith(MeterPrefix, StringComparison.Ordinal) && instrument.Meter.Name != KafkaTelemetry.Name)
                 _metrics.GetOrAdd(instrument.Name, static (_, first) => new MetricReader(first), instrument).Add(instrument);

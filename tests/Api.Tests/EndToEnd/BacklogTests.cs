@@ -1,5 +1,5 @@
+using System.Diagnostics.Metrics;
 using Platform.Client.Admin;
-using Platform.Client.Observability;
 using Platform.Client.Producing;
 
 namespace Platform.Api.Tests.EndToEnd;
@@ -43,11 +43,10 @@ public sealed class BacklogTests(TwoProxiesFixture cluster) : IClassFixture<TwoP
     public async Task The_broker_sends_about_what_the_pages_return(int batchRecords)
     {
         await FillAsync(batchRecords);
-        using var exporter = new PrometheusExporter();
 
         var records = await ReadAsync(Reading.PollsWithPosition, [cluster.Rest], count: 2 * PerPartition);
 
-        Assert.InRange(BytesOut(exporter), records.Count * RecordBytes, 1.5 * records.Count * RecordBytes);
+        Assert.InRange(BytesOut(), records.Count * RecordBytes, 1.5 * records.Count * RecordBytes);
     }
 
     [Fact]
@@ -66,8 +65,20 @@ public sealed class BacklogTests(TwoProxiesFixture cluster) : IClassFixture<TwoP
         Assert.Equal(new OffsetAndMetadata(1), Assert.Single(await admin.ListGroupOffsetsAsync(_name)).Value);
     }
 
-    private double BytesOut(PrometheusExporter exporter) => double.Parse(exporter.Render().Split('\n')
-        .Single(line => line.StartsWith("kafka_server_brokertopicmetrics_bytesout_total") && line.Contains(_name)).Split(' ')[^1]);
+    private long BytesOut()
+    {
+        var bytes = 0L;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Name == "kafka_server_brokertopicmetrics_bytesout_total")
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => bytes += tags.ToArray().Any(tag => _name.Equals(tag.Value)) ? value : 0);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return bytes;
+    }
 
     private async Task FillAsync(int batchRecords)
     {

@@ -31,6 +31,18 @@ public sealed class PrometheusExporterTests : IDisposable
     }
 
     [Fact]
+    public void A_meter_with_an_exporter_as_its_scope_is_shown_only_there()
+    {
+        using var other = new PrometheusExporter();
+        using var meter = new Meter(new MeterOptions("Platform.ExporterTests") { Scope = other });
+
+        meter.CreateObservableGauge(_name, () => 1);
+
+        Assert.Contains($"{_name} 1", other.Render([_name]));
+        Assert.Empty(Page);
+    }
+
+    [Fact]
     public void A_histogram_has_the_buckets_that_its_instrument_advises()
     {
         var histogram = _meter.CreateHistogram(_name, "s", "Time.", [], new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.5, 2] });

@@ -1,3 +1,4 @@
+using Platform.Client.Observability;
 using Platform.Storage;
 using Platform.Storage.FileSystem;
 using Platform.Storage.Tiering;
@@ -12,7 +13,8 @@ internal static class RemoteStorageCaches
     private const string ChunkDirectory = "remote-log-chunk-cache";
 
     public static CachedRemoteStorageManager Over(IRemoteStorageManager storage, BrokerConfig config,
-        Func<BrokerConfig> effective, IFileSystem files, TimeProvider time, RemoteStorageCounters counters, ILogger logger)
+        Func<BrokerConfig> effective, IFileSystem files, TimeProvider time, RemoteStorageCounters counters,
+        PrometheusExporter? exporter, ILogger logger)
     {
         var logDirectory = config.Node.LogDirs[0];
         var indexes = new MemoryCache(MemoryBytes(config, BrokerConfigs.RemoteStorageIndexCacheMemoryBytes));
@@ -33,7 +35,7 @@ internal static class RemoteStorageCaches
             Indexes = new BlobCache(indexes, indexFiles, counters),
         };
         var metrics = new RemoteStorageMetrics(
-            config.Node.Id, counters, () => indexes.Bytes + chunks.Bytes, () => indexFiles.Bytes + (chunkFiles?.Bytes ?? 0));
+            new(config.Node.Id, exporter), counters, () => indexes.Bytes + chunks.Bytes, () => indexFiles.Bytes + (chunkFiles?.Bytes ?? 0));
         return new CachedRemoteStorageManager(storage, options, metrics);
     }
 
