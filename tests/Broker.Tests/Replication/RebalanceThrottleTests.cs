@@ -4,15 +4,9 @@ using Platform.Client.Producing;
 
 namespace Platform.Broker.Tests.Replication;
 
-/// <summary>Runs without other tests beside it: a process has one set of metrics, and the brokers of other clusters have the
-/// same ids.</summary>
-[CollectionDefinition(nameof(RebalanceThrottleTests), DisableParallelization = true)]
-public sealed class RebalanceThrottleCollection;
-
 /// <summary>Goal: copying gives way to producers, by what the brokers count. Method: leaders let followers wait for records, so
 /// that a record of two replicas takes half a second and one of a single replica does not; what is written before each look
 /// decides what it sees.</summary>
-[Collection(nameof(RebalanceThrottleTests))]
 public sealed class RebalanceThrottleTests
 {
     private const int Rate = 100;

@@ -69,13 +69,6 @@ public sealed class PlatformCollection : ICollectionFixture<Chromium>
     public const string Name = "browser with brokers";
 }
 
-/// <summary>Tests that read broker metrics run alone: metrics are process-wide, and other tests' brokers have the same ids.</summary>
-[CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class BrokerMetricsCollection : ICollectionFixture<Chromium>
-{
-    public const string Name = "browser with broker metrics";
-}
-
 internal static class Pages
 {
     /// <summary>Opens a page and waits until it answers to clicks.</summary>

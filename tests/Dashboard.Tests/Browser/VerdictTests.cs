@@ -4,7 +4,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Platform.Dashboard.Tests.Browser;
 
 /// <summary>What is wrong with the cluster as a whole stands on top of the overview, with what to do. On real brokers.</summary>
-[Collection(BrokerMetricsCollection.Name), Requires(Need.Linux)]
+[Requires(Need.Linux)]
 public sealed class VerdictTests(Chromium chromium) : PlatformPage(chromium)
 {
     private const int MostBytes = 1_000;

@@ -13,10 +13,6 @@ namespace Platform.Tests.Cli;
 [CollectionDefinition(nameof(CliCluster))]
 public sealed class CliCollection : ICollectionFixture<CliCluster>;
 
-/// <summary>The doctor reads broker metrics, which are process-wide, so its tests run alone.</summary>
-[CollectionDefinition(nameof(DoctorCollection), DisableParallelization = true)]
-public sealed class DoctorCollection : ICollectionFixture<CliCluster>;
-
 /// <summary>`platform dev` in this process, and a current profile that points to it.</summary>
 public sealed class CliCluster : CliFolder, IAsyncLifetime
 {

@@ -4,8 +4,7 @@ using static Platform.Tests.Cli.CliCluster;
 namespace Platform.Tests.Cli;
 
 /// <summary>`platform connectors`, with the worker of `platform dev`.</summary>
-[Collection(nameof(DoctorCollection))]
-public sealed class ConnectorTests(CliCluster cluster)
+public sealed class ConnectorTests(CliCluster cluster) : IClassFixture<CliCluster>
 {
     [Fact]
     public async Task A_failed_sink_shows_its_cause_record_and_lag_and_continues_after_a_fix()
