@@ -191,7 +191,11 @@ public sealed class ClusterDoctor : IAsyncDisposable
         var failures = 0;
         while (true)
         {
+            var isFirst = _monitor.Current.Snapshot is null;
             await SampleAsync(cancellation);
+            // Most findings compare two samples, so a slow first sample must not use up the time.
+            if (isFirst)
+                begin = _options.TimeProvider.GetTimestamp();
             var trouble = _monitor.Current.Trouble;
             failures = trouble is null ? 0 : failures + 1;
             // A cluster that has never responded is reported at once: the address or the credentials are probably wrong.
