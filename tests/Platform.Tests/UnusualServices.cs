@@ -72,11 +72,12 @@ internal sealed class UnusualServices(WebApplication api, ConnectServer connect,
             """);
     }
 
-    /// <summary>The values of a topic as the REST proxy shows them. Without a schema, they are in Base64.</summary>
+    /// <summary>The values of a topic as the REST proxy shows them, as text.</summary>
     public async Task<string> ReadAsync(string topic)
     {
-        var page = JsonNode.Parse(await SendAsync(HttpMethod.Get, new(api.Addresses().Rest, $"/v3/topics/{topic}/records")))!;
-        var values = page["data"]!.AsArray().Select(record => (string?)record!["value"]?["raw"]).OfType<string>();
+        var url = new Uri(api.Addresses().Rest, $"/v3/topics/{topic}/records?value_format=BINARY");
+        var page = JsonNode.Parse(await SendAsync(HttpMethod.Get, url))!;
+        var values = page["data"]!.AsArray().Select(record => (string?)record!["value"]?["data"]).OfType<string>();
         return string.Join('\n', values.Select(value => Encoding.UTF8.GetString(Convert.FromBase64String(value))));
     }
 
