@@ -14,14 +14,12 @@ internal sealed class IdempotencyLog(
     ILogger<IdempotencyLog> logger)
     : TopicReader(TopicKinds.IdempotencyKeys, options.IdempotencyKeysTopic, options, gateway, logger)
 {
-    /// <summary>Unexpired keys in the cluster. Each needs about 100 bytes of memory in every proxy.</summary>
-    public const int MaxKeys = 2_000_000;
-
     private const string RetentionMs = "retention.ms";
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMilliseconds(ClusterGateway.OperationTimeoutMs);
 
     private readonly KeyTable _table = new();
+    private readonly KeyQuota _quota = new((long)options.IdempotencyKeyLifetime.TotalMilliseconds);
     private readonly Lock _opening = new();
     private LocalKeyRecords? _local;
     private Task? _opened;
@@ -55,11 +53,11 @@ internal sealed class IdempotencyLog(
     public KeyState? Find(UInt128 id) => _table.Find(id, NowMs);
 
     /// <exception cref="ProblemException">429 if no further key fits.</exception>
-    public void RequireRoom()
+    public void RequireRoom(string caller)
     {
-        if (_table.Count < MaxKeys && _local?.MakeRoom(NowMs) != false)
+        if (_quota.TryTake(caller, _table.Count, NowMs) && _local?.MakeRoom(NowMs) != false)
             return;
-        var limit = IsLocal ? $"{LocalKeyRecords.MaxBytes} bytes for" : $"{MaxKeys}";
+        var limit = IsLocal ? $"{LocalKeyRecords.MaxBytes} bytes for" : $"{KeyQuota.MaxKeys}";
         throw new ProblemException(StatusCodes.Status429TooManyRequests,
             $"The limit of {limit} unexpired idempotency keys is reached. Retry later, or lower idempotency.key.lifetime.ms.");
     }

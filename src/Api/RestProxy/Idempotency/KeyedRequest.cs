@@ -12,7 +12,7 @@ namespace Platform.Api.RestProxy.Idempotency;
 internal sealed class KeyCompletedException() : Exception("Another request with the same key has completed.");
 
 /// <summary>One request with an Idempotency-Key, and the claim under which it runs.</summary>
-internal sealed class KeyedRequest(IdempotencyLog log, UInt128 id, long digest)
+internal sealed class KeyedRequest(IdempotencyLog log, string caller, UInt128 id, long digest)
 {
     private static readonly TopicCodec Codec = new(KeyPayloadJson.Default);
 
@@ -45,7 +45,7 @@ internal sealed class KeyedRequest(IdempotencyLog log, UInt128 id, long digest)
         request.AppendData(Encoding.UTF8.GetBytes($"{context.Request.QueryString}\n"));
         request.AppendData(body);
         return new KeyedRequest(
-            log, BinaryPrimitives.ReadUInt128BigEndian(id), BinaryPrimitives.ReadInt64BigEndian(request.GetHashAndReset()));
+            log, caller, BinaryPrimitives.ReadUInt128BigEndian(id), BinaryPrimitives.ReadInt64BigEndian(request.GetHashAndReset()));
     }
 
     /// <summary>Continues under the key's open claim. False if there is none.</summary>
@@ -64,7 +64,7 @@ internal sealed class KeyedRequest(IdempotencyLog log, UInt128 id, long digest)
     /// <exception cref="KeyCompletedException">The key has a response.</exception>
     public async Task<bool> TryClaimAsync<T>(T? plan) where T : class
     {
-        log.RequireRoom();
+        log.RequireRoom(caller);
         var offset = await AppendAsync(KeyRecordType.Claim, plan is null ? [] : Codec.Write(plan));
         await log.WaitUntilAppliedAsync(offset);
         if (RequireOpen()?.ClaimOffset != offset)
