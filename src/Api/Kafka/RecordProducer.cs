@@ -76,6 +76,9 @@ internal sealed class RecordProducer : IRecordSender, IAsyncDisposable
             && known.Error == ErrorCode.None && known.Partition(partition) is not null
             ? ValueTask.FromResult(known) : _producer.TopicAsync(topic, cancellation);
 
+    /// <summary>Whether the cached metadata has the topic.</summary>
+    public bool Knows(string topic) => _producer.Cluster.Metadata.Topics.GetValueOrDefault(topic)?.Error == ErrorCode.None;
+
     /// <summary>For records that bypass this producer, which refreshes its metadata only while it sends.</summary>
     /// <returns>Metadata within metadata.max.age.ms, or <paramref name="known"/> if the topic is gone.</returns>
     public async ValueTask<TopicMetadata> RefreshTopicAsync(TopicMetadata known, bool force)

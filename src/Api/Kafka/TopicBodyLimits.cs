@@ -10,7 +10,7 @@ internal sealed class TopicBodyLimits(ClusterGateway gateway, ApiOptions options
     /// <summary>Bytes of the largest record that needs no word of max.body.bytes; producers keep room for it.</summary>
     public const int MaxRecordBytes = 64 * 1024 * 1024;
 
-    private const string MaxMessageBytes = "max.message.bytes";
+    public const string MaxMessageBytes = "max.message.bytes";
 
     // Names, commas and headers around the record.
     private const int RoomAround = 64 * 1024;

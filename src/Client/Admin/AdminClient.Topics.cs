@@ -92,6 +92,22 @@ public sealed partial class AdminClient
             .Select(topic => new ItemResult<string>(topic.Name, topic.ErrorCode, topic.ErrorMessage)).ToList();
     }
 
+    /// <summary>The partitions and configs that a new topic would get by default. Nothing is created.</summary>
+    internal async Task<CreateTopicsResponse.CreatableTopicResult> PreviewTopicAsync(
+        string name, CancellationToken cancellation)
+    {
+        CallerContext.Leave();
+        var request = new CreateTopicsRequest
+        {
+            Topics = [ToCreatable(new NewTopic(name))],
+            TimeoutMs = TimeoutMs,
+            ValidateOnly = true,
+        };
+        var response = await SendAsync(request, Destination.Controller, cancellation,
+            answer => NotController(answer.Topics.Select(topic => topic.ErrorCode)));
+        return response.Topics[0];
+    }
+
     private static CreateTopicsRequest.CreatableTopic ToCreatable(NewTopic topic) => new()
     {
         Name = topic.Name,

@@ -61,10 +61,13 @@ public sealed class ValueTests(ClusterFixture cluster) : IClassFixture<ClusterFi
     [InlineData("/values", NdJson, "{}{}", 400, "--data-binary")]
     [InlineData("/values", NdJson, "\nnot JSON", 400, "Line 2")]
     [InlineData("/values?partition=1", Json, "1", 422, "'partition' is unknown")]
+    [InlineData("/records", Json, """{"partition_id":7,"value":{"data":1}}""", 404, "a larger partitions_count")]
+    [InlineData("/values", "text/plain", "LARGE", 413, "a larger max.message.bytes")]
+    [InlineData("/values", NdJson, "\"LARGE\"", 413, "Line 1: The topic")]
     public async Task A_rejected_body_says_what_to_send_and_creates_no_topic(
         string path, string contentType, string body, int status, string advice)
     {
-        var response = await PostAsync(path, contentType, body);
+        var response = await PostAsync(path, contentType, body.Replace("LARGE", new string('x', 2 << 20)));
 
         Assert.Equal(status, response.Status);
         Assert.Contains(advice, response.Body.GetProperty("message").GetString());

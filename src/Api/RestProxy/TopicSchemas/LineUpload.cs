@@ -131,7 +131,7 @@ internal sealed class LineUpload(HttpContext context, TopicEncoder encoder, Reco
             throw new ProblemException(StatusCodes.Status413PayloadTooLarge,
                 $"A request with an {IdempotencyMiddleware.Header} can have at most {KeyedSender.MaxRecords} records");
         }
-        _target ??= await encoder.OpenAsync();
+        _target ??= await encoder.OpenAsync([record]);
         _inFlight.Enqueue((await _target.SendAsync(await _target.ToRecordAsync(record)), _line, json.Length));
         _inFlightBytes += json.Length;
         while (!_hasKey && _inFlight.TryPeek(out var oldest)

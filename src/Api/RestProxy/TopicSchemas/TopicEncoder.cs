@@ -33,9 +33,11 @@ internal sealed class TopicEncoder
     public bool HasValueSchema => _subjects.HasValue;
 
     /// <summary>The brokers may create the topic, as they do for any producer.</summary>
-    public async ValueTask<ProduceTarget> OpenAsync()
+    public async ValueTask<ProduceTarget> OpenAsync(IReadOnlyList<ParsedRecord> firstRecords)
     {
         var producer = _context.RequestServices.GetRequiredService<RecordProducer>();
+        if (!producer.Knows(Topic))
+            await NewTopicCheck.RequireFitAsync(_context, Topic, firstRecords, producer.Options.CompressionType != default);
         var topic = await RecordEndpoints.TopicAsync(producer, Topic, partition: 0, _context.RequestAborted);
         return new ProduceTarget(_context, producer, _serializer, topic);
     }

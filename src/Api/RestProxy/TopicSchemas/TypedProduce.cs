@@ -67,7 +67,7 @@ internal sealed class TypedProduce(HttpContext context, TopicEncoder encoder)
     private async Task SendAsync(string prefix, string suffix)
     {
         var clusterId = await context.RequestServices.GetRequiredService<ClusterGateway>().ClusterIdAsync(context.RequestAborted);
-        var target = await encoder.OpenAsync();
+        var target = await encoder.OpenAsync(_parsed);
         var sent = new List<(Task<RecordMetadata> Result, PartSummary? Key, PartSummary? Value)>();
         foreach (var (record, parsed) in (await RecordsAsync(target)).Zip(_parsed))
         {
