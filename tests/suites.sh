@@ -35,23 +35,14 @@ start_simulator() {
   hang_timeout=40m run Simulation "$1" nice -n 12 dotnet test tests/Simulation &
 }
 
-# run_projects TIERS [Sdk]: two projects at a time, beside the simulator. More only slow each other down. Compatibility
-# keeps both cores busy, so the projects that mostly wait run beside it. Sdk stands for the plain `dotnet test`.
+# run_projects TIERS: two projects at a time, beside the simulator. More only slow each other down. The longest start first.
 run_projects() {
-  local first=(Compatibility Platform.Tests Connectors.Tests Broker.Tests Dashboard.Tests "${@:2}" Connect.Tests Api.Tests Sql.Tests)
-  export -f run run_project
+  local longest=(Compatibility Dashboard.Tests Platform.Tests Broker.Tests Connectors.Tests Connect.Tests Sql.Tests)
+  export -f run
   export results hang_timeout
-  { printf '%s\n' "${first[@]}"; grep -l IsTestProject tests/*/*.csproj | cut -d / -f 2; } \
-    | awk '!seen[$0]++ && $0 != "Simulation"' | xargs -P 2 -I '{}' bash -c "run_project {} $1"
+  { printf '%s\n' "${longest[@]}"; grep -l IsTestProject tests/*/*.csproj | cut -d / -f 2; } \
+    | awk '!seen[$0]++ && $0 != "Simulation"' | xargs -P 2 -I '{}' bash -c "run {} $1 dotnet test tests/{}"
   wait
-}
-
-run_project() {
-  if [ "$1" = Sdk ]; then
-    run Sdk sdk dotnet test
-  else
-    run "$1" "$2" dotnet test "tests/$1"
-  fi
 }
 
 # Repeats some tests with the I/O code that Windows and macOS use.
