@@ -29,9 +29,10 @@ internal static partial class ConfigurationProperties
         foreach (var section in parent.GetChildren())
         {
             var name = prefix + NameOf(section.Key);
-            if (section.Value is { } value)
-                yield return (name, section.Path, value);
             var children = section.GetChildren().ToList();
+            // WebApplicationFactory passes its settings as arguments, and gives each parent section an empty value.
+            if (section.Value is { } value && (value.Length > 0 || children.Count == 0))
+                yield return (name, section.Path, value);
             if (children.Count > 0 && children.TrueForAll(item => item.Value is not null && item.Key.All(char.IsAsciiDigit)))
             {
                 yield return (name, section.Path, string.Join(',', children.Select(item => item.Value)));

@@ -88,6 +88,14 @@ public sealed class KafkaPropertiesTests
     private static IEnumerable<KeyValuePair<string, string>> Parse(IEnumerable<string> lines) =>
         lines.Select(line => line.Split('=', 2)).Select(parts => KeyValuePair.Create(parts[0], parts[1]));
 
+    [Fact]
+    public void The_empty_value_of_a_parent_section_is_no_property()
+    {
+        var properties = Configuration("BootstrapServers=", "BootstrapServers:0=a:9092", "Consumer=", "Consumer:GroupId=billing");
+
+        Assert.Equal("billing", properties.ToConsumerOptions().GroupId);
+    }
+
     private static KafkaProperties Properties(params string[] lines) => new(Parse(lines.Prepend("bootstrap.servers=broker.invalid:9092")));
 
     private static KafkaProperties Configuration(params string[] lines) => KafkaProperties.From(new ConfigurationBuilder()
