@@ -19,6 +19,7 @@ public sealed class SampleTests
         var command = Documented("dotnet run --project samples/orders/AppHost");
         await using var host = (command with { Variables = [$"OrdersPort={port}", $"DataDir={data.Path}"] }).Start();
         await Eventually.PollAsync(Limit, () => Task.FromResult(host.Log.Contains("application started") || !host.IsRunning));
+        Assert.True(host.IsRunning, host.Log);
 
         var requests = ShellBlock(0).Replace("localhost:5080", $"localhost:{port}");
 

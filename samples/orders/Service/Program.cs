@@ -1,6 +1,7 @@
 using Orders;
 using Platform.Client.Hosting;
 using Platform.Client.Producing;
+using Platform.Serialization.Serializers;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.Services.AddSingleton<Invoices>();
